@@ -13,7 +13,7 @@ import { renewalStateIn } from "../../node/src/search/index/renewal-state.ts";
 import { openReader, openWriter } from "../../node/src/search/index/schema.ts";
 import { sampleFile } from "../testkit/clients/uploads.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
-import { addReplacedDocuments, renewPages, writeMultipliedIndex } from "./large-index/multiplied-index.ts";
+import { addReplacedDocuments, beginUpgrade, writeMultipliedIndex } from "./large-index/multiplied-index.ts";
 import { measureTantivy } from "./large-index/multiplied-tantivy.ts";
 import { anonymousBytes, processorMs } from "./processes.ts";
 import { type BenchArchive, type SearchResult, startBenchArchive } from "./scale/bench-archive.ts";
@@ -43,6 +43,8 @@ type Figures = ReadonlyMap<string, number>;
 
 interface Step {
   readonly prepare?: (file: string) => Promise<void>;
+  /** Gives a function that changes the index after each round of searches, until it returns false. */
+  readonly changes?: (file: string) => Promise<() => boolean>;
   /** Whether the indexer has finished. */
   readonly isDone: (database: DatabaseSync) => boolean;
 }
@@ -59,10 +61,8 @@ const STEPS = {
     isDone: isPacked,
   },
   start: { isDone: isPacked },
-  renewal: {
-    prepare: (file) => renewPages(file, DOCUMENTS),
-    isDone: (database) => isPurged(database) && isPacked(database),
-  },
+  upgrade: { changes: (file) => beginUpgrade(file, DOCUMENTS), isDone: isPacked },
+  upgraded: { isDone: isPacked },
   cleanup: {
     prepare: (file) => addReplacedDocuments(file, REPLACED_SHARE * DOCUMENTS),
     isDone: isPurged,
@@ -82,11 +82,12 @@ export async function run(): Promise<void> {
       columns.push(await measureTantivy(join(folder, name), DOCUMENTS, QUERIES));
       continue;
     }
-    const { prepare, isDone }: Step = STEPS[name];
+    const { prepare, changes, isDone }: Step = STEPS[name];
     await prepare?.(file);
+    const change = await changes?.(file);
     await using archive = await startBenchArchive(folder, NAME);
     using database = openReader(file);
-    columns.push(await measure(archive, () => isDone(database)));
+    columns.push(await measure(archive, () => isDone(database) && change?.() !== true));
   }
   const rows = [...(columns.at(-1)?.keys() ?? [])].map((name) => [name, ...columns.map((one) => one.get(name) ?? "")]);
   console.log(table(["", ...names], rows));
@@ -124,9 +125,11 @@ async function measure(archive: BenchArchive, isDone: () => boolean): Promise<Fi
   const results: SearchResult[] = [];
   const signal = AbortSignal.timeout(STEP_MS);
   while (results.length < 2 * QUERIES.length || !isDone()) {
-    // Two at once, so that both threads hold the index.
-    results.push(...(await Promise.all([search(archive, results.length), search(archive, results.length + 1)])));
-    await delay(PAUSE_MS, undefined, { signal });
+    for (let nth = 0; nth < QUERIES.length; nth += 2) {
+      await delay(PAUSE_MS, undefined, { signal });
+      // Two at once, so that both threads hold the index.
+      results.push(...(await Promise.all([search(archive, nth), search(archive, nth + 1)])));
+    }
   }
   return figures
     .set("searches until the indexer is done", results.length)

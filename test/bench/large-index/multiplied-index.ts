@@ -6,6 +6,7 @@ import { hash } from "node:crypto";
 import { readFile, rename } from "node:fs/promises";
 import type { DatabaseSync } from "node:sqlite";
 import { surt } from "../../../node/src/archive/captures/surt.ts";
+import { missingBlocks, storeBlocks } from "../../../node/src/search/index/attribute-blocks.ts";
 import { ByteWriter } from "../../../node/src/search/index/byte-writer.ts";
 import { makeDocument } from "../../../node/src/search/index/document.ts";
 import { type BatchEntry, IndexWriter } from "../../../node/src/search/index/index-writer.ts";
@@ -21,6 +22,7 @@ import {
   type TermPostings,
   toBlockEntry,
 } from "../../../node/src/search/index/term-blocks.ts";
+import { formOfTerm } from "../../../node/src/search/index/term-names.ts";
 import { DEFAULT_CAPS } from "../../../node/src/search/text/extraction-caps.ts";
 import { extractText } from "../../../node/src/search/text/text-extractor.ts";
 import { ALL_BOOKS, openCorpus } from "../../testkit/search/documentation-corpus.ts";
@@ -52,18 +54,19 @@ const COPY_ROWS = [
    SELECT ${FIRST_BLOB} + :copy, lower(hex(randomblob(32))), docs, total_len FROM seed.blob_stats`,
 ];
 
-/** What `DocumentRenewal` does to the pages among the ids `:from` to `:to`. Their new ids follow `:base`. */
-const newId = (id: string): string => `(:base + 1 + (${id} - :from) / ${1 + IMAGES.length})`;
-const isRenewed = (id: string): string => `${id} BETWEEN :from AND :to AND (${id} - :from) % ${1 + IMAGES.length} = 0`;
-const RENEW_ROWS = [
-  `INSERT INTO removed_docs(rev, doc) SELECT :rev + 1 + id - :from, id FROM docs WHERE ${isRenewed("id")}`,
-  `INSERT INTO arrivals SELECT ${newId("doc")}, doc FROM removed_docs WHERE rev > :rev`,
+/** What `DocumentRenewal` does to the ids `:from` to `:to`, which rise by `:shift`. Their postings are purged. */
+const REPLACE_ROWS = [
+  "INSERT INTO removed_docs SELECT :rev + 1 + id - :from, id, 0 FROM docs WHERE id BETWEEN :from AND :to",
+  "INSERT INTO arrivals SELECT doc + :shift, doc FROM removed_docs WHERE rev > :rev",
   `DELETE FROM attribute_blocks WHERE block BETWEEN :from / ${BLOCK_DOCS} AND :to / ${BLOCK_DOCS}`,
-  `UPDATE docs SET id = ${newId("id")}, rev = :rev + 2 + id - :from WHERE ${isRenewed("id")}`,
-  `UPDATE sightings SET doc = ${newId("doc")} WHERE page BETWEEN :from AND :to AND ${isRenewed("doc")}`,
-  `UPDATE passages SET id = ${newId(`id / ${PASSAGE_IDS}`)} * ${PASSAGE_IDS} + id % ${PASSAGE_IDS}
-   WHERE id BETWEEN :from * ${PASSAGE_IDS} AND :to * ${PASSAGE_IDS} AND ${isRenewed(`id / ${PASSAGE_IDS}`)}`,
-  `UPDATE sqlite_sequence SET seq = ${newId(":to")} WHERE name = 'docs'`,
+  "UPDATE docs SET id = id + :shift, rev = :rev + 2 + :to - 2 * :from + id WHERE id BETWEEN :from AND :to",
+  "UPDATE sightings SET doc = doc + :shift WHERE page BETWEEN :from AND :to",
+  `UPDATE passages SET id = id + :shift * ${PASSAGE_IDS}
+   WHERE id >= :from * ${PASSAGE_IDS} AND id < (:to + 1) * ${PASSAGE_IDS}`,
+  "UPDATE sqlite_sequence SET seq = :to + :shift WHERE name = 'docs'",
+  "DELETE FROM postings WHERE id IN (SELECT t.id FROM segments s JOIN term_blocks t ON segment = s.id WHERE s.first = :from)",
+  "DELETE FROM term_blocks WHERE segment IN (SELECT id FROM segments WHERE first = :from)",
+  "DELETE FROM segments WHERE first = :from",
 ];
 
 export async function writeMultipliedIndex(file: string, documents: number): Promise<void> {
@@ -74,7 +77,8 @@ export async function writeMultipliedIndex(file: string, documents: number): Pro
     using database = openWriter(partial);
     // Marks the empty index as one of this version.
     new IndexWriter(database).flush();
-    database.exec("PRAGMA synchronous = OFF");
+    // An interrupted run begins again, so it needs no journal.
+    database.exec("PRAGMA synchronous = OFF; PRAGMA journal_mode = OFF");
     database.prepare("ATTACH ? AS seed").run(seed);
     for (let copy = 0; copy * DOCS_PER_COPY < documents; copy += COPIES_PER_SEGMENT) {
       database.exec("BEGIN");
@@ -106,31 +110,38 @@ export async function addReplacedDocuments(file: string, documents: number): Pro
   beginCleanup(database);
 }
 
-/** Gives every page a new id and new postings, as the upgrade from 0.1 does. The images between them keep theirs. */
-export async function renewPages(file: string, documents: number): Promise<void> {
-  using database = openWriter(file);
-  // An interrupted run has left it ready.
-  if (renewalStateIn(database)?.last === 1) return;
-  if (database.prepare("SELECT 1 FROM arrivals").get() !== undefined) throw new Error(`${file} is renewed: delete it`);
+/**
+ * Marks the documents as those of a released program.
+ *
+ * @returns a function that gives the next million new ids and postings, as the upgrade does; false if none was left
+ */
+export async function beginUpgrade(file: string, documents: number): Promise<() => boolean> {
   const seed = `${file}.seed`;
-  const terms = await writeSeed(seed, []);
+  const terms = await writeSeed(seed);
   removeDatabase(seed);
-  database.exec("PRAGMA synchronous = OFF");
-  const size = COPIES_PER_SEGMENT * DOCS_PER_COPY;
-  for (let done = 0; done < documents; done += size) {
-    const copy = Math.ceil(lastIdOf(database) / PAGES);
-    const range = { from: done + 1, to: done + size, base: copy * PAGES, rev: lastRevOf(database) };
-    database.exec("BEGIN");
-    for (const sql of RENEW_ROWS) runWith(database, sql, range);
-    addSegment(database, terms, copy, PAGES);
-    database.exec("COMMIT");
+  {
+    using database = openWriter(file);
+    database.prepare("UPDATE meta SET value = ? WHERE key = 'stem_only'").run(String(documents));
   }
-  beginCleanup(database);
+  return () => {
+    using database = openWriter(file);
+    const from = Number(database.prepare("SELECT min(id) AS id FROM docs").get()?.["id"]);
+    if (from > documents) return false;
+    const copy = Math.ceil(lastIdOf(database) / DOCS_PER_COPY);
+    const to = from - 1 + COPIES_PER_SEGMENT * DOCS_PER_COPY;
+    const range = { from, to, shift: copy * DOCS_PER_COPY + 1 - from, rev: lastRevOf(database) };
+    database.exec("PRAGMA synchronous = OFF; BEGIN IMMEDIATE");
+    for (const sql of REPLACE_ROWS) runWith(database, sql, range);
+    addSegment(database, terms, copy);
+    storeBlocks(database, missingBlocks(database, documents));
+    database.exec("COMMIT");
+    return true;
+  };
 }
 
 /** The documents of one segment, for another engine. */
 export async function segmentTexts(): Promise<Iterable<PlainText>> {
-  const texts = (await seedPages(IMAGES)).flat();
+  const texts = (await seedPages()).flat();
   return copiesFrom(0).flatMap((copy) =>
     texts.map((text) => ({ ...text, url: text.url.replace(".example.", `.site${copy}.`) })),
   );
@@ -153,7 +164,7 @@ function beginCleanup(database: DatabaseSync): void {
 }
 
 /** Each page, followed by its images. Every twentieth is a further text of another page. */
-async function seedPages(images: readonly number[]): Promise<readonly (readonly PlainText[])[]> {
+async function seedPages(): Promise<readonly (readonly PlainText[])[]> {
   const pages = (await openCorpus(ALL_BOOKS)).pages.slice(0, PAGES);
   const texts: PlainText[][] = [];
   for (const [at, page] of pages.entries()) {
@@ -163,16 +174,16 @@ async function seedPages(images: readonly number[]): Promise<readonly (readonly 
     const empty = { title: "", body: "", language: "en", timestamp: `${2015 + (at % 9)}0601120000` };
     texts.push([
       { ...empty, url, title, body: body.slice(0, TEXT_CHARS) },
-      ...images.map((n) => ({ ...empty, url: new URL(`/i/${hash("sha1", `${at} ${n}`).slice(0, 10)}.jpg`, url).href })),
+      ...IMAGES.map((n) => ({ ...empty, url: new URL(`/i/${hash("sha1", `${at} ${n}`).slice(0, 10)}.jpg`, url).href })),
     ]);
   }
   return texts;
 }
 
 /** Every tenth page has a revisit in a later year. */
-async function writeSeed(file: string, images = IMAGES): Promise<readonly TermPostings[]> {
+async function writeSeed(file: string): Promise<readonly TermPostings[]> {
   const entries: BatchEntry[] = [];
-  for (const [at, texts] of (await seedPages(images)).entries()) {
+  for (const [at, texts] of (await seedPages()).entries()) {
     const added = texts.map(
       ({ url, title, body, timestamp }, nth): BatchEntry => ({
         urlkey: surt(url),
@@ -208,29 +219,25 @@ function addRows(database: DatabaseSync, firstCopy: number): void {
   }
 }
 
-function addSegment(
-  database: DatabaseSync,
-  terms: readonly TermPostings[],
-  firstCopy: number,
-  perCopy = DOCS_PER_COPY,
-): void {
+function addSegment(database: DatabaseSync, terms: readonly TermPostings[], firstCopy: number): void {
   // Each segment has its own rare words, so that the vocabulary grows.
+  const own = (term: string): string => term.replace(formOfTerm(term), (form) => `${form}x${firstCopy}`);
   const renamed = terms
-    .map((one) => (one.count === 1 ? { ...one, term: `${one.term}x${firstCopy}` } : one))
+    .map((one) => (one.count === 1 ? { ...one, term: own(one.term) } : one))
     .sort((a, b) => compareTerms(a.term, b.term));
-  const base = firstCopy * perCopy;
-  const batch = { entries: () => multiplied(renamed, copiesFrom(firstCopy), perCopy) };
-  new SegmentWriter(database).add(batch, base + 1, base + COPIES_PER_SEGMENT * perCopy);
+  const base = firstCopy * DOCS_PER_COPY;
+  const batch = { entries: () => multiplied(renamed, copiesFrom(firstCopy)) };
+  new SegmentWriter(database).add(batch, base + 1, base + COPIES_PER_SEGMENT * DOCS_PER_COPY);
 }
 
-function* multiplied(terms: readonly TermPostings[], copies: readonly number[], perCopy: number) {
+function* multiplied(terms: readonly TermPostings[], copies: readonly number[]) {
   const [docs, positions] = [new ByteWriter(), new ByteWriter()];
   for (const one of terms) {
     docs.clear();
     positions.clear();
     let last = 0;
     for (const copy of copies) {
-      const base = copy * perCopy;
+      const base = copy * DOCS_PER_COPY;
       last = base + appendDocs(one.docs, 0, one.docs.length, last - base, docs);
       positions.append(one.positions);
     }
