@@ -8,7 +8,9 @@ import { byDate } from "./query/date-order.ts";
 import type { IndexQuery, ListedMatch, ListPosition, MatchList } from "./query/index-query.ts";
 import type { FullTextIndex } from "./query/reader-pool.ts";
 
-type ListedSearch = ExportedSearch & Pick<SearchRequest, "parsed"> & Pick<IndexQuery, "isFirstPerPage" | "isByPage">;
+type ListedSearch = ExportedSearch &
+  Pick<SearchRequest, "parsed"> &
+  Pick<IndexQuery, "isFirstPerPage" | "isByPage" | "isByFile">;
 
 /** Throws `SearchError`. */
 export type MatchListing = (search: ListedSearch, signal: AbortSignal) => AsyncIterable<MatchList>;
@@ -27,8 +29,8 @@ export function withAllWords(query: ParsedQuery): ParsedQuery {
 export function createMatchListing(deps: ListingDeps): MatchListing {
   return async function* (search, signal) {
     try {
-      const { isFirstPerPage = false, isByPage = false } = search;
-      const query = { ...indexQueryOf(deps, search), isFirstPerPage, isByPage };
+      const { isFirstPerPage = false, isByPage = false, isByFile = false } = search;
+      const query = { ...indexQueryOf(deps, search), isFirstPerPage, isByPage, isByFile };
       if (query.scopes.length === 0) return;
       const parts = partsOf(deps, query, signal);
       if (query.order === undefined) yield* parts;

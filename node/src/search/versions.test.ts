@@ -1,5 +1,6 @@
 /** Pages that are crawled again and again: what the index stores, and which capture a hit opens. */
 import { hash } from "node:crypto";
+import { mkdirSync } from "node:fs";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { randomNumbers } from "../../../test/bench/synthetic-pages.ts";
 import { federatedRequest, federationOf, leafPeer } from "../../../test/testkit/search/federation-in-process.ts";
@@ -145,7 +146,7 @@ test("the payloads of a page with hundreds of captures are all known, until they
     digest: digestOf(at),
   }));
   const held = () => many.filter(({ urlkey, digest }) => index.writer.texts.holds("web", urlkey, digest)).length;
-  const hints = () => index.database.prepare("SELECT count(*) AS n FROM digest_hints").get()?.["n"];
+  const hints = () => index.database.prepare("SELECT count(*) AS n FROM digest_times").get()?.["n"];
   index.add(1, ...many.slice(0, 280));
   expect([held(), hints()]).toEqual([280, 280]);
   index.add(2, ...many.slice(280));
@@ -244,7 +245,64 @@ test("the documents of a released program merge when they are replaced, and keep
   index.add(1, capture(1), capture(1, "fern", "b"));
   expect(index.database.prepare("SELECT id FROM docs ORDER BY id").all()).toEqual([{ id: 4 }, { id: 5 }]);
   expect(index.list("fern").map(({ digest }) => digest)).toEqual([digestOf(1, "b"), digestOf(1), digestOf(2)]);
+  expect([4, 5].map((doc) => index.matcher.columns.arrivals.fileOf(doc))).toEqual([0, 0]);
   expect(parts()).toEqual(before);
+});
+
+test("a list by file has the same order however the files were indexed, and continues after any position", async () => {
+  const files = [
+    [capture(1), capture(1, "fern", "b")],
+    [capture(2, "fern", "c")],
+    [capture(3), capture(3, "fern ash", "b"), capture(3, "fern", "d")],
+  ];
+  for (const order of [
+    [1, 2, 3],
+    [3, 1, 2],
+    [3, 2, 1],
+  ]) {
+    await using dir = await tempDir("versions");
+    using index = openIndex(dir.path);
+    for (const file of order) {
+      index.add(file, ...(files[file - 1] ?? []));
+      index.matcher.refresh();
+    }
+    const query = { ...parseQuery("fern", {}, [WEB]), isFirstPerPage: true, isByFile: true };
+    const hosts = (file?: number) => {
+      const after = file === undefined ? undefined : ({ index: "", level: 0, file, doc: 0 } as const);
+      return index.matcher
+        .list(query, { index: "", after }, 1)
+        .matches.map(({ url }) => new URL(url).host[0])
+        .join("");
+    };
+    expect([hosts(), hosts(3), hosts(2)]).toEqual(["dcba", "cba", "ba"]);
+  }
+});
+
+test("the payloads of one text move to a new one without scanning each other", { tags: "system" }, async () => {
+  await using dir = await tempDir("versions");
+  const timed = (entry: BatchEntry, at: number) => ({
+    ...entry,
+    timestamp: String(Number(entry.timestamp) + at),
+    digest: digestOf(at),
+  });
+  const [before, after] = [capture(1), capture(1, "fern moss")];
+  const cpuOf = (count: number, name: string): number => {
+    const payloads = (entry: BatchEntry) => Array.from({ length: count }, (_none, at) => timed(entry, at));
+    const folder = mkdirSync(`${dir.path}/${name}`, { recursive: true }) ?? "";
+    {
+      using former = openIndex(folder);
+      former.add(1, ...payloads(before));
+    }
+    using index = openIndex(folder, { ...READER_VERSIONS, html: 1_000 });
+    const entries = payloads(after);
+    const started = process.threadCpuUsage();
+    index.add(1, ...entries);
+    const { user, system } = process.threadCpuUsage(started);
+    expect([index.documents(), index.match("moss").hits[0]?.captures.count]).toEqual([1, count]);
+    return (user + system) / count;
+  };
+  const few = cpuOf(400, "few");
+  expect(cpuOf(6_400, "many")).toBeLessThan(3 * few);
 });
 
 test("a newer reader splits a document whose payloads turn out to have different texts", async () => {

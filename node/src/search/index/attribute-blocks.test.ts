@@ -1,5 +1,6 @@
 /** A search thread has the same attributes as the rows, whichever blocks are stored and however far it was behind. */
 import type { DatabaseSync } from "node:sqlite";
+import { crc32 } from "node:zlib";
 import { expect, test } from "vitest";
 import { pageEntry } from "../../../../test/testkit/search/page-entry.ts";
 import { DocColumns } from "../query/doc-columns.ts";
@@ -8,6 +9,7 @@ import { BLOCK_DOCS, openWriter } from "./schema.ts";
 
 const ROWS = `SELECT d.id, page, host, collection, class, first, last, tie, coalesce(arrival, d.id) AS arrival,
     (SELECT json_group_array(DISTINCT timestamp / 10000000000 ORDER BY timestamp) FROM sightings s WHERE s.doc = d.id) AS years,
+    (SELECT min(blob) FROM sightings s WHERE s.doc = d.id) AS file,
     (SELECT count(*) = 1 FROM docs o WHERE o.page = d.page) AS isOnly
   FROM docs d JOIN pages p ON p.id = page LEFT JOIN arrivals ON doc = d.id ORDER BY d.id`;
 
@@ -24,6 +26,7 @@ function expectRows(database: DatabaseSync, columns = new DocColumns()): DocColu
     last: columns.years.lastUntil(id, columns.lastOf(id)) ?? columns.lastOf(id),
     tie: columns.tie[id],
     arrival: columns.arrivals.of(id),
+    file: columns.arrivals.fileOf(id),
     years: JSON.stringify(columns.yearSets.years[columns.kindOf(id).yearSet]),
     isOnly: Number(columns.hasOneText(columns.page[id] ?? 0)),
   }));
@@ -107,4 +110,33 @@ test("a block with many changed documents is packed again", () => {
   expect([stored(), database.prepare("SELECT doc FROM changed_docs").all()]).toEqual([[0, 1, 3], []]);
   writer.packAttributes();
   expect(stored()).toEqual([0, 1, 2, 3]);
+});
+
+test("a thread keeps nothing of removed documents once many ids are unused", () => {
+  using database = openWriter(":memory:");
+  const { add, withdraw } = packedIndex(database);
+  const columns = expectRows(database);
+  const removed = 2 * BLOCK_DOCS;
+  expect(columns.tie[removed]).not.toBe(0);
+  withdraw(2);
+  database.exec(`UPDATE sqlite_sequence SET seq = ${9 * BLOCK_DOCS} WHERE name = 'docs'`);
+  add(6, 6, "20240101000000");
+  expectRows(database, columns);
+  expect([columns.tie[removed], columns.usedRanges.map(([from]) => from / BLOCK_DOCS)]).toEqual([0, [1, 3, 4, 9]]);
+});
+
+test("the blocks of a released program are read, although they lack the files", () => {
+  using database = openWriter(":memory:");
+  packedIndex(database);
+  const row = database.prepare("SELECT names, numbers, spans FROM attribute_blocks WHERE block = 2").get() ?? {};
+  const names = String(row["names"]).replace(',"fields":10', "").replace("site2", "stored");
+  const numbers = (row["numbers"] as Uint8Array).filter((_byte, at) => at % 40 < 36);
+  database
+    .prepare("UPDATE attribute_blocks SET names = :names, numbers = :numbers, checksum = :checksum WHERE block = 2")
+    .run({ names, numbers, checksum: crc32(names) ^ crc32(numbers) ^ crc32(row["spans"] as Uint8Array) });
+  const columns = new DocColumns();
+  columns.refresh(database);
+  const docs = [2 * BLOCK_DOCS, 2 * BLOCK_DOCS + 1];
+  const loaded = docs.map((doc) => [columns.hosts.value(columns.host[doc] ?? 0), columns.arrivals.fileOf(doc)]);
+  expect(loaded).toEqual(docs.map(() => ["stored.example", 0]));
 });

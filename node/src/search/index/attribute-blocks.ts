@@ -6,6 +6,7 @@
 import type { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
 import { prepared } from "../../archive/storage/database.ts";
+import { firstFileIn } from "./first-file.ts";
 import { BLOCK_DOCS, hasArrivals, hasAttributeBlocks, hasClasses, lastRevOf } from "./schema.ts";
 import { YEAR_UNIT, yearOf } from "./year-unit.ts";
 
@@ -13,8 +14,21 @@ import { YEAR_UNIT, yearOf } from "./year-unit.ts";
 const TIME_BASE = YEAR_UNIT / 4;
 
 /** The numbers of one document. `small` has its depth and title words in a byte each, and then its number of spans. */
-export const FIELD = { id: 0, page: 1, host: 2, kind: 3, first: 4, last: 5, tie: 6, arrival: 7, small: 8 } as const;
-export const FIELDS = 9;
+export const FIELD = {
+  id: 0,
+  page: 1,
+  host: 2,
+  kind: 3,
+  first: 4,
+  last: 5,
+  tie: 6,
+  arrival: 7,
+  small: 8,
+  file: 9,
+} as const;
+const FIELDS = 10;
+/** The blocks of released programs lack `file`. */
+const RELEASED_FIELDS = 9;
 
 /** The attributes that have few combinations. It has `years` only if they are several. */
 export type KindValues = [
@@ -31,7 +45,8 @@ export interface AttributeBlock {
   readonly hosts: readonly string[];
   /** {@link KindValues} as JSON. */
   readonly kinds: readonly string[];
-  /** {@link FIELDS} for each document. Host and kind are indexes in the lists of this block. */
+  readonly fields: number;
+  /** So many fields for each document. Host and kind are indexes in the lists of this block. */
   readonly numbers: Uint32Array;
   /** The first and last capture in each year, of the documents with several years. */
   readonly spans: Float64Array;
@@ -47,6 +62,7 @@ type Row = [
   tie: number,
   arrival: number,
   small: number,
+  file: number,
   captures: string | null,
 ];
 
@@ -55,7 +71,7 @@ const rowsIn = (database: DatabaseSync): string => `SELECT d.id, page, host,
       first - first % ${TIME_BASE}, last - last % ${TIME_BASE}),
     first % ${TIME_BASE}, last % ${TIME_BASE}, tie,
     ${hasArrivals(database) ? "coalesce((SELECT arrival FROM arrivals WHERE doc = d.id), 0)" : "0"},
-    min(255, depth) + 256 * min(255, title_words),
+    min(255, depth) + 256 * min(255, title_words), ${firstFileIn(database)},
     CASE WHEN first / ${YEAR_UNIT} < last / ${YEAR_UNIT} THEN (SELECT group_concat(timestamp) FROM sightings s
       WHERE s.page = d.page AND s.timestamp BETWEEN first AND last AND s.doc = d.id) END
   FROM docs d CROSS JOIN pages p ON p.id = d.page`;
@@ -79,17 +95,23 @@ function blockOf(rows: readonly Row[]): AttributeBlock {
   const [hosts, kinds] = [new Map<string, number>(), new Map<string, number>()];
   const numbers = new Uint32Array(FIELDS * rows.length);
   const spans: number[] = [];
-  rows.forEach(([id, page, host, kind, first, last, tie, arrival, small, captures], at) => {
+  rows.forEach(([id, page, host, kind, first, last, tie, arrival, small, file, captures], at) => {
     const own = captures === null ? [] : spansOf(captures);
     const years = own.filter((_time, index) => index % 2 === 0).map(yearOf);
     const kindAt = indexIn(kinds, years.length === 0 ? kind : `${kind.slice(0, -1)},${years.join()}]`);
     spans.push(...own);
     numbers.set(
-      [id, page, indexIn(hosts, host), kindAt, first, last, tie, arrival, small + (years.length << 16)],
+      [id, page, indexIn(hosts, host), kindAt, first, last, tie, arrival, small + (years.length << 16), file],
       at * FIELDS,
     );
   });
-  return { hosts: [...hosts.keys()], kinds: [...kinds.keys()], numbers, spans: Float64Array.from(spans) };
+  return {
+    hosts: [...hosts.keys()],
+    kinds: [...kinds.keys()],
+    fields: FIELDS,
+    numbers,
+    spans: Float64Array.from(spans),
+  };
 }
 
 type StoredBlock = { readonly names: string; readonly numbers: Uint8Array; readonly spans: Uint8Array };
@@ -140,7 +162,12 @@ export class AttributeReader {
     if (checksumOf(row) !== row.checksum) return this.fromRows(block);
     const names = JSON.parse(row.names) as Pick<AttributeBlock, "hosts" | "kinds">;
     // node:sqlite gives each value a buffer of its own.
-    return { ...names, numbers: new Uint32Array(row.numbers.buffer), spans: new Float64Array(row.spans.buffer) };
+    return {
+      fields: RELEASED_FIELDS,
+      ...names,
+      numbers: new Uint32Array(row.numbers.buffer),
+      spans: new Float64Array(row.spans.buffer),
+    };
   }
 
   #read(condition: string, parameters: Readonly<Record<string, number>>): AttributeBlock {

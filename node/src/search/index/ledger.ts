@@ -8,6 +8,7 @@ import { randomBytes } from "node:crypto";
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../archive/storage/database.ts";
 import type { TextStore } from "./document-writer.ts";
+import { firstFileIn } from "./first-file.ts";
 import { IndexWriter } from "./index-writer.ts";
 import { unpackDigest } from "./packed-digest.ts";
 import type { ContentEncoder } from "./packed-document.ts";
@@ -26,7 +27,8 @@ CREATE TABLE IF NOT EXISTS export(id INTEGER PRIMARY KEY CHECK (id = 1), source 
 
 const CHANGES = `SELECT rev, id AS doc, 0 AS is_removed FROM docs WHERE rev > ?1
   UNION ALL SELECT rev, doc, 1 FROM removed_docs WHERE rev > ?1 ORDER BY rev LIMIT ?2`;
-const DOCUMENT = `SELECT page, collection, urlkey, url, tie, class, json, coalesce(arrival, d.id) AS arrival,
+const documentIn = (database: DatabaseSync): string => `SELECT page, collection, urlkey, url, tie, class, json,
+    coalesce(arrival, d.id) AS arrival, ${firstFileIn(database)} AS first_file,
     EXISTS (SELECT 1 FROM docs o WHERE o.page = d.page AND o.id < d.id) AS is_repeat
   FROM docs d JOIN pages p ON p.id = d.page LEFT JOIN outbox ON outbox.doc = d.id
   LEFT JOIN arrivals ON arrivals.doc = d.id WHERE d.id = ?`;
@@ -50,6 +52,8 @@ export interface Sighting {
 export interface LedgerDocument {
   /** The id that it had before it was read again. It falls when an earlier document joins this one. */
   readonly arrival: number;
+  /** See `first-file.ts`. */
+  readonly firstFile: number;
   readonly page: number;
   readonly collection: string;
   readonly urlkey: string;
@@ -95,12 +99,14 @@ export class Ledger implements Disposable {
   readonly #database: DatabaseSync;
   /** Sees only what is committed, while the writer's transaction may be open for seconds. */
   readonly #committed: DatabaseSync;
+  readonly #documentSql: string;
   #exportedRev: number;
 
   /** @param source - identifies the catalog and the index; a ledger of another source is replaced by an empty one */
   constructor(file: string, source: string, outbox: OutboxOptions) {
     this.#database = openLedger(file, source);
     this.#committed = openReader(file);
+    this.#documentSql = documentIn(this.#database);
     this.writer = new IndexWriter(this.#database, outboxTexts(this.#database, outbox));
     const state = this.#database.prepare("SELECT generation, rev FROM export").get();
     this.generation = String(state?.["generation"]);
@@ -177,12 +183,13 @@ export class Ledger implements Disposable {
   }
 
   #document(doc: number): LedgerDocument {
-    const row = prepared(this.#committed, DOCUMENT).get(doc) ?? {};
+    const row = prepared(this.#committed, this.#documentSql).get(doc) ?? {};
     const page = Number(row["page"]);
     const sightings = prepared(this.#committed, SIGHTINGS).all(doc);
     const original = prepared(this.#committed, ORIGINAL).get(doc);
     return {
       arrival: Number(row["arrival"]),
+      firstFile: Number(row["first_file"]),
       page,
       original: original && {
         urlkey: String(original["urlkey"]),

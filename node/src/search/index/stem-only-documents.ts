@@ -3,7 +3,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../archive/storage/database.ts";
 import { ByteReader } from "./byte-reader.ts";
 import { PASSAGE_IDS, PASSAGES_OF_DOCUMENT, type PackedPassage, textOrNothing } from "./passages.ts";
-import { lastStemOnlyDoc } from "./schema.ts";
+import { lastStemOnlyDoc, openReader } from "./schema.ts";
 import type { StoredRow, StoredWords } from "./stored-texts.ts";
 import { readEntries, termOfEntry } from "./term-blocks.ts";
 
@@ -16,6 +16,16 @@ const SEGMENT_END = "SELECT min(last) AS last FROM segments WHERE last >= ?";
 
 /** Limits for the documents whose words are held in memory together. */
 const GROUP = { documents: 5_000, words: 2_000_000 } as const;
+
+/** Whether a full-text database has or had such documents. False if it is missing or damaged, because it is then built anew. */
+export function wasIndexedByStems(file: string): boolean {
+  try {
+    using database = openReader(file);
+    return database.prepare("SELECT 1 FROM docs LIMIT 1").get() !== undefined && lastStemOnlyDoc(database) > 0;
+  } catch {
+    return false;
+  }
+}
 
 export class StemOnlyDocuments {
   readonly #database: DatabaseSync;

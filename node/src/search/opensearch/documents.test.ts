@@ -8,7 +8,15 @@ function updateOf(...captures: readonly (readonly [year: number, digest: string,
     ...{ digest, isRevisit, isCapture: true },
   }));
   const document: LedgerDocument = {
-    ...{ arrival: 1, page: 1, collection: "web", urlkey: "org,example)/", url: "https://example.org/", tie: 0 },
+    ...{
+      arrival: 1,
+      firstFile: 1,
+      page: 1,
+      collection: "web",
+      urlkey: "org,example)/",
+      url: "https://example.org/",
+      tie: 0,
+    },
     ...{ class: "page", isRepeat: false, sightings, original: undefined, json: undefined },
   };
   return JSON.parse(bulkLines({ rev: 1, doc: 1, document }).toString().split("\n")[1] ?? "");

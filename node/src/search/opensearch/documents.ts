@@ -63,6 +63,8 @@ export const PROPERTIES = {
   text_bytes: LISTED,
   /** Unlike `_id`, it stays the same when a document is read again. Searches use only this. */
   doc: { type: "long" },
+  /** See `first-file.ts`. Absent in documents of earlier programs, where it counts as 0. */
+  first_file: LISTED,
   page: { type: "long" },
   collection: { type: "keyword" },
   urlkey: { type: "keyword" },
@@ -226,6 +228,7 @@ function captureMembers(document: LedgerDocument, rev: number): object {
   const payloadKeys = new Set(payloads.map(({ timestamp }) => (isMixed ? MIXED_PAYLOADS : payloadAt(timestamp))));
   return {
     doc: document.arrival,
+    first_file: document.firstFile,
     digest: keywordOf(opened),
     is_repeat: document.isRepeat,
     sightings: sightings.map(({ timestamp, file, digest, isRevisit }) => ({ timestamp, file, digest, isRevisit })),

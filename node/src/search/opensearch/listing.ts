@@ -40,8 +40,8 @@ export async function listMatches(
   const { hits } = await session.search<Hit<never, ListedFields>>({
     query: matching,
     size: LISTED,
-    sort: [query.isByPage ? { page: "desc" } : { doc: "desc" }],
-    ...(after && { search_after: [after.doc] }),
+    sort: query.isByPage ? [{ page: "desc" }] : byArrival(query, "desc"),
+    ...(after && { search_after: query.isByFile ? [after.file, after.doc] : [after.doc] }),
     stored_fields: "_none_",
     docvalue_fields: ["doc", "page", "text_bytes"],
     ...session.timeout,
@@ -50,19 +50,24 @@ export async function listMatches(
   // In an order by date, the caller chooses among the texts of a page.
   const isByArrival = query.order === undefined && query.isByPage !== true;
   const isThinned = hasRepeats && query.isFirstPerPage === true && isByArrival;
-  const found = (isThinned ? await firstOfPages(session, part, matching) : part).map((fields) => ({
+  const found = (isThinned ? await firstOfPages(session, query, part, matching) : part).map((fields) => ({
     doc: fields.doc[0],
     sizeBytes: fields.text_bytes?.[0] ?? 0,
   }));
   const visible = visibleDocuments({ scopes: query.scopes, from: undefined, to: undefined });
   const rows = new Map<number, readonly ListedMatch[]>();
   for await (const document of readDocuments(session, found, visible)) rows.set(document.doc, rowsOf(document, query));
-  const last = hits.hits[LISTED - 1]?.sort[0];
+  const [doc, file = 0] = hits.hits[LISTED - 1]?.sort.toReversed() ?? [];
   return {
-    matches: found.flatMap(({ doc }) => rows.get(doc) ?? []),
-    next: last === undefined ? undefined : { index: INDEX, level, doc: last },
+    matches: found.flatMap((one) => rows.get(one.doc) ?? []),
+    next: doc === undefined ? undefined : { index: INDEX, level, file, doc },
     isCut: session.isCut,
   };
+}
+
+/** A read replica can search an index before the primary has added `first_file` to its mapping. */
+function byArrival({ isByFile }: IndexQuery, order: "asc" | "desc"): readonly object[] {
+  return [...(isByFile ? [{ first_file: { order, missing: 0, unmapped_type: "long" } }] : []), { doc: order }];
 }
 
 async function shownMatches(session: SearchSession, query: IndexQuery, matching: Query): Promise<Query> {
@@ -72,6 +77,7 @@ async function shownMatches(session: SearchSession, query: IndexQuery, matching:
 /** The documents of a part that arrived first among the matches of their pages. So the caller's limits count pages. */
 async function firstOfPages(
   session: SearchSession,
+  query: IndexQuery,
   part: readonly ListedFields[],
   matching: Query,
 ): Promise<readonly ListedFields[]> {
@@ -79,11 +85,11 @@ async function firstOfPages(
     query: all([matching, { terms: { page: part.flatMap(({ page }) => page) } }]),
     size: LISTED,
     collapse: { field: "page" },
-    sort: ["doc"],
+    sort: byArrival(query, "asc"),
     _source: false,
     ...session.timeout,
   });
-  const first = new Set(hits.hits.map(({ sort }) => sort[0]));
+  const first = new Set(hits.hits.map(({ sort }) => sort.at(-1)));
   return part.filter(({ doc }) => first.has(doc[0]));
 }
 

@@ -146,6 +146,7 @@ export class Searcher {
     const words = matchingWords(query, { languages: overview.allLanguages, hasStemOnly: overview.hasStemOnly });
     return {
       ...(await listMatches(session, query, { words, after, hasRepeats: overview.hasRepeats })),
+      ...(overview.seesStemOnly && { isUpgrading: true }),
       ...inexactness(query, overview),
     };
   }

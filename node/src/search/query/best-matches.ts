@@ -252,7 +252,10 @@ function textsOfPages(matches: Uint32Array, pages: ReadonlyMap<number, unknown>,
 /** @param docs - all matches, highest id first */
 export function bestMatches(docs: Uint32Array, units: readonly Unit[], options: TopOptions): BestMatches {
   return withScratchBytes(options.columns.maxDoc + 1, (lend) => {
-    const scorer = new MatchScorer(emptyImpacts(units, lend), options);
+    const scorer = new MatchScorer(
+      emptyImpacts(units, () => lend(options.columns.usedRanges)),
+      options,
+    );
     const step = Math.min(MAX_DOCS_PER_BATCH, Math.ceil(IMPACTS_PER_BATCH / Math.max(1, units.length)));
     let from = 0;
     for (; from < docs.length && (from === 0 || !options.isLate()); from += step) {
@@ -263,9 +266,9 @@ export function bestMatches(docs: Uint32Array, units: readonly Unit[], options: 
 }
 
 /** A few documents with their impacts, in the same order. */
-export function withImpacts(docs: readonly number[], units: readonly Unit[], maxDoc: number): ScoredDocument[] {
-  return withScratchBytes(maxDoc + 1, (lend) => {
-    const unitsImpacts = emptyImpacts(units, lend);
+export function withImpacts(docs: readonly number[], units: readonly Unit[], columns: DocColumns): ScoredDocument[] {
+  return withScratchBytes(columns.maxDoc + 1, (lend) => {
+    const unitsImpacts = emptyImpacts(units, () => lend(columns.usedRanges));
     const wanted = Uint32Array.from(docs).sort().reverse();
     for (const unitImpacts of unitsImpacts) readImpacts(unitImpacts, wanted);
     return docs.map((doc) => scored(doc, unitsImpacts));

@@ -4,6 +4,7 @@
  */
 
 import { yearOf } from "../index/year-unit.ts";
+import type { MoveColumn } from "./used-ranges.ts";
 
 const FIRST_CAPACITY = 4096;
 
@@ -32,9 +33,21 @@ export class CaptureYears {
     for (let at = 0; at < length; at += 1) this.#times[start + 1 + at] = spans[from + at] ?? 0;
   }
 
-  /** @param docs - the number of ids that it must be able to hold */
-  grow(docs: number): void {
-    this.#starts = grown(this.#starts, new Uint32Array(docs));
+  /** Leaves the entries of removed documents behind. @param pages - by document; 0 = it was removed */
+  move(moved: MoveColumn, pages: Uint32Array): void {
+    const times = this.#times;
+    const starts = moved(this.#starts);
+    const end = Math.min(pages.length, this.#starts.length);
+    this.#starts = starts;
+    if (this.#used === 1) return;
+    this.#times = new Float64Array(times.length);
+    this.#used = 1;
+    for (let doc = 0; doc < end; doc += 1) {
+      const start = starts[doc] ?? 0;
+      if (start === 0) continue;
+      starts[doc] = 0;
+      if (pages[doc] !== 0) this.set(doc, times, start + 1, times[start] ?? 0);
+    }
   }
 
   /** The last capture up to a time; 0 = none. `undefined` if only the list of all captures can tell. */

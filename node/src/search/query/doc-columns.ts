@@ -1,6 +1,6 @@
 /**
  * The document attributes that filters and facets need, in typed arrays in memory. Counting a facet over 50,000 matches
- * takes a millisecond this way, instead of 50,000 database look-ups. A document takes about 32 bytes. The arrays are
+ * takes a millisecond this way, instead of 50,000 database look-ups. A document takes about 36 bytes. The arrays are
  * kept current by following `rev`.
  */
 
@@ -10,7 +10,6 @@ import {
   type AttributeBlock,
   AttributeReader,
   FIELD,
-  FIELDS,
   type KindValues,
   openBlockOf,
 } from "../index/attribute-blocks.ts";
@@ -22,6 +21,7 @@ import { CaptureYears, grown, YearSets } from "./capture-years.ts";
 import { addDoc, grownSet, removeDoc } from "./doc-sets.ts";
 import { LowHashes } from "./low-hashes.ts";
 import { classFactor } from "./ranking.ts";
+import { columnMover, type IdRange, idsIn, usedRangesOf } from "./used-ranges.ts";
 
 /** Maps strings to small numbers; 0 = none. */
 export class Dictionary {
@@ -86,6 +86,9 @@ const NO_KIND: Kind = {
 };
 /** More changes are loaded by blocks. Reading this many rows takes about 0.2 s. */
 const MAX_FOLLOWED_REVS = 16 * BLOCK_DOCS;
+/** The arrays are moved when this share of the documents has been removed, which frees their memory. */
+const MAX_REMOVED_SHARE = 1 / 16;
+const MIN_REMOVED_DOCS = 4 * BLOCK_DOCS;
 /** A page that has reached this many texts is no longer counted. */
 const MANY_TEXTS = 255;
 
@@ -122,6 +125,10 @@ export class DocColumns {
   readonly lowTies = new LowHashes(0);
   /** The documents that have not been removed. */
   present = grownSet(new Int32Array(), 0);
+  /** Arrays by document id should be written only in these ranges. */
+  usedRanges: readonly IdRange[] = [];
+  /** The number of ids without a document when the arrays were loaded or moved. They take no memory. */
+  #freedIds = 0;
   readonly #kindIds = new Dictionary();
   /** Counted from the bases of the document's kind. */
   #first = new Uint32Array();
@@ -140,6 +147,11 @@ export class DocColumns {
 
   get maxPage(): number {
     return this.#maxPage;
+  }
+
+  /** The number of ids in {@link usedRanges}. */
+  get usedIds(): number {
+    return idsIn(this.usedRanges);
   }
 
   /** Whether a page is known to have only one document: its text has never changed. */
@@ -178,11 +190,16 @@ export class DocColumns {
   /** Loads what the writer committed since the last call. */
   refresh(database: DatabaseSync): void {
     const reader = new AttributeReader(database);
-    if (this.#rev === 0) this.#loadBlocks(database, reader);
+    if (this.#rev === 0) {
+      this.#loadBlocks(database, reader);
+      this.#freedIds = this.maxDoc - this.count;
+    }
     consistently(database, () => {
       if (lastRevOf(database) - this.#rev > MAX_FOLLOWED_REVS) this.#loadBlocks(database, reader);
       else this.#follow(database, reader);
     });
+    this.#freeRemoved();
+    this.usedRanges = usedRangesOf(this.present, this.maxDoc);
     const docs = new Map<number, number>();
     for (const { language, count } of this.kinds)
       if (language !== 0) docs.set(language, (docs.get(language) ?? 0) + count);
@@ -212,6 +229,8 @@ export class DocColumns {
           this.#replace(block * BLOCK_DOCS, Math.min(known + 1, (block + 1) * BLOCK_DOCS), whole);
         if (changed !== undefined) this.#take(changed);
       });
+      // Without searches during an upgrade, all documents are replaced at once. The old ones make room for the new.
+      if (known > 0 && block === Math.floor(known / BLOCK_DOCS)) this.#freeRemoved();
     }
     this.#rev = rev;
   }
@@ -221,11 +240,11 @@ export class DocColumns {
     this.#take(block);
   }
 
-  #take({ hosts, kinds, numbers, spans }: AttributeBlock): void {
+  #take({ hosts, kinds, numbers, spans, fields }: AttributeBlock): void {
     const hostIds = Uint32Array.from(hosts, (name) => this.hosts.id(name));
     const kindIds = Uint32Array.from(kinds, (key) => this.#kindId(key));
     const number = (at: number): number => numbers[at] ?? 0;
-    for (let at = 0, span = 0; at < numbers.length; at += FIELDS) {
+    for (let at = 0, span = 0; at < numbers.length; at += fields) {
       const id = number(at + FIELD.id);
       const small = number(at + FIELD.small);
       this.#add(id, number(at + FIELD.page), kindIds[number(at + FIELD.kind)] ?? 0);
@@ -238,7 +257,7 @@ export class DocColumns {
       this.titleWords[id] = small >>> 8;
       this.years.set(id, spans, span, small >>> 16);
       span += 2 * (small >>> 16);
-      if (number(at + FIELD.arrival) !== 0) this.arrivals.set(id, number(at + FIELD.arrival));
+      this.arrivals.set(id, number(at + FIELD.arrival), fields > FIELD.file ? number(at + FIELD.file) : 0);
     }
   }
 
@@ -262,9 +281,9 @@ export class DocColumns {
   }
 
   #add(id: number, page: number, kind: number): void {
+    if (id >= this.page.length) this.#reserve(id);
     if (id <= this.maxDoc) this.#drop(id);
     else this.maxDoc = id;
-    if (id >= this.page.length) this.#reserve(id);
     if (page >= this.#texts.length) this.#texts = grown(this.#texts, new Uint8Array(2 * page));
     this.#maxPage = Math.max(this.#maxPage, page);
     this.page[id] = page;
@@ -299,16 +318,29 @@ export class DocColumns {
   #reserve(id: number): void {
     if (id < this.page.length) return;
     const size = 2 * id + BLOCK_DOCS;
-    this.page = grown(this.page, new Uint32Array(size));
-    this.host = grown(this.host, new Uint32Array(size));
-    this.#first = grown(this.#first, new Uint32Array(size));
-    this.#last = grown(this.#last, new Uint32Array(size));
-    this.kind = grown(this.kind, new Uint32Array(size));
-    this.depth = grown(this.depth, new Uint8Array(size));
-    this.titleWords = grown(this.titleWords, new Uint8Array(size));
-    this.tie = grown(this.tie, new Uint32Array(size));
-    this.years.grow(size);
+    this.#move(size);
     this.lowTies.grow(size);
     this.present = grownSet(this.present, size);
+  }
+
+  #freeRemoved(): void {
+    const removed = this.maxDoc - this.count - this.#freedIds;
+    if (removed >= Math.max(MIN_REMOVED_DOCS, MAX_REMOVED_SHARE * this.count)) this.#move(this.page.length);
+  }
+
+  /** Replaces the arrays with new ones of this length, in which only the used ranges take memory. */
+  #move(size: number): void {
+    const moved = columnMover(usedRangesOf(this.present, this.maxDoc), size);
+    this.page = moved(this.page);
+    this.host = moved(this.host);
+    this.#first = moved(this.#first);
+    this.#last = moved(this.#last);
+    this.kind = moved(this.kind);
+    this.depth = moved(this.depth);
+    this.titleWords = moved(this.titleWords);
+    this.tie = moved(this.tie);
+    this.years.move(moved, this.page);
+    this.arrivals.move(moved);
+    this.#freedIds = this.maxDoc - this.count;
   }
 }

@@ -33,6 +33,11 @@ export interface IndexQuery extends ParsedQuery {
   readonly isFirstPerPage?: boolean;
   /** With `isFirstPerPage`: no page is in two parts of the list, whose order then does not matter. */
   readonly isByPage?: boolean;
+  /**
+   * With `isFirstPerPage`: documents arrive with their first file (`first-file.ts`), not when they are indexed. A page can
+   * then be in two parts of the list, because an earlier file was indexed in between.
+   */
+  readonly isByFile?: boolean;
 }
 
 /** A matching document in ranking order. */
@@ -180,7 +185,9 @@ export interface ListPosition {
   /** Identifies the index, because another one numbers its documents differently. */
   readonly index: string;
   readonly level: Level;
-  /** The arrival of the last document that was listed, or its page if OpenSearch lists by page. */
+  /** The first file of the last document that was listed; 0 unless the list is by file. */
+  readonly file: number;
+  /** The arrival of that document, or its page if OpenSearch lists by page. */
   readonly doc: number;
 }
 
@@ -195,6 +202,8 @@ export interface MatchList {
   readonly isPrefixCut?: boolean;
   /** As in {@link CandidateResult}. */
   readonly isInexact?: boolean;
+  /** Some visible documents have only stems, so they may match other queries later. */
+  readonly isUpgrading?: boolean;
 }
 
 export const BROKEN_LIST: MatchList = { matches: [], next: undefined, isCut: true };

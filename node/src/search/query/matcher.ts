@@ -237,15 +237,20 @@ export class Matcher {
       const { tried, leftOut, isPrefixCut } = this.#find(query, visibility, isLate);
       const { level, docs: all } = tried.at(-1) ?? NO_MATCHES;
       const { arrivals } = this.columns;
-      const docs = listedOf(query, arrivals.sorted(all), this.columns, visibility);
+      const fileOf = (doc: number): number => (query.isByFile === true ? arrivals.fileOf(doc) : 0);
+      const docs = listedOf(query, all, this.columns, visibility);
       if (after !== undefined && (after.index !== index || after.level !== level)) return BROKEN_LIST;
-      const rest = after === undefined ? docs : docs.filter((doc) => arrivals.of(doc) < after.doc);
+      const rest =
+        after === undefined
+          ? docs
+          : docs.filter((doc) => (fileOf(doc) - after.file || arrivals.of(doc) - after.doc) < 0);
       const { matches, last } = this.#part(query, rest, visibility);
       return {
         matches,
-        next: last === undefined ? undefined : { index, level, doc: arrivals.of(last) },
+        next: last === undefined ? undefined : { index, level, file: fileOf(last), doc: arrivals.of(last) },
         isCut: isCut || leftOut.length > 0,
         isPrefixCut,
+        ...(this.#seesStemOnly(query) && { isUpgrading: true }),
         ...this.#exactness(query),
       };
     });
@@ -338,7 +343,7 @@ export class Matcher {
       languages: stemLanguagesOf(query, this.columns.commonLanguages(QUERY_LANGUAGES)),
       lastStemOnlyDoc: this.#lastStemOnlyDoc,
       columns: this.columns,
-      documents: this.columns.maxDoc,
+      documents: this.columns.usedIds,
       seen: this.#seen(query),
       isLate,
       budgetBytes: this.#budgetBytes ?? queryBudgetBytes(this.columns.count),
@@ -514,7 +519,7 @@ function inDateOrder(selection: Selection, order: DateOrder, visibility: Visibil
   const first = firstByDate(docs, { order, limit, columns, compareTexts, timeAt: (at) => timeOf(docs[at] ?? 0) });
   const weights = weightsOf(ranking);
   return {
-    ranked: withImpacts(first, units, columns.maxDoc).map((hit) => roughly(hit, weights, columns)),
+    ranked: withImpacts(first, units, columns).map((hit) => roughly(hit, weights, columns)),
     rivals: [],
     rest: first.length < limit ? 0 : undefined,
   };
@@ -529,9 +534,11 @@ function levelsByDocument(tried: readonly Matches[]): ReadonlyMap<number, Level>
   return levels;
 }
 
-/** All documents, or the first of each page: by date, or else by arrival. @param docs - the last to arrive first */
-function listedOf(query: IndexQuery, docs: Uint32Array, { page, maxPage }: DocColumns, visibility: Visibility) {
+/** All documents, or the first of each page: by date, or else by arrival. The last to arrive comes first. */
+function listedOf(query: IndexQuery, all: Uint32Array, columns: DocColumns, visibility: Visibility) {
+  const { page, maxPage, arrivals } = columns;
   const { isFirstPerPage, order } = query;
+  const docs = query.isByFile === true ? arrivals.sortedByFile(all) : arrivals.sorted(all);
   if (isFirstPerPage !== true) return docs;
   const first = new Uint32Array(maxPage + 1);
   const placeOf = (doc: number): number => (order === "newest" ? -1 : 1) * visibility.timeOf(doc, order);

@@ -2,6 +2,7 @@
  * A pool of arrays with an entry for each document or page. A query needs several of them. With new ones for each query
  * the engine would stop for a full garbage collection every thirty queries.
  */
+import type { IdRange } from "./used-ranges.ts";
 
 /** Arrays that are kept for the next query. */
 const MAX_POOLED = 8;
@@ -9,20 +10,21 @@ const MAX_POOLED = 8;
 let free: Uint8Array[] = [];
 
 /**
- * @param size - bytes of each array, unless `lend` is given another number
- * @param work - may use the arrays from `lend` until it returns; they are filled with zeros
+ * @param size - bytes of each array
+ * @param work - may use the arrays from `lend` until it returns. They are filled with zeros, or only in the given ranges
  */
-export function withScratchBytes<T>(size: number, work: (lend: (bytes?: number) => Uint8Array) => T): T {
+export function withScratchBytes<T>(size: number, work: (lend: (used?: readonly IdRange[]) => Uint8Array) => T): T {
   const lent: Uint8Array[] = [];
-  const lend = (bytes = size) => {
+  const lend = (used: readonly IdRange[] = [[0, size]]) => {
     // If none is long enough, the index is -1: the longest one is replaced.
     const [kept] = free.splice(
-      free.findIndex(({ length }) => length >= bytes),
+      free.findIndex(({ length }) => length >= size),
       1,
     );
-    const whole = kept !== undefined && kept.length >= bytes ? kept : new Uint8Array(Math.ceil(bytes * 1.125));
+    const whole = kept !== undefined && kept.length >= size ? kept : new Uint8Array(Math.ceil(size * 1.125));
     lent.push(whole);
-    return whole.subarray(0, bytes).fill(0);
+    if (whole === kept) for (const [from, end] of used) whole.fill(0, from, end);
+    return whole.subarray(0, size);
   };
   try {
     return work(lend);
