@@ -1,12 +1,13 @@
 /** Release f827afeb indexes stems. The current version replaces each of its documents by one with written forms. */
 import { once } from "node:events";
 import { globSync } from "node:fs";
-import { rm, writeFile } from "node:fs/promises";
+import { readFile, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { json } from "node:stream/consumers";
+import { setTimeout as delay } from "node:timers/promises";
 import { expect, vi } from "vitest";
 import type { OpenSearchConfig } from "../../../node/src/contract/opensearch.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
@@ -130,7 +131,7 @@ export async function expectUpgradeToEnd(file: string): Promise<void> {
   expect(rowsOf(file, stemOnly)).toEqual([]);
 }
 
-async function startWebhook(cleanUp: AsyncDisposableStack, file: string): Promise<readonly string[]> {
+export async function startWebhook(cleanUp: AsyncDisposableStack, file: string): Promise<readonly string[]> {
   const notifications: string[] = [];
   const webhook = createServer((request, response) => {
     void json(request).then((body) => {
@@ -146,8 +147,9 @@ async function startWebhook(cleanUp: AsyncDisposableStack, file: string): Promis
 
 const WATCHES = { word: "ferries", prefix: "educat*", thai: "ห้อง" };
 
-async function feedOf(archive: NodeArchive): Promise<readonly string[] | null> {
-  const { text } = await archive.get("/_feed?q=ferries&collection=default");
+async function feedOf(archive: NodeArchive, q = "ferries"): Promise<readonly string[] | null> {
+  const { status, text } = await archive.get(`/_feed?q=${encodeURIComponent(q)}&collection=default`);
+  expect(status, text).toBe(200);
   // The id of the feed itself has the port in it.
   return text.slice(text.indexOf("<entry")).match(/<(id|updated)>[^<]*/g);
 }
@@ -198,6 +200,8 @@ export async function upgradeForms(newIndex?: () => OpenSearchConfig): Promise<v
       await sendNodeCommand(dataDir, "watch-add", { name, query, pauseMinutes: 0 });
     await checkWatches();
     feed = await feedOf(archive);
+    // Arrivals are compared with the upgrade in whole seconds.
+    await delay(1_000);
     expect(feed?.length).toBe(20);
   }
   for (const path of globSync(`blobs/**/${sha256Of(LOST)}`, { cwd: dataDir })) await rm(join(dataDir, path));
@@ -215,10 +219,14 @@ export async function upgradeForms(newIndex?: () => OpenSearchConfig): Promise<v
 
     await checkWatches();
     expect({ notifications, feed: await feedOf(archive) }).toEqual({ notifications: [], feed });
+    expect([await feedOf(archive, WATCHES.prefix), await feedOf(archive, WATCHES.thai)]).toEqual([null, null]);
     const later = gzipEach([record("later", `<p>${PROSE} Educational trips`)]);
     await store(archive, [later]);
     await checkWatches();
     expect(notifications).toEqual([expect.stringMatching(/^1 new page/), expect.stringMatching(/^1 new page/)]);
+    // One entry, with its id and date.
+    expect(await feedOf(archive, WATCHES.prefix)).toHaveLength(2);
+    expect(await readFile(join(dataDir, "journal.ndjson"), "utf8")).toContain('"upgrade-time"');
 
     for (const file of [LOST, later]) expect((await archive.withdraw(sha256Of(file))).status).toBe(204);
     await expect.poll(() => namesOf(archive, "keepers OR trips"), PATIENTLY).toBe("");

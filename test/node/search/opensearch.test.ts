@@ -13,6 +13,7 @@ import { fullTextVersionsCompliance } from "../../compliance/full-text-versions.
 import { fullTextWordsCompliance } from "../../compliance/full-text-words.ts";
 import { temporaryFullTextArchive } from "../../testkit/search/full-text-archive.ts";
 import { hasOpenSearch, type OpenSearchServer, startOpenSearch } from "../../testkit/servers/opensearch-server.ts";
+import { indexBacklogLate } from "./backlog-feeds.ts";
 import { upgradeClasses } from "./class-upgrade.ts";
 import { upgradeForms } from "./forms-upgrade.ts";
 import { failureCases } from "./opensearch/failures.ts";
@@ -52,6 +53,11 @@ for (const major of VERSIONS) {
     sameResultsCases(openSearch);
     referenceCases(openSearch);
     releasedIndexCases(openSearch);
+    test(
+      "files that are indexed late displace no newer page, and each page is reported once",
+      { timeout: 600_000 },
+      () => indexBacklogLate({ ...openSearch.newIndex(), embeddedIndex: "Delete" }),
+    );
     failureCases(openSearch);
     describe("long scenarios", { tags: "full" }, () => {
       migrationCases(openSearch);

@@ -156,6 +156,12 @@ export const EDIT_STATES: readonly EditState[] = [
   }),
   defineState({ kind: "watch", merge: removalWins, liveRestore: "settings", contents: "watches" }),
   defineState({
+    kind: "upgrade-time",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "when the [upgrade to written forms](indexed-text.md#the-upgrade-to-written-forms) began",
+  }),
+  defineState({
     kind: "secrets-version",
     merge: latestWins,
     liveRestore: "skipped",

@@ -74,6 +74,8 @@ export interface MatchedPages {
   readonly isCut: boolean;
   /** A prefix stands for more words than were searched for. Another attempt would find the same pages. */
   readonly isPrefixCut: boolean;
+  /** Some visible pages still lack written forms. */
+  readonly isUpgrading: boolean;
 }
 
 /** Reads only this archive, and only visible captures. Searches throw `SearchError`. */
@@ -86,8 +88,14 @@ export interface WatchService {
   changes(page: WatchedPage, selection: ChangeSelection, signal: AbortSignal): Promise<Findings>;
   /** The pages that have all words of the query, in parts. Those that arrived last come first. A page may be repeated. */
   matches(search: WatchedSearch, signal: AbortSignal): AsyncIterable<MatchedPages>;
-  /** See {@link Finding.availableAt}. */
-  availableAt(search: WatchedSearch, page: MatchedPage, signal: AbortSignal): Promise<string>;
+  /** Tests whether a page is among the first `limit` matches only because of the upgrade to written forms. */
+  oldPageTest(
+    search: WatchedSearch,
+    limit: number,
+    signal: AbortSignal,
+  ): Promise<(page: MatchedPage) => Promise<boolean>>;
+  /** Records when that upgrade began, if this start is the first to know. Only for the primary. */
+  storeUpgradeTime(signal: AbortSignal): Promise<void>;
   /** For a few dozen pages. Those that no longer match or are hidden by now are left out. */
   describe(search: WatchedSearch, pages: readonly MatchedPage[], signal: AbortSignal): Promise<readonly Finding[]>;
   /** The pages that began to match most recently, in the order of their arrival, last first. */

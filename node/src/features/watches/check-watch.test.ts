@@ -1,5 +1,4 @@
 import { join } from "node:path";
-import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import type { Finding, Findings, WatchService } from "../../archive/services/watch-service.ts";
@@ -82,7 +81,7 @@ test("a watch whose prefix stands for too many words keeps notifying, and names 
   const sent: string[] = [];
   const service: Pick<WatchService, "matches" | "describe"> = {
     async *matches() {
-      yield { pages, isCut: false, isPrefixCut: true };
+      yield { pages, isCut: false, isPrefixCut: true, isUpgrading: false };
     },
     describe: async () => [],
   };
@@ -102,53 +101,41 @@ test("a watch whose prefix stands for too many words keeps notifying, and names 
   expect(sent).toEqual([expect.stringMatching(/^1 new page matches .*Only the most frequent words/)]);
 });
 
-test.each([
-  ["fern", [2012, 2013]],
-  ["fer*", [2013]],
-  ['fern -"moss"', [2013]],
-  ["ספר", [2013]],
-])("after the upgrade to written forms, a watch of %s reports the pages of %j", async (query, expected) => {
+test("a watch passes over what only the upgrade reveals, until it has seen all pages with written forms", async () => {
   await using folder = await tempDir("watches");
-  const file = join(folder.path, "watches.db");
-  {
-    using released = new WatchStore(file);
-    const round = released.beginRound("town", "subject", ["mail"]);
-    round.note([captureOf(2011, true).key]);
-    round.start();
-  }
-  using database = new DatabaseSync(file);
-  database.exec("DROP TABLE upgrades");
-  let nowMs = Date.UTC(2012, 6);
-  using store = new WatchStore(file, () => nowMs);
-  // The release has found 2011, but not 2010, and had not checked 2012 yet.
-  const years = [2013, 2012, 2011, 2010];
+  using store = new WatchStore(join(folder.path, "watches.db"));
+  const years: number[] = [];
   const reported: number[] = [];
-  const service: Pick<WatchService, "matches" | "availableAt" | "describe"> = {
+  let isUpgrading = true;
+  const service: Pick<WatchService, "matches" | "oldPageTest" | "describe"> = {
     async *matches() {
       const pages = years.map((year) => ({ ...captureOf(year, true), urlkey: "", digest: "" }));
-      yield { pages, isCut: false, isPrefixCut: false };
+      yield { pages, isCut: false, isPrefixCut: false, isUpgrading };
     },
-    availableAt: async (_search, { key }) => `${key.slice(0, 4)}-01-01T00:00:00Z`,
+    oldPageTest: async () => async (page) => page.key < "2012",
     describe: async (_search, pages) => {
       reported.push(...pages.map(({ key }) => Number(key.slice(0, 4))));
       return [];
     },
   };
-  const check = async () => {
+  const checkWith = async (added: readonly number[], hasPendingText = false) => {
+    years.push(...added);
     await checkWatch({
-      watch: { name: "town", query, pauseMinutes: 0 },
+      watch: { name: "town", query: "fer*", pauseMinutes: 0 },
       round: store.beginRound("town", "subject", ["mail"]),
       channels: [{ id: "mail", send: async () => true }],
       service,
       access: { allReadable: () => [{ name: "town" }], isPublic: () => true },
-      nowMs: () => nowMs,
+      hasPendingText,
+      nowMs: () => 0,
       signal: new AbortController().signal,
     } as unknown as Check);
-    return reported.splice(0).toSorted((a, b) => a - b);
+    return reported.splice(0);
   };
-  expect(await check()).toEqual(expected);
-  // Long after the upgrade, a rule no longer hides an old page.
-  nowMs = Date.UTC(2013, 6);
-  years.push(2009);
-  expect(await check()).toEqual([2009]);
+  // The watch is added during the upgrade.
+  expect([await checkWith([2001]), await checkWith([2002, 2012])]).toEqual([[], [2012]]);
+  isUpgrading = false;
+  expect([await checkWith([2003], true), await checkWith([2004])]).toEqual([[], []]);
+  // A rule no longer hides an old page.
+  expect(await checkWith([2005])).toEqual([2005]);
 });

@@ -3,11 +3,10 @@
  * waits is looked up again by each check, so a capture that is hidden in the meantime is never reported.
  */
 import type { AccessPolicy } from "../../archive/access.ts";
-import type { MatchedPage, WatchedItem, WatchService } from "../../archive/services/watch-service.ts";
+import type { MatchedPage, WatchedItem, WatchedSearch, WatchService } from "../../archive/services/watch-service.ts";
 import { DEFAULT_PAUSE_MINUTES, type WatchEntry } from "../../contract/settings/watches.ts";
 import type { SentNotice } from "../notifications/notices.ts";
 import type { NamedChannel } from "../notifications/notifications.ts";
-import { oldPageFinder } from "./upgrade-matches.ts";
 import { changeNotice, matchNotice, NAMED_PAGES } from "./watch-notice.ts";
 import type { Round } from "./watch-store.ts";
 
@@ -17,6 +16,8 @@ export interface Check {
   readonly channels: readonly NamedChannel[];
   readonly service: WatchService;
   readonly access: Pick<AccessPolicy, "allReadable" | "isPublic">;
+  /** Whether the watched collections have files whose text is not indexed yet. */
+  readonly hasPendingText: boolean;
   readonly nowMs: () => number;
   readonly signal: AbortSignal;
 }
@@ -41,6 +42,11 @@ const TEXTS_MS = 60_000;
  * found together with it were there before.
  */
 const ANY_STATUS = "any status";
+/**
+ * An item of a watch of a search that has seen all pages with their written forms. An old page that it finds later was
+ * revealed by a changed rule, and is news.
+ */
+const UPGRADED = "upgraded";
 export const RETRY_MS = 5 * 60_000;
 
 export function watchedCollections({ collections }: WatchEntry, access: Check["access"]): readonly string[] {
@@ -77,21 +83,25 @@ function pageSubject({ watch, round, service, access, signal }: Check, url: stri
   };
 }
 
-function searchSubject({ watch, round, service, access, signal }: Check, q: string): Subject<MatchedPage> {
+function searchSubject(check: Check, q: string): Subject<MatchedPage> {
+  const { watch, round, service, access, signal } = check;
   const search = { q, collections: watchedCollections(watch, access), from: undefined, to: undefined };
   const isPublic = ({ collection }: WatchedItem) => access.isPublic({ collections: [collection] });
-  const noteOldPages = oldPageFinder(round, q, (page) => service.availableAt(search, page, signal));
   let count = 0;
   let hasCutPrefix = false;
   async function* parts() {
-    for await (const { pages, isCut, isPrefixCut } of service.matches(search, signal)) {
+    const noteOldPages = await oldPageFinder(check, search);
+    let isUpgraded = !check.hasPendingText;
+    for await (const { pages, isCut, isPrefixCut, isUpgrading } of service.matches(search, signal)) {
       if (isCut) throw new Error("the search did not find all of its matches; if this persists, narrow it");
       hasCutPrefix ||= isPrefixCut;
+      isUpgraded &&= !isUpgrading;
       await noteOldPages(pages);
       yield pages;
       count += pages.length;
-      if (count >= MAX_MATCHES) return;
+      if (count >= MAX_MATCHES) break;
     }
+    if (isUpgraded) round.note([UPGRADED]);
   }
   return {
     parts: parts(),
@@ -100,6 +110,20 @@ function searchSubject({ watch, round, service, access, signal }: Check, q: stri
       const checked = count >= MAX_MATCHES ? MAX_MATCHES : undefined;
       return matchNotice(watch.name, pages.length, quoted.filter(isPublic), { checked, hasCutPrefix });
     },
+  };
+}
+
+/** @returns a function that notes the pages which only the upgrade to written forms reveals, so that nobody hears of them */
+async function oldPageFinder(
+  { round, service, signal }: Check,
+  search: WatchedSearch,
+): Promise<(pages: readonly MatchedPage[]) => Promise<void>> {
+  if (!round.isStarted || round.has(UPGRADED)) return async () => {};
+  const isOld = await service.oldPageTest(search, MAX_MATCHES, signal);
+  return async (pages) => {
+    const old: string[] = [];
+    for (const page of pages) if (!round.has(page.key) && (await isOld(page))) old.push(page.key);
+    if (old.length > 0) round.noteAsOld(old);
   };
 }
 

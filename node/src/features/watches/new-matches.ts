@@ -1,4 +1,4 @@
-/** Finds the pages that match a search in the order in which the index got them, whatever the dates of their captures. */
+/** Finds the pages that match a search in the order in which the archive got them, whatever the dates of their captures. */
 import type { ParsedQuery, SearchHit } from "../../archive/archive.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import type {
@@ -14,6 +14,7 @@ import { parseQuery } from "../../search/query-parser.ts";
 import { gapAt } from "../../search/syntax/year-gaps.ts";
 import { historyOf, versionsOf } from "./page-history.ts";
 import type { HeldCapture, WatchParts } from "./parts.ts";
+import { type IsOldPage, upgradeGuard } from "./upgrade-matches.ts";
 
 const NEWEST = 50;
 /** Matches that are read to find them. */
@@ -33,14 +34,15 @@ export async function* matchedPages(
   { matches }: WatchParts,
   search: WatchedSearch,
   signal: AbortSignal,
+  parsed = strictQuery(search),
 ): AsyncGenerator<MatchedPages, void> {
-  for await (const part of matches({ ...search, parsed: strictQuery(search), isFirstPerPage: true }, signal)) {
+  for await (const part of matches({ ...search, parsed, isFirstPerPage: true, isByFile: true }, signal)) {
     const pages = part.matches.map(({ since, ...match }) => ({
       ...match,
       key: keyOf(match.collection, match.urlkey),
       timestamp: timestampText(since ?? match.timestamp),
     }));
-    yield { pages, isCut: part.isCut, isPrefixCut: part.isPrefixCut === true };
+    yield { pages, isCut: part.isCut, isPrefixCut: part.isPrefixCut === true, isUpgrading: part.isUpgrading === true };
   }
 }
 
@@ -58,9 +60,36 @@ export async function newMatches(parts: WatchParts, search: WatchedSearch, signa
     if (read >= MIN_READ) break;
   }
   const newest = [...byKey.values()].slice(0, NEWEST);
-  const findings = await describeMatches(parts, search, newest, signal);
-  const hasOlder = byKey.size > NEWEST || read >= MIN_READ;
-  return { findings, isComplete: isComplete && findings.length === newest.length, hasOlder, isPending: false };
+  const described = await describeMatches(parts, search, newest, signal);
+  const isOld = await guardOf(parts, search, NEWEST, signal);
+  const findings: Finding[] = [];
+  for (const finding of described) if (!(await isOld?.(finding.key, finding.availableAt))) findings.push(finding);
+  const hasOlder = byKey.size > NEWEST || read >= MIN_READ || findings.length < described.length;
+  return { findings, isComplete: isComplete && described.length === newest.length, hasOlder, isPending: false };
+}
+
+/** `undefined` if the archive has always had written forms. */
+async function guardOf(
+  parts: WatchParts,
+  search: WatchedSearch,
+  limit: number,
+  signal: AbortSignal,
+): Promise<IsOldPage | undefined> {
+  const upgradedMs = await parts.upgradeTime.ms(signal);
+  if (upgradedMs === undefined) return undefined;
+  const matchesOf = (query: ParsedQuery) => matchedPages(parts, search, signal, query);
+  return upgradeGuard(upgradedMs, { q: search.q, query: strictQuery(search), limit, matchesOf });
+}
+
+export async function oldPageTest(
+  parts: WatchParts,
+  search: WatchedSearch,
+  limit: number,
+  signal: AbortSignal,
+): Promise<(page: MatchedPage) => Promise<boolean>> {
+  const isOld = await guardOf(parts, search, limit, signal);
+  const period = strictQuery(search);
+  return async (page) => isOld?.(page.key, (await timesOf(parts, page, period, signal)).availableAt) ?? false;
 }
 
 export async function describeMatches(
@@ -80,15 +109,6 @@ export async function describeMatches(
     findings.push({ kind: "match", key, collection, url, title: hit.title, snippet: hit.snippet, ...times });
   }
   return findings;
-}
-
-export async function availableAtOf(
-  parts: WatchParts,
-  search: WatchedSearch,
-  page: MatchedPage,
-  signal: AbortSignal,
-): Promise<string> {
-  return (await timesOf(parts, page, strictQuery(search), signal)).availableAt;
 }
 
 const hitKey = ({ collection, url }: Pick<SearchHit, "collection" | "url">): string => keyOf(collection, surt(url));

@@ -3,6 +3,7 @@ import type { ArchiveServices } from "../../archive/archive.ts";
 import type { AccessScope } from "../../archive/catalog/access.ts";
 import type { CaptureReader, StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import type { MatchListing } from "../../search/match-listing.ts";
+import type { UpgradeTime } from "./upgrade-time.ts";
 
 export type HeldCapture = StoredCapture & { readonly collection: string };
 
@@ -10,6 +11,7 @@ export interface WatchParts extends Pick<ArchiveServices, "search" | "captures" 
   readonly index: CaptureReader;
   readonly scopeOf: (collection: string) => AccessScope | undefined;
   readonly matches: MatchListing;
+  readonly upgradeTime: Pick<UpgradeTime, "ms" | "store">;
   readonly monotonicMs: () => number;
   /** When readers could first see a capture, RFC 3339. */
   readonly availableAt: (

@@ -1,41 +1,40 @@
 /**
- * Keeps a watch of a search from reporting old pages that match only since the upgrade to written forms. Pages that the
- * earlier version had not checked yet are still reported, unless they cannot be told from the others.
+ * Recognises the old pages that feeds and watches find only because of the upgrade to written forms. A query can match more
+ * pages now. It can also match fewer, which makes room for older ones in a limited list. So a page from before the
+ * upgrade counts only if the earlier version would list it too.
  */
-import type { MatchedPage } from "../../archive/services/watch-service.ts";
-import { parseQuery } from "../../search/query-parser.ts";
-import type { Round } from "./watch-store.ts";
+import type { ParsedQuery } from "../../archive/archive.ts";
+import type { MatchedPages } from "../../archive/services/watch-service.ts";
+import { matchedByStems } from "../../search/syntax/query-clauses.ts";
 
-/** Hebrew words now match with prefixes, and PDFs in these scripts keep their marks. */
-const SCRIPTS_WITH_MORE_MATCHES = /[\u0590-\u109f\u1780-\u17ff]/;
+/** PDFs in these scripts are read differently now, so the index cannot tell what the earlier version found. */
+const SCRIPTS_WITH_MARKS = /[\u0590-\u109f\u1780-\u17ff]/;
 
-/** Prefixes match more than they did, and exclusions remove less. */
-function mayMatchMore(q: string): boolean {
-  const { groups, excluded, condition } = parseQuery(q);
-  const hasPrefix = groups.flat().some(({ kind }) => kind === "prefix");
-  return hasPrefix || excluded.length > 0 || condition !== undefined || SCRIPTS_WITH_MORE_MATCHES.test(q);
+interface GuardedList {
+  readonly q: string;
+  readonly query: ParsedQuery;
+  /** The number of pages that the feed or watch covers. */
+  readonly limit: number;
+  readonly matchesOf: (query: ParsedQuery) => AsyncIterable<MatchedPages>;
 }
 
-/**
- * @param availableAt - when readers could first see a page, RFC 3339
- * @returns a function that notes the old pages among the next matches, which come in the order of `WatchService.matches`
- */
-export function oldPageFinder(
-  { upgrade, roundsOf, noteAsOld }: Round,
-  q: string,
-  availableAt: (page: MatchedPage) => Promise<string>,
-): (pages: readonly MatchedPage[]) => Promise<void> {
-  if (upgrade === undefined) return async () => {};
-  let mayBeOld = mayMatchMore(q);
-  return async (pages) => {
-    const rounds = roundsOf(pages.map(({ key }) => key));
-    const old: string[] = [];
-    for (const [at, page] of pages.entries()) {
-      const round = rounds[at];
-      // The earlier version has checked all pages that arrived before one that it found.
-      mayBeOld ||= round !== undefined && round <= upgrade.lastRound;
-      if (round === undefined && mayBeOld && Date.parse(await availableAt(page)) < upgrade.atMs) old.push(page.key);
-    }
-    if (old.length > 0) noteAsOld(old);
+/** @param availableAt - when readers could first see the page, RFC 3339 */
+export type IsOldPage = (key: string, availableAt: string) => Promise<boolean>;
+
+export function upgradeGuard(upgradedMs: number, list: GuardedList): IsOldPage {
+  let earlier: Promise<ReadonlySet<string>> | undefined;
+  return async (key, availableAt) => {
+    if (Date.parse(availableAt) >= upgradedMs) return false;
+    earlier ??= listedByStems(list);
+    return !(await earlier).has(key);
   };
+}
+
+async function listedByStems({ q, query, limit, matchesOf }: GuardedList): Promise<ReadonlySet<string>> {
+  const keys = new Set<string>();
+  if (SCRIPTS_WITH_MARKS.test(q)) return keys;
+  for await (const { pages } of matchesOf(matchedByStems(query))) {
+    for (const { key } of pages) if (keys.add(key).size >= limit) return keys;
+  }
+  return keys;
 }

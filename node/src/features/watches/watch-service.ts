@@ -4,7 +4,7 @@ import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { WatchService } from "../../archive/services/watch-service.ts";
 import type { SettingsView } from "../../archive/settings/settings.ts";
 import { epochSecondsOf } from "../../contract/timestamp.ts";
-import { availableAtOf, describeMatches, matchedPages, newMatches } from "./new-matches.ts";
+import { describeMatches, matchedPages, newMatches, oldPageTest } from "./new-matches.ts";
 import { PageChangeReader } from "./page-changes.ts";
 import type { WatchParts } from "./parts.ts";
 
@@ -30,7 +30,8 @@ export function createWatchService(given: Given): WatchService {
     captures: (...page) => pages.captures(...page),
     changes: (...page) => pages.changes(...page),
     matches: (...search) => matchedPages(parts, ...search),
-    availableAt: (...match) => availableAtOf(parts, ...match),
+    oldPageTest: (...search) => oldPageTest(parts, ...search),
+    storeUpgradeTime: (signal) => given.upgradeTime.store(signal),
     describe: (...search) => describeMatches(parts, ...search),
     newMatches: (...search) => newMatches(parts, ...search),
   };

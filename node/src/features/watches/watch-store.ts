@@ -6,7 +6,6 @@
 import { hash } from "node:crypto";
 import type { DatabaseSync } from "node:sqlite";
 import { inTransaction, openForWriting, prepared } from "../../archive/storage/database.ts";
-import { DAY_MS } from "../../contract/time-units.ts";
 
 const MIGRATIONS = [
   `CREATE TABLE watches (id INTEGER PRIMARY KEY AUTOINCREMENT, name TEXT NOT NULL UNIQUE, subject TEXT NOT NULL,
@@ -17,12 +16,6 @@ const MIGRATIONS = [
      round INTEGER NOT NULL, sent_ms INTEGER, PRIMARY KEY (watch, name)) WITHOUT ROWID`,
 ];
 const HASH_BYTES = 12;
-
-/** The watches that a version without written forms has checked. It is no migration, so that version can still use the file. */
-const UPGRADES = `CREATE TABLE upgrades (watch INTEGER PRIMARY KEY REFERENCES watches ON DELETE CASCADE,
-  last_round INTEGER NOT NULL, at_ms INTEGER NOT NULL)`;
-/** Leaves time to upgrade a large index. Afterwards, an old page that a changed rule reveals is news again. */
-const UPGRADE_MS = 90 * DAY_MS;
 
 export interface ChannelPosition {
   readonly round: number;
@@ -37,10 +30,7 @@ export interface Round {
   readonly channels: ReadonlyMap<string, ChannelPosition>;
   /** Remembers items. @returns the round that first found each */
   readonly note: (keys: readonly string[]) => readonly number[];
-  /** Set for some time after the upgrade to written forms, with the last round before it. `atMs` is a whole second. */
-  readonly upgrade: { readonly lastRound: number; readonly atMs: number } | undefined;
-  /** The round that first found each item, if any has. */
-  readonly roundsOf: (keys: readonly string[]) => readonly (number | undefined)[];
+  readonly has: (key: string) => boolean;
   /** Remembers items of which no channel is to hear. */
   readonly noteAsOld: (keys: readonly string[]) => void;
   /** Ends the first check: no channel hears of what it found. */
@@ -53,19 +43,11 @@ const itemOf = (key: string): Buffer => hash("sha256", key, "buffer").subarray(0
 
 export class WatchStore implements Disposable {
   readonly #database: DatabaseSync;
-  readonly #nowMs: () => number;
 
   /** @throws {StorageError} */
-  constructor(file: string, nowMs: () => number = Date.now) {
-    this.#nowMs = nowMs;
+  constructor(file: string) {
     this.#database = openForWriting(file, MIGRATIONS);
     this.#database.exec("PRAGMA foreign_keys = ON; PRAGMA cache_size = -2048");
-    if (this.#database.prepare("SELECT 1 FROM sqlite_master WHERE name = 'upgrades'").get() !== undefined) return;
-    inTransaction(this.#database, () => {
-      this.#database.exec(UPGRADES);
-      const atMs = Math.floor(nowMs() / 1_000) * 1_000;
-      this.#database.prepare("INSERT INTO upgrades SELECT id, round, ? FROM watches WHERE is_started = 1").run(atMs);
-    });
   }
 
   /**
@@ -83,10 +65,6 @@ export class WatchStore implements Disposable {
     });
     const find = sql("SELECT round FROM items WHERE watch = ? AND hash = ?");
     const add = sql("INSERT INTO items VALUES (?, ?, ?)");
-    const upgrade = sql("SELECT last_round, at_ms FROM upgrades WHERE watch = :watch AND at_ms > :sinceMs").get({
-      watch,
-      sinceMs: this.#nowMs() - UPGRADE_MS,
-    });
     const noteOne = (key: string, foundIn: number): number => {
       const item = itemOf(key);
       const known = find.get(watch, item)?.["round"];
@@ -97,8 +75,7 @@ export class WatchStore implements Disposable {
       isStarted,
       channels: new Map(rows.map((row) => [String(row["name"]), positionOf(row)])),
       note: (keys) => write(() => keys.map((key) => noteOne(key, round))),
-      upgrade: upgrade && { lastRound: Number(upgrade["last_round"]), atMs: Number(upgrade["at_ms"]) },
-      roundsOf: (keys) => keys.map((key) => find.get(watch, itemOf(key))?.["round"] as number | undefined),
+      has: (key) => find.get(watch, itemOf(key)) !== undefined,
       noteAsOld: (keys) => void write(() => keys.map((key) => noteOne(key, 0))),
       start: () =>
         write(() => {

@@ -49,6 +49,8 @@ export class Watcher implements Component, Watches {
   readonly #stopped = new AbortController();
   readonly #checking = new Semaphore();
   readonly #scheduler: Scheduler;
+  /** Runs until it has succeeded once. Feeds need the time too, so it does not depend on watches. */
+  readonly #storingUpgradeTime: Scheduler;
   readonly #last = new Map<string, LastCheck>();
   /** Opened on first use: most archives have no watches. */
   #store: WatchStore | undefined;
@@ -64,18 +66,28 @@ export class Watcher implements Component, Watches {
         return RETRY_MS;
       },
     });
+    this.#storingUpgradeTime = new Scheduler({
+      schedule: {},
+      run: async (signal) => void (await parts.services.watches.storeUpgradeTime(signal)),
+      onError: (err) => {
+        parts.logger.warn({ err }, "could not record the time of the upgrade for feeds and watches");
+        return POLL_MS;
+      },
+    });
   }
 
   async start(): Promise<void> {
     this.#unsubscribe = this.#parts.settings.onChange("watches", () => this.#scheduler.runNow());
-    this.#scheduler.runNow();
-    this.#scheduler.start();
+    for (const scheduler of [this.#storingUpgradeTime, this.#scheduler]) {
+      scheduler.runNow();
+      scheduler.start();
+    }
   }
 
   async stop(): Promise<void> {
     this.#unsubscribe?.();
     this.#stopped.abort();
-    await this.#scheduler.stop();
+    await Promise.all([this.#scheduler.stop(), this.#storingUpgradeTime.stop()]);
     using _permit = await this.#checking.acquire("", new AbortController().signal);
     this.#store?.[Symbol.dispose]();
   }
@@ -121,9 +133,11 @@ export class Watcher implements Component, Watches {
     const subject = JSON.stringify([watch.url, watch.query, watch.collections?.toSorted()]);
     const ids = channels.map(({ id }) => id);
     const round = this.#opened().beginRound(watch.name, subject, ids);
-    const checked = await checkWatch({ watch, round, channels, service: services.watches, access, nowMs, signal });
+    const hasPendingText = pending.length > 0;
+    const service = services.watches;
+    const checked = await checkWatch({ watch, round, channels, service, access, hasPendingText, nowMs, signal });
     const dueMs = Math.min(checked.retryMs ?? Number.POSITIVE_INFINITY, nowMs() + RECHECK_MS);
-    return { ...checked, sequence: pending.length === 0 ? sequence : undefined, checkedMs: nowMs(), dueMs };
+    return { ...checked, sequence: hasPendingText ? undefined : sequence, checkedMs: nowMs(), dueMs };
   }
 
   async #checkDue(signal: AbortSignal): Promise<number | undefined> {
@@ -150,7 +164,7 @@ export class Watcher implements Component, Watches {
   }
 
   #opened(): WatchStore {
-    this.#store ??= new WatchStore(this.#parts.file, this.#parts.nowMs);
+    this.#store ??= new WatchStore(this.#parts.file);
     return this.#store;
   }
 

@@ -53,7 +53,9 @@ import type { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.t
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import type { ContentReader } from "../../features/exports/content-reader.ts";
 import { createExportService } from "../../features/exports/export-service.ts";
+import { UpgradeTime } from "../../features/watches/upgrade-time.ts";
 import { createWatchService } from "../../features/watches/watch-service.ts";
+import { dataFiles } from "../../platform/config/data-files.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { PackageSigner } from "../../protocol/package-signature.ts";
@@ -108,6 +110,7 @@ type ScopeOf = (collection: string) => AccessScope | undefined;
 
 export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServices {
   const { index, fullText } = engines;
+  const files = dataFiles(engines.dataDir);
   const stored = storedFiles(engines);
   const blobs = blobQueries(engines);
   const ofCaptures = captureServices(engines, scopeOf);
@@ -187,6 +190,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
       ...{ index, scopeOf, captures: ofCaptures.captures, texts: engines.texts, settings: engines.settings },
       matches: fullText.matches,
       search: fullText.search,
+      upgradeTime: new UpgradeTime(engines.edits, [files.fullText, files.openSearch], Date.now()),
     }),
     captureRecords: createCaptureRecords({ index, integrity: engines.integrity, scopeOf }),
     exports: createExportService({
