@@ -62,7 +62,7 @@ function misbehave(text: string): void {
   }
 }
 
-function toCapture(listed: ListedCapture): SourceCapture {
+export function toCapture(listed: ListedCapture): SourceCapture {
   return {
     url: listed.url,
     urlkey: listedKey(listed.url),

@@ -41,6 +41,8 @@ import { SMALL_BYTES } from "./turns.ts";
 
 /** Work gives way after this time, and new blobs get as long. */
 const SLICE_MS = 2_000;
+/** The slice while little work waits, which is then usually done in its order. */
+const LONG_SLICE_MS = 10_000;
 /** Each interrupted blob holds the pages and documents that were read ahead in memory. */
 const MAX_INTERRUPTED = 3;
 /** A blob that is not small may interrupt one that is this many times larger. */
@@ -59,15 +61,21 @@ export interface FollowDeps extends BlobDeps, FailureDeps {
 interface Pass {
   readonly deps: FollowDeps;
   readonly signal: AbortSignal;
-  readonly pace: CommitSchedule;
   readonly away: AwaySources;
   /** The blobs that are being read. All but the last are interrupted. */
   readonly open: number[];
   carefulBlobs: number;
 }
 
+/** The ordinary work, or one interruption of it. */
+interface Lane {
+  readonly slices: Slices;
+  readonly pace: CommitSchedule;
+  readonly isUrgent: boolean;
+}
+
 function beginPass(deps: FollowDeps, signal: AbortSignal): Pass {
-  return { deps, signal, pace: new CommitSchedule(deps.nowMs), away: new Set(), open: [], carefulBlobs: 0 };
+  return { deps, signal, away: new Set(), open: [], carefulBlobs: 0 };
 }
 
 /**
@@ -78,6 +86,7 @@ export async function followBlobs(deps: FollowDeps, signal: AbortSignal): Promis
   const { writer, source, isOff = () => false } = deps;
   const pass = beginPass(deps, signal);
   const slices = new Slices(pass, 0);
+  const lane = { slices, pace: new CommitSchedule(deps.nowMs), isUrgent: false };
   for (let retried = 0; !signal.aborted; ) {
     await listNewBlobs(pass);
     if (source.isLoading?.() === true) {
@@ -85,10 +94,10 @@ export async function followBlobs(deps: FollowDeps, signal: AbortSignal): Promis
       break;
     }
     const turn = writer.turns.next(isOff);
-    await indexTurn(pass, turn, slices);
+    await indexTurn(pass, turn, lane);
     // The files of a collection that is complete need not wait for the batch of another to fill.
     if (turn.some(({ collection }) => !writer.backlog.has(collection))) commit(deps);
-    retried = await retryNext(pass, retried, slices);
+    retried = await retryNext(pass, retried, lane);
     if (turn.length === 0 && retried === 0) break;
   }
   commit(deps);
@@ -128,6 +137,7 @@ class Slices {
   readonly #pass: Pass;
   readonly #after: number;
   #sinceMs: number;
+  #dueMs: number;
   /** How much longer the interruptions have taken than the work itself. */
   #owedMs = 0;
 
@@ -136,17 +146,23 @@ class Slices {
     this.#pass = pass;
     this.#after = after;
     this.#sinceMs = pass.deps.nowMs();
+    this.#dueMs = this.#sinceMs + SLICE_MS;
   }
 
   async giveWay({ size = 0, countAttempt }: Interruptible): Promise<void> {
     const pass = this.#pass;
     const beganMs = pass.deps.nowMs();
-    if (beganMs - this.#sinceMs < SLICE_MS || pass.open.length > MAX_INTERRUPTED) return;
-    this.#owedMs = Math.max(0, this.#owedMs - (beganMs - this.#sinceMs));
+    if (beganMs < this.#dueMs || pass.open.length > MAX_INTERRUPTED) return;
     await listNewBlobs(pass);
+    const isLittle =
+      size <= SMALL_BYTES && pass.deps.writer.turns.allIfLittle(pass.deps.isOff ?? (() => false)) !== undefined;
+    this.#dueMs = beganMs + SLICE_MS;
+    if (isLittle && beganMs - this.#sinceMs < LONG_SLICE_MS) return;
+    this.#owedMs = Math.max(0, this.#owedMs - (beganMs - this.#sinceMs));
     const maxSize = Math.max(SMALL_BYTES, this.#owedMs > 0 ? 0 : size / SIZE_RATIO);
     await indexArrivals(pass, { after: this.#after, maxSize, countAttempt });
     this.#sinceMs = pass.deps.nowMs();
+    this.#dueMs = this.#sinceMs + SLICE_MS;
     this.#owedMs += this.#sinceMs - beganMs;
   }
 }
@@ -170,6 +186,7 @@ async function indexArrivals(pass: Pass, { countAttempt, ...filter }: Interrupti
   const beganMs = nowMs();
   // The files of a source that is being loaded wait until that has ended.
   const withSources = source.isLoading?.() !== true;
+  const pace = new CommitSchedule(nowMs);
   let hasInterrupted = false;
   for (const group of writer.turns.arrivals({ ...filter, withSources, isOff, nowMs: beganMs })) {
     const turn = group.filter(({ sequence }) => !open.includes(sequence));
@@ -179,7 +196,7 @@ async function indexArrivals(pass: Pass, { countAttempt, ...filter }: Interrupti
       countAttempt?.(-1);
       hasInterrupted = true;
     }
-    await indexTurn(pass, turn, new Slices(pass, writer.backlog.listed), true);
+    await indexTurn(pass, turn, { slices: new Slices(pass, writer.backlog.listed), pace, isUrgent: true });
     if (signal.aborted || nowMs() - beganMs >= SLICE_MS) break;
   }
   if (!hasInterrupted) return;
@@ -187,8 +204,9 @@ async function indexArrivals(pass: Pass, { countAttempt, ...filter }: Interrupti
   countAttempt?.(1);
 }
 
-async function indexTurn(pass: Pass, turn: readonly WaitingBlob[], slices: Slices, isUrgent = false): Promise<void> {
-  const { deps, signal, pace } = pass;
+async function indexTurn(pass: Pass, turn: readonly WaitingBlob[], lane: Lane): Promise<void> {
+  const { deps, signal } = pass;
+  const { slices, pace, isUrgent } = lane;
   const { writer } = deps;
   if (turn.length === 0) return;
   // The libraries are loaded before the attempt is counted: a node that is killed meanwhile has not tried the blob.
@@ -205,7 +223,7 @@ async function indexTurn(pass: Pass, turn: readonly WaitingBlob[], slices: Slice
     const following = () => sequences.slice(at + 1).flatMap((next) => (isUnread(next) && blobs.get(next)) || []);
     const blob = blobs.get(sequence);
     if (blob === undefined) writer.forget(sequence);
-    else await indexNext(pass, { blob, isUrgent, ahead: { reader, following } }, slices);
+    else await indexNext(pass, { blob, ahead: { reader, following } }, lane);
     commitIfDue(deps, pace);
     await afterBlob(deps, signal);
     if (!isUrgent) await slices.giveWay({});
@@ -218,11 +236,9 @@ export async function afterBlob(deps: FollowDeps, signal: AbortSignal): Promise<
   if (!signal.aborted) await removeWithdrawn(deps, signal);
 }
 
-type Next = Pick<Work, "blob" | "ahead" | "isUrgent">;
-
-async function indexNext(pass: Pass, { ahead, ...next }: Next, slices: Slices): Promise<void> {
-  const { deps, signal, pace, open } = pass;
-  const { blob } = next;
+async function indexNext(pass: Pass, { blob, ahead }: Pick<Work, "blob" | "ahead">, lane: Lane): Promise<void> {
+  const { deps, signal, open } = pass;
+  const { slices, pace, isUrgent } = lane;
   // An interruption or a withdrawal may have ended its wait.
   const waiting = deps.writer.backlog.get(blob.sequence);
   if (waiting === undefined || deps.isOff?.(waiting.collection)) return;
@@ -236,7 +252,8 @@ async function indexNext(pass: Pass, { ahead, ...next }: Next, slices: Slices): 
   const giveWay = () => slices.giveWay({ size: blob.size, countAttempt });
   open.push(blob.sequence);
   await indexWithRetries(pass, {
-    ...next,
+    blob,
+    isUrgent,
     pace,
     giveWay,
     ahead: isCareful || waiting.renews === 1 ? undefined : ahead,
@@ -283,17 +300,17 @@ function setAside(deps: FollowDeps, blob: SourceBlob, reason: string, marker: st
 }
 
 /** @returns the sequence number of the blob that was due for a retry; 0 if there is none after `after` */
-async function retryNext(pass: Pass, after: number, slices: Slices): Promise<number> {
+async function retryNext(pass: Pass, after: number, lane: Lane): Promise<number> {
   const { deps, signal } = pass;
   const claimed = signal.aborted
     ? undefined
     : deps.writer.claimFailed(deps.program, bucketTurn(deps), dayTurn(), after);
-  if (claimed !== undefined) await retry(pass, claimed, slices);
+  if (claimed !== undefined) await retry(pass, claimed, lane);
   return claimed ?? 0;
 }
 
 /** Reads a blob that is set aside once more. */
-async function retry({ deps, signal, pace }: Pass, sequence: number, slices: Slices): Promise<void> {
+async function retry({ deps, signal }: Pass, sequence: number, { slices, pace }: Lane): Promise<void> {
   const { writer } = deps;
   // Makes the claim survive a crash.
   commit(deps);

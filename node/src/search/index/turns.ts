@@ -19,6 +19,9 @@ const RECENT_FILES = 16;
 const ARRIVAL_ORDERS = ["newest", "smallest", "lastCrawled"] as const;
 const ARRIVALS_PER_ORDER = 64;
 
+/** So little work is done in the order of its arrival. */
+const LITTLE = { files: 64, bytes: SMALL_BYTES };
+
 const ANY = { after: 0, maxSize: Number.MAX_SAFE_INTEGER, withSources: true };
 
 export interface ArrivalFilter extends Omit<BlobFilter, "collection" | "limit"> {
@@ -33,13 +36,6 @@ interface Arrivals {
 }
 
 const bySequence = (one: WaitingBlob, other: WaitingBlob): number => one.sequence - other.sequence;
-
-/** @param lists - in the orders of `ARRIVAL_ORDERS`. A few small files keep their own order. */
-function groupsOf(lists: readonly (readonly WaitingBlob[])[]): readonly (readonly WaitingBlob[])[] {
-  const [newest = []] = lists;
-  const isLittle = newest.length <= RECENT_FILES && newest.reduce((sum, { size }) => sum + size, 0) <= MIB;
-  return isLittle ? [newest.toReversed()] : newest.map((_blob, at) => lists.flatMap((list) => list[at] ?? []));
-}
 
 export class Turns {
   readonly #backlog: Backlog;
@@ -66,10 +62,23 @@ export class Turns {
     for (const blob of this.#backlog.last(RECENT_FILES).toReversed()) this.noteArrival(blob);
   }
 
+  /** All files that wait, unless that is much work. */
+  allIfLittle(isOff: IsOff): readonly WaitingBlob[] | undefined {
+    const blobs: WaitingBlob[] = [];
+    for (const collection of this.#backlog.collections.filter((name) => !isOff(name))) {
+      blobs.push(...this.#backlog.select("oldest", { ...ANY, collection, limit: LITTLE.files + 1 }));
+      if (blobs.length > LITTLE.files || blobs.reduce((sum, { size }) => sum + size, 0) > LITTLE.bytes)
+        return undefined;
+    }
+    return blobs.sort(bySequence);
+  }
+
   /** The files of the next turn, in the order of their arrival, in which originals usually precede their revisits. */
   next(isOff: IsOff): readonly WaitingBlob[] {
     const begun = this.#backlog.begun().find(({ collection }) => !isOff(collection));
     if (begun !== undefined) return [begun];
+    const all = this.allIfLittle(isOff);
+    if (all !== undefined) return all;
     const waiting = new Set(this.#backlog.collections);
     for (const name of this.#last.keys()) if (!waiting.has(name)) this.#last.delete(name);
     const turnOf = (name: string): number => this.#last.get(name)?.turn ?? 0;
@@ -103,9 +112,10 @@ export class Turns {
       }
       const wanted = { ...filter, collection, after: Math.max(after, filter.after), limit: ARRIVALS_PER_ORDER };
       const lists = ARRIVAL_ORDERS.map((order) => this.#backlog.select(order, wanted));
-      if (lists[0]?.length === 0) continue;
+      const [newest = []] = lists;
+      if (newest.length === 0) continue;
       arrivals.set(collection, { after, restsUntilMs: nowMs + REST_MS });
-      yield* groupsOf(lists);
+      yield* newest.map((_blob, at) => lists.flatMap((list) => list[at] ?? []));
     }
   }
 }
