@@ -82,6 +82,21 @@ test("pages that scripts build are found by the text that a browser showed", asy
   expect(await archive.uploadWacz(wacz)).toMatchObject({ status: 200 });
 });
 
+test("a rendered text is compared with its page when that arrives later", async () => {
+  await using node = await startTestNode({ web: true });
+  await using archive = new NodeArchive(node);
+  const [app, plain] = ["https://app.example/?a=1", "https://plain.example/"];
+  const shown = (uri: string) =>
+    warcRecord({ type: "resource", uri, date: "2026-01-02T03:04:11Z", contentType: "text/plain", block: "seahorse" });
+  const texts = gzipEach([shown(`urn:textFinal:${app}`), shown(`urn:text:${plain}`)]);
+  for (const file of [texts, gzipEach([pageRecord(app, BARE), pageRecord(plain, "<title>Plain</title><p>seahorse")])]) {
+    await archive.upload(file);
+    await archive.searchable(sha256Of(file));
+  }
+  const { hits } = (await (await fetch(`${node.webUrl}/api/v1/search?q=seahorse&scope=local`)).json()) as Found;
+  expect(hits.map(({ url, title }) => `${url} ${title}`).toSorted()).toEqual([`${app} App`, `${plain} Plain`]);
+});
+
 test("a package that is sent to the path of archive files keeps its texts too", async () => {
   await using node = await startTestNode();
   await using archive = new NodeArchive(node);

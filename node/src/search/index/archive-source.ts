@@ -140,11 +140,16 @@ async function* capturesAt(
   wanted: CaptureKey,
   signal: AbortSignal,
 ): AsyncGenerator<SourceCapture, void> {
-  const captures = recordsAt(queries, collection, wanted, 0).filter((one) => !isNote(one));
+  const { shownUrl, timestamp } = wanted;
+  const keys =
+    shownUrl === undefined ? [wanted.urlkey] : ["text", "textFinal"].map((urn) => surt(`urn:${urn}:${shownUrl}`));
+  const captures = keys
+    .flatMap((urlkey) => recordsAt(queries, collection, { urlkey, timestamp }, 0))
+    .filter((one) => !isNote(one));
   for (const row of captures.filter((one) => one.hash === hash || one.original === hash)) {
     const source = await originals.open(row.hash);
     await using opened = await readRecordAt(endingWith(source, row.place), row.place, signal);
-    yield sourceCapture(row, opened.record, spoolFolder);
+    yield { ...sourceCapture(row, opened.record, spoolFolder), ...(shownUrl !== undefined && renderedText(shownUrl)) };
   }
 }
 

@@ -7,7 +7,7 @@ import type { DatabaseSync } from "node:sqlite";
 import type { BorrowedTexts } from "./borrowed-texts.ts";
 import { PASSAGE_IDS } from "./passages.ts";
 import type { SegmentWriter } from "./segments.ts";
-import type { DocumentPlace, Sightings } from "./sightings.ts";
+import type { DocumentPlace, Sightings, StoredSighting } from "./sightings.ts";
 
 /** Pages per transaction. */
 const PAGES_PER_STEP = 5_000;
@@ -89,6 +89,12 @@ export class BlobRemoval {
     this.#letRevisitsWait(place);
     this.settle(place);
     this.#sql.dropEmptyPage.run(place.page);
+  }
+
+  /** Removes captures of a rendered text, and its document if nothing else holds that. */
+  dropRendered(place: DocumentPlace, captures: readonly Omit<StoredSighting, "text">[]): void {
+    if (captures.filter((capture) => this.#sightings.dropRendered(place, capture)).length === 0) return;
+    this.dropBorrower(place);
   }
 
   /** Removes a crawler's note that an earlier program indexed. */

@@ -12,6 +12,7 @@ import { type DocumentText, unreadText } from "../documents/document-text.ts";
 import { DocumentError, omissionOf } from "../documents/errors.ts";
 import type { OwnText } from "../text/rendered-text.ts";
 import { type CommitDeps, type CommitSchedule, commit, commitIfDue, removeWithdrawn } from "./commits.ts";
+import { compareRendered } from "./compare-rendered.ts";
 import type { BatchDeps } from "./index-batch.ts";
 import type { BatchEntry, WritableEntry } from "./index-writer.ts";
 import { loadExtraction } from "./load-extraction.ts";
@@ -19,7 +20,14 @@ import type { PagePool } from "./page-pool.ts";
 import { type BlobReading, ReadAhead } from "./read-ahead.ts";
 import type { ReadCapture } from "./read-capture.ts";
 import { type RevisitWork, resolveRevisits } from "./resolve-revisits.ts";
-import { blobAt, type CaptureKey, isIndexFile, type LongPayload, type SourceBlob } from "./source.ts";
+import {
+  blobAt,
+  type CaptureKey,
+  isIndexFile,
+  type LongPayload,
+  type SourceBlob,
+  type SourceCapture,
+} from "./source.ts";
 
 /** After this many captures, yield to commands and the heartbeat, and check for withdrawals. */
 const CAPTURES_PER_YIELD = 16;
@@ -117,11 +125,13 @@ function watchWithdrawal({ writer, source }: BlobDeps, { sequence }: SourceBlob)
   };
 }
 
-/** See {@link resolveRevisits}. */
-export function resolveDueRevisits(deps: BlobDeps, work: RevisitWork, signal: AbortSignal): Promise<void> {
+/** Resolves the revisits that are due, and then compares the rendered texts that are. The caller commits. */
+export async function resolveDueRevisits(deps: BlobDeps, work: RevisitWork, signal: AbortSignal): Promise<void> {
   const { pace, giveWay, urgentBlob } = work;
   const extraction = (blob: SourceBlob): BatchDeps => extractionOf(deps, blob, false, signal);
-  return resolveRevisits({ ...deps, pace, giveWay, urgentBlob, extractionOf: extraction }, signal);
+  const due = { ...deps, pace, giveWay, urgentBlob, extractionOf: extraction };
+  await resolveRevisits(due, signal);
+  await compareRendered(due, signal);
 }
 
 function extractionOf(deps: BlobDeps, blob: SourceBlob, isRenewed: boolean, signal: AbortSignal): BatchDeps {
@@ -198,6 +208,7 @@ class BlobRun {
     const { beginReadEntry } = await loadExtraction();
     const begun = await beginReadEntry(read, this.#work.blob, this.#extraction, this.#signal);
     this.ordinal += 1;
+    if (read.capture.isShownText === true && !read.capture.revisit) this.#noteRendered(read.capture, begun.entry);
     if (begun.later !== undefined) this.#pending.add(this.ordinal, begun);
     const done = this.#pending.takeDone();
     this.#add(begun.entry === undefined ? done : [...done, begun.entry]);
@@ -208,6 +219,16 @@ class BlobRun {
     if (!(await this.#pending.isReadyWithin(SOON_MS))) return commit(this.#deps);
     this.#signal.throwIfAborted();
     this.#add(this.#pending.takeDone());
+  }
+
+  #noteRendered({ urlkey, digest, timestamp, url }: SourceCapture, entry: WritableEntry | undefined): void {
+    const { collection, sequence } = this.#work.blob;
+    // An entry without a document has a text that is indexed already, so it was not compared.
+    const adds = entry === undefined ? false : entry.document && true;
+    this.#deps.writer.noteRendered(
+      { collection, urlkey, digest },
+      { timestamp: Number(timestamp), blob: sequence, url, adds },
+    );
   }
 
   #add(entries: readonly WritableEntry[]): void {

@@ -12,11 +12,12 @@ import { BorrowedTexts, type DueRevisit, type ResolvedRevisit, type TextKey } fr
 import type { IndexDocument } from "./document.ts";
 import { DocumentClasses } from "./document-classes.ts";
 import { DocumentRenewal } from "./document-renewal.ts";
-import { DocumentWriter, embeddedTexts, type TextStore } from "./document-writer.ts";
+import { checksumOf, DocumentWriter, embeddedTexts, type TextStore } from "./document-writer.ts";
 import { KnownTexts } from "./known-texts.ts";
 import type { Omissions } from "./omissions.ts";
 import { type PackedDocument, packDocument } from "./packed-document.ts";
 import { newestVersion, READER_VERSIONS } from "./reader-versions.ts";
+import { type ComparedCapture, RenderedTexts } from "./rendered-texts.ts";
 import { BLOCK_DOCS, lastRevOf, RENDERED_TEXT } from "./schema.ts";
 import { SegmentWriter } from "./segments.ts";
 import { type HeldPayload, Sightings, type StoredSighting } from "./sightings.ts";
@@ -70,6 +71,7 @@ const statements = (database: DatabaseSync) => ({
     `INSERT OR IGNORE INTO waiting(collection, urlkey, digest, timestamp, blob)
      VALUES (:collection, :urlkey, :digest, :timestamp, :blob)`,
   ),
+  checksum: database.prepare("SELECT text_hash FROM docs WHERE id = ?"),
   anyWaiting: database.prepare("SELECT 1 FROM waiting LIMIT 1"),
   waiting: database.prepare(
     "SELECT timestamp, blob, 0 AS text FROM waiting WHERE collection = :collection AND urlkey = :urlkey AND digest = :digest",
@@ -126,6 +128,7 @@ export class IndexWriter {
   readonly #removal: BlobRemoval;
   readonly #renewal: DocumentRenewal;
   readonly #borrowed: BorrowedTexts;
+  readonly #rendered: RenderedTexts;
   readonly #classes: DocumentClasses;
   /** False for a ledger. */
   readonly #isSearched: boolean;
@@ -147,7 +150,9 @@ export class IndexWriter {
     this.#sql = statements(database);
     this.#segments = new SegmentWriter(database);
     this.#store = store ?? embeddedTexts(database, this.#segments);
-    const sightings = new Sightings(database);
+    const rendered = new RenderedTexts(database);
+    this.#rendered = rendered;
+    const sightings = new Sightings(database, rendered);
     this.#sightings = sightings;
     this.#documents = new DocumentWriter(database, this.#store, sightings, newestVersion(readers));
     const nextRev = (): number => {
@@ -169,7 +174,7 @@ export class IndexWriter {
     );
     this.#renewal.begin();
     const isRenewable = (doc: number): boolean => this.#renewal.isRenewable(doc);
-    this.texts = new KnownTexts(database, { sightings, isRenewable, keepsBodies: store === undefined });
+    this.texts = new KnownTexts(database, { sightings, rendered, isRenewable, keepsBodies: store === undefined });
     this.#mayWait = this.#sql.anyWaiting.get() !== undefined;
     this.#rev = lastRevOf(database);
     this.#isSearched = store === undefined;
@@ -190,6 +195,7 @@ export class IndexWriter {
     this.#transaction(() => {
       isDone = this.#removal.step(blob);
       this.backlog.remove(blob);
+      this.#rendered.forgetCapturesOf(blob);
       if (isDone) this.#sql.moveWithdrawn.run(sequence);
     });
     this.#mayWait = this.#sql.anyWaiting.get() !== undefined;
@@ -327,6 +333,48 @@ export class IndexWriter {
     this.#inBatch(() => this.#borrowed.postpone(revisit, dueMs));
   }
 
+  get rendered(): Pick<RenderedTexts, "nextDue" | "capturesOf"> {
+    return this.#rendered;
+  }
+
+  /** See {@link RenderedTexts.noteCapture}. */
+  noteRendered(text: TextKey, capture: ComparedCapture): void {
+    this.#inBatch(() => this.#rendered.noteCapture(text, capture));
+  }
+
+  /** See {@link RenderedTexts.postpone}. */
+  postponeRendered(text: TextKey, dueMs: number): void {
+    this.#inBatch(() => this.#rendered.postpone(text, dueMs));
+  }
+
+  /**
+   * Gives a rendered text the captures from the first one on that adds to its page.
+   *
+   * @param document - as it is indexed at that capture; `undefined` if that has not changed, or there is no such capture
+   */
+  settleRendered(text: TextKey, captures: readonly ComparedCapture[], document: WritableEntry["document"]): void {
+    const first = captures.findIndex(({ adds }) => adds === true);
+    const [before, shown] = first < 0 ? [captures, []] : [captures.slice(0, first), captures.slice(first)];
+    const packed = document && this.#packed(document);
+    const held = this.#sightings.find(this.#sightings.pageOf(text.collection, text.urlkey), text.digest);
+    const stored = held && this.#sql.checksum.get(held.doc)?.["text_hash"];
+    const drop = (dropped: readonly ComparedCapture[]): void => {
+      if (held !== undefined) this.#removal.dropRendered(held, dropped);
+      this.#mayWait = this.#sql.anyWaiting.get() !== undefined;
+    };
+    this.#inBatch(() => {
+      if (packed !== undefined && stored !== checksumOf(packed)) {
+        drop(captures);
+        this.#addShown(text, shown, packed);
+      } else if (held !== undefined) {
+        // Added first, so that a document that stays always has a capture.
+        this.#addShown(text, shown);
+        drop(before);
+      }
+      this.#rendered.settle(text, captures);
+    });
+  }
+
   /** Bytes of memory that hold the words of what was added since the last {@link flush}. */
   get pendingBytes(): number {
     return this.#store.pendingBytes;
@@ -449,7 +497,7 @@ export class IndexWriter {
   }
 
   /** @returns the length of a new document, terms */
-  #addEntry(blob: SourceBlob, entry: WritableEntry): number | undefined {
+  #addEntry(blob: Pick<SourceBlob, "sequence" | "collection">, entry: WritableEntry): number | undefined {
     const { urlkey, digest, document, bringsText } = entry;
     const timestamp = Number(entry.timestamp);
     const known = this.#sightings.pageOf(blob.collection, urlkey);
@@ -475,6 +523,17 @@ export class IndexWriter {
     if (bringsText) this.#borrowed.notePayload(key, written.doc);
     if (this.#mayWait) this.#addWaiting(key, written);
     return written.length;
+  }
+
+  #addShown({ collection, ...key }: TextKey, captures: readonly ComparedCapture[], document?: PackedDocument): void {
+    for (const [at, { timestamp, blob }] of captures.entries()) {
+      const entry = { ...key, timestamp: String(timestamp), bringsText: true, isShownText: true };
+      const length = this.#addEntry(
+        { sequence: blob, collection },
+        { ...entry, document: at === 0 ? document : undefined },
+      );
+      if (length !== undefined) this.#removal.countIn(blob, length);
+    }
   }
 
   #addToDocument(key: TextKey, held: HeldPayload, entry: WritableEntry, captures: readonly StoredSighting[]): void {

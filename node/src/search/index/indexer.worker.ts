@@ -108,7 +108,7 @@ export const main = await threadMain(async (options: IndexerThreadData, port) =>
   async function isIdle({ source, writer }: FollowDeps): Promise<boolean> {
     if (options.idleMs === undefined || performance.now() < lastCommandMs + options.idleMs) return false;
     if (writer.setAside(1).length > 0 || writer.revisits.nextDue(Number.MAX_SAFE_INTEGER) !== undefined) return false;
-    if (writer.omissions.isWaiting) return false;
+    if (writer.omissions.isWaiting || writer.rendered.nextDue(Number.MAX_SAFE_INTEGER) !== undefined) return false;
     if (!writer.backlog.collections.every(isOff)) return false;
     const waiting = await source.blobsAfter(writer.backlog.listed, 1);
     return waiting.length === 0;

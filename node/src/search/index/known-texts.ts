@@ -5,16 +5,13 @@ import type { OwnText } from "../text/rendered-text.ts";
 import type { Original } from "./borrowed-texts.ts";
 import { unpackDigest } from "./packed-digest.ts";
 import { PASSAGE_IDS, PASSAGES_OF_DOCUMENT, type PackedPassage, unpackPassages } from "./passages.ts";
-import { RENDERED_TEXT } from "./schema.ts";
+import type { RenderedTexts } from "./rendered-texts.ts";
 import type { Sightings } from "./sightings.ts";
 
 const PAGE_ID = "(SELECT id FROM pages WHERE collection = ?1 AND urlkey = ?2)";
-const SIGHTING = `SELECT doc, timestamp FROM sightings WHERE page = ${PAGE_ID} AND text < ${RENDERED_TEXT}`;
 
 /** These use positional parameters, which bind faster: they run once per capture. */
 const statements = (database: DatabaseSync) => ({
-  before: database.prepare(`${SIGHTING} AND timestamp <= ?3 ORDER BY timestamp DESC LIMIT 1`),
-  after: database.prepare(`${SIGHTING} AND timestamp > ?3 ORDER BY timestamp LIMIT 1`),
   row: database.prepare(
     "SELECT title, shown_title, coalesce(main_words, length - title_words) AS main FROM docs WHERE id = ?",
   ),
@@ -33,6 +30,7 @@ export interface KnownText extends OwnText {
 
 interface KnownTextsOptions {
   readonly sightings: Sightings;
+  readonly rendered: Pick<RenderedTexts, "ownCapture">;
   readonly isRenewable: (doc: number) => boolean;
   readonly keepsBodies: boolean;
 }
@@ -59,9 +57,8 @@ export class KnownTexts {
 
   /** The text of the last capture of a page up to this time, or else of its first one. */
   at(collection: string, urlkey: string, timestamp: string): KnownText | undefined {
-    const time = Number(timestamp);
-    const sighting = this.#sql.before.get(collection, urlkey, time) ?? this.#sql.after.get(collection, urlkey, time);
-    const doc = Number(sighting?.["doc"]);
+    const sighting = this.#options.rendered.ownCapture(collection, urlkey, Number(timestamp));
+    const doc = sighting?.doc ?? 0;
     const row = sighting && this.#sql.row.get(doc);
     if (row === undefined) return undefined;
     // The columns are those of the type.

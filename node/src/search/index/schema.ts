@@ -145,6 +145,16 @@ DROP TABLE skipped;
 UPDATE cursor SET ordinal = 0, attempts = 0;
 `;
 
+const RENDERED_TEXTS = `
+-- The captures of rendered texts (rendered-texts.ts). 'adds': whether one adds to the page's capture of 'own_time', whose digest
+-- has the checksum 'own_hash'. NULL: an earlier one does. 'due_ms': when to compare again. Earlier versions recorded none.
+CREATE TABLE IF NOT EXISTS rendered_texts(collection TEXT NOT NULL, urlkey TEXT NOT NULL, digest TEXT NOT NULL,
+  timestamp INTEGER NOT NULL, blob INTEGER NOT NULL, url TEXT NOT NULL, adds INTEGER, own_time INTEGER NOT NULL,
+  own_hash INTEGER NOT NULL, due_ms INTEGER, UNIQUE(collection, urlkey, digest, timestamp, blob));
+CREATE INDEX IF NOT EXISTS rendered_texts_by_blob ON rendered_texts(blob);
+CREATE INDEX IF NOT EXISTS rendered_texts_due ON rendered_texts(due_ms) WHERE due_ms IS NOT NULL;
+`;
+
 /** Ids in one block of attributes. It is part of the stored format. */
 export const BLOCK_DOCS = 4_096;
 /** A block with more changed documents is packed again. */
@@ -311,6 +321,7 @@ function migrate(database: DatabaseSync, version: string | undefined): void {
     hasAttributeBlocks(database) ? "" : ATTRIBUTE_BLOCKS,
     hasSightingDigests(database) ? "" : SIGHTING_DIGESTS,
     DIGEST_HINTS,
+    RENDERED_TEXTS,
     hasTable(database, "backlog") ? "" : BACKLOG,
     version === VERSION_7 && hasTable(database, "export") ? EXPORT_REVISITS : "",
     version === VERSION ? "" : NOTE_STEM_ONLY_DOCS,
@@ -318,7 +329,7 @@ function migrate(database: DatabaseSync, version: string | undefined): void {
   database.exec(`BEGIN; ${steps.join(";")}; INSERT OR REPLACE INTO meta VALUES ('version', '${VERSION}'); COMMIT`);
 }
 
-const ADDED_IN_9 = ["digest_times", "backlog"];
+const ADDED_IN_9 = ["digest_times", "backlog", "rendered_texts"];
 
 function openCurrent(file: string): Opened {
   const database = new DatabaseSync(file);

@@ -6,6 +6,7 @@
 import type { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
 import { type PackedDigest, packDigest, unpackDigest } from "./packed-digest.ts";
+import type { RenderedTexts } from "./rendered-texts.ts";
 import { RENDERED_TEXT } from "./schema.ts";
 
 /** The document that has the text of a payload. */
@@ -60,6 +61,9 @@ const statements = (database: DatabaseSync) => ({
   isCrowded: database.prepare(`SELECT 1 FROM sightings WHERE page = ? LIMIT 1 OFFSET ${MAX_SCANNED}`),
   digests: database.prepare("SELECT digest, timestamp FROM sightings WHERE page = ? AND digest IS NOT NULL"),
   dropOfBlob: database.prepare("DELETE FROM sightings WHERE blob = ? AND page = ?"),
+  dropRendered: database.prepare(
+    `DELETE FROM sightings WHERE page = ? AND timestamp = ? AND doc = ? AND blob = ? AND text = ${RENDERED_TEXT}`,
+  ),
   has: database.prepare("SELECT 1 FROM sightings WHERE page = ? AND timestamp = ? AND doc = ? AND blob = ?"),
   payloads: database.prepare(
     `SELECT digest AS stored, coalesce(digest, (SELECT digest FROM docs WHERE id = :doc)) AS payload
@@ -87,7 +91,10 @@ export type DocumentPlace = Pick<HeldPayload, "page" | "doc">;
 export class Sightings {
   readonly #sql: ReturnType<typeof statements>;
 
-  constructor(database: DatabaseSync) {
+  readonly #rendered: Pick<RenderedTexts, "notePageChanged">;
+
+  constructor(database: DatabaseSync, rendered: Pick<RenderedTexts, "notePageChanged">) {
+    this.#rendered = rendered;
     this.#sql = statements(database);
   }
 
@@ -110,6 +117,7 @@ export class Sightings {
   /** The caller keeps the times of the document up to date. */
   add({ page, doc, stored }: HeldPayload, { timestamp, blob, text }: StoredSighting): void {
     this.#sql.add.run(page, timestamp, doc, blob, text, stored);
+    if (text !== RENDERED_TEXT) this.#rendered.notePageChanged(page, timestamp);
     if (stored === null) return;
     if (this.#sql.hasHints.get(page)) this.#sql.addHint.run(page, crc32(stored), timestamp);
     else if (this.#sql.isCrowded.get(page)) {
@@ -123,6 +131,12 @@ export class Sightings {
   dropOfBlob(page: number, blob: number): void {
     this.#sql.dropOfBlob.run(blob, page);
     this.#sql.dropHints.run(page);
+    this.#rendered.notePageChanged(page);
+  }
+
+  /** @returns whether the document had this rendered text */
+  dropRendered({ page, doc }: DocumentPlace, { timestamp, blob }: Omit<StoredSighting, "text">): boolean {
+    return this.#sql.dropRendered.run(page, timestamp, doc, blob).changes > 0;
   }
 
   /** Whether a document has a capture of the same second in the same blob. The table cannot hold a second one. */
@@ -150,7 +164,10 @@ export class Sightings {
         ? this.#sql.takeHinted.all({ page, doc, stored, hint: crc32(stored) })
         : this.#sql.take.all({ page, doc, stored });
     // The columns are those of the type.
-    return rows as unknown as StoredSighting[];
+    const captures = rows as unknown as StoredSighting[];
+    for (const { timestamp, text } of captures)
+      if (text !== RENDERED_TEXT) this.#rendered.notePageChanged(page, timestamp);
+    return captures;
   }
 
   /**

@@ -85,7 +85,10 @@ export interface SourceCapture {
   readonly payload: (capBytes: number, wantsAll?: (start: Uint8Array) => boolean) => Promise<SourcePayload>;
 }
 
-export type CaptureKey = Pick<SourceCapture, "urlkey" | "timestamp">;
+export interface CaptureKey extends Pick<SourceCapture, "urlkey" | "timestamp"> {
+  /** Set if the rendered texts of the page with this URL are meant. Their records have keys of their own. */
+  readonly shownUrl?: string;
+}
 
 /** Lists the records of a key around a time, as the catalog has them. */
 export type RecordLookup = (

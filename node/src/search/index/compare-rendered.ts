@@ -1,0 +1,100 @@
+/** Compares rendered texts again with the own texts of their pages, after those have changed. See `rendered-texts.ts`. */
+import { setImmediate } from "node:timers/promises";
+import { messageOf } from "../../contract/coded-error.ts";
+import { timestampText } from "../../contract/timestamp.ts";
+import type { TextKey } from "./borrowed-texts.ts";
+import { commitIfDue, removeWithdrawn } from "./commits.ts";
+import type { WritableEntry } from "./index-writer.ts";
+import { loadExtraction } from "./load-extraction.ts";
+import type { ReadCapture } from "./read-capture.ts";
+import type { ComparedCapture, RenderedCapture } from "./rendered-texts.ts";
+import type { RevisitDeps } from "./resolve-revisits.ts";
+import { isDatabaseError } from "./schema.ts";
+import { blobAt, type SourceBlob } from "./source.ts";
+
+/** Retry interval for a text that could not be read. Its bucket may recover, or the file may be repaired. */
+const RETRY_MS = 15 * 60_000;
+/** A blob that interrupts other work leaves the rest to that work. */
+const MAX_URGENT_TEXTS = 256;
+
+/** Handles the texts that are due. The caller commits. */
+export async function compareRendered(deps: RevisitDeps, signal: AbortSignal): Promise<void> {
+  const { writer, source } = deps;
+  const most = deps.urgentBlob === undefined ? Number.POSITIVE_INFINITY : MAX_URGENT_TEXTS;
+  await using _files = { [Symbol.asyncDispose]: async () => source.release?.() };
+  for (let count = 0; count < most && !signal.aborted; count += 1) {
+    const text = writer.rendered.nextDue(Date.now());
+    if (text === undefined) return;
+    await compare(deps, text, signal).catch((error: unknown) => {
+      if (isDatabaseError(error)) throw error;
+      if (!signal.aborted) writer.postponeRendered(text, Date.now() + RETRY_MS);
+    });
+    commitIfDue(deps, deps.pace);
+    await setImmediate();
+    await removeWithdrawn(deps, signal);
+    await deps.giveWay();
+  }
+}
+
+async function compare(deps: RevisitDeps, text: TextKey, signal: AbortSignal): Promise<void> {
+  const captures: ComparedCapture[] = [];
+  let isAdded = false;
+  let record: ReadRecord | undefined;
+  let document: WritableEntry["document"];
+  for (const capture of deps.writer.rendered.capturesOf(text)) {
+    let adds: boolean | undefined = isAdded ? undefined : capture.adds;
+    if (!isAdded && adds === undefined) {
+      record ??= await readRecord(deps, text, capture, signal);
+      document = await documentAt(deps, record, capture, signal);
+      adds = document !== undefined;
+    }
+    isAdded ||= adds === true;
+    captures.push({ ...capture, adds });
+  }
+  deps.writer.settleRendered(text, captures, document);
+}
+
+interface ReadRecord {
+  readonly blob: SourceBlob;
+  readonly read: ReadCapture;
+}
+
+async function readRecord(
+  { source, pages, post }: RevisitDeps,
+  { urlkey, digest }: TextKey,
+  { timestamp, url, blob: sequence }: RenderedCapture,
+  signal: AbortSignal,
+): Promise<ReadRecord> {
+  const { readCapture } = await loadExtraction();
+  const blob = await blobAt(source, sequence);
+  if (blob === undefined) throw new Error("its file was withdrawn");
+  try {
+    for await (const capture of source.captures(blob, signal, {
+      urlkey,
+      timestamp: timestampText(timestamp),
+      shownUrl: url,
+    })) {
+      if (capture.isShownText !== true || capture.revisit || capture.digest !== digest) continue;
+      // Leaving the loop closes the record.
+      const read = await readCapture({ ...capture, urlkey }, pages);
+      return { blob, read };
+    }
+    throw new Error("the record of its rendered text is missing");
+  } catch (error) {
+    if (!signal.aborted) post({ kind: "unread", hash: blob.hash, url, reason: messageOf(error) });
+    throw error;
+  }
+}
+
+/** `undefined` if the text adds nothing at the time of this capture. */
+async function documentAt(
+  { extractionOf }: RevisitDeps,
+  { blob, read }: ReadRecord,
+  { timestamp, url }: RenderedCapture,
+  signal: AbortSignal,
+): Promise<WritableEntry["document"]> {
+  const { beginReadEntry } = await loadExtraction();
+  const capture = { ...read.capture, url, timestamp: timestampText(timestamp) };
+  const asIfNew = { ...extractionOf(blob), holds: () => false, hasDocument: () => false };
+  return (await beginReadEntry({ ...read, capture }, blob, asIfNew, signal)).entry?.document;
+}
