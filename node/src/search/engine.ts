@@ -1,5 +1,6 @@
 /** What the node needs from a full-text engine, and the progress that engines report. */
 
+import type { TextBacklog } from "../contract/text-backlog.ts";
 import { unlessAborted } from "../platform/lifecycle/unless-aborted.ts";
 import type { BacklogState } from "./index/backlog-state.ts";
 import type { OmissionReader } from "./index/omission-reader.ts";
@@ -27,6 +28,8 @@ export interface Indexing {
   readonly isRenewing: () => boolean;
   /** The files that wait. */
   readonly backlog: () => BacklogState;
+  /** Their sum, with an estimated end; `undefined` while none waits. */
+  readonly textBacklog: () => TextBacklog | undefined;
   /**
    * Identifies the engine in use, and the files that it could not index. `undefined` while files up to this
    * sequence number are waiting.

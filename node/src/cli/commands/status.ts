@@ -2,6 +2,7 @@
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import type { OperationResult } from "../../features/operations.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
+import { timeText } from "../../web/ui/transfer-progress.ts";
 import { archiveCommand, listing } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
 import { given, numberOf } from "../option-values.ts";
@@ -11,7 +12,7 @@ import { columnsOf, tableOf } from "../table.ts";
 export const COMMANDS: Commands = {
   status: archiveCommand({
     description:
-      "Prints the problems of the archive, then its size and peers. Needs a running node. Exits with 1 if a problem is an error.",
+      "Prints the problems of the archive, then its size, its backlog of text and its peers. Needs a running node. Exits with 1 if a problem is an error.",
     run: async (_input, { call, show }) => {
       const status = await call("status", {});
       await show(status, linesOf(status).map(printable).join("\n"));
@@ -42,6 +43,13 @@ export const COMMANDS: Commands = {
   }),
 };
 
+function backlogLines({ textBacklog }: OperationResult<"status">): string[] {
+  if (textBacklog === undefined) return [];
+  const { files, bytes, remainingSeconds: seconds } = textBacklog;
+  const left = seconds === undefined ? "remaining time unknown" : `about ${timeText(seconds)} left (estimate)`;
+  return [`to index:     ${files} (${FORMATS.en.size(bytes)}), ${left}`];
+}
+
 function linesOf(status: OperationResult<"status">): string[] {
   const { name, nodeId, phase, collections, files, bytes, peers, problems } = status;
   const related = Map.groupBy(problems, ({ sameCauseAs }) => sameCauseAs);
@@ -61,6 +69,7 @@ function linesOf(status: OperationResult<"status">): string[] {
     `phase:        ${phase}`,
     `collections:  ${collections}`,
     `files:        ${files} (${FORMATS.en.size(bytes)})`,
+    ...backlogLines(status),
     `peers:        ${peers.alive} of ${peers.total} alive`,
   ];
 }

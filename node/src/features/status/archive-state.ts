@@ -7,6 +7,7 @@ import type { CopySummary } from "../../contract/copy-map.ts";
 import type { FederationDocument, TrustDocument } from "../../contract/documents.ts";
 import type { AdminDiscoveries, AdminPeers, AdminPolicies } from "../../contract/federation-reports.ts";
 import type { MirrorStatus } from "../../contract/mirror-status.ts";
+import type { TextBacklog } from "../../contract/text-backlog.ts";
 import type { TransferProgress } from "../../contract/transfer-progress.ts";
 import type { MirrorFiles } from "../../federation/sync/mirrors/mirror-source.ts";
 import type { PolicyLine } from "../../federation/sync/report.ts";
@@ -39,6 +40,7 @@ export interface ArchiveState {
   readonly policies: AdminPolicies;
   /** Hashes of the files that could not be repaired. */
   readonly damaged: readonly string[];
+  readonly textBacklog?: TextBacklog | undefined;
   readonly configProblems: readonly ConfigProblem[];
 }
 

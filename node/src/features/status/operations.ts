@@ -15,7 +15,7 @@ export const STATUS_OPERATIONS = {
     output: StatusSchema,
     run: async (needs) => {
       const [problems, totals] = await Promise.all([needs.problems.read("en"), needs.collections.totals()]);
-      const { status, peers } = needs.archiveState();
+      const { status, peers, textBacklog } = needs.archiveState();
       const collections = needs.collectionList.all().map(({ name }) => name);
       const sumOf = (field: "files" | "captures" | "bytes"): number =>
         collections.reduce((sum, name) => sum + (totals.get(name)?.[field] ?? 0), 0);
@@ -31,6 +31,7 @@ export const STATUS_OPERATIONS = {
         files: sumOf("files"),
         captures: sumOf("captures"),
         bytes: sumOf("bytes"),
+        textBacklog,
         peers: { total: peers.peers.length, alive: peers.peers.filter(({ state }) => state === "alive").length },
         lastBackupAt: status.backup?.lastSuccess,
         lastDrillAt: status.backup?.drill?.lastSuccess?.time,

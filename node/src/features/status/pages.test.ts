@@ -160,3 +160,10 @@ test("a problem that a component reports and a feature describes is listed once"
   const problems = await problemsOf({ status: { ...HEALTHY.status, backup: UNCONTINUED } }, "en", state);
   expect(problems).toMatchObject([{ code: "backup-uncontinued", subject: "2026-12-20T02:30:00Z" }]);
 });
+
+test("the backlog of text has an end that is marked as an estimate, and needs no attention", async () => {
+  const textBacklog = { files: 1_200, bytes: 5e9, remainingSeconds: 5_400 };
+  const page = await statusPageOf({ ...HEALTHY, textBacklog });
+  for (const text of ["1,200 files", "about 1 h 30 min left (estimate)", "Nothing needs"]) expect(page).toContain(text);
+  expect(await statusPageOf(HEALTHY)).not.toContain("Waiting to be indexed");
+});

@@ -1,8 +1,10 @@
 /** The status page: what needs action, then copies and backups, with the technical parts folded away. Pure. */
 import { formTokenField, joined } from "../../web/ui/elements.ts";
+import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
+import { timeText } from "../../web/ui/transfer-progress.ts";
 import { CAMPAIGN_TEXTS } from "../campaigns/campaign-items.ts";
 import { campaignStateItems } from "../campaigns/list-page.ts";
 import type { CampaignList } from "../campaigns/listed.ts";
@@ -101,6 +103,7 @@ function sectionsOf(page: StatePage, language: Language): Record<"leading" | "te
     { heading: CAMPAIGN_TEXTS[language].title, items: campaignStateItems(page.campaigns, language) },
   ];
   const leading = [
+    ...backlogSections(page, language),
     {
       ...COPY_TEXTS[language].status,
       items: ownCopyItems(page.copySummaries, language),
@@ -130,6 +133,20 @@ function sectionsOf(page: StatePage, language: Language): Record<"leading" | "te
     { ...t.certificates, items: certificateItems(page, language), howToChange: howTo(commands.changeCertificate) },
   ];
   return { leading, technical };
+}
+
+function backlogSections({ textBacklog }: StatePage, language: Language): readonly Section[] {
+  if (textBacklog === undefined) return [];
+  const t = STATE_TEXTS[language].backlog;
+  const { files, bytes, remainingSeconds } = textBacklog;
+  const left = remainingSeconds === undefined ? t.timeUnknown : t.left(timeText(remainingSeconds));
+  const facts = [FORMATS[language].size(bytes), left];
+  return [
+    {
+      heading: t.heading,
+      items: [{ name: t.files(files), state: t.state, level: "waiting", facts, reason: t.reason }],
+    },
+  ];
 }
 
 function backupForm({ backupActions }: StatePage, language: Language): Html | undefined {

@@ -2,6 +2,7 @@
 
 import Type from "typebox";
 import { count, text } from "../../contract/schema-fields.ts";
+import { TextBacklogSchema } from "../../contract/text-backlog.ts";
 
 const ProblemSchema = Type.Object({
   code: text("The kind of problem. Codes are never renamed, and releases add new ones"),
@@ -28,6 +29,7 @@ export const StatusSchema = Type.Object({
   files: count("Their files. This and the next two numbers are up to a minute old"),
   captures: count("Their captures"),
   bytes: count("Size of their files"),
+  textBacklog: Type.Optional(TextBacklogSchema),
   peers: Type.Object({ total: count("Known peers"), alive: count("Those that respond") }),
   lastDrillAt: Type.Optional(text("Start of the last successful restore drill, RFC 3339")),
   lastBackupAt: Type.Optional(text("Start of the last successful backup, RFC 3339")),

@@ -3,6 +3,7 @@
  * failed.
  */
 import { Histogram, type Registry } from "prom-client";
+import type { TextBacklog } from "../../contract/text-backlog.ts";
 import { addCounter, addReading } from "../../platform/observability/metric-kinds.ts";
 import { type BacklogState, backlogAfter, type IsOff, waitingIn } from "./backlog-state.ts";
 import type { IndexerEvent } from "./indexer.ts";
@@ -14,6 +15,15 @@ export interface FullTextMetrics {
   observe(event: IndexerEvent): void;
   /** The indexer's thread exited unexpectedly. */
   restarted(): void;
+}
+
+/** Registers the estimated end of the backlog. */
+export function addBacklogEstimate(registry: Registry, backlog: () => TextBacklog | undefined): void {
+  addReading(registry, {
+    name: "archivestream_index_remaining_seconds",
+    help: "Estimated time until the files that wait for the indexer are searchable; 0 if none waits, or while it is unknown",
+    read: () => backlog()?.remainingSeconds ?? 0,
+  });
 }
 
 /** Blobs whose commit is remembered; when full, further ones are indexed without being measured. */

@@ -86,6 +86,7 @@ export class OpenSearchEngine {
       omitted: () => this.#serving?.omitted(),
       isRenewing: () => this.#indexers.some((indexing) => indexing.isRenewing()),
       backlog: () => this.#serving?.backlog() ?? backlogAfter(this.#lastSequence.sequence),
+      textBacklog: () => this.#serving?.textBacklog(),
       gapsUpTo: (sequence) => this.#gapsUpTo(sequence),
       searchable: async (sequence, signal) => this.#serving?.searchable(sequence, signal),
       resume: () => {

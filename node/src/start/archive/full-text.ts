@@ -14,7 +14,7 @@ import { THREAD_IDLE_MS } from "../../platform/threads/worker-calls.ts";
 import type { PackageSigner } from "../../protocol/package-signature.ts";
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import type { FullTextEngine } from "../../search/engine.ts";
-import { createFullTextMetrics, type FullTextMetrics } from "../../search/index/metrics.ts";
+import { addBacklogEstimate, createFullTextMetrics, type FullTextMetrics } from "../../search/index/metrics.ts";
 import { MAX_SET_ASIDE } from "../../search/index/set-aside-list.ts";
 import { createLeafSearch } from "../../search/leaf-search.ts";
 import { createLocalSearch, type LocalSearchDeps } from "../../search/local-search.ts";
@@ -72,6 +72,7 @@ export function createFullText(
   const openSearch: OpenSearchEngine | undefined =
     config.openSearch && openSearchEngine(parts, config.openSearch, { metrics, ofOpenSearch });
   const { index, ...indexing } = openSearch?.engine ?? embeddedEngine(parts, metrics);
+  addBacklogEstimate(registry, indexing.textBacklog);
   const requested = {
     index,
     scopeOf: (collection: string) => {

@@ -9,7 +9,8 @@ import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { type Indexing, Progress } from "../../search/engine.ts";
 import type { ArchiveSourceOptions } from "../../search/index/archive-source.ts";
-import { backlogAfter, completeUpTo } from "../../search/index/backlog-state.ts";
+import { BacklogMeter } from "../../search/index/backlog-meter.ts";
+import { completeUpTo } from "../../search/index/backlog-state.ts";
 import { IndexGaps } from "../../search/index/index-gaps.ts";
 import type { SetAside } from "../../search/index/index-writer.ts";
 import { Indexer, type IndexerEvent, type IndexerOptions } from "../../search/index/indexer.ts";
@@ -58,11 +59,9 @@ export function createIndexing(
   const gaps = new IndexGaps();
   const omitted = new OmissionReader(target.file);
   let setAside: readonly SetAside[] = [];
-  let backlog = backlogAfter(0);
-  const updateProgress = (): void => {
-    const off = new Set(switchedOff.list());
-    progress.moveTo(completeUpTo(backlog, (name) => off.has(name)));
-  };
+  const isOff = (collection: string): boolean => switchedOff.list().includes(collection);
+  const meter = new BacklogMeter(isOff);
+  const updateProgress = (): void => progress.moveTo(completeUpTo(meter.state, isOff));
   let unsubscribe = (): void => {};
   const note = state.reporter("text-not-indexed");
   const reserve = new IndexerReserve(config.dataDir);
@@ -73,7 +72,7 @@ export function createIndexing(
       note(isReported() ? setAsideText(event.blobs) : undefined);
     } else if (event.kind === "withdrawn") withdrawn.reached(event.sequence);
     else if (event.kind === "backlog") {
-      backlog = event;
+      meter.observe(event, performance.now());
       updateProgress();
     }
     if (event.kind === "ready") withdrawn.reached(event.withdrawn);
@@ -121,7 +120,8 @@ export function createIndexing(
     allSetAside: () => setAside.map(({ sequence }) => sequence),
     omitted: () => omitted,
     isRenewing: () => gaps.isRenewing,
-    backlog: () => backlog,
+    backlog: () => meter.state,
+    textBacklog: () => meter.summary(performance.now()),
     gapsUpTo: (sequence) => gaps.upTo(sequence, switchedOff.list()),
     searchable: (sequence, signal) => progress.until(sequence, signal),
     withdrew: () => {

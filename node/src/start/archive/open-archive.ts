@@ -98,6 +98,7 @@ export interface Archive extends Component {
   /** For a member that applies journal lines whose files stay in the bucket, or repairs a file from another member. */
   readonly blobs: Pick<BlobStore, "locations" | "link" | "checkRoom" | "receive">;
   readonly searchStatus: FullText["status"];
+  readonly textBacklog: FullText["textBacklog"];
   /** Imports files that are not in the journal. Call it after the start. */
   readonly adopt: (rules: AdoptionRules, signal: AbortSignal) => Promise<Adoption>;
   /** Hashes of files whose bytes were unavailable when they were to be indexed, at the start or by `adopt`. */
@@ -329,6 +330,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     adopt: (rules, signal) => adopt({ blobs, index, ingest, report }, rules, signal),
     missing,
     searchStatus: fullText.status,
+    textBacklog: fullText.textBacklog,
     searchable: async (signal) =>
       fullText.searchable(await index.read("lastSequence", undefined as never, signal), signal),
     count: (signal) => index.read("count", undefined as never, signal),

@@ -109,6 +109,7 @@ export function createReports(node: WithFeatures, recovery: ReturnType<typeof cr
       discoveries: gossip.reports.discoveries(),
       policies: sync.policies(),
       damaged: sync.damaged.hashes,
+      textBacklog: node.archive.textBacklog(),
       configProblems: loaded.problems(),
     }),
   };

@@ -3889,6 +3889,14 @@ export interface Texts {
         readonly failed: string;
       };
     };
+    readonly backlog: {
+      readonly heading: string;
+      readonly files: (files: number) => string;
+      readonly state: string;
+      readonly left: (time: string) => string;
+      readonly timeUnknown: string;
+      readonly reason: string;
+    };
     readonly damaged: {
       readonly heading: string;
       readonly empty: string;

@@ -1,0 +1,29 @@
+import { expect, test } from "vitest";
+import { BacklogMeter } from "./backlog-meter.ts";
+import { backlogAfter } from "./backlog-state.ts";
+
+const GB = 1e9;
+
+function stateOf(doneFiles: number, files: number) {
+  const off = ["off", { files: 7, bytes: 7 * GB, first: 1 }] as const;
+  const collections = new Map([
+    off,
+    ...(files === 0 ? [] : [["web", { files, bytes: files * GB, first: 1 }] as const]),
+  ]);
+  return { ...backlogAfter(100), collections, done: { files: doneFiles, bytes: doneFiles * GB } };
+}
+
+test("estimates the end from the recent pace, and not from idle times or another thread", () => {
+  const meter = new BacklogMeter((name) => name === "off");
+  const at = (minutes: number, done: number, left: number) => {
+    meter.observe(stateOf(done, left), minutes * 60_000);
+    return meter.summary(minutes * 60_000);
+  };
+  expect(at(0, 0, 0)).toBeUndefined();
+  expect(at(100, 0, 50)).toEqual({ files: 50, bytes: 50 * GB });
+  expect(at(101, 10, 40)?.remainingSeconds).toBe(240);
+  at(111, 20, 30);
+  expect(at(122, 31, 19)?.remainingSeconds).toBe(19 * 60);
+  expect(at(123, 0, 19)?.remainingSeconds).toBeUndefined();
+  expect(at(124, 19, 0)).toBeUndefined();
+});
