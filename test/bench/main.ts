@@ -41,7 +41,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   "kept-copy": () => import("./federation/kept-copy.ts"),
   "many-peers": () => import("./federation/many-peers.ts"),
   "large-federation": () => import("./federation/large-federation.ts"),
-  "small-files": () => import("./federation/small-files.ts"),
+  sync: () => import("./sync.ts"),
   tunnel: () => import("./federation/tunnel.ts"),
   "peer-page": () => import("./federation/peer-page.ts"),
   "replica-reads": () => import("./federation/replica-reads.ts"),

@@ -14,14 +14,18 @@ const DEVICE = "lossy";
 /**
  * Reads packets for the far address and returns them after a delay, with source and destination swapped. Checksums stay
  * valid because they are sums. Of every ten packets it drops the same number, at random positions, so that a short
- * transfer has the full loss too. Prints the numbers of total and lost packets every second.
+ * transfer has the full loss too. Without loss, the kernel passes runs of segments as one packet, behind a header of ten
+ * bytes. That is fast enough for benches, and TCP still counts segments of the usual size. Prints the numbers of total and lost packets every second.
  */
 const LINK = `
 import fcntl, heapq, os, random, select, struct, sys, time
 delay, loss = float(sys.argv[1]) / 1000, float(sys.argv[2])
 TUNSETIFF, TUN_WITHOUT_HEADERS = 0x400454CA, 0x1001
+TUNSETOFFLOAD, WITH_OFFLOAD_HEADER, CHECKSUMS_AND_SEGMENTS = 0x400454D0, 0x4000, 0x03
+start = 0 if loss else 10
 link = os.open("/dev/net/tun", os.O_RDWR | os.O_NONBLOCK)
-fcntl.ioctl(link, TUNSETIFF, struct.pack("16sH", b"${DEVICE}", TUN_WITHOUT_HEADERS))
+fcntl.ioctl(link, TUNSETIFF, struct.pack("16sH", b"${DEVICE}", TUN_WITHOUT_HEADERS | (WITH_OFFLOAD_HEADER if start else 0)))
+if start: fcntl.ioctl(link, TUNSETOFFLOAD, CHECKSUMS_AND_SEGMENTS)
 print("ready", flush=True)
 flying, read, lost, told, drops = [], 0, 0, 0, []
 random.seed(1)
@@ -31,12 +35,12 @@ while True:
     while flying and flying[0][0] <= now: os.write(link, heapq.heappop(flying)[2])
     wait = max(0, flying[0][0] - now) if flying else 1
     if not select.select([link], [], [], min(wait, 1))[0]: continue
-    packet = os.read(link, 65535)
-    if packet[0] >> 4 != 4: continue
+    packet = os.read(link, start + 65536)
+    if packet[start] >> 4 != 4: continue
     read += 1
     if not drops: drops = random.sample([at < round(10 * loss) for at in range(10)], 10)
     if drops.pop(): lost += 1; continue
-    swapped = packet[:12] + packet[16:20] + packet[12:16] + packet[20:]
+    swapped = packet[:start + 12] + packet[start + 16:start + 20] + packet[start + 12:start + 16] + packet[start + 20:]
     heapq.heappush(flying, (time.monotonic() + delay, read, swapped))
 `;
 
@@ -71,7 +75,9 @@ export async function lossyLink({ delayMs, loss }: { readonly delayMs: number; r
     const [sent = 0, lost = 0] = line.split(" ").map(Number);
     packets = { sent, lost };
   });
-  for (const command of ["link set lo up", `addr add ${OWN_ADDRESS} dev ${DEVICE}`, `link set ${DEVICE} up`]) {
+  // The long queue keeps the device from dropping packets while the link's process waits for the processor.
+  const up = `link set ${DEVICE} txqueuelen 10000 up`;
+  for (const command of ["link set lo up", `addr add ${OWN_ADDRESS} dev ${DEVICE}`, up]) {
     execFileSync("ip", command.split(" "));
   }
   return { packets: () => packets } satisfies LossyLink;
