@@ -11,7 +11,8 @@ const FILES = ["one", "two", "three"].map((text) => {
 const ANSWER = Buffer.concat(FILES.flatMap((file) => [frameHead(file), file.bytes]));
 
 /** Which files are accepted from a response, and which are then requested individually. */
-async function taken(answer: Uint8Array) {
+async function taken(answer: Uint8Array, status = 200) {
+  let isReadToEnd = false;
   const together = [] as string[];
   const alone = [] as string[];
   const none = async () => new Set<string>();
@@ -29,8 +30,9 @@ async function taken(answer: Uint8Array) {
       stream: async () => {
         const body = (async function* () {
           yield answer;
+          isReadToEnd = true;
         })();
-        return { status: 200, headers: { "content-type": BLOB_BATCH.type }, body };
+        return { status, headers: { "content-type": BLOB_BATCH.type }, body };
       },
     },
     intake: {
@@ -59,10 +61,18 @@ async function taken(answer: Uint8Array) {
     mayStore: () => true,
   } as unknown as GroupRequest;
   const outcomes = await new BatchFetch(deps).fetch(request, () => {}, AbortSignal.timeout(60_000));
-  return { together, alone, kinds: [...outcomes.values()].map(({ kind }) => kind) };
+  return { together, alone, isReadToEnd, kinds: [...outcomes.values()].map(({ kind }) => kind) };
 }
 
 const ALL = FILES.map((file) => file.hash).toSorted();
+
+test("the response is read to its end, so that its connection can be used again", async () => {
+  expect(await taken(ANSWER)).toMatchObject({ alone: [], isReadToEnd: true });
+});
+
+test("the files of a request that is refused as too large have not failed, and come later one by one", async () => {
+  expect((await taken(ANSWER, 413)).kinds).toEqual(["later", "later", "later"]);
+});
 
 test("whichever byte of the response is corrupted, every file arrives intact", async () => {
   for (let at = 0; at < ANSWER.length; at += 1) {

@@ -9,6 +9,7 @@ import { StorageError } from "../../../archive/storage/errors.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { BLOB_BATCH, readFrames } from "../../../protocol/blob-batch.ts";
 import { BatchError } from "../../../protocol/errors.ts";
+import { MALFORMED_STATUSES } from "../../../protocol/malformed-requests.ts";
 import type { PeerCalls } from "../../peers/peer-calls.ts";
 import { SyncError, statusError } from "../errors.ts";
 import type { ExposedFiles } from "../policies/exposed-files.ts";
@@ -51,8 +52,8 @@ type Outcomes = Map<string, ItemOutcome>;
 
 /** Peers without batch support are tried again after this time, because they may have been upgraded. */
 const RECHECK_SUPPORT_MS = 3_600_000;
-/** Status codes that mean the peer does not support the endpoint. */
-const UNSUPPORTED: ReadonlySet<number> = new Set([404, 405, 415, 501]);
+/** Status codes that mean the peer does not support the endpoint, or would refuse the same request again. */
+const UNSUPPORTED: ReadonlySet<number> = new Set([404, 405, 415, 501, ...MALFORMED_STATUSES]);
 const NOTHING = new Uint8Array(0);
 
 export class BatchFetch {

@@ -606,8 +606,11 @@ export class Target implements ReportedTarget {
       const outcome = outcomes.get(item.hash);
       return outcome?.kind === "failed" ? [{ item, outcome }] : [];
     });
+    // The files of a request that has failed share its error, which is noted once.
+    const noted = new Set<unknown>();
     for (const { item, outcome } of failed) {
-      this.#noteFailure(item, outcome, held.length > 0);
+      if (!noted.has(outcome.error)) this.#noteFailure(item, outcome, held.length > 0);
+      noted.add(outcome.error);
       await this.#files.failed(item, outcome);
     }
     const peerFault = failed.find(({ outcome }) => isPeerFault(outcome.error));
