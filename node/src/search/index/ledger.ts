@@ -8,6 +8,7 @@ import { randomBytes } from "node:crypto";
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../archive/storage/database.ts";
 import type { TextStore } from "./document-writer.ts";
+import { FILE_PLACES, placeOfFile } from "./file-places.ts";
 import { firstFileIn } from "./first-file.ts";
 import { IndexWriter } from "./index-writer.ts";
 import { unpackDigest } from "./packed-digest.ts";
@@ -19,6 +20,7 @@ import type { TextClass } from "./text-class.ts";
 export const CHECKSUM_MODULUS = 65_521;
 
 const TABLES = `
+${FILE_PLACES};
 CREATE TABLE IF NOT EXISTS outbox(doc INTEGER PRIMARY KEY, json BLOB NOT NULL);
 CREATE TRIGGER IF NOT EXISTS outbox_of_removed AFTER DELETE ON docs BEGIN DELETE FROM outbox WHERE doc = old.id; END;
 -- 'source': identifies the catalog and the index. 'generation': names its index. 'rev': the last revision that OpenSearch has.
@@ -52,7 +54,7 @@ export interface Sighting {
 export interface LedgerDocument {
   /** The id that it had before it was read again. It falls when an earlier document joins this one. */
   readonly arrival: number;
-  /** See `first-file.ts`. */
+  /** See `first-file.ts` and `file-places.ts`. */
   readonly firstFile: number;
   readonly page: number;
   readonly collection: string;
@@ -189,7 +191,7 @@ export class Ledger implements Disposable {
     const original = prepared(this.#committed, ORIGINAL).get(doc);
     return {
       arrival: Number(row["arrival"]),
-      firstFile: Number(row["first_file"]),
+      firstFile: placeOfFile(this.#committed, Number(row["first_file"])),
       page,
       original: original && {
         urlkey: String(original["urlkey"]),
