@@ -1,5 +1,7 @@
+import { once } from "node:events";
 import { statSync } from "node:fs";
 import { join } from "node:path";
+import { Worker } from "node:worker_threads";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { type Migration, openForReading, openForWriting } from "./database.ts";
@@ -15,6 +17,23 @@ test("a database with an earlier schema is migrated, each step once, and keeps i
   const database = openForReading(file);
   expect(database.prepare("SELECT x, y FROM a").all()).toEqual([{ x: 1, y: "new" }]);
   database.close();
+});
+
+test("a step that another thread is applying at the same time is not repeated", async () => {
+  await using dir = await tempDir("schema");
+  const file = join(dir.path, "x.db");
+  const other = new Worker(
+    `const { parentPort, workerData } = require("node:worker_threads");
+     const database = new (require("node:sqlite").DatabaseSync)(workerData);
+     database.exec("PRAGMA journal_mode = WAL; BEGIN IMMEDIATE; ${FIRST}; PRAGMA user_version = 1");
+     parentPort.postMessage("locked");
+     setTimeout(() => database.exec("COMMIT"), 300);`,
+    { eval: true, workerData: file },
+  );
+  await once(other, "message");
+  using database = openForWriting(file, [FIRST, SECOND]);
+  expect(database.prepare("SELECT x, y FROM a").all()).toEqual([{ x: 1, y: "new" }]);
+  await other.terminate();
 });
 
 test("a failed migration changes nothing, and the previous version can still use the file", async () => {

@@ -117,13 +117,17 @@ function opened<T>(file: string, open: () => T): T {
 }
 
 function migrate(database: DatabaseSync, file: string, migrations: readonly Migration[]): void {
-  const version = Number(database.prepare("PRAGMA user_version").get()?.["user_version"] ?? 0);
+  const storedVersion = (): number => Number(database.prepare("PRAGMA user_version").get()?.["user_version"] ?? 0);
+  const version = storedVersion();
   if (version > migrations.length) {
     throw new StorageError("INDEX_NEWER", { file, version, known: migrations.length });
   }
   for (const [index, step] of migrations.entries()) {
     if (index < version) continue;
-    database.exec(`BEGIN IMMEDIATE; ${step}; PRAGMA user_version = ${index + 1}; COMMIT`);
+    inTransaction(database, () => {
+      // Another thread that opens the file at the same time may have got the lock first.
+      if (storedVersion() === index) database.exec(`${step}; PRAGMA user_version = ${index + 1}`);
+    });
   }
 }
 
