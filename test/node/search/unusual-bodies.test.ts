@@ -59,21 +59,36 @@ test("documents of more than 32 MiB have their text", { tags: "full" }, async ()
   expect(await readdir(join(node.dataDir, "incoming"))).toEqual([]);
 });
 
-test("a backlog of pages between large images and scripts is indexed completely", async () => {
+test("a backlog of pages between images and scripts is indexed completely", async () => {
   const site = "https://gallery.example.org";
   const comment = `<!--${"x".repeat(100_000)}-->`;
   const group = (n: number) => [
     recorded(
       `${site}/${n}/etching.jpg`,
       { "Content-Type": "image/jpeg" },
-      randomBytes(n % 10 === 0 ? 200_000 : 40_000),
+      randomBytes([200_000, 40_000, 9_000, 100][n % 4] ?? 0),
     ),
     recorded(`${site}/${n}/a`, { "Content-Type": "text/html" }, `${comment}<p>mezzotint ${n}`),
     recorded(`${site}/${n}/b`, { "Content-Type": "text/html" }, `${comment}<p>aquatint ${n}`),
-    recorded(`${site}/${n}/etching.js`, { "Content-Type": "text/javascript" }, randomBytes(40_000)),
+    recorded(`${site}/${n}/etching.js`, { "Content-Type": "text/javascript" }, randomBytes(n % 3 === 0 ? 50 : 40_000)),
   ];
   await store(Array.from({ length: 40 }, (_none, n) => group(n)).flat());
   for (const word of ["etching", "mezzotint", "aquatint"]) expect(await archive.search(word), word).toHaveLength(40);
+});
+
+test("pages between images are found however the records are packed into gzip members", async () => {
+  for (const size of [1, 3, 18]) {
+    const site = `https://packed${size}.example.org`;
+    const records = Array.from({ length: 18 }, (_none, n) =>
+      n % 2 === 0
+        ? recorded(`${site}/${n}/woodcut${size}.png`, { "Content-Type": "image/png" }, randomBytes(n * 1_000))
+        : recorded(`${site}/${n}`, { "Content-Type": "text/html" }, `<p>linocut${size} ${n}`),
+    );
+    await store(
+      Array.from({ length: 18 / size }, (_none, at) => Buffer.concat(records.slice(at * size, (at + 1) * size))),
+    );
+    for (const word of ["woodcut", "linocut"]) expect(await archive.search(word + size), word + size).toHaveLength(9);
+  }
 });
 
 test("a revisit of another URL is found under its own, and is exported with its original", async () => {

@@ -53,6 +53,19 @@ describe("a run", () => {
   });
 });
 
+test("only the wanted members are decoded", async () => {
+  const members = [..."abcde"].map((name) => gzipSync(pageRecord(`http://example.com/${name}`)));
+  const startOf = (index: number): number => Buffer.concat(members.slice(0, index)).length;
+  const ranges = [0, 3].map((first) => ({ from: startOf(first), to: startOf(first + 2) }));
+  const window = new SourceWindow(memorySource(Buffer.concat(members)), RUN_BYTES);
+  let names = "";
+  const wanted = () => ranges[Number(names.length >= 2)]!;
+  for await (const group of readMemberRecords(window, gzipCodec, 0, { wanted })) {
+    for (const entry of group) names += entry.kind === "record" ? entry.record.targetUri?.at(-1) : "?";
+  }
+  expect(names).toBe("abde");
+});
+
 /** Text, incompressible bytes, and records. */
 const content = fc.oneof(
   fc.constant(Buffer.alloc(0)),

@@ -24,6 +24,7 @@ export {
 export { CONVERT_HAR, describeFileType, isZip } from "./foreign-file.ts";
 export { headerText, NO_VERSION, parseLength } from "./headers.ts";
 export { inspectRecord } from "./inspect-record.ts";
+export type { WantedRange } from "./member-records.ts";
 export { ONE_RECORD } from "./members.ts";
 export { decodeContent, openPayload } from "./payload.ts";
 export { peek, prepend } from "./peek.ts";

@@ -17,10 +17,18 @@ const LF = 0x0a;
 /** Decoded bytes searched for a next record inside one member, before the rest of it is skipped. */
 const MAX_SEARCH_BYTES = 64 << 20;
 
+/** Positions in the stored file: of the next record that a caller needs, and behind those that it needs along with it. */
+export interface WantedRange {
+  readonly from: number;
+  readonly to: number;
+}
+
+const EVERYTHING: WantedRange = { from: 0, to: Number.POSITIVE_INFINITY };
+
 interface MemberReading {
   readonly costs?: SearchCosts;
   /** See `readArchive`. */
-  readonly wantedFrom?: (() => number) | undefined;
+  readonly wanted?: (() => WantedRange) | undefined;
 }
 
 /**
@@ -33,12 +41,12 @@ export async function* readMemberRecords(
   window: SourceWindow,
   codec: MemberCodec,
   from: number,
-  { costs = new SearchCosts(), wantedFrom }: MemberReading = {},
+  { costs = new SearchCosts(), wanted = () => EVERYTHING }: MemberReading = {},
 ): AsyncGenerator<Iterable<ArchiveEntry>, number> {
   const file: MemberFile = { window, codec, search: new MemberSearch(window, codec, costs) };
   const runs = new Runs(window, codec);
-  for (let offset = from; offset < window.size; offset = Math.max(offset, wantedFrom?.() ?? 0)) {
-    const run = await runs.at(offset);
+  for (let offset = from; offset < window.size; offset = Math.max(offset, wanted().from)) {
+    const run = await runs.at(offset, wanted().to);
     if (run.members.length > 0) offset = yield* readWhole(file, run.members, offset);
     else {
       const plainAt = await plainRecordAt(file, offset);
@@ -64,6 +72,7 @@ async function plainRecordAt({ window, codec }: MemberFile, offset: number): Pro
 }
 
 const NO_RUN: MemberRun = { members: [], length: 0 };
+const MAGIC_BYTES = 4;
 
 /**
  * Tries to decode several members at once. Where that fails, the members are read one by one up to the end of the bytes
@@ -79,9 +88,11 @@ class Runs {
     this.#codec = codec;
   }
 
-  async at(offset: number): Promise<MemberRun> {
+  async at(offset: number, wantedTo: number): Promise<MemberRun> {
     if (this.#codec.openRun === undefined || offset < this.#triedUpTo) return NO_RUN;
-    const run = this.#codec.openRun(await this.#window.view(offset, RUN_BYTES));
+    // The start of the next member shows where the last one ends.
+    const length = Math.min(RUN_BYTES, wantedTo - offset + MAGIC_BYTES);
+    const run = this.#codec.openRun(await this.#window.view(offset, length));
     this.#triedUpTo = offset + run.length;
     return run;
   }

@@ -11,7 +11,7 @@ import { DecodedStream, fillFor } from "./decoded-stream.ts";
 import { WarcError } from "./errors.ts";
 import { gzipCodec } from "./gzip-members.ts";
 import { MemberChain } from "./member-chain.ts";
-import { readMemberRecords } from "./member-records.ts";
+import { readMemberRecords, type WantedRange } from "./member-records.ts";
 import { type MemberCodec, MemberDamage, MemberTruncated, ONE_RECORD, WHOLE_FILE } from "./members.ts";
 import { openBlock, openRecord, type PendingPlace } from "./open-record.ts";
 import { readPlainRecords } from "./plain-records.ts";
@@ -32,14 +32,14 @@ const END_BYTES = 16;
  *
  * Read a record's block before you ask for the next entry. Ending the loop early closes everything.
  *
- * @param wantedFrom - the offset of the next record that the caller needs; gzip members before it may be left out
+ * @param wanted - what the caller needs next. Gzip members before it may be left out, and none after it is decoded early
  */
 export async function* readArchive(
   source: ByteSource,
   signal?: AbortSignal,
-  wantedFrom?: () => number,
+  wanted?: () => WantedRange,
 ): AsyncGenerator<ArchiveEntry, void> {
-  for await (const group of readEntryGroups(source, wantedFrom)) {
+  for await (const group of readEntryGroups(source, wanted)) {
     for (const entry of group) {
       signal?.throwIfAborted();
       yield entry;
@@ -50,7 +50,7 @@ export async function* readArchive(
 /** The same in groups that can be iterated synchronously, for callers that read millions of small records. */
 export async function* readEntryGroups(
   source: ByteSource,
-  wantedFrom?: () => number,
+  wanted?: () => WantedRange,
 ): AsyncGenerator<Iterable<ArchiveEntry>, void> {
   const window = new SourceWindow(source, WINDOW_BYTES);
   let compression = await compressionOf(window, 0);
@@ -63,7 +63,7 @@ export async function* readEntryGroups(
         ? yield* readPlainRecords(window, offset, costs)
         : yield* readMemberRecords(window, codec, offset, {
             costs,
-            wantedFrom: codec === gzipCodec ? wantedFrom : undefined,
+            wanted: codec === gzipCodec ? wanted : undefined,
           });
     if (offset >= window.size) return;
     compression = await compressionOf(window, offset);

@@ -1,8 +1,7 @@
 /**
  * Gives the indexer the archive's files in the order of the catalog. Each file is read once from start to end, so that
- * a file that is packed into a single gzip member costs no more than any other. Large records without text are
- * passed over. Runs in the indexer's thread and has
- * its own database connection.
+ * a file that is packed into a single gzip member costs no more than any other. Records without text are
+ * passed over. Runs in the indexer's thread and has its own database connection.
  */
 
 import { randomUUID } from "node:crypto";
@@ -32,6 +31,7 @@ import {
   type RecordPlace,
   readArchive,
   readRecordAt,
+  type WantedRange,
 } from "../../archive/warc/index.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import { holdsResults } from "../../contract/site-search.ts";
@@ -57,8 +57,8 @@ export interface ArchiveSourceOptions {
 }
 
 const ROWS_PER_CALL = 1_000;
-/** Smaller records are decoded together with their neighbours anyway. */
-const PASSED_OVER_BYTES = 32 * 1_024;
+/** Decoding this many stored bytes between two records takes as long as another call of zlib. */
+const DECODED_GAP_BYTES = 4 * 1_024;
 /** Enough of a payload to detect its type. */
 const START_BYTES = 64 * 1_024;
 
@@ -99,39 +99,60 @@ async function* capturesOf(
   signal: AbortSignal,
 ): AsyncGenerator<SourceCapture, void> {
   const rows = rowsOf(queries, sequence);
-  const first = rows.next();
-  if (first.done === true) return;
-  let row: StoredCapture = first.value;
+  const first = yield* passOver(rows);
+  if (first === undefined) return;
+  let wanted = first;
   await using source = await open(hash);
-  // Reading can only resume at a member that begins with a record.
-  const wantedFrom = (): number => (row.place.skip === 0 ? row.place.offset : 0);
-  for await (const entry of readArchive(source, signal, wantedFrom)) {
-    if (entry.kind === "damage" || !isAt(row, entry.record.place)) continue;
-    const capture = searchedCapture(row, entry.record, spoolFolder);
+  for await (const entry of readArchive(source, signal, () => wanted)) {
+    if (entry.kind === "damage" || !isAt(wanted.row, entry.record.place)) continue;
+    const capture = searchedCapture(wanted.row, entry.record, spoolFolder);
     if (capture !== undefined) yield capture;
     const next = yield* passOver(rows);
     if (next === undefined) return;
-    row = next;
+    wanted = next;
   }
   // A capture was not found at its place. This throws if the file has changed, so that it is indexed after its repair.
   for await (const _chunk of verifiedChunks(chunksFrom(source, 0), { hash, size: source.size }))
     signal.throwIfAborted();
 }
 
+/** A capture whose record has to be read, and the part of the file that is decoded with it. */
+interface WantedRow extends WantedRange {
+  readonly row: StoredCapture;
+}
+
+type PlannedRow = WantedRow | SourceCapture;
+
 /** Yields the captures whose records need not be read. Returns the next other row. */
-function* passOver(rows: Iterator<StoredCapture, undefined>): Generator<SourceCapture, StoredCapture | undefined> {
+function* passOver(rows: Iterator<PlannedRow, undefined>): Generator<SourceCapture, WantedRow | undefined> {
   for (;;) {
-    const row = rows.next().value;
-    if (row === undefined || !isPassedOver(row)) return row;
-    yield listedCapture(row);
+    const next = rows.next().value;
+    if (next === undefined || "row" in next) return next;
+    yield next;
   }
 }
 
-/** Whether the catalog has all that the index needs of a large record, such as an image or a script. */
-function isPassedOver(row: StoredCapture): boolean {
-  if (row.place.length < PASSED_OVER_BYTES || row.original !== undefined || row.type === "revisit") return false;
+/** Decides which records are read, and which of these lie close enough to be decoded together. */
+function planReading(rows: readonly StoredCapture[]): readonly PlannedRow[] {
+  let following: WantedRow | undefined;
+  const plan = (row: StoredCapture): PlannedRow => {
+    const capture = passedOverCapture(row);
+    if (capture !== undefined) return capture;
+    const { offset, length, skip } = row.place;
+    const end = length === 0 ? Number.POSITIVE_INFINITY : offset + length;
+    const to = following !== undefined && following.from - end <= DECODED_GAP_BYTES ? Math.max(end, following.to) : end;
+    // Reading can only resume at a member that begins with a record.
+    following = { row, from: skip === 0 ? offset : 0, to };
+    return following;
+  };
+  return rows.toReversed().map(plan).reverse();
+}
+
+/** `undefined` unless the catalog has all that the index needs of a record, as of an image or a script. */
+function passedOverCapture(row: StoredCapture): SourceCapture | undefined {
+  if (row.original !== undefined || row.type === "revisit" || !PAGE_URL.test(row.url)) return undefined;
   const capture = listedCapture(row);
-  return PAGE_URL.test(row.url) && (!isSearchable(capture) || isMedia(capture));
+  return !isSearchable(capture) || isMedia(capture) ? capture : undefined;
 }
 
 async function* capturesAt(
@@ -171,10 +192,10 @@ function shifted(timestamp: string, seconds: number): string {
   return Number.isNaN(time.getTime()) ? timestamp : timestampOf(time);
 }
 
-function* rowsOf(queries: Pick<CatalogReads, "blobCaptures">, sequence: number): Generator<StoredCapture, undefined> {
+function* rowsOf(queries: Pick<CatalogReads, "blobCaptures">, sequence: number): Generator<PlannedRow, undefined> {
   for (let skip = 0; ; skip += ROWS_PER_CALL) {
     const rows = queries.blobCaptures({ sequence, skip, limit: ROWS_PER_CALL });
-    yield* rows;
+    yield* planReading(rows);
     if (rows.length < ROWS_PER_CALL) return;
   }
 }
