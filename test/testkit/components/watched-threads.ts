@@ -3,6 +3,7 @@ import type { Worker } from "node:worker_threads";
 import { waitUntil } from "../wait-until.ts";
 
 export interface WatchedThreads extends Disposable {
+  readonly started: () => number;
   /** Resolves when at least one has started, and none is running. */
   readonly allExited: () => Promise<unknown>;
 }
@@ -18,6 +19,7 @@ export function watchThreads(): WatchedThreads {
   };
   process.on("worker", onWorker);
   return {
+    started: () => started,
     allExited: () => waitUntil("all threads to exit", () => started > 0 && exited === started, { deadlineMs: 60_000 }),
     [Symbol.dispose]: () => void process.off("worker", onWorker),
   };

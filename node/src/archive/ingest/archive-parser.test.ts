@@ -5,6 +5,7 @@ import { openIngestingArchive } from "../../../../test/testkit/components/ingest
 import { watchThreads } from "../../../../test/testkit/components/watched-threads.ts";
 import { httpResponse, pageRecord, warcRecord } from "../../../../test/testkit/samples/warc-builder.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { waitUntil } from "../../../../test/testkit/wait-until.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { ArchiveParser, parseLimits } from "./archive-parser.ts";
 
@@ -112,15 +113,19 @@ test("a file whose parser thread dies before the first record counts as damaged 
   await parser.close();
 });
 
-test("a thread that has parsed much ends soon, and the next file starts another", { tags: "system" }, async () => {
+test("a thread that has parsed much ends soon if memory is tight, and only then", { tags: "system" }, async () => {
   await using dir = await tempDir("bulk");
   using threads = watchThreads();
   const path = join(dir.path, "page.warc");
   await writeFile(path, pageRecord("http://example.org/"));
-  const parser = new ArchiveParser(1, { blobs: dataFiles(dir.path).blobs });
+  const answers = [1e9, 0];
+  const parser = new ArchiveParser(1, { blobs: dataFiles(dir.path).blobs }, undefined, () => answers.shift() ?? 0);
   await using _closed = { [Symbol.asyncDispose]: () => parser.close() };
   const parse = async (name: string) => (await parser.parse({ path, spool: join(dir.path, name) }, 1e9)).captures;
   expect(await parse("first")).toBe(1);
+  await waitUntil("the pause to end", () => answers.length === 1, { deadlineMs: 60_000 });
+  expect(await parse("kept")).toBe(1);
+  expect(threads.started()).toBe(1);
   await threads.allExited();
   expect(await parse("second")).toBe(1);
 });

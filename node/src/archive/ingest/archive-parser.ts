@@ -4,6 +4,7 @@
  */
 
 import { messageOf } from "../../contract/coded-error.ts";
+import { spareMemoryBytes } from "../../platform/limits/machine.ts";
 import { isBeyondLimits, isFaultOfInput, isStall } from "../../platform/threads/errors.ts";
 import { ThreadPool } from "../../platform/threads/thread-pool.ts";
 import type { WorkLimits } from "../../platform/threads/work-limits.ts";
@@ -27,9 +28,9 @@ const MS_PER_BYTE = 1 / 1_000;
 const WAIT_MS_PER_BYTE = 1 / 64;
 /**
  * After this many bytes, a thread holds about 30 MB, which the full text of the same files needs next. Such threads end
- * after a short pause.
+ * after a short pause, unless this much memory is spare: a new thread would compile all code again for the next file.
  */
-const BULK = { bytes: 64 * 1024 ** 2, idleMs: 1_000 };
+const BULK = { bytes: 64 * 1024 ** 2, idleMs: 1_000, spareBytes: 512 * 1024 ** 2 };
 
 /** Bytes at a source, whose hash is not known yet. */
 export interface PlaceInput {
@@ -84,9 +85,9 @@ export class ArchiveParser {
   /** These may wait for a file server or a bucket, which must not hold up uploads. */
   readonly #stored: ParserPool;
 
-  constructor(threads: number, locations: LocationSettings, limitsOf = parseLimits) {
-    this.#received = new ParserPool(threads, locations, limitsOf);
-    this.#stored = new ParserPool(threads, locations, limitsOf);
+  constructor(threads: number, locations: LocationSettings, limitsOf = parseLimits, spareBytes = spareMemoryBytes) {
+    this.#received = new ParserPool(threads, locations, limitsOf, spareBytes);
+    this.#stored = new ParserPool(threads, locations, limitsOf, spareBytes);
   }
 
   /**
@@ -133,9 +134,10 @@ export class ArchiveParser {
   }
 }
 
-/** Threads that start on demand, and are replaced after much work. */
+/** Threads that start on demand, and are replaced after much work if memory is tight. */
 class ParserPool {
   readonly #limitsOf: typeof parseLimits;
+  readonly #spareBytes: () => number;
   readonly #newThreads: () => ThreadPool<ParseCalls>;
   #threads: ThreadPool<ParseCalls>;
   /** Resolves when the threads before the current ones have ended. */
@@ -146,8 +148,9 @@ class ParserPool {
   #idleTimer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  constructor(threads: number, locations: LocationSettings, limitsOf: typeof parseLimits) {
+  constructor(threads: number, locations: LocationSettings, limitsOf: typeof parseLimits, spareBytes: () => number) {
     this.#limitsOf = limitsOf;
+    this.#spareBytes = spareBytes;
     this.#newThreads = () =>
       new ThreadPool({
         url: new URL("./parse.worker.ts", import.meta.url),
@@ -187,6 +190,7 @@ class ParserPool {
   }
 
   #retire(): void {
+    if (this.#spareBytes() >= BULK.spareBytes) return;
     this.#retired = Promise.allSettled([this.#retired, this.#threads.close()]).then(() => undefined);
     this.#threads = this.#newThreads();
     this.#bytes = 0;

@@ -152,6 +152,23 @@ test("threads start only for a backlog, and run only while memory is spare", asy
   expect(await threadsAfter(50)).toBe(0);
 });
 
+test("a thread waits for the next backlog, but not for small uploads or when memory is tight", async () => {
+  let spareBytes = 1e9;
+  await using pool = openPool({ maxExtraThreads: 1, bytesPerStart: 20_000, spareMemoryBytes: () => spareBytes });
+  const threadsAfter = async (pages: number, nowMs: number): Promise<number> => {
+    for (let page = 0; page < pages; page += 1) await pool.pages.submit(PAGE)(NEVER);
+    await pool.pages.rest(nowMs);
+    return pool.pages.extraThreads;
+  };
+  expect(await threadsAfter(30, 0)).toBe(1);
+  expect(await threadsAfter(30, 25_000)).toBe(1);
+  expect(await threadsAfter(1, 50_000)).toBe(1);
+  expect(await threadsAfter(1, 60_000)).toBe(0);
+  expect(await threadsAfter(30, 70_000)).toBe(1);
+  spareBytes = 200e6;
+  expect(await threadsAfter(0, 71_000)).toBe(0);
+});
+
 test("a thread finishes the batch that it has begun before it ends", { timeout: TEST_MS }, async () => {
   const thread = new PageThread("embedded");
   const batchOf = (length: number) => ({

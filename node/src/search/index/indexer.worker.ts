@@ -161,7 +161,7 @@ export const main = await threadMain(async (options: IndexerThreadData, port) =>
       const handled = commands;
       await catchUp(deps, stop.signal);
       // Each of these threads uses up to 100 MB.
-      await Promise.all([documents.end(), pages.end()]);
+      await Promise.all([documents.end(), pages.rest(nowMs())]);
       if (await isIdle(deps)) post({ kind: "idle", commands: handled });
       await sleep(source.isLoading?.() === true ? LOADING_POLL_MS : options.pollMs);
     }

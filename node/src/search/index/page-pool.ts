@@ -31,6 +31,11 @@ const RESERVE_BYTES = 64 * MIB;
 const BATCHES_PER_MEMORY_CHECK = 16;
 /** A thread that keeps the indexing thread waiting for this long counts as hung. */
 const MAX_WAIT_MS = 10_000;
+/**
+ * Threads wait this long for the next backlog, if this much memory is spare. A new thread compiles all code and stems all
+ * words again, which takes as long as preparing several hundred pages.
+ */
+const KEPT = { ms: 30_000, spareBytes: 256 * MIB };
 
 export interface PagePoolOptions {
   readonly store: StoreKind;
@@ -78,6 +83,8 @@ export class PagePool {
   #prepare: PreparePage | undefined;
   #ownBytes = 0;
   #sentBatches = 0;
+  #bytesSinceRest = 0;
+  #backlogEndMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: PagePoolOptions) {
     this.#options = options;
@@ -89,6 +96,7 @@ export class PagePool {
 
   submit(page: PageInput): PageJob {
     const bytes = sizeOf(page);
+    this.#bytesSinceRest += bytes + PAGE_COST_BYTES;
     if (this.#threads.size === 0 || bytes > MAX_SENT_BYTES) return () => this.#prepareHere(page);
     const batch = this.#open;
     const index = batch.pages.push(page) - 1;
@@ -111,6 +119,16 @@ export class PagePool {
   async makeRoom(bytes: number): Promise<void> {
     if (this.#threads.size === 0 || this.#options.spareMemoryBytes() >= RESERVE_BYTES + bytes) return;
     await Promise.all([...this.#threads].map((thread) => this.#endThread(thread, "memory is short")));
+  }
+
+  /** Call it whenever there is no work. Ends the extra threads unless they wait for the next backlog. */
+  async rest(nowMs: number): Promise<void> {
+    const { bytesPerStart, spareMemoryBytes } = this.#options;
+    if (this.#bytesSinceRest >= bytesPerStart) this.#backlogEndMs = nowMs;
+    this.#bytesSinceRest = 0;
+    this.#ownBytes = 0;
+    this.recall();
+    if (nowMs - this.#backlogEndMs >= KEPT.ms || spareMemoryBytes() < KEPT.spareBytes) await this.end();
   }
 
   /** Ends the extra threads. The next backlog starts new ones. */
