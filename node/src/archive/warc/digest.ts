@@ -22,6 +22,7 @@ const LENGTHS: ReadonlyMap<string, number> = new Map([
 
 /** @returns `undefined` for an algorithm that cannot be computed, and for a value in none of the known encodings */
 export function parseDigest(field: string): ParsedDigest | undefined {
+  if (isUsualDigest(field)) return { algorithm: "sha1", bytes: fromBase32(field.slice("sha1:".length)) };
   const text = field.trim();
   const colon = text.indexOf(":");
   const value = text.slice(colon + 1).trim();
@@ -42,9 +43,15 @@ export function parseDigest(field: string): ParsedDigest | undefined {
  * unchanged.
  */
 export function digestKey(field: string): string {
+  if (isUsualDigest(field)) return field;
   const parsed = parseDigest(field);
   return parsed === undefined ? field : `${parsed.algorithm}:${toBase32(parsed.bytes)}`;
 }
+
+const USUAL = /^sha1:[A-Z2-7]{32}$/;
+
+/** Whether a field has the form that nearly all crawlers write, which is its own key. */
+export const isUsualDigest = (field: string): boolean => USUAL.test(field);
 
 function digestBytes(value: string, length: number): Buffer | undefined {
   if (length === 0) return undefined;

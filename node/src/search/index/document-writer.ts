@@ -18,6 +18,8 @@ import { tieBreakerOf } from "./tie-breaker.ts";
 /** A payload of a page that no document has. */
 export interface NewPayload {
   readonly page: number;
+  /** The page has neither documents nor captures yet, so none are looked for. */
+  readonly isNewPage?: boolean;
   readonly urlkey: string;
   /** Sequence number of a blob that contains it. */
   readonly blob: number;
@@ -97,6 +99,7 @@ export class DocumentWriter {
   add(payload: NewPayload, document: PackedDocument): WrittenPayload {
     const { page, digest, captures, reader } = payload;
     const key = sharedKeyOf(payload, document);
+    if (payload.isNewPage === true) return this.#addDocument(payload, document, key);
     const doc = key && (this.#sql.shared.get(page, key)?.["id"] as number | undefined);
     if (doc === undefined) return this.#addDocument(payload, document, key);
     if (captures.some((capture) => this.#sightings.isTaken({ page, doc }, capture))) {
@@ -146,7 +149,7 @@ export class DocumentWriter {
     );
     const doc = Number(lastInsertRowid);
     const held = { page, doc, stored: key === undefined ? null : packDigest(digest), length };
-    for (const capture of captures) this.#sightings.add(held, capture);
+    for (const capture of captures) this.#sightings.add(held, capture, payload.isNewPage);
     this.#texts.add(doc, document);
     if (document.omission !== undefined) this.omissions.add({ doc, page }, document.omission, retries);
     return held;

@@ -518,7 +518,8 @@ export class IndexWriter {
     const page = Number(known ?? this.#sql.addPage.run(blob.collection, urlkey).lastInsertRowid);
     // Rendered and borrowed texts come from another record than the response.
     const status = bringsText && entry.isShownText !== true ? (entry.status ?? 200) : undefined;
-    const payload = { page, urlkey, blob: blob.sequence, digest, status, captures, rev: this.#rev };
+    const isNewPage = known === undefined;
+    const payload = { page, isNewPage, urlkey, blob: blob.sequence, digest, status, captures, rev: this.#rev };
     const written = this.#documents.add(payload, this.#packed(document));
     if (bringsText) this.#borrowed.notePayload(key, written.doc);
     if (this.#mayWait) this.#addWaiting(key, written);

@@ -1,5 +1,5 @@
 /** The payload digest of a capture as the table `sightings` stores it. It is most of what a repeated crawl adds. Pure. */
-import { parseDigest, toBase32 } from "../../archive/warc/digest.ts";
+import { isUsualDigest, parseDigest, toBase32 } from "../../archive/warc/digest.ts";
 
 /** The bytes of a digest, whose length tells the algorithm. Any other value stays a string. */
 export type PackedDigest = Uint8Array | string;
@@ -14,7 +14,7 @@ const ALGORITHMS: Readonly<Record<number, string>> = {
 
 export function packDigest(digest: string): PackedDigest {
   const bytes = parseDigest(digest)?.bytes;
-  return bytes !== undefined && unpackDigest(bytes) === digest ? bytes : digest;
+  return bytes !== undefined && (isUsualDigest(digest) || unpackDigest(bytes) === digest) ? bytes : digest;
 }
 
 /** @param stored - a value of the column `digest` of `sightings`, or that of an unshared document */

@@ -115,10 +115,10 @@ export class Sightings {
   }
 
   /** The caller keeps the times of the document up to date. */
-  add({ page, doc, stored }: HeldPayload, { timestamp, blob, text }: StoredSighting): void {
+  add({ page, doc, stored }: HeldPayload, { timestamp, blob, text }: StoredSighting, isNewPage = false): void {
     this.#sql.add.run(page, timestamp, doc, blob, text, stored);
     if (text !== RENDERED_TEXT) this.#rendered.notePageChanged(page, timestamp);
-    if (stored === null) return;
+    if (stored === null || isNewPage) return;
     if (this.#sql.hasHints.get(page)) this.#sql.addHint.run(page, crc32(stored), timestamp);
     else if (this.#sql.isCrowded.get(page)) {
       for (const row of this.#sql.digests.all(page)) {

@@ -83,15 +83,10 @@ function detectCharset(bytes: Uint8Array): string {
   return guess !== undefined && isKnown(guess) ? guess : "windows-1252";
 }
 
-/**
- * The charset that a `meta` element declares. Without one, the sniffer returns its default, which two calls with
- * different defaults reveal.
- */
+/** The charset that a `meta` element declares. Without one, the sniffer returns its default as it is. */
 function metaCharset(bytes: Uint8Array, maxPrescanBytes: number): string | undefined {
-  const name = sniffHtmlEncoding(bytes, { defaultEncoding: "UTF-8", maxPrescanBytes });
-  if (name !== sniffHtmlEncoding(bytes, { defaultEncoding: "windows-1252", maxPrescanBytes })) return undefined;
-  const lower = name.toLowerCase();
-  return isKnown(lower) ? lower : undefined;
+  const name = sniffHtmlEncoding(bytes, { defaultEncoding: "", maxPrescanBytes }).toLowerCase();
+  return name !== "" && isKnown(name) ? name : undefined;
 }
 
 /** The HTML standard requires the declaration within this many bytes. */
@@ -141,9 +136,10 @@ const CONVINCING_BYTES = 24;
  * @param inner - reads the charset that the text itself declares
  */
 function corrected(declared: string, bytes: Uint8Array, inner: () => string | undefined): string {
+  if (/^utf-?8$/.test(declared)) return declared;
   const head = sampleOf(bytes);
   if (/^(?:utf-?16|ucs-?2|unicode$)/.test(declared)) return isUtf8(head) ? "utf-8" : declared;
-  if (/^utf-?8$/.test(declared) || isAscii(head)) return declared;
+  if (isAscii(head)) return declared;
   const runs =
     Buffer.from(head)
       .toString("latin1")
