@@ -1,6 +1,6 @@
 /**
  * Bench `first-load`: from adding a folder whose files stay in place until all captures are served, next to `cdxj-indexer`,
- * and from then until their text is searchable, next to the last release and Tantivy. On one core and on two.
+ * and from then until their text is searchable, next to the last release. On one core and on two.
  */
 import { execFile } from "node:child_process";
 import { mkdir, readdir, readFile, stat, utimes, writeFile } from "node:fs/promises";
@@ -17,9 +17,7 @@ import { pinToCores } from "./cores.ts";
 import { openOriginals } from "./corpus/originals.ts";
 import { realCaptures, recordsOf } from "./corpus/pages.ts";
 import { anonymousBytes, processorMs } from "./processes.ts";
-import { realCorpus } from "./search-corpus.ts";
 import { table } from "./table.ts";
-import { openTantivy, TANTIVY_VERSION } from "./tantivy.ts";
 
 const FILES = Number(process.env["BENCH_LOAD_FILES"] ?? 4);
 const PAGES_PER_FILE = 500;
@@ -69,7 +67,6 @@ export async function run(): Promise<void> {
     const name = loaded === released ? `${cores}, ${LAST_RELEASE}` : cores;
     return [name, text.elapsedMs / 1e3, text.usedMs / 1e3, rate({ captures, ...text }), text.peakBytes / 1e6];
   });
-  if (OTHER_FILES === undefined) texts.push(await tantivyRow(join(temp.path, "tantivy")));
   console.log(`\n${table(["full text, cores", "elapsed s", "processor s", "captures/s", "peak MB"], texts)}`);
   const [ofCaptures, ofText] = [one.elapsedMs / two.elapsedMs, one.text.elapsedMs / two.text.elapsedMs];
   console.log(
@@ -89,13 +86,6 @@ async function writeFiles(folder: string): Promise<string> {
     await utimes(file, 1, 1);
   }
   return folder;
-}
-
-async function tantivyRow(folder: string): Promise<(string | number)[]> {
-  const { texts, documents } = await realCorpus(FILES * PAGES_PER_FILE);
-  await using _pinned = await pinToCores(2);
-  const { seconds, cpuSeconds } = (await openTantivy(folder, texts(), 2)).filled;
-  return [`2, Tantivy ${TANTIVY_VERSION}`, seconds, cpuSeconds, documents / seconds, ""];
 }
 
 async function indexWithPeer(files: readonly string[], index: string): Promise<Measured> {

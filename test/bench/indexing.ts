@@ -1,39 +1,42 @@
-/** Bench `indexing`: real pages, indexed on one core and on two, next to Tantivy. */
+/**
+ * Bench `indexing`: the processor time of a whole node from WARC files to searchable text, next to FastWARC, Resiliparse
+ * and Tantivy together. Both must then find the words that were planted in some pages.
+ */
+import { deepStrictEqual } from "node:assert/strict";
 import { join } from "node:path";
 import { tempDir } from "../testkit/temp-dir.ts";
-import { pinToCores } from "./cores.ts";
-import { describeCorpus, realCorpus, type SearchCorpus } from "./search-corpus.ts";
-import { type FillTime, fillIndex } from "./search-index.ts";
+import { openOriginals } from "./corpus/originals.ts";
+import { CHAIN_NAME, indexWithChain } from "./indexing/library-chain.ts";
+import { indexWithNode } from "./indexing/whole-node.ts";
+import { PLANTED_QUERIES, WORKLOADS, type Workload, writeWorkload } from "./indexing/workloads.ts";
+import { selected } from "./selected.ts";
 import { table } from "./table.ts";
-import { openTantivy, TANTIVY_VERSION } from "./tantivy.ts";
 
-const PAGES = Number(process.env["BENCH_INDEXING_PAGES"] ?? 2_000);
-
-interface Round {
-  readonly cores: number;
-  readonly own: FillTime;
-  readonly tantivy: FillTime;
-}
-
-async function measure(corpus: SearchCorpus, cores: number): Promise<Round> {
-  await using folder = await tempDir("bench-indexing");
-  await using _pinned = await pinToCores(cores);
-  const own = await fillIndex(join(folder.path, "fulltext.db"), corpus);
-  if (own === undefined) throw new Error("the index was not empty");
-  return { cores, own, tantivy: (await openTantivy(join(folder.path, "tantivy"), corpus.texts(), cores)).filled };
-}
+const PAGES = Number(process.env["BENCH_INDEXING_PAGES"] ?? 15_000);
+const TARGETS: Readonly<Record<Workload, number>> = { text: 1.3, news: 2 };
 
 export async function run(): Promise<void> {
-  const corpus = await realCorpus(PAGES);
-  console.log(`${describeCorpus(corpus)}\n`);
-  const [one, two] = [await measure(corpus, 1), await measure(corpus, 2)];
-  const rates = ({ seconds, cpuSeconds }: FillTime) => [PAGES / seconds, PAGES / cpuSeconds];
-  const rows = [one, two].flatMap(({ cores, own, tantivy }) => [
-    ["archive node", cores, ...rates(own)],
-    [`Tantivy ${TANTIVY_VERSION}`, cores, ...rates(tantivy)],
-  ]);
-  console.log(table(["engine", "cores", "pages/s", "pages per CPU s"], rows));
-  const times = ({ seconds }: FillTime): string => (seconds / two.own.seconds).toFixed(2);
-  console.log(`\nOn two cores: ${Math.round(PAGES / two.own.seconds)} pages/s (target: 3000),`);
-  console.log(`${times(two.tantivy)} times Tantivy, ${times(one.own)} times one core (target: 1.7)`);
+  const originals = await openOriginals();
+  const rows: (string | number)[][] = [];
+  for (const workload of selected("BENCH_INDEXING_WORKLOADS", WORKLOADS)) {
+    await using temp = await tempDir("bench-indexing");
+    const folder = join(process.env["BENCH_INDEXING_DIR"] ?? temp.path, `${workload}-${PAGES}`);
+    const { files, bytes, captures, planted } = await writeWorkload(originals, workload, PAGES, folder);
+    const [own, chain] = await Promise.all([
+      indexWithNode(folder, PLANTED_QUERIES),
+      indexWithChain(files, join(temp.path, "tantivy"), PLANTED_QUERIES),
+    ]);
+    for (const [name, result] of [["the node", own] as const, [CHAIN_NAME, chain] as const]) {
+      deepStrictEqual(result.captures, captures, `${name} has ${result.captures} of ${captures} captures`);
+      for (const [at, query] of PLANTED_QUERIES.entries()) {
+        deepStrictEqual(result.found[at]?.toSorted(), planted.toSorted(), `${name} finds other pages for ${query}`);
+      }
+    }
+    const ratio = own.cpuSeconds / chain.cpuSeconds;
+    const times = [own.cpuSeconds, own.catalogSeconds, chain.cpuSeconds, chain.hashSeconds];
+    rows.push([workload, captures, bytes / 1e6, ...times, ratio, TARGETS[workload]]);
+  }
+  console.log(`${PAGES} pages; the chain is ${CHAIN_NAME}\n`);
+  const times = ["node, CPU s", "until captures are served", "chain, CPU s", "for SHA-256"];
+  console.log(table(["pages", "captures", "MB", ...times, "ratio", "target"], rows));
 }

@@ -45,7 +45,7 @@ export async function openSearchFolder(): Promise<SearchFolder> {
   };
 }
 
-export async function fillIndex(file: string, { pages, source }: SearchCorpus): Promise<FillTime | undefined> {
+async function fillIndex(file: string, { pages, source }: SearchCorpus): Promise<FillTime | undefined> {
   const last = Math.ceil(pages / PAGES_PER_BLOB);
   const done = Promise.withResolvers<void>();
   let isKept = false;
