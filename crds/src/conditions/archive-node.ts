@@ -278,7 +278,8 @@ export const ARCHIVE_NODE_CONDITIONS = {
     reasons: {
       Pending: READY_PENDING,
       Copying: "Wait. The message has the progress.",
-      Verifying: "Wait. If the verification fails, `OpenSearchHealthy` says why.",
+      Verifying:
+        "Wait. If the verification fails, `OpenSearchHealthy` says why. After a promotion, the former primary must run until it has sent its ledger.",
       EmbeddedIndexKept:
         "A rollback loses nothing. To free the volumes, set `spec.index.openSearch.embeddedIndex` to `Delete`.",
       EmbeddedIndexRebuilding: "Wait for `EmbeddedIndexKept` before a rollback.",

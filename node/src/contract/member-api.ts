@@ -38,6 +38,11 @@ export const MEMBER_PATHS = {
    */
   progress: "/api/v1/members/progress",
   /**
+   * At a former primary, with {@link MEMBER_PROOF_HEADER}. GET: an {@link OfferedLedger}; 404 if it has none, or runs an earlier
+   * version. GET `/ID?start=N`: the file from this byte on. DELETE `/ID`: the new primary no longer needs it.
+   */
+  ledger: "/api/v1/members/ledger",
+  /**
    * GET `?term=N&successor=NAME` at the successor, with {@link MEMBER_PROOF_HEADER}. 204: the primary of this term is confirmed.
    * 410: it is being replaced. 409: the member has another name, or does not know the term yet.
    */
@@ -57,6 +62,26 @@ export interface ProgressList {
   readonly entries: Readonly<Record<string, readonly ProgressFile[]>>;
   /** The end of the journal. No file that was sent before depends on later lines. */
   readonly journal: { readonly bytes: number; readonly mark: string };
+}
+
+/** Says whose record a ledger of OpenSearch is. */
+export interface LedgerIdentity {
+  /** Identifies the format of the documents, the catalog, and the configured name of the index. */
+  readonly source: string;
+  /** Names the index. */
+  readonly generation: string;
+  /** Names the alias through which this ledger writes. Empty until the first handover, and new after each. */
+  readonly writer: string;
+}
+
+export interface OfferedLedger extends LedgerIdentity {
+  /** Changes whenever the file does. */
+  readonly id: string;
+  readonly sizeBytes: number;
+  /** Of the catalog whose list of files the ledger contains. */
+  readonly epoch: string;
+  /** Whether some of these files cannot be found in OpenSearch yet. */
+  readonly hasBacklog: boolean;
 }
 
 /** What the primary's volume has of a crawl. */

@@ -40,6 +40,8 @@ export const RoleReportSchema = Type.Object({
   completeUntil: Type.Optional(Type.String({ maxLength: 32 })),
   /** The member's version obeys `isSwitchover`. */
   hasSwitchover: Type.Optional(Type.Boolean()),
+  /** The member can give the ledger of its index in OpenSearch to a successor, or take it over. */
+  canHandOverLedger: Type.Optional(Type.Boolean()),
   fencing: Type.Optional(FencingReportSchema),
 });
 export type RoleReport = Static<typeof RoleReportSchema>;

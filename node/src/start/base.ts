@@ -16,8 +16,9 @@ import type { Logger } from "../platform/observability/logging.ts";
 import { createRegistry } from "../platform/observability/registry.ts";
 import type { Listener } from "../web/listener.ts";
 import { createHttpMetrics } from "../web/metrics.ts";
-import { type ArchiveParts, openArchive } from "./archive/open-archive.ts";
+import { type Archive, type ArchiveParts, openArchive } from "./archive/open-archive.ts";
 import { createFencedState } from "./fencing.ts";
+import { connectToFormer } from "./ledger-handover.ts";
 import { openOperatorSettings } from "./operator-settings/operator-settings.ts";
 import { ResponseCache } from "./response-cache.ts";
 import type { Role } from "./role.ts";
@@ -46,7 +47,16 @@ export async function openBase(loaded: Role, logger: Logger, { rootLogger = logg
   const tokenChanged = tokenReporter(state, logger);
   if (identity.token.problem !== undefined) tokenChanged(identity.token.problem);
 
-  const archive = openArchive({ config, entries, logger, registry, state, signer: identity.keys, ...ofReplica });
+  const awaited = loaded.assigned?.awaitedLedger;
+  const handover: ArchiveParts["handover"] = awaited && {
+    dataDir: config.dataDir,
+    isFirstStart: awaited.isFirstStart,
+    connect: () => connectToFormer(config, awaited.url, identity),
+    checkRoom: (bytes) => archive.blobs.checkRoom(bytes),
+    whenWritable: () => state.fence.whenWritable(),
+  };
+  const signer = identity.keys;
+  const archive: Archive = openArchive({ config, entries, logger, registry, state, signer, handover, ...ofReplica });
   const { services } = archive;
   const ofOperator = await openOperatorSettings({ config, identity, settings: services.settings, logger: rootLogger });
   const shared = createCoordination({ config, logger, registry, state, nodeId });

@@ -34,6 +34,7 @@ import { SYSTEM_CLOCK } from "../platform/lifecycle/deadline.ts";
 import type { Logger } from "../platform/observability/logging.ts";
 import type { MemberConnection } from "../platform/outgoing/member-connection.ts";
 import { SEARCH_LIMITS } from "../protocol/search-messages.ts";
+import { LedgerOffer } from "../search/opensearch/handover/ledger-offer.ts";
 import { publicListener } from "../web/kept-ports.ts";
 import { createAuthentication } from "../web/requests/authenticate.ts";
 import type { PrimaryForwarding } from "../web/requests/primary-forwarding.ts";
@@ -123,8 +124,11 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
       ROUND_TRIP_MS + (identity.federation.current?.search?.timeoutMs ?? SEARCH_LIMITS.defaultTimeoutMs),
     send: (...sent: Parameters<PrimaryForwarding["send"]>) => connection.request(...sent),
   };
+  const ledger =
+    config.openSearch && new LedgerOffer({ dataDir, config: config.openSearch, owner: base.nodeId, logger });
   const { federation, listeners } = await publicListeners(base, {
     primary,
+    ...(ledger && { ledger }),
     tunnels: forwardTunnels(connection, () => memberProof(identity.keys().tls.key)),
     peerReads: {
       canAnswerFor: (ofPrimary, needsText) => canAnswerFor(services.memberState(), ofPrimary, needsText),
@@ -178,6 +182,7 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
       archive,
       responses,
       ...(reader?.beforeFollower ?? []),
+      ...(ledger === undefined ? [] : [ledger]),
       ...rejoin.components,
       follower,
       createMemberRepair({ members: [following.primary], stored: services.stored, blobs: archive.blobs, logger }),
@@ -196,6 +201,7 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
     work,
     logins,
     outdated: rejoin.outdated,
+    ledger,
   };
 }
 
@@ -203,11 +209,11 @@ const NO_PEERS = { peers: [], addresses: [] };
 const NO_DISCOVERIES = { discoveries: [], overBudget: false };
 const NO_POLICIES = { policies: [] };
 
-interface ListenerParts extends Pick<PublicAppOptions, "tunnels" | "peerReads"> {
+interface ListenerParts extends Pick<PublicAppOptions, "tunnels" | "peerReads" | "ledger"> {
   readonly primary: PrimaryForwarding;
 }
 
-async function publicListeners(base: Base, parts: ListenerParts) {
+async function publicListeners(base: Base, { ledger, ...parts }: ListenerParts) {
   const { loaded, config, logger, metrics, state, work, identity, nodeId, services, secrets, logins, openId } = base;
   const shared: Omit<PublicAppOptions, "listener"> = {
     ...parts,
@@ -247,6 +253,7 @@ async function publicListeners(base: Base, parts: ListenerParts) {
     // A primary that lost its volume recovers its files from here.
     hasReplicas: true,
     progress: progressSource(config.dataDir, services),
+    ...(ledger && { ledger }),
     successor: base.successor,
     isMemberProof: (offered) => isMemberProof(offered, identity.keys().tls.key),
   };

@@ -28,6 +28,7 @@ import { MemberConnection } from "../platform/outgoing/member-connection.ts";
 import { certificateKey } from "../platform/outgoing/spki.ts";
 import type { KeptPorts } from "../web/kept-ports.ts";
 import { memberCredentials } from "./control/member-proof.ts";
+import { type AwaitedLedger, expectLedger, followLedger } from "./ledger-handover.ts";
 
 /** The effective configuration under a primary assignment. */
 export interface Role extends LoadedConfig {
@@ -40,6 +41,8 @@ export interface Role extends LoadedConfig {
     readonly self: string;
     /** This member has just become the primary, with the whole journal of the former one. */
     readonly isLossless: boolean;
+    /** Present until this primary has taken over or refused the ledger of OpenSearch. */
+    readonly awaitedLedger?: AwaitedLedger | undefined;
     readonly current: (identity: NodeIdentity) => PrimaryAssignment;
   };
 }
@@ -67,6 +70,8 @@ export async function assumeRole(
   const { name, url } = started;
   const self = memberName || primary.name;
   const member = isPrimary(started, self) ? "primary" : "replica";
+  if (member === "replica") await followLedger(config, started);
+  const awaitedLedger = member === "primary" ? await expectLedger(config, started) : undefined;
   const isLossless = member === "primary" && (await beginTerm(dataDir, started));
   const replicas = primary.replicas && { replicas: [primary.url, ...primary.replicas].filter((one) => one !== url) };
   return {
@@ -74,7 +79,7 @@ export async function assumeRole(
     config: { ...config, primary: { name, url, ...replicas } },
     member,
     ports,
-    assigned: { started, self, current, isLossless },
+    assigned: { started, self, current, isLossless, awaitedLedger },
   };
 }
 
@@ -104,6 +109,7 @@ interface MemberParts {
   readonly loaded: Role;
   readonly identity: NodeIdentity;
   readonly successor: Successor | undefined;
+  readonly archive: { readonly isAwaitingLedger: () => boolean };
 }
 
 /**
@@ -112,7 +118,7 @@ interface MemberParts {
  * @param follower - only on a replica
  */
 export function memberStatus(
-  { loaded: { config, assigned }, identity, successor }: MemberParts,
+  { loaded: { config, assigned }, identity, successor, archive }: MemberParts,
   follower?: Follower,
 ): () => Pick<AdminStatus, "role" | "lowVolumeBytes"> {
   const position = follower && replicaPosition(dataFiles(config.dataDir).journal, follower);
@@ -120,8 +126,9 @@ export function memberStatus(
     if (assigned === undefined) return lowVolume(config);
     const { term, state } = assigned.current(identity);
     const fencing = successor?.report() ?? {};
+    const ledger = config.openSearch && { canHandOverLedger: !archive.isAwaitingLedger() };
     return {
-      role: { term, state, hasSwitchover: true, fencing, ...position?.(state === "Active") },
+      role: { term, state, hasSwitchover: true, ...ledger, fencing, ...position?.(state === "Active") },
       ...lowVolume(config),
     };
   };

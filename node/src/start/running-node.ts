@@ -9,6 +9,7 @@ import type { Component } from "../platform/lifecycle/component.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";
 import type { RunningWork } from "../platform/lifecycle/running-work.ts";
 import type { Logger } from "../platform/observability/logging.ts";
+import type { LedgerOffer } from "../search/opensearch/handover/ledger-offer.ts";
 import { Logins } from "../web/login/logins.ts";
 import type { OpenIdConfig, OpenIdLogin } from "../web/login/openid-login.ts";
 
@@ -26,6 +27,8 @@ export interface Node {
   readonly webAt: () => string | undefined;
   /** Only on the primary of an archive that may have read replicas. */
   readonly confirmations?: Pick<Confirmations, "onOperator"> | undefined;
+  /** Only on a read replica with OpenSearch. */
+  readonly ledger?: Pick<LedgerOffer, "isWanted"> | undefined;
   readonly work: RunningWork;
   readonly logins: Logins;
 }

@@ -1,7 +1,7 @@
 /**
  * The node's side of a switchover: the promotion that the operator begins when the primary's pod terminates. A process that
  * is told to stop keeps running until the new primary is active, because the successor needs its last changes, and
- * readers still reach it.
+ * readers still reach it. With OpenSearch, it also waits while the successor fetches its ledger.
  */
 import { addAbortListener } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
@@ -48,6 +48,7 @@ export class DelayedStop implements Disposable {
   readonly #listening: Disposable;
   #assignment: () => PrimaryAssignment | undefined = () => undefined;
   #mayWrite = (): boolean => false;
+  #ledger: Node["ledger"];
   #served: Served | undefined;
   #requestedAtMs: number | undefined;
   /** How long after the request a switchover may still begin. */
@@ -74,9 +75,10 @@ export class DelayedStop implements Disposable {
   }
 
   /** Called for each node of the process, before it starts. */
-  created({ assigned }: Role, { identity, state, confirmations }: Node): void {
+  created({ assigned }: Role, { identity, state, confirmations, ledger }: Node): void {
     this.#assignment = () => assigned?.current(identity);
     this.#mayWrite = () => state.fence.mayWrite();
+    this.#ledger = ledger;
     if (confirmations === undefined) return;
     confirmations.onOperator = () => {
       if (this.#requestedAtMs !== undefined)
@@ -109,6 +111,7 @@ export class DelayedStop implements Disposable {
   #isNeeded(): boolean {
     const [served, assignment] = [this.#served, this.#assignment()];
     if (served === undefined || assignment === undefined || this.signal.aborted) return false;
+    if (this.#ledger?.isWanted === true) return true;
     // A successor that was evicted while it started may have to hand the role on.
     const lingerMs = served.isPrimary ? DECISION_MS : LINGER_MS;
     if (isUnderWay(assignment) || this.isSwitching || performance.now() < served.switchedAtMs + lingerMs) return true;

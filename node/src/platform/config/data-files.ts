@@ -298,6 +298,11 @@ export const FILE_STATES = {
     contents: "exists while the [progress](#progress) is a copy of the primary's",
   }),
   progressDrafts: defineState({ file: "progress-drafts/", keep: "member", contents: "progress that is being copied" }),
+  ledgerHandover: defineState({
+    file: "opensearch-handover/",
+    keep: "member",
+    contents: "the primary that a read replica follows, and [its ledger](opensearch.md#promotion) while that arrives",
+  }),
   pendingRestriction: defineState({
     file: "pending-restriction",
     keep: "member",

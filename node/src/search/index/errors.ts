@@ -8,6 +8,8 @@ export const FullTextError = errorKind("FullTextError", {
     /** Inode of the damaged file, which identifies it even if a new file has already replaced it. */
     inode?: string | undefined;
   }) => `${details.file} cannot be read and is being rebuilt from the stored files: try again later`,
+  /** A ledger of OpenSearch cannot be handed over to a promoted primary. */
+  LEDGER_UNUSABLE: ({ reason }: { reason: string }) => `the former primary's ledger cannot be used: ${reason}`,
   /** The indexer's thread exited or hung; a new one is started. */
   WORKER_LOST: ({ reason }: { reason: string }) => `the full-text indexer exited (${reason}): it will be restarted`,
   /** The query ran past its deadline and its worker was terminated. */

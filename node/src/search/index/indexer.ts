@@ -46,6 +46,8 @@ export interface ExportOptions {
   readonly epoch: string;
   /** Whether an embedded index serves searches while the copy is incomplete. */
   readonly hasEmbeddedIndex: boolean;
+  /** A handover has verified the index of this generation, and searches use it. */
+  readonly servingGeneration?: string | undefined;
 }
 
 export type ExportState = Pick<AdminOpenSearch, "phase" | "fault"> & {

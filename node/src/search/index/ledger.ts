@@ -7,6 +7,7 @@
 import { randomBytes } from "node:crypto";
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../archive/storage/database.ts";
+import type { LedgerIdentity } from "../../contract/member-api.ts";
 import type { TextStore } from "./document-writer.ts";
 import { FILE_PLACES, placeOfFile } from "./file-places.ts";
 import { firstFileIn } from "./first-file.ts";
@@ -26,6 +27,9 @@ CREATE TRIGGER IF NOT EXISTS outbox_of_removed AFTER DELETE ON docs BEGIN DELETE
 -- 'source': identifies the catalog and the index. 'generation': names its index. 'rev': the last revision that OpenSearch has.
 CREATE TABLE IF NOT EXISTS export(id INTEGER PRIMARY KEY CHECK (id = 1), source TEXT NOT NULL, generation TEXT NOT NULL,
   rev INTEGER NOT NULL DEFAULT 0, sequence INTEGER NOT NULL DEFAULT 0, withdrawn INTEGER NOT NULL DEFAULT 0);`;
+
+/** A ledger that goes on indexing is no longer the one that was offered (sealed-ledger.ts). */
+const BREAK_SEAL = "BEGIN; DELETE FROM meta WHERE key = 'seal'; DROP TABLE IF EXISTS sealed_files; COMMIT";
 
 const CHANGES = `SELECT rev, id AS doc, 0 AS is_removed FROM docs WHERE rev > ?1
   UNION ALL SELECT rev, doc, 1 FROM removed_docs WHERE rev > ?1 ORDER BY rev LIMIT ?2`;
@@ -97,7 +101,7 @@ interface OutboxOptions {
 
 export class Ledger implements Disposable {
   readonly writer: IndexWriter;
-  readonly generation: string;
+  readonly identity: LedgerIdentity;
   readonly #database: DatabaseSync;
   /** Sees only what is committed, while the writer's transaction may be open for seconds. */
   readonly #committed: DatabaseSync;
@@ -110,9 +114,8 @@ export class Ledger implements Disposable {
     this.#committed = openReader(file);
     this.#documentSql = documentIn(this.#database);
     this.writer = new IndexWriter(this.#database, outboxTexts(this.#database, outbox));
-    const state = this.#database.prepare("SELECT generation, rev FROM export").get();
-    this.generation = String(state?.["generation"]);
-    this.#exportedRev = Number(state?.["rev"]);
+    this.identity = identityOf(this.#database);
+    this.#exportedRev = Number(this.#database.prepare("SELECT rev FROM export").get()?.["rev"]);
   }
 
   get exportedRev(): number {
@@ -216,10 +219,16 @@ export class Ledger implements Disposable {
   }
 }
 
+export function identityOf(database: DatabaseSync): LedgerIdentity {
+  const sql = "SELECT source, generation, (SELECT value FROM meta WHERE key = 'writer') AS writer FROM export";
+  const { source, generation, writer } = database.prepare(sql).get() ?? {};
+  return { source: String(source), generation: String(generation), writer: String(writer ?? "") };
+}
+
 function openLedger(file: string, source: string): DatabaseSync {
   const database = openWriter(file);
   // A power cut must not undo a transaction whose documents OpenSearch already has: their ids would be reused.
-  database.exec(`PRAGMA synchronous = FULL; ${TABLES}`);
+  database.exec(`PRAGMA synchronous = FULL; ${TABLES} ${BREAK_SEAL}`);
   const generation = randomBytes(6).toString("hex");
   database
     .prepare("INSERT OR IGNORE INTO export(id, source, generation) VALUES (1, :source, :generation)")

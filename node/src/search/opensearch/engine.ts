@@ -15,12 +15,20 @@ import type { ExportOptions, ExportState } from "../index/indexer.ts";
 import { removeDatabase } from "../index/schema.ts";
 import { Availability } from "./availability.ts";
 import { OpenSearchError } from "./errors.ts";
+import type { HandoverResult, TakeOverParts } from "./handover/take-over.ts";
 import type { OpenSearchMetrics } from "./metrics.ts";
 import type { OpenSearchIndex } from "./search-pool.ts";
 import { switchingIndex } from "./switching-index.ts";
 import { WithdrawnFiles } from "./withdrawn-files.ts";
 
 const PROBE_EVERY_MS = 3_000;
+
+/** What a primary needs to get the ledger from its predecessor. */
+export interface ExpectedHandover extends Pick<TakeOverParts, "dataDir" | "checkRoom" | "whenWritable"> {
+  readonly connect: () => TakeOverParts["former"] & AsyncDisposable;
+  /** False if this member may have accepted files since its promotion. */
+  readonly isFirstStart: boolean;
+}
 
 export interface OpenSearchParts {
   readonly config: OpenSearchConfig;
@@ -31,10 +39,21 @@ export interface OpenSearchParts {
   readonly owner: (() => string) | undefined;
   /** Creates the thread that writes to OpenSearch. Absent on a read replica. */
   readonly openExporter: ((options: ExportOptions, onState: (state: ExportState) => void) => Indexing) | undefined;
+  /** Present from a planned promotion until the ledger is taken over or refused. */
+  readonly handover?: ExpectedHandover | undefined;
   readonly metrics: OpenSearchMetrics;
   readonly logger: Logger;
   readonly noteFault: Report;
   readonly noteCopying: Report;
+}
+
+interface AwaitedLedger {
+  /** The last file that this member had at its promotion; 0 if that is not known. */
+  readonly promotedAt: number;
+  /** Absent until the former primary has responded. */
+  hasBacklog?: boolean;
+  /** Why the last attempt to fetch the ledger failed. */
+  delay?: string | undefined;
 }
 
 export class OpenSearchEngine {
@@ -49,6 +68,10 @@ export class OpenSearchEngine {
   #exporter: Indexing | undefined;
   #export: ExportState = { phase: "Copying", sequence: 0 };
   #exportOwner: string | undefined;
+  /** Present while the exporter waits for the former primary's ledger. */
+  #awaited: AwaitedLedger | undefined;
+  #handover: HandoverResult = {};
+  #takingOver: Promise<void> | undefined;
   #epoch = "";
   /** Absent until the start. */
   #availability: Availability | undefined;
@@ -79,16 +102,15 @@ export class OpenSearchEngine {
     this.engine = {
       index,
       embeddedUpTo: () => this.#embedded?.searchableUpTo(),
-      // A read replica without its own index does not know the primary's progress.
-      searchableUpTo: () => this.#serving?.searchableUpTo() ?? this.#lastSequence.sequence,
+      searchableUpTo: () => this.#serving?.searchableUpTo() ?? this.#presumedUpTo,
       setAside: (sequence) => this.#serving?.setAside(sequence),
       allSetAside: () => this.#serving?.allSetAside() ?? [],
       omitted: () => this.#serving?.omitted(),
       isRenewing: () => this.#indexers.some((indexing) => indexing.isRenewing()),
-      backlog: () => this.#serving?.backlog() ?? backlogAfter(this.#lastSequence.sequence),
       textBacklog: () => this.#serving?.textBacklog(),
+      backlog: () => this.#serving?.backlog() ?? backlogAfter(this.#presumedUpTo),
       gapsUpTo: (sequence) => this.#gapsUpTo(sequence),
-      searchable: async (sequence, signal) => this.#serving?.searchable(sequence, signal),
+      searchable: async (sequence, signal) => (this.#serving ?? this.#exporter)?.searchable(sequence, signal),
       resume: () => {
         for (const indexing of this.#indexers) indexing.resume();
       },
@@ -100,6 +122,11 @@ export class OpenSearchEngine {
       start: (signal) => this.#start(signal),
       stop: () => this.#close(),
     };
+  }
+
+  /** Whether this member is a primary that has no ledger yet. */
+  get isAwaitingLedger(): boolean {
+    return this.#awaited !== undefined;
   }
 
   status(): AdminOpenSearch {
@@ -126,7 +153,15 @@ export class OpenSearchEngine {
     if (owner === undefined) return;
     await this.#checkEmbedded(lastSequence);
     this.#epoch = epoch;
-    await this.#startExporter(owner(), signal);
+    this.#openExporter(owner());
+    const { handover } = this.#parts;
+    if (handover === undefined) await this.#exporter?.start(signal);
+    else {
+      this.#export = { phase: "Verifying", sequence: 0 };
+      this.#takingOver = this.#takeOver(handover, owner(), lastSequence).catch((err: unknown) => {
+        if (!this.#stop.signal.aborted) this.#parts.logger.error({ err }, "could not start to write to OpenSearch");
+      });
+    }
     this.#withdrew();
     await this.#catalogRead;
     const { Probe } = await import("./probe.ts");
@@ -135,7 +170,42 @@ export class OpenSearchEngine {
     this.#watching = this.#watch(lastSequence).then(() => probe[Symbol.asyncDispose]());
   }
 
-  async #startExporter(owner: string, signal: AbortSignal): Promise<void> {
+  /** Runs beside the archive, so that neither uploads nor searches wait for a large ledger. */
+  async #takeOver(handover: ExpectedHandover, owner: string, lastSequence: number): Promise<void> {
+    const awaited: AwaitedLedger = { promotedAt: handover.isFirstStart ? lastSequence : 0 };
+    this.#awaited = awaited;
+    const { config, catalog, logger } = this.#parts;
+    const { signal } = this.#stop;
+    const { takeOverIndex } = await import("./handover/take-over.ts");
+    const { captures } = await catalog.read("count", undefined as never, signal);
+    await using former = handover.connect();
+    const result = await takeOverIndex(
+      {
+        ...handover,
+        ...{ former, config, owner, captures },
+        epoch: this.#epoch,
+        onOffer: ({ hasBacklog }) => {
+          Object.assign(awaited, { hasBacklog, delay: undefined });
+        },
+        onWaiting: (delay) => {
+          awaited.delay = delay;
+        },
+        onFault: (fault) => {
+          this.#export = { phase: "Verifying", sequence: 0, ...(fault && { fault }) };
+        },
+      },
+      signal,
+    );
+    this.#handover = result;
+    if (result.refusal === undefined) logger.info("continuing the index in OpenSearch after the promotion");
+    else logger.warn({ reason: result.refusal }, "cannot continue the index in OpenSearch; filling a new one");
+    signal.throwIfAborted();
+    await this.#exporter?.start(signal);
+    this.#awaited = undefined;
+  }
+
+  #openExporter(owner: string): void {
+    const servingGeneration = () => this.#handover.servingGeneration;
     const hasEmbeddedIndex = (): boolean => this.#embedded !== undefined;
     const options: ExportOptions = {
       config: this.#parts.config,
@@ -145,6 +215,9 @@ export class OpenSearchEngine {
       get hasEmbeddedIndex() {
         return hasEmbeddedIndex();
       },
+      get servingGeneration() {
+        return servingGeneration();
+      },
     };
     this.#exportOwner = owner;
     this.#exporter = this.#parts.openExporter?.(options, (state) => {
@@ -153,20 +226,20 @@ export class OpenSearchEngine {
       this.#export = state;
       this.#report();
     });
-    await this.#exporter?.start(signal);
   }
 
   /** A new exporter writes the archive's new node id into the index. */
   async #followIdentity(): Promise<void> {
     const owner = this.#parts.owner?.();
-    if (owner === undefined || owner === this.#exportOwner) return;
+    if (owner === undefined || owner === this.#exportOwner || this.isAwaitingLedger) return;
     await this.#exporter?.stop();
-    await this.#startExporter(owner, this.#stop.signal);
+    this.#openExporter(owner);
+    await this.#exporter?.start(this.#stop.signal);
   }
 
   async #close(): Promise<void> {
     this.#stop.abort();
-    await this.#watching;
+    await Promise.all([this.#watching, this.#takingOver]);
     await this.#catalogRead.catch(() => {});
     await Promise.all([this.engine.index.close(), this.#exporter?.stop(), this.#embedded?.stop()]);
   }
@@ -204,7 +277,15 @@ export class OpenSearchEngine {
   }
 
   get #serving(): Indexing | undefined {
-    return this.#activeEmbedded() ?? this.#exporter;
+    return this.#activeEmbedded() ?? (this.isAwaitingLedger ? undefined : this.#exporter);
+  }
+
+  /** A member without an embedded index or the ledger does not know which files OpenSearch has. */
+  get #presumedUpTo(): number {
+    if (this.#awaited === undefined) return this.#lastSequence.sequence;
+    const { promotedAt, hasBacklog, delay } = this.#awaited;
+    // A former primary that stays silent may have had any backlog.
+    return (hasBacklog ?? delay !== undefined) ? 0 : promotedAt;
   }
 
   get #isPublished(): boolean {
@@ -218,9 +299,9 @@ export class OpenSearchEngine {
     return this.#isPublished && isUsable ? undefined : this.#embedded;
   }
 
-  /** A read replica learns this from the primary's mark. */
+  /** A member without the ledger learns this from the mark on the index. */
   get #mayLackPages(): boolean {
-    if (this.#parts.openExporter === undefined) return this.#availability?.isUnmarked === true;
+    if (this.#parts.openExporter === undefined || this.isAwaitingLedger) return this.#availability?.isUnmarked === true;
     return this.#export.fault?.reason === "Incomplete";
   }
 
@@ -274,13 +355,19 @@ export class OpenSearchEngine {
     logger.info("deleted the embedded full-text index: OpenSearch serves all searches");
   }
 
+  #copyingNote({ percent }: AdminOpenSearch): string | undefined {
+    const delay = this.#awaited?.delay;
+    if (delay !== undefined) return `new files reach OpenSearch when the former primary has sent its ledger: ${delay}`;
+    if (percent === undefined) return undefined;
+    const why = this.#handover.refusal === undefined ? "" : `, because ${this.#handover.refusal}`;
+    return `copying the full text to OpenSearch: ${percent}%${why}`;
+  }
+
   #report(): void {
     const { logger, noteFault, noteCopying } = this.#parts;
     const status = this.status();
-    const copying =
-      status.percent === undefined ? undefined : `copying the full text to OpenSearch: ${status.percent}%`;
     noteFault(status.fault?.message);
-    noteCopying(status.fault === undefined ? copying : undefined);
+    noteCopying(status.fault === undefined ? this.#copyingNote(status) : undefined);
     const text = JSON.stringify(status);
     if (text === this.#reported || this.#stop.signal.aborted) return;
     this.#reported = text;

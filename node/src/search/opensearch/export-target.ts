@@ -6,10 +6,10 @@ import type { ExportOptions } from "../index/indexer.ts";
 import { Ledger } from "../index/ledger.ts";
 import type { IndexSource } from "../index/source.ts";
 import { OpenSearchClient } from "./client.ts";
-import { exportedContent, FORMAT } from "./documents.ts";
+import { exportedContent } from "./documents.ts";
 import { exportedWords } from "./exported-words.ts";
 import { Exporter } from "./exporter.ts";
-import { RemoteIndex } from "./remote-index.ts";
+import { ledgerSource, RemoteIndex } from "./remote-index.ts";
 
 const READ_BACK_MS = 60_000;
 
@@ -20,7 +20,7 @@ export function openExportTarget(
   whenWritable: () => Promise<void>,
 ): IndexTarget {
   const { config, epoch, hasEmbeddedIndex } = options;
-  const ledger = new Ledger(file, `${FORMAT} ${epoch} ${config.index}`, {
+  const ledger = new Ledger(file, ledgerSource(config, epoch), {
     encode: exportedContent,
     // The flush comes just before the commit, in the same turn of the event loop.
     onFlush: () => queueMicrotask(() => exporter.committed()),
@@ -31,8 +31,9 @@ export function openExportTarget(
     await unlessAborted(whenWritable(), stop.signal);
     return client.request<T>(...sent);
   };
-  const remote = new RemoteIndex({ request }, { ...options, generation: ledger.generation }, stop.signal);
-  const exporter = new Exporter({ ledger, remote, source, post, hasEmbeddedIndex });
+  const remote = new RemoteIndex({ request }, { ...options, ...ledger.identity }, stop.signal);
+  const isServing = options.servingGeneration === ledger.identity.generation;
+  const exporter = new Exporter({ ledger, remote, source, post, hasEmbeddedIndex, isServing });
   // A rejection ends the thread, as a failure of the indexer does. The next thread continues from the ledger.
   const running = exporter.run(stop.signal);
   const paced: IndexSource = {

@@ -34,6 +34,8 @@ export interface ExporterDeps {
   readonly source: Pick<IndexSource, "blobsAfter">;
   readonly post: (event: IndexerEvent) => void;
   readonly hasEmbeddedIndex: boolean;
+  /** A handover has verified the index, so searches need not wait for the next verification. */
+  readonly isServing: boolean;
 }
 
 /** An event of the indexer that is true once OpenSearch shows this revision. */
@@ -46,7 +48,7 @@ export class Exporter {
   readonly #deps: ExporterDeps;
   #held: HeldEvent[] = [];
   #hasPostedBacklog = false;
-  #phase: ExportState["phase"] = "Copying";
+  #phase: ExportState["phase"];
   #writeFault: Fault | undefined;
   #verifyFault: Fault | undefined;
   /** At the start, the index was empty although the archive has files, or was far behind. */
@@ -63,6 +65,7 @@ export class Exporter {
 
   constructor(deps: ExporterDeps) {
     this.#deps = deps;
+    this.#phase = deps.isServing ? "Serving" : "Copying";
   }
 
   /** Call with every indexer event. */
@@ -140,11 +143,11 @@ export class Exporter {
     return this.#due.inspect === 0 ? "busy" : "idle";
   }
 
-  /** Creates the index if it is new. @returns false when it has disappeared */
+  /** Creates the index if it is new. @returns false when it has disappeared, or another ledger has taken it over */
   async #inspect(): Promise<boolean> {
     const { ledger, remote, hasEmbeddedIndex } = this.#deps;
     const found = await remote.inspect();
-    if (!found.exists && ledger.exportedRev > 0) return false;
+    if (found.isTakenOver || (!found.exists && ledger.exportedRev > 0)) return false;
     if (!found.exists) await remote.create();
     if (found.lackingFields.length > 0 && found.block === undefined) await remote.addFields(found);
     // With no other index to search, partial results are better than none.
@@ -224,7 +227,9 @@ export class Exporter {
       return;
     }
     const inspection = await remote.inspect();
-    if (inspection.searched !== "own") await remote.switchTo(inspection);
+    // A member that was the primary in between may have begun another index.
+    const isOnlyIndex = inspection.searched === "own" && inspection.formerIndexes.length === 0;
+    if (!isOnlyIndex && !inspection.isTakenOver) await remote.switchTo(inspection);
     this.#verifyFault = undefined;
     // Read replicas report partial results until the next inspection has marked the index.
     if (this.#phase !== "Serving") this.#due.inspect = 0;

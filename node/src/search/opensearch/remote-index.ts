@@ -1,19 +1,35 @@
 /**
  * The primary's operations on its index in OpenSearch. Each ledger fills its own index, `NAME.GENERATION`. Searches use
- * the alias `NAME.search`, so moving that alias switches all pods at once.
+ * the alias `NAME.search`, so moving that alias switches all pods at once. Writes use an alias that names the ledger's
+ * writer, so replacing that alias shuts out the ledger of a former primary.
  */
 import { randomUUID } from "node:crypto";
+import type { LedgerIdentity } from "../../contract/member-api.ts";
+import type { OpenSearchConfig } from "../../contract/opensearch.ts";
 import type { ExportOptions } from "../index/indexer.ts";
 import type { Totals } from "../index/ledger.ts";
 import type { OpenSearchClient, OpenSearchRequest } from "./client.ts";
-import { PROPERTIES } from "./documents.ts";
+import { FORMAT, PROPERTIES } from "./documents.ts";
 import { type ErrorBody, OpenSearchError, responseError } from "./errors.ts";
-import { type IndexMapping, MAX_LISTED, markOf, ownerOf, type Shards, searchAlias, shardError } from "./requests.ts";
+import {
+  type IndexMapping,
+  MAX_LISTED,
+  markOf,
+  ownerOf,
+  type Query,
+  type Shards,
+  searchAlias,
+  shardError,
+} from "./requests.ts";
 
 const REQUEST_MS = 120_000;
 /** How long a write waits for an unavailable shard. */
 const SHARD_WAIT = "5s";
 const DEFAULT_COPIES = 2;
+const IDS_PER_SEARCH = 10_000;
+
+/** @param epoch - of the catalog */
+export const ledgerSource = ({ index }: OpenSearchConfig, epoch: string): string => `${FORMAT} ${epoch} ${index}`;
 
 interface IndexDescription extends IndexMapping {
   readonly aliases: Readonly<Record<string, unknown>>;
@@ -26,6 +42,8 @@ interface BulkResponse {
 
 export interface Inspection {
   readonly exists: boolean;
+  /** The index exists, but no longer has this ledger's alias for writes. */
+  readonly isTakenOver: boolean;
   /** Which index searches use: this one, one of an earlier ledger, or none. */
   readonly searched: "own" | "former" | "none";
   /** Name of the block that makes it read-only. */
@@ -37,16 +55,14 @@ export interface Inspection {
   readonly marked: readonly string[];
 }
 
+type RemoteOptions = Pick<ExportOptions, "config" | "owner"> & Pick<LedgerIdentity, "generation" | "writer">;
+
 export class RemoteIndex {
   readonly name: string;
-  readonly #options: Pick<ExportOptions, "config" | "owner">;
+  readonly #options: RemoteOptions;
   readonly #request: <T>(request: OpenSearchRequest) => Promise<T>;
 
-  constructor(
-    client: Pick<OpenSearchClient, "request">,
-    options: ExportOptions & { readonly generation: string },
-    signal: AbortSignal,
-  ) {
+  constructor(client: Pick<OpenSearchClient, "request">, options: RemoteOptions, signal: AbortSignal) {
     this.name = `${options.config.index}.${options.generation}`;
     this.#options = options;
     this.#request = (request) => client.request(request, REQUEST_MS, signal);
@@ -55,15 +71,12 @@ export class RemoteIndex {
   /** @throws {OpenSearchError} `CONFLICT` when another archive has an index of the same name */
   async inspect(): Promise<Inspection> {
     const { config, owner } = this.#options;
-    const { [this.name]: own, ...others } = await this.#request<Record<string, IndexDescription>>({
-      method: "GET",
-      path: `/${config.index}.*`,
-      query: { expand_wildcards: "open,closed" },
-    });
+    const { [this.name]: own, ...others } = await this.#indexes();
+    const isTakenOver = own !== undefined && !(this.#writeAlias in own.aliases);
     const foreign = Object.entries(others).find(([, index]) => ownerOf(index) !== owner);
     if (foreign !== undefined) throw new OpenSearchError("CONFLICT", { index: foreign[0] });
     if (own === undefined) await this.#confirmMissing();
-    else if (ownerOf(own) !== owner) {
+    else if (ownerOf(own) !== owner && !isTakenOver) {
       // The archive has a new identity. The random generation in the name proves that the index is its own.
       await this.#request({ method: "PUT", path: `/${this.name}/_mapping`, body: { _meta: { archive: owner } } });
     }
@@ -71,6 +84,7 @@ export class RemoteIndex {
     const former = Object.values(others).some(isSearched) ? "former" : "none";
     return {
       exists: own !== undefined,
+      isTakenOver,
       searched: isSearched(own) ? "own" : former,
       block: Object.entries(own?.settings.index.blocks ?? {}).find(([, value]) => value === "true")?.[0],
       lackingFields: Object.keys(own === undefined ? {} : PROPERTIES).filter(
@@ -81,6 +95,28 @@ export class RemoteIndex {
         markOf(index) === undefined ? [] : name,
       ),
     };
+  }
+
+  /** Changes nothing. @returns `undefined` if the index is missing, or belongs to another archive */
+  async isWritable(): Promise<boolean | undefined> {
+    const { [this.name]: own } = await this.#indexes();
+    if (own === undefined) await this.#confirmMissing();
+    return own === undefined || ownerOf(own) !== this.#options.owner ? undefined : this.#writeAlias in own.aliases;
+  }
+
+  /** Whether searches use the index, and its last primary has marked it as current. */
+  async isServing(): Promise<boolean> {
+    const { [this.name]: own } = await this.#indexes();
+    return searchAlias(this.#options.config) in (own?.aliases ?? {}) && markOf(own) !== undefined;
+  }
+
+  /** Lets only the ledger with this writer change the index, in one atomic step. */
+  async passOn(writer: string): Promise<void> {
+    const actions = [
+      { remove: { index: this.name, alias: this.#writeAlias, must_exist: true } },
+      { add: { index: this.name, alias: writeAlias(this.name, writer) } },
+    ];
+    await this.#request({ method: "POST", path: "/_aliases", body: { actions } });
   }
 
   /**
@@ -144,8 +180,19 @@ export class RemoteIndex {
     if (_shards.failed > 0 || _shards.successful === 0) throw shardError(_shards);
   }
 
-  async totals(): Promise<Totals> {
+  /** @param except - ids of documents that do not count */
+  async totals(except: readonly number[] = []): Promise<Totals> {
     await this.refresh();
+    let { documents, checksum } = await this.#totalsOf({ match_all: {} });
+    for (let from = 0; from < except.length; from += IDS_PER_SEARCH) {
+      const excepted = await this.#totalsOf({ ids: { values: except.slice(from, from + IDS_PER_SEARCH).map(String) } });
+      documents -= excepted.documents;
+      checksum -= excepted.checksum;
+    }
+    return { documents, checksum };
+  }
+
+  async #totalsOf(query: Query): Promise<Totals> {
     const { hits, aggregations } = await this.#request<{
       readonly hits: { readonly total: { readonly value: number } };
       readonly aggregations: { readonly checksum: { readonly value: number } };
@@ -153,7 +200,7 @@ export class RemoteIndex {
       method: "POST",
       path: `/${this.name}/_search`,
       query: { allow_partial_search_results: "false", request_cache: "false" },
-      body: { size: 0, track_total_hits: true, aggs: { checksum: { sum: { field: "checksum" } } } },
+      body: { query, size: 0, track_total_hits: true, aggs: { checksum: { sum: { field: "checksum" } } } },
     });
     return { documents: hits.total.value, checksum: aggregations.checksum.value };
   }
@@ -194,7 +241,15 @@ export class RemoteIndex {
     throw new OpenSearchError("REJECTED", { reason: `${this.name} can be searched but is not listed` });
   }
 
+  #indexes(): Promise<Record<string, IndexDescription>> {
+    const path = `/${this.#options.config.index}.*`;
+    return this.#request({ method: "GET", path, query: { expand_wildcards: "open,closed" } });
+  }
+
   get #writeAlias(): string {
-    return `${this.name}.write`;
+    return writeAlias(this.name, this.#options.writer);
   }
 }
+
+const writeAlias = (index: string, writer: string): string =>
+  writer === "" ? `${index}.write` : `${index}.write.${writer}`;

@@ -39,6 +39,7 @@ import { memberRoutes } from "../../features/replicas/api.ts";
 import { type CommandRoutesOptions, commandRoutes } from "../../features/replicas/commands-api.ts";
 import { confirmationRoutes } from "../../features/replicas/confirmation-api.ts";
 import { type CheckpointRoutesOptions, checkpointRoutes } from "../../features/replicas/crawls-api.ts";
+import { type LedgerRoutesOptions, ledgerRoutes } from "../../features/replicas/ledger-api.ts";
 import { type MemberCheck, requireProofWithMirrors } from "../../features/replicas/member-check.ts";
 import { type ProgressRoutesOptions, progressRoutes } from "../../features/replicas/progress-api.ts";
 import { type ReplicaReads, readRoutes } from "../../features/replicas/reads-api.ts";
@@ -115,6 +116,8 @@ export interface PublicAppOptions extends AppOptions, MemberCheck, Balancing {
   /** For the exchange with other members. */
   readonly secrets?: SecretStore;
   readonly progress?: ProgressRoutesOptions["progress"];
+  /** Only on a read replica. */
+  readonly ledger?: LedgerRoutesOptions["ledger"];
   /** Services of the primary. Read replicas forward requests to it. */
   readonly primaryOnly?: PrimaryServices & {
     readonly snapshots?: SnapshotRoutesOptions["snapshots"];
@@ -262,6 +265,7 @@ async function replicaRoutes(app: FastifyInstance, options: PublicAppOptions): P
   await app.register(snapshotRoutes, { snapshots: primaryOnly?.snapshots });
   await app.register(checkpointRoutes, { checkpoints: primaryOnly?.checkpoints, isMemberProof });
   if (options.progress !== undefined) await app.register(progressRoutes, { progress: options.progress, isMemberProof });
+  if (options.ledger !== undefined) await app.register(ledgerRoutes, { ledger: options.ledger, isMemberProof });
   await app.register(commandRoutes, { handleCommand: primaryOnly?.handleCommand, isMemberProof });
   if (options.secrets !== undefined) await app.register(secretRoutes, { secrets: options.secrets, isMemberProof });
   await app.register(returnedTrashRoutes, { services, body: options.body, isMemberProof });

@@ -20,7 +20,7 @@ import { createLeafSearch } from "../../search/leaf-search.ts";
 import { createLocalSearch, type LocalSearchDeps } from "../../search/local-search.ts";
 import { createMatchListing, type MatchListing } from "../../search/match-listing.ts";
 import { createSearchMetrics } from "../../search/metrics.ts";
-import { OpenSearchEngine, type OpenSearchParts } from "../../search/opensearch/engine.ts";
+import { type ExpectedHandover, OpenSearchEngine, type OpenSearchParts } from "../../search/opensearch/engine.ts";
 import { createOpenSearchMetrics, type OpenSearchMetrics } from "../../search/opensearch/metrics.ts";
 import { openOpenSearchIndex } from "../../search/opensearch/search-pool.ts";
 import { SCORING_SHARE } from "../../search/query/index-query.ts";
@@ -36,6 +36,7 @@ export interface FullTextParts extends IndexingParts {
   /** Identifies the archive; absent in commands that work on a stopped node. */
   readonly signer?: () => PackageSigner;
   readonly isReplica?: boolean;
+  readonly handover?: ExpectedHandover | undefined;
 }
 
 export interface FullText extends Omit<FullTextEngine, "index"> {
@@ -48,6 +49,7 @@ export interface FullText extends Omit<FullTextEngine, "index"> {
   readonly whyOff: (collection: string) => NoTextReason | undefined;
   readonly titles: FullTextIndex["titles"];
   readonly status: () => Pick<AdminStatus, "openSearch">;
+  readonly isAwaitingLedger: () => boolean;
 }
 
 /**
@@ -124,6 +126,7 @@ export function createFullText(
     whyOff: (collection) => parts.switchedOff.reasonOf(collection),
     titles: index.titles,
     status: () => (openSearch === undefined ? {} : { openSearch: openSearch.status() }),
+    isAwaitingLedger: () => openSearch?.isAwaitingLedger === true,
   };
 }
 
@@ -181,6 +184,7 @@ function openSearchEngine(
     embedded: { file: files.fullText, open: () => embeddedEngine(parts, metrics) },
     owner: signer && (() => signer().delegation.delegation.node_id),
     openExporter: isReplica === true ? undefined : openExporter,
+    handover: parts.handover,
   });
   return openSearch;
 }

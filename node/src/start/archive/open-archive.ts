@@ -63,7 +63,7 @@ import { FileIndex } from "../../search/file-index/file-index.ts";
 import { SiteList } from "../../search/sites/site-list.ts";
 import { ENDED_LOGIN_KIND } from "../../web/login/ended-logins.ts";
 import { TOKEN_KIND } from "../../web/login/personal-tokens.ts";
-import { createFullText, type FullText } from "./full-text.ts";
+import { createFullText, type FullText, type FullTextParts } from "./full-text.ts";
 import { createIntegrity } from "./integrity.ts";
 import { createJournalFixity } from "./journal-fixity.ts";
 import { recordRun } from "./last-run.ts";
@@ -80,6 +80,7 @@ export interface ArchiveParts {
   readonly signer?: () => PackageSigner;
   /** Only the primary stores user edits. */
   readonly isReplica?: boolean;
+  readonly handover?: FullTextParts["handover"];
   /** A command does not replace the record of how the node last ran. */
   readonly isCommand?: boolean;
   /** Called whenever a request opens a file that is in the bucket only. */
@@ -99,6 +100,7 @@ export interface Archive extends Component {
   readonly blobs: Pick<BlobStore, "locations" | "link" | "checkRoom" | "receive">;
   readonly searchStatus: FullText["status"];
   readonly textBacklog: FullText["textBacklog"];
+  readonly isAwaitingLedger: FullText["isAwaitingLedger"];
   /** Imports files that are not in the journal. Call it after the start. */
   readonly adopt: (rules: AdoptionRules, signal: AbortSignal) => Promise<Adoption>;
   /** Hashes of files whose bytes were unavailable when they were to be indexed, at the start or by `adopt`. */
@@ -331,6 +333,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     missing,
     searchStatus: fullText.status,
     textBacklog: fullText.textBacklog,
+    isAwaitingLedger: fullText.isAwaitingLedger,
     searchable: async (signal) =>
       fullText.searchable(await index.read("lastSequence", undefined as never, signal), signal),
     count: (signal) => index.read("count", undefined as never, signal),

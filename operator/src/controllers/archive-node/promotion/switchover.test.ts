@@ -88,11 +88,6 @@ test.each<[string, Pod, Situation]>([
   ["the primary is still recovering", { ...LEAVING, says: { phase: "Starting" } }, {}],
   ["the primary's release would not wait", { ...LEAVING, role: { hasSwitchover: false } }, {}],
   ["the mode is Manual", LEAVING, { spec: { failover: { mode: "Manual" } } }],
-  [
-    "OpenSearch has the index",
-    LEAVING,
-    { spec: { index: { openSearch: { enabled: true, endpoints: ["https://search.test"] } } } },
-  ],
   ["the archive is scaled to zero", LEAVING, { spec: { replicas: 0 } }],
   ["the replica is about to be removed", LEAVING, { spec: { replicas: 1 } }],
   ["the StatefulSet is being deleted", LEAVING, { set: { terminating: true } }],
@@ -100,6 +95,21 @@ test.each<[string, Pod, Situation]>([
 ])("no switchover begins if %s", (_why, primary, situation) => {
   expect(nextOf([primary, {}], situation)).toBeUndefined();
 });
+
+test.each<[boolean | undefined, boolean | undefined, number | undefined]>([
+  [true, true, 1],
+  [true, undefined, undefined],
+  [undefined, true, undefined],
+  [false, true, undefined],
+])(
+  "with OpenSearch, a primary that can hand over (%s) and such a replica (%s) give the successor %s",
+  (gives, takes, successor) => {
+    const saying = (canHandOverLedger: boolean | undefined): Pod =>
+      canHandOverLedger === undefined ? {} : { role: { canHandOverLedger } };
+    const spec = { index: { openSearch: { enabled: true, endpoints: ["https://search.test"] } } };
+    expect(nextOf([{ ...LEAVING, ...saying(gives) }, saying(takes)], { spec })?.successor).toBe(successor);
+  },
+);
 
 test("the most current replica is preferred, then the newest pod", () => {
   const newer = { createdAt: "2026-11-23T12:00:00Z" };

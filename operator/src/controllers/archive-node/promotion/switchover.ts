@@ -17,15 +17,14 @@ interface Archive {
 export function switchover(archive: Archive): { readonly next?: PrimaryRecord } {
   const { node, observed } = archive;
   const { term, state, ordinal } = node.primary;
-  // A promotion rebuilds the index in OpenSearch, which takes longer than a restart.
-  if (state !== "Active" || node.spec.failover?.mode === "Manual" || enabledOpenSearch(node)) return {};
+  if (state !== "Active" || node.spec.failover?.mode === "Manual") return {};
   const pod = terminatingPrimary(archive);
   const report = pod && reportOf(observed, pod);
   // A report from before the deletion does not show that the pod's machine is alive.
   if (report?.state !== "answered" || report.isTerminating !== true) return {};
   const { phase, member, role } = report.status;
   const isServing = member === "primary" && (phase === "Serving" || phase === "Degraded");
-  if (!isServing || role?.hasSwitchover !== true) return {};
+  if (!isServing || !canSwitch(node, role)) return {};
   const best = possibleSuccessors(archive).find(isFollowing);
   if (best === undefined) return {};
   return { next: { term, state: "Released", ordinal, successor: best.ordinal, isPlanned: true, isSwitchover: true } };
@@ -43,6 +42,11 @@ export function standIns(archive: Archive): readonly number[] {
     return pod?.ready === true && reportOf(observed, pod) === undefined;
   });
   return [...possibleSuccessors(archive).map(({ ordinal }) => ordinal), ...unpolled];
+}
+
+/** Without the ledger, a promotion rebuilds the index in OpenSearch, which takes longer than a restart. */
+function canSwitch(node: EffectiveNode, role: Member["role"] | undefined): boolean {
+  return role?.hasSwitchover === true && (!enabledOpenSearch(node) || role.canHandOverLedger === true);
 }
 
 /** A replica reports the length of its journal only while it gets no new files. */
@@ -64,7 +68,7 @@ function possibleSuccessors(archive: Archive): readonly Member[] {
   const stays = ({ ordinal, pod }: Member) =>
     ordinal < replicasOf(node.spec) && pod.machine !== leaving.machine && revisions.includes(pod.revision);
   const isAble = ({ status, role }: Member) =>
-    status.phase === "Serving" && role.term === node.primary.term && role.hasSwitchover === true;
+    status.phase === "Serving" && role.term === node.primary.term && canSwitch(node, role);
   const behind = ({ status }: Member) => status.behind ?? 0;
   return candidatesOf(node, observed)
     .filter((member) => stays(member) && isAble(member) && isNearlyCurrent(member))

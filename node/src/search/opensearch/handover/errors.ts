@@ -1,0 +1,16 @@
+/** Reasons why a promoted primary does not continue the index in OpenSearch. Codes are log-stable: add, never rename. */
+import { errorKind } from "../../../contract/coded-error.ts";
+
+export const HandoverError = errorKind("HandoverError", {
+  NOT_OFFERED: () => "the former primary has no usable ledger, or runs a version that cannot hand it over",
+  NO_LONGER_MEMBER: ({ url }: { url: string }) => `the former primary ${url} is not among the replicas`,
+  NOT_RECEIVED: ({ minutes, reason }: { minutes: number; reason: string }) =>
+    `nothing of the former primary's ledger has arrived for ${minutes} minutes (${reason})`,
+  OTHER_SOURCE: () => "the former primary's ledger was made for another catalog, index name or format",
+  NO_INDEX: ({ index }: { index: string }) =>
+    `the index ${index} of the former primary's ledger is missing, or belongs to another archive`,
+  OTHER_WRITER: ({ index }: { index: string }) => `another ledger has taken over the index ${index}`,
+  DIFFERENT: ({ index, expected, found }: { index: string; expected: number; found: number }) =>
+    `the index ${index} differs from the former primary's ledger (${found} documents, ${expected} expected)`,
+});
+export type HandoverError = typeof HandoverError.prototype;

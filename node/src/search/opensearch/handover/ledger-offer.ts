@@ -1,0 +1,106 @@
+/** The former primary's side of a handover: as a replica, it keeps its ledger ready until the new primary has taken it. */
+import { createReadStream, existsSync } from "node:fs";
+import type { Readable } from "node:stream";
+import type { OfferedLedger } from "../../../contract/member-api.ts";
+import type { OpenSearchConfig } from "../../../contract/opensearch.ts";
+import { dataFiles } from "../../../platform/config/data-files.ts";
+import type { Component } from "../../../platform/lifecycle/component.ts";
+import type { Logger } from "../../../platform/observability/logging.ts";
+import { removeDatabase } from "../../index/schema.ts";
+import { LedgerThread } from "./ledger-thread.ts";
+
+/** A new primary asks again within this time, unless it does not want the ledger. */
+const INTEREST_MS = 10_000;
+const CHUNK_BYTES = 1024 ** 2;
+
+interface OfferParts {
+  readonly dataDir: string;
+  readonly config: OpenSearchConfig;
+  /** Node id of the archive. */
+  readonly owner: () => string;
+  readonly logger: Pick<Logger, "warn">;
+}
+
+export class LedgerOffer implements Component {
+  readonly name = "offer of the ledger";
+  readonly #file: string;
+  readonly #catalog: string;
+  readonly #parts: OfferParts;
+  readonly #stop = new AbortController();
+  #checking: Promise<void> | undefined;
+  #sealed: Promise<OfferedLedger | undefined> = Promise.resolve(undefined);
+  #transfers = 0;
+  /** Monotonic time. */
+  #wantedUntilMs = Number.NEGATIVE_INFINITY;
+
+  constructor(parts: OfferParts) {
+    ({ openSearch: this.#file, catalog: this.#catalog } = dataFiles(parts.dataDir));
+    this.#parts = parts;
+  }
+
+  /** Call it before the replica rejoins, which may replace the catalog. The switchover does not wait for the seal. */
+  async start(): Promise<void> {
+    if (!existsSync(this.#file)) return;
+    this.#wantedUntilMs = performance.now() + INTEREST_MS;
+    this.#sealed = this.#seal().catch((err: unknown) => {
+      this.#parts.logger.warn({ err }, "cannot offer the ledger of OpenSearch to the new primary");
+      return undefined;
+    });
+    // If OpenSearch does not respond, the ledger stays until the next start.
+    this.#checking = this.#discardIfSpent().catch(() => undefined);
+  }
+
+  async stop(): Promise<void> {
+    this.#stop.abort();
+    await this.#checking;
+  }
+
+  /** Whether the new primary is fetching the ledger, or may be about to. */
+  get isWanted(): boolean {
+    return this.#transfers > 0 || performance.now() < this.#wantedUntilMs;
+  }
+
+  async describe(): Promise<OfferedLedger | undefined> {
+    const offered = await this.#sealed;
+    if (offered !== undefined) this.#wantedUntilMs = performance.now() + INTEREST_MS;
+    return offered;
+  }
+
+  /** @returns `undefined` unless this ledger is offered */
+  async read(id: string, start: number): Promise<Readable | undefined> {
+    if ((await this.#sealed)?.id !== id) return undefined;
+    this.#transfers += 1;
+    const content = createReadStream(this.#file, { start, highWaterMark: CHUNK_BYTES });
+    return content.once("close", () => {
+      this.#transfers -= 1;
+      this.#wantedUntilMs = performance.now() + INTEREST_MS;
+    });
+  }
+
+  /** The ledger has titles and texts of pages, which later withdrawals would not remove from it. */
+  async discard(id: string): Promise<void> {
+    if ((await this.#sealed)?.id !== id) return;
+    this.#sealed = Promise.resolve(undefined);
+    this.#wantedUntilMs = Number.NEGATIVE_INFINITY;
+    removeDatabase(this.#file);
+  }
+
+  /** This member may have been away when the new primary took over or replaced the index. */
+  async #discardIfSpent(): Promise<void> {
+    const offered = await this.#sealed;
+    if (offered === undefined || this.#stop.signal.aborted) return;
+    const { config, owner } = this.#parts;
+    const [{ OpenSearchClient }, { RemoteIndex }] = await Promise.all([
+      import("../client.ts"),
+      import("../remote-index.ts"),
+    ]);
+    await using client = new OpenSearchClient(config);
+    const index = new RemoteIndex(client, { ...offered, config, owner: owner() }, this.#stop.signal);
+    if ((await index.isWritable()) !== true) await this.discard(offered.id);
+  }
+
+  async #seal(): Promise<OfferedLedger> {
+    await using thread = new LedgerThread();
+    return await thread.run("seal", { file: this.#file, catalog: this.#catalog });
+  }
+}

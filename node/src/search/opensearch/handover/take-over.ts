@@ -1,0 +1,177 @@
+/**
+ * The new primary's side of a handover: fetches the former primary's ledger, compares it with the index, translates it,
+ * and takes the index over. The archive accepts changes meanwhile, and nothing writes to the index. A crash at any step
+ * repeats some of them. Import this file lazily.
+ */
+import { randomBytes } from "node:crypto";
+import { existsSync } from "node:fs";
+import { rename } from "node:fs/promises";
+import { join } from "node:path";
+import { messageOf } from "../../../contract/coded-error.ts";
+import type { LedgerIdentity, OfferedLedger } from "../../../contract/member-api.ts";
+import type { OpenSearchConfig } from "../../../contract/opensearch.ts";
+import { DAY_MS } from "../../../contract/time-units.ts";
+import { dataFiles } from "../../../platform/config/data-files.ts";
+import { syncFolder } from "../../../platform/files/folder-sync.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
+import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
+import { background } from "../../../platform/scheduling/background.ts";
+import { backoffMs } from "../../../platform/scheduling/backoff.ts";
+import type { ExportOptions } from "../../index/indexer.ts";
+import { removeDatabase } from "../../index/schema.ts";
+import { OpenSearchClient } from "../client.ts";
+import { type Fault, faultOf, OpenSearchError } from "../errors.ts";
+import { ledgerSource, RemoteIndex } from "../remote-index.ts";
+import { HandoverError } from "./errors.ts";
+import { type FetchParts, fetchLedger, releaseLedger } from "./fetch-ledger.ts";
+import { forgetPrimary } from "./former-primary.ts";
+import { LedgerThread } from "./ledger-thread.ts";
+
+export interface TakeOverParts extends Pick<FetchParts, "former" | "checkRoom" | "onOffer" | "onWaiting"> {
+  readonly dataDir: string;
+  readonly config: OpenSearchConfig;
+  /** Node id of the archive. */
+  readonly owner: string;
+  /** Of this member's catalog. */
+  readonly epoch: string;
+  readonly captures: number;
+  readonly whenWritable: () => Promise<void>;
+  /** Called with `undefined` when OpenSearch works again. */
+  readonly onFault: (fault: Fault | undefined) => void;
+}
+
+export interface HandoverResult extends Pick<ExportOptions, "servingGeneration"> {
+  /** Why the index is not continued. */
+  readonly refusal?: string;
+}
+
+/** Waiting for the ledger is worthwhile for about as long as a rebuild would take. */
+const PATIENCE = { msPerCapture: 1, minMs: 5 * 60_000, maxMs: DAY_MS } as const;
+const RETRY = { firstMs: 500, maxMs: 15_000 } as const;
+const RELEASE_MS = 2_000;
+
+/** After a refusal this member has no ledger, so the exporter fills a new index. @throws only when it is aborted */
+export async function takeOverIndex(parts: TakeOverParts, signal: AbortSignal): Promise<HandoverResult> {
+  await using takeOver = new TakeOver(parts, signal);
+  const result = await takeOver.run().catch((error: unknown) => {
+    signal.throwIfAborted();
+    return { refusal: messageOf(error) };
+  });
+  // The record stays on a volume that cannot be written, and the next start looks at the ledger again.
+  await forgetPrimary(parts.dataDir).catch(() => undefined);
+  await takeOver.release();
+  return result;
+}
+
+class TakeOver implements AsyncDisposable {
+  readonly #parts: TakeOverParts;
+  readonly #signal: AbortSignal;
+  readonly #client: OpenSearchClient;
+  readonly #thread = new LedgerThread();
+  readonly #source: string;
+  #offered: OfferedLedger | undefined;
+
+  constructor(parts: TakeOverParts, signal: AbortSignal) {
+    this.#parts = parts;
+    this.#signal = signal;
+    this.#client = new OpenSearchClient(parts.config, parts.whenWritable);
+    this.#source = ledgerSource(parts.config, parts.epoch);
+  }
+
+  async run(): Promise<HandoverResult> {
+    const { dataDir, config, captures } = this.#parts;
+    const { openSearch: own, ledgerHandover: folder, catalog } = dataFiles(dataDir);
+    const [received, adopted] = [join(folder, "received.db"), join(folder, "adopted.db")];
+    // After a crash, or if no other member has taken the index since this one was the primary.
+    const kept = (await this.#continued(own)) ?? (await this.#continued(adopted));
+    if (kept !== undefined) return kept;
+
+    if (!existsSync(received)) {
+      const patienceMs = Math.min(PATIENCE.maxMs, Math.max(PATIENCE.minMs, captures * PATIENCE.msPerCapture));
+      const onOffer = (offered: OfferedLedger): void => {
+        this.#offered = offered;
+        this.#parts.onOffer(offered);
+      };
+      const fetching = { ...this.#parts, folder, patienceMs, onOffer, nowMs: () => performance.now() };
+      await fetchLedger(fetching, received, this.#signal);
+    }
+
+    const ledger = await this.#thread.run("check", received, this.#signal);
+    if (ledger.source !== ledgerSource(config, ledger.epoch)) throw new HandoverError("OTHER_SOURCE", {});
+    const index = this.#indexOf(ledger);
+    await this.#patiently(async () => {
+      const isWritable = await index.isWritable();
+      if (isWritable === undefined) throw new HandoverError("NO_INDEX", { index: index.name });
+      if (!isWritable) throw new HandoverError("OTHER_WRITER", { index: index.name });
+      const found = await index.totals(ledger.pending);
+      if (found.documents === ledger.totals.documents && found.checksum === ledger.totals.checksum) return;
+      const counts = { expected: ledger.totals.documents, found: found.documents };
+      throw new HandoverError("DIFFERENT", { index: index.name, ...counts });
+    });
+
+    const writer = randomBytes(6).toString("hex");
+    await rename(received, adopted);
+    await this.#thread.run("adopt", { file: adopted, catalog, source: this.#source, writer }, this.#signal);
+    await syncFolder(folder);
+    await this.#patiently(async () => {
+      // The response to an earlier attempt may have been lost.
+      if (await index.isWritable()) await index.passOn(writer);
+    });
+    const result = await this.#continued(adopted);
+    if (result === undefined) throw new HandoverError("OTHER_WRITER", { index: index.name });
+    return result;
+  }
+
+  /** A former primary that misses this deletes its ledger at its next start. */
+  async release(): Promise<void> {
+    if (this.#offered === undefined) return;
+    const limit = anySignal([this.#signal, AbortSignal.timeout(RELEASE_MS)]);
+    await releaseLedger(this.#parts.former, this.#offered.id, limit).catch(() => undefined);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#thread[Symbol.asyncDispose]();
+    await this.#client[Symbol.asyncDispose]();
+  }
+
+  /** Puts a ledger in the exporter's place if it belongs to this catalog and may write to its index. Deletes any other. */
+  async #continued(file: string): Promise<HandoverResult | undefined> {
+    const ledger = existsSync(file)
+      ? await this.#thread.run("identity", file, this.#signal).catch(() => undefined)
+      : undefined;
+    this.#signal.throwIfAborted();
+    const index = ledger?.source === this.#source ? this.#indexOf(ledger) : undefined;
+    const isWritable = await this.#patiently(async () => index?.isWritable());
+    if (ledger === undefined || index === undefined || isWritable !== true) {
+      removeDatabase(file);
+      return undefined;
+    }
+    const isServing = await this.#patiently(() => index.isServing());
+    await rename(file, dataFiles(this.#parts.dataDir).openSearch);
+    await syncFolder(this.#parts.dataDir);
+    return isServing ? { servingGeneration: ledger.generation } : {};
+  }
+
+  #indexOf(ledger: LedgerIdentity): RemoteIndex {
+    const request = async <T>(...sent: Parameters<OpenSearchClient["request"]>): Promise<T> => {
+      await unlessAborted(this.#parts.whenWritable(), this.#signal);
+      return this.#client.request<T>(...sent);
+    };
+    return new RemoteIndex({ request }, { ...this.#parts, ...ledger }, this.#signal);
+  }
+
+  /** Waits for OpenSearch without a limit, because a rebuild needs it too. */
+  async #patiently<T>(work: () => Promise<T>): Promise<T> {
+    for (let failures = 1; ; failures += 1) {
+      try {
+        const result = await work();
+        this.#parts.onFault(undefined);
+        return result;
+      } catch (error) {
+        if (!(error instanceof OpenSearchError)) throw error;
+        this.#parts.onFault(faultOf(error));
+      }
+      await background.pause(backoffMs(RETRY, failures), { signal: this.#signal });
+    }
+  }
+}
