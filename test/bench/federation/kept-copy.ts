@@ -10,51 +10,58 @@ import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
 import { type SyncNode, startSyncProcess, stopNodes } from "../../testkit/federation/sync-nodes.ts";
 import { gzipEach } from "../../testkit/samples/warc-builder.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { openOriginals } from "../corpus/originals.ts";
-import { realCaptures, recordsOf } from "../corpus/pages.ts";
+import { type Originals, openOriginals, type PageKind } from "../corpus/originals.ts";
+import { pageOfKind, recordsOf } from "../corpus/pages.ts";
 import { peakResidentBytes, processorMs } from "../processes.ts";
 import { table } from "../table.ts";
 
-const FILES = Number(process.env["BENCH_COPY_FILES"] ?? 12);
-const PAGES_PER_FILE = 250;
-const COLLECTION = "pages";
-const WAIT = { deadlineMs: 1_200_000, everyMs: 500 };
+const SCALE = Number(process.env["BENCH_COPY_SCALE"] ?? 1);
+const FILES = 10;
+const WAIT = { deadlineMs: 1_200_000, everyMs: 1_000 };
 /** A holder rests when it has used less than `usedMs` of processor time in `everyMs`. */
 const REST = { everyMs: 3_000, usedMs: 60 };
 
-const COPIES: readonly (readonly [string, Partial<MirrorSetting>])[] = [
-  ["with full text", {}],
-  ["full text off", { fullText: false }],
-  ["private", { rules: { access: "Private" } }],
-];
+const COPIES: Readonly<Record<string, Partial<MirrorSetting>>> = {
+  "with full text": {},
+  "full text off": { fullText: false },
+  private: { rules: { access: "Private" } },
+};
+const WORKLOADS = [
+  { kind: "manual", pages: 4_800, copies: ["with full text", "full text off", "private"] },
+  { kind: "article", pages: 160, copies: ["with full text", "full text off"] },
+] as const;
 
 export async function run(): Promise<void> {
   await using cleanUp = new AsyncDisposableStack();
   cleanUp.defer(stopNodes);
-  const owner = await startSyncProcess();
-  const { hashes, bytes } = await fill(owner);
+  const [originals, owner] = [await openOriginals(), await startSyncProcess()];
   const rows = [];
-  let fullMs: number | undefined;
-  for (const [name, setting] of COPIES) {
-    const { usedMs, peakBytes, textBytes, catalogBytes } = await keep(owner, setting, hashes);
-    fullMs ??= usedMs;
-    const percent = (part: number) => (100 * part) / bytes;
-    rows.push([name, usedMs / 1e3, usedMs / fullMs, peakBytes / 1e6, percent(textBytes), percent(catalogBytes)]);
+  for (const { kind, pages, copies } of WORKLOADS) {
+    const pagesPerFile = Math.ceil((SCALE * pages) / FILES);
+    const { hashes, bytes } = await fill(owner, originals, kind, pagesPerFile);
+    const workload = `${FILES * pagesPerFile} ${kind} pages, ${Math.round(bytes / 1e6)} MB`;
+    let fullMs: number | undefined;
+    for (const copy of copies) {
+      const { usedMs, peakBytes, textBytes, catalogBytes } = await keep(owner, kind, COPIES[copy] ?? {}, hashes);
+      fullMs ??= usedMs;
+      const percents = [textBytes, catalogBytes].map((part) => (100 * part) / bytes);
+      rows.push([workload, copy, usedMs / 1e3, usedMs / fullMs, peakBytes / 1e6, ...percents]);
+    }
   }
-  console.log(table(["copy", "processor s", "ratio", "peak MB", "text index, % of files", "catalog, %"], rows));
-  console.log(`\n${FILES * PAGES_PER_FILE} pages in ${FILES} files, ${Math.round(bytes / 1e6)} MB. Target: ratio 0.25`);
+  console.log(table(["files", "copy", "CPU s", "ratio", "peak MB", "text index, % of files", "catalog, %"], rows));
+  console.log("\nTarget: a ratio of 0.25");
 }
 
 /** The owner indexes no text, so that it leaves the processors to the holder. */
-async function fill(owner: SyncNode) {
-  const originals = await openOriginals();
-  await owner.ask("collection-add", { name: COLLECTION, access: "Public", fullText: false });
+async function fill(owner: SyncNode, originals: Originals, kind: PageKind, pagesPerFile: number) {
+  await owner.ask("collection-add", { name: kind, access: "Public", fullText: false });
   await using api = new NodeArchive(owner.node);
   const hashes: string[] = [];
   let bytes = 0;
-  for (let first = 0; first < FILES * PAGES_PER_FILE; first += PAGES_PER_FILE) {
-    const file = gzipEach(realCaptures(originals, first, first + PAGES_PER_FILE).flatMap((one) => recordsOf(one)));
-    const { status } = await api.upload(file, COLLECTION);
+  for (let first = 0; first < FILES * pagesPerFile; first += pagesPerFile) {
+    const captures = Array.from({ length: pagesPerFile }, (_, at) => pageOfKind(originals, kind, first + at)).flat();
+    const file = gzipEach(captures.flatMap((one) => recordsOf(one)));
+    const { status } = await api.upload(file, kind);
     if (status !== 201) throw new Error(`upload got status ${status}`);
     hashes.push(sha256Of(file));
     bytes += file.length;
@@ -62,13 +69,12 @@ async function fill(owner: SyncNode) {
   return { hashes, bytes };
 }
 
-async function keep(owner: SyncNode, setting: Partial<MirrorSetting>, hashes: readonly string[]) {
+async function keep(owner: SyncNode, name: string, setting: Partial<MirrorSetting>, hashes: readonly string[]) {
   const holder = await startSyncProcess();
   const { pid } = holder.process;
   await owner.addPeer(holder);
   await holder.addPeer(owner);
   const beforeMs = await atRest(pid);
-  const name = COLLECTION;
   await holder.ask("mirror-add", { name, peer: owner.node.nodeId, collection: name, ...setting });
   await waitUntil("all files", async () => (await holder.ask("mirror-show", { name })).status.files === FILES, WAIT);
   if (Object.keys(setting).length === 0) {

@@ -179,6 +179,10 @@ export function lacksCollection({ collections, unindexed = [] }: Leaf, name: str
   return collections?.includes(name) === false && !unindexed.some((one) => isNamedAs(one, name));
 }
 
+/** @param collection - as that archive stores it */
+export const isUnindexedAt = (leaf: Leaf | undefined, collection: string): boolean =>
+  leaf?.unindexed?.some(({ name }) => name === collection) === true;
+
 export const isNamedAs = (origin: OriginMessage, name: string): boolean =>
   origin.name === name || copyNameOf(origin) === name;
 

@@ -1,6 +1,6 @@
 /** Adds to a response what inventories say: which collections it covers, and who else has its hits. Pure. */
 import type { CoveredCollection, FederatedResponse } from "../../../archive/archive.ts";
-import type { Leaf } from "../leaf-response.ts";
+import { isUnindexedAt, type Leaf } from "../leaf-response.ts";
 import type { Cover } from "./choose-holders.ts";
 
 export function withCover<R extends Pick<FederatedResponse, "hits" | "coverage" | "peers">>(
@@ -12,8 +12,9 @@ export function withCover<R extends Pick<FederatedResponse, "hits" | "coverage" 
   const complete = new Set(
     [coverage.local, ...peers].flatMap(({ node_id, status }) => (status === "ok" ? node_id : [])),
   );
+  const responses = new Map(leaves.map((leaf) => [leaf.nodeId, leaf]));
   const collections = [...cover.answeredBy].flatMap(([{ nodeId, collection }, nodeIds]): CoveredCollection[] =>
-    [...nodeIds].every((id) => complete.has(id))
+    [...nodeIds].every((id) => complete.has(id) && !(id === nodeId && isUnindexedAt(responses.get(id), collection)))
       ? [{ node_id: nodeId, name: collection, answered_by: [...nodeIds].sort() }]
       : [],
   );

@@ -206,6 +206,22 @@ test("this archive answers for peers only from collections that the user may rea
   expect([statuses(found), found.total]).toEqual([{ owner: "ok" }, 12]);
 });
 
+test("a holder that has lost its complete index since its inventory is replaced, and does not count", async () => {
+  const known = { holder: { roles: ["search", "index"] } };
+  const { search, peers } = await federation({ holder: FILES, owner: FILES }, { known });
+  expect(statuses(await search())).toMatchObject({ owner: "covered" });
+  const honest = handlerOf(archiveOf(FILES));
+  const unindexed = [{ name: "web", owner: "owner", collection: "web", title: "Web" }];
+  peers["holder"] = async (message, signal) => ({
+    status: 200,
+    body: { ...((await honest(message, signal)).body as SearchResponseMessage), unindexed },
+  });
+  const found = await search();
+  expect([statuses(found)["owner"], found.total]).toEqual(["ok", 12]);
+  const web = found.coverage.collections?.filter(({ name }) => name === "web");
+  expect(web?.flatMap(({ answered_by }) => answered_by)).not.toContain("holder");
+});
+
 test("a peer that claims the files of another answers for it only if that one names it, or by the role index", async () => {
   const holdings = { claimant: FILES, owner: FILES };
   const unnamed = await federation(holdings, { holders: [] });

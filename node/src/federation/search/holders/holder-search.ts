@@ -11,7 +11,7 @@ import { type Clock, Deadline } from "../../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { SEARCH_LIMITS } from "../../../protocol/search-messages.ts";
 import type { KnownPeer, PeerDirectory } from "../../peers/peer-calls.ts";
-import type { Leaf } from "../leaf-response.ts";
+import { isUnindexedAt, type Leaf } from "../leaf-response.ts";
 import { hasWordForms, noLongerNeeded, type Outcome, type PeerClient, type PeerQuery } from "../peer-client.ts";
 import type { PeerHealth } from "../peer-health.ts";
 import { isInexact } from "../unsupported-options.ts";
@@ -350,12 +350,16 @@ export class HolderSearch {
     return nodeIds.flatMap((nodeId) => this.#requests.get(nodeId)?.done ?? []);
   }
 
-  /** Fewer documents than listed mean that an index is being rebuilt, or that rules have become stricter. */
+  /**
+   * Fewer documents than listed mean that an index is being rebuilt, or that rules have become stricter. A collection can
+   * also have lost its complete index since the inventory.
+   */
   #isComplete(nodeId: string): boolean {
     const { outcome, collections } = this.#requests.get(nodeId) ?? {};
     const searched = this.#byArchive.get(nodeId)?.filter(({ collection }) => collections?.includes(collection) ?? true);
     const listed = searched?.reduce((sum, { documents }) => sum + documents, 0) ?? 0;
-    return outcome?.status === "ok" && (outcome.leaf?.stats?.docs ?? 0) >= listed;
+    const isUnindexed = searched?.some(({ collection }) => isUnindexedAt(outcome?.leaf, collection)) === true;
+    return outcome?.status === "ok" && !isUnindexed && (outcome.leaf?.stats?.docs ?? 0) >= listed;
   }
 }
 
