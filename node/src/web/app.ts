@@ -209,7 +209,7 @@ function addHooks(app: FastifyInstance, { logger, metrics, listener, work }: App
         "request failed",
       );
     }
-    if (isFromMember(request) && isMalformed({ code: problem.code, detail: problem.message })) {
+    if (isMemberCall(request) && isMalformed({ code: problem.code, detail: problem.message })) {
       const { code, message: detail } = problem;
       logger.warn({ route: request.routeOptions.url, code, detail }, MALFORMED_LOG.received);
     }
@@ -225,7 +225,7 @@ function addHooks(app: FastifyInstance, { logger, metrics, listener, work }: App
 }
 
 /** These routes authenticate their caller before they read a request, so strangers cannot fill the log. */
-function isFromMember({ routeOptions, headers }: FastifyRequest): boolean {
+function isMemberCall({ routeOptions, headers }: FastifyRequest): boolean {
   return routeOptions.url?.startsWith("/api/v1/members/") === true && headers["user-agent"] === USER_AGENT;
 }
 

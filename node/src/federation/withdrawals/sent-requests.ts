@@ -40,7 +40,7 @@ export interface SentRequest extends Static<typeof StoredSchema> {
 export type RequestedWithdrawal = Pick<WithdrawalRequest, "file" | "address" | "since" | "until" | "reason">;
 
 export interface SentRequestsParts {
-  readonly edits: Pick<EditService, "write" | "cached">;
+  readonly edits: Pick<EditService, "write" | "cached" | "presentId">;
   readonly calls: Pick<PeerCalls, "json">;
   /** The trusted peers. */
   readonly peers: () => readonly string[];
@@ -141,13 +141,14 @@ export class SentRequests implements Component {
   /** @returns whether the peer answered */
   async #send({ request, author, answer: before }: SentRequest): Promise<boolean> {
     const { calls, signer, edits, logger, nowMs } = this.#parts;
-    const { id, to } = request;
+    const { id } = request;
+    const to = edits.presentId(request.to);
     const wasAccepted = before?.state === "accepted";
     const { nodeId, serviceKey } = signer();
     const signal = anySignal([this.#stopped.signal, AbortSignal.timeout(CALL_MS)]);
     try {
-      // The identity may have moved since.
-      const body = signWithdrawalRequest({ ...request, from: nodeId }, serviceKey);
+      // Either identity may have moved since, and a peer refuses a request that names its former one.
+      const body = signWithdrawalRequest({ ...request, from: nodeId, to }, serviceKey);
       const call = { method: "POST", path: WITHDRAWAL_REQUESTS.path, body } as const;
       const answered = await calls.json(to, call, { maxBytes: WITHDRAWAL_REQUESTS.responseBytes, signal });
       const answer = responseIn(answered);
