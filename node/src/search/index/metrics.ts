@@ -65,8 +65,8 @@ export function createFullTextMetrics(
     name: "archivestream_index_pending_files",
     help: "Files that wait for the indexer, without collections whose full text is switched off",
     read: () => {
-      const unlisted = pending.keys().filter((sequence) => sequence > backlog.listed);
-      return waitingIn(backlog, isOff).files + unlisted.reduce((count) => count + 1, 0);
+      const unlisted = [...pending.keys()].filter((sequence) => sequence > backlog.listed);
+      return waitingIn(backlog, isOff).files + unlisted.length;
     },
   });
   const noteBacklog = (state: BacklogState & { readonly sequence: number }): void => {
