@@ -27,8 +27,8 @@ const COPIES: Readonly<Record<string, Partial<MirrorSetting>>> = {
   private: { rules: { access: "Private" } },
 };
 const WORKLOADS = [
-  { kind: "manual", pages: 4_800, copies: ["with full text", "full text off", "private"] },
-  { kind: "article", pages: 160, copies: ["with full text", "full text off"] },
+  { kind: "manual", pages: 2_400, copies: ["with full text", "full text off", "private"] },
+  { kind: "article", pages: 100, copies: ["with full text", "full text off"] },
 ] as const;
 
 export async function run(): Promise<void> {
