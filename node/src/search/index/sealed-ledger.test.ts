@@ -1,4 +1,5 @@
 /** A ledger keeps its meaning under the file numbers of another catalog. */
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { pageEntry } from "../../../../test/testkit/search/page-entry.ts";
@@ -107,4 +108,19 @@ test("an adopted ledger continues with the files that wait, and removes those th
   expect(exported(ledger)).toEqual([["twin"]]);
   writer.remove({ sequence: 10, blob: blob("twin").sequence });
   expect(exported(ledger)).toEqual([1, 2]);
+});
+
+test("a damaged ledger is refused, and so is one of an unknown version", async () => {
+  await using dir = await tempDir("ledger");
+  const [file, damaged] = [join(dir.path, "opensearch.db"), join(dir.path, "damaged.db")];
+  writeFormerLedger(file);
+  const bytes = readFileSync(file);
+  const start = Math.floor(bytes.indexOf("https://both.example/") / 4_096) * 4_096;
+  writeFileSync(damaged, bytes.fill(0, start, start + 4_096));
+  expect(() => checkLedger(damaged)).toThrow("it is damaged");
+  {
+    using database = openWriter(file);
+    database.exec("UPDATE meta SET value = '99' WHERE key = 'version'");
+  }
+  expect(() => checkLedger(file)).toThrow("another version has written it");
 });

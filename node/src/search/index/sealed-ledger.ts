@@ -6,6 +6,7 @@
 import { randomUUID } from "node:crypto";
 import { statSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
+import type { CatalogBlob } from "../../archive/catalog/blob-row.ts";
 import { catalogQueries } from "../../archive/catalog/queries.ts";
 import { inTransaction, openForReading } from "../../archive/storage/database.ts";
 import type { LedgerIdentity, OfferedLedger } from "../../contract/member-api.ts";
@@ -16,14 +17,14 @@ import { CHECKSUM_MODULUS, identityOf, type Totals } from "./ledger.ts";
 import { renewalStateIn, storeRenewalState } from "./renewal-state.ts";
 import { openWriter } from "./schema.ts";
 
-export interface LedgerPlace {
+interface LedgerPlace {
   readonly file: string;
   /** The catalog of this member. */
   readonly catalog: string;
 }
 
 /** What the index must hold if a ledger is its record. */
-export interface ExpectedDocuments {
+interface ExpectedDocuments {
   /** Of all documents except the pending ones. */
   readonly totals: Totals;
   /** Ids of the documents whose last change may or may not have reached the index. */
@@ -144,7 +145,7 @@ function copyFileList(
   database.exec("BEGIN");
   const { epoch, lastSequence } = queries.changes({ collection: "", after: 0, limit: 1 });
   for (let after: number | undefined = 0; after !== undefined; ) {
-    const files = queries.blobsAfter({ sequence: after, limit: FILES_PER_STEP });
+    const files: readonly CatalogBlob[] = queries.blobsAfter({ sequence: after, limit: FILES_PER_STEP });
     for (const { sequence, collection, hash, captures } of files) add.run({ sequence, collection, hash, captures });
     after = files.at(-1)?.sequence;
   }
