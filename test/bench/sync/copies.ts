@@ -1,8 +1,9 @@
 /** The ways in which the bench `sync` copies files across the link. Each is timed until the copies are durable. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { output } from "../../../tools/scripts/command.mjs";
 import { addPeer, peersOf, sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { DEFAULT_COLLECTION } from "../../testkit/clients/uploads.ts";
@@ -31,7 +32,7 @@ export interface Copy {
 }
 
 export interface NodeCopy extends Copy {
-  readonly firstByteSeconds: number;
+  readonly firstFileSeconds: number;
   readonly senderCpuSeconds: number;
   readonly receiverCpuSeconds: number;
   readonly receiverPeakBytes: number;
@@ -75,18 +76,20 @@ export async function copyByNode(kind: Kind, owner: FarNode, files: number): Pro
   const cpuMs = () => Promise.all([processorMs(owner.pid), processorMs(holder.pid)]);
   const [before, logged] = [await cpuMs(), holder.log().length];
   const beganMs = performance.now();
-  const secondsUntil = async (counted: "bytes" | "files", count: number): Promise<number> => {
-    await waitUntil(`${count} ${counted}`, async () => (await received(holder, counted)) >= count, SLOWLY);
+  const secondsUntil = async (count: number): Promise<number> => {
+    // Polling the metrics all the time would cost the node more than the copies do.
+    const isReached = async () => (await journaledFiles(holder)) >= count && (await committedFiles(holder)) >= count;
+    await waitUntil(`${count} files`, isReached, SLOWLY);
     return (performance.now() - beganMs) / 1_000;
   };
   await beginCopy(kind, owner, holder);
-  const firstByteSeconds = await secondsUntil("bytes", 1);
-  const seconds = await secondsUntil("files", files);
+  const firstFileSeconds = await secondsUntil(1);
+  const seconds = await secondsUntil(files);
   const after = await cpuMs();
   const lines = holder.log().slice(logged).split("\n");
   return {
     seconds,
-    firstByteSeconds,
+    firstFileSeconds,
     senderCpuSeconds: (after[0] - before[0]) / 1_000,
     receiverCpuSeconds: (after[1] - before[1]) / 1_000,
     receiverPeakBytes: await peakResidentBytes(holder.pid),
@@ -131,8 +134,12 @@ async function formGroup(owner: FarNode, holder: FarNode): Promise<void> {
   }
 }
 
-async function received({ metricsUrl }: FarNode, counted: "bytes" | "files"): Promise<number> {
+/** At least the number of files in the journal, which may not be flushed yet. */
+async function journaledFiles({ dataDir }: FarNode): Promise<number> {
+  return (await readFile(dataFiles(dataDir).journal, "latin1")).split('"hash":').length - 1;
+}
+
+async function committedFiles({ metricsUrl }: FarNode): Promise<number> {
   const text = await (await fetch(`${metricsUrl}/metrics`)).text();
-  const series = new RegExp(`^archivestream_sync_${counted}_total\\{direction="received"\\} (\\S+)$`, "m");
-  return Number(series.exec(text)?.[1] ?? 0);
+  return Number(/^archivestream_sync_files_total\{direction="received"\} (\S+)$/m.exec(text)?.[1] ?? 0);
 }

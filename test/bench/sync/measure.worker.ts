@@ -13,7 +13,7 @@ import { digestsIn, ROWS, type Row, sizesOf, warcFile } from "./files.ts";
 const ROUND_TRIP_MS = Number(process.env["BENCH_SYNC_ROUND_TRIP_MS"] ?? 100);
 const SHARE = Number(process.env["BENCH_SYNC_SHARE"] ?? 1);
 const UPLOADS_AT_ONCE = 8;
-const HEAD = ["files", "by", "s", "times rsync", "first byte s", "sender's CPU s", "receiver's CPU s", "its peak MB"];
+const HEAD = ["files", "by", "s", "times rsync", "first file s", "sender's CPU s", "receiver's CPU s", "its peak MB"];
 
 /** Gives the same files to the owner and to the folder. */
 async function createFiles(sizes: readonly number[], owner: FarNode, folder: string): Promise<void> {
@@ -51,7 +51,7 @@ async function measure(row: Row): Promise<readonly (string | number)[][]> {
     const { seconds, warnings } = copy;
     if (warnings.length > 0) console.warn(`${name}, ${kind}: ${warnings.length} warnings, first ${warnings[0]}`);
     const costs = [copy.senderCpuSeconds, copy.receiverCpuSeconds, copy.receiverPeakBytes / 1e6];
-    rows.push([name, kind, seconds, seconds / rsync.seconds, copy.firstByteSeconds, ...costs]);
+    rows.push([name, kind, seconds, seconds / rsync.seconds, copy.firstFileSeconds, ...costs]);
   }
   return rows;
 }
