@@ -2,6 +2,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
 import { startWebsite } from "../../../../test/testkit/servers/website.ts";
 import { OpenSearchClient } from "./client.ts";
+import { responseError } from "./errors.ts";
 
 test("a request that is aborted while it waits for its response does not end the process", async () => {
   const stop = new AbortController();
@@ -13,4 +14,17 @@ test("a request that is aborted while it waits for its response does not end the
   await nextTurn();
   process.off("uncaughtExceptionMonitor", uncaught);
   expect(uncaught).not.toHaveBeenCalled();
+});
+
+test("a slow cluster is reported with the same message, however much time a search had left", async () => {
+  await using server = await startWebsite({ "/": () => {} });
+  await using client = new OpenSearchClient({ endpoints: [server.url] } as never);
+  const failureAfter = (limitMs: number) => client.request({ method: "GET", path: "/" }, limitMs).catch(String);
+  expect(await failureAfter(1)).toMatch(/overloaded/);
+  expect(await failureAfter(2)).toBe(await failureAfter(3));
+});
+
+test("shards that all ran out of time count as overloaded", () => {
+  const error = { type: "search_phase_execution_exception", root_cause: [{ type: "time_exceeded_exception" }] };
+  expect(responseError(500, error).code).toBe("OVERLOADED");
 });

@@ -5,6 +5,7 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { Client, Connection, errors } from "@opensearch-project/opensearch";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { OpenSearchConfig } from "../../contract/opensearch.ts";
@@ -20,6 +21,8 @@ export interface OpenSearchRequest {
   readonly body?: object;
   /** Instead of `body`: newline-delimited JSON. */
   readonly lines?: Buffer;
+  /** Removes what is not needed from the JSON of the response, before it is parsed. */
+  readonly shorten?: ((json: Buffer) => Buffer) | undefined;
 }
 
 /** Changed credentials are used after this time at the latest. */
@@ -47,15 +50,17 @@ export class OpenSearchClient implements AsyncDisposable {
       // One retry even with a single endpoint: the server may have closed an idle connection.
       maxRetries: Math.max(1, endpoints.length - 1),
       resurrectStrategy: "optimistic",
+      // The check scans each response twice. It protects code that merges objects by assignment, which we do not.
+      disablePrototypePoisoningProtection: true,
     });
   }
 
   /** @throws {OpenSearchError} also when `limitMs` is over; or the signal's reason */
   async request<T>(request: OpenSearchRequest, limitMs: number, signal?: AbortSignal): Promise<T> {
-    const { method, path, query = {}, body, lines } = request;
+    const { method, path, query = {}, body, lines, shorten } = request;
     const headers = await this.#authorization();
     signal?.throwIfAborted();
-    const content = { ...(body && { body }), ...(lines && { bulkBody: lines }) };
+    const content = { ...(body && { body }), ...(lines && { bulkBody: lines }), shorten };
     const sent = this.#client.transport.request({ method, path, querystring: query, ...content }, { headers });
     // Despite its type, `abort` returns the request. Node ends the process if what a listener returns is rejected.
     const abort = (): void => {
@@ -67,7 +72,7 @@ export class OpenSearchClient implements AsyncDisposable {
       return (await sent).body as T;
     } catch (error) {
       signal?.throwIfAborted();
-      throw failureOf(error, limitMs);
+      throw failureOf(error);
     } finally {
       clearTimeout(timer);
       signal?.removeEventListener("abort", abort);
@@ -95,7 +100,7 @@ export class OpenSearchClient implements AsyncDisposable {
   }
 }
 
-function failureOf(error: unknown, limitMs: number): OpenSearchError {
+function failureOf(error: unknown): OpenSearchError {
   if (error instanceof errors.ResponseError) {
     const cause: unknown = error.body?.["error"];
     return responseError(
@@ -104,16 +109,21 @@ function failureOf(error: unknown, limitMs: number): OpenSearchError {
     );
   }
   if (error instanceof errors.RequestAbortedError) {
-    return new OpenSearchError("OVERLOADED", { reason: `no response within ${limitMs} ms` });
+    // Without the limit, which is what a search has left: each new message would be logged and written into the status.
+    return new OpenSearchError("OVERLOADED", { reason: "no response in time" });
   }
   return new OpenSearchError("UNREACHABLE", { reason: messageOf(error) });
 }
 
 /** What the client's transport gives to a connection. */
-interface TransportRequest extends Pick<WebRequest, "method" | "headers"> {
+interface TransportRequest extends Pick<WebRequest, "method" | "headers">, Pick<OpenSearchRequest, "shorten"> {
   readonly path: string;
   readonly querystring: string;
   readonly body?: string | Buffer;
+}
+
+async function shortened(body: Readable, shorten: (json: Buffer) => Buffer): Promise<Readable> {
+  return Readable.from(shorten(Buffer.concat(await body.toArray())), { objectMode: false });
 }
 
 function connectionThrough(web: WebClient, beforeRetry: () => Promise<void>): typeof Connection {
@@ -122,26 +132,23 @@ function connectionThrough(web: WebClient, beforeRetry: () => Promise<void>): ty
   class WebConnection extends Connection {
     // The library's types refer to the node:http classes. It uses only `abort`, and the stream with status and headers.
     override request(params: unknown, callback: (error: Error | null, response: never) => void): never {
-      const { method, path, querystring, headers, body } = params as TransportRequest;
+      const { method, path, querystring, headers, body, shorten } = params as TransportRequest;
       const url = `${this.url.href.replace(/\/$/, "")}${path}${querystring === "" ? "" : `?${querystring}`}`;
       const stop = new AbortController();
       const respond = callback as (error: Error | null, response?: unknown) => void;
       const send = async () => {
         if (attempted.has(params as TransportRequest)) await unlessAborted(beforeRetry(), stop.signal);
         attempted.add(params as TransportRequest);
-        return web.send(
+        const response = await web.send(
           { method, url, headers, body: typeof body === "string" ? Buffer.from(body) : body },
           stop.signal,
         );
+        const named = headersOf(response).map(([name, value]) => [name.toLowerCase(), value] as const);
+        const stream = shorten === undefined ? response.body : await shortened(response.body, shorten);
+        return Object.assign(stream, { statusCode: response.status, headers: Object.fromEntries(named) });
       };
       send().then(
-        (response) => {
-          const named = headersOf(response).map(([name, value]) => [name.toLowerCase(), value] as const);
-          respond(
-            null,
-            Object.assign(response.body, { statusCode: response.status, headers: Object.fromEntries(named) }),
-          );
-        },
+        (response) => respond(null, response),
         (error: Error) =>
           respond(stop.signal.aborted ? new errors.RequestAbortedError("aborted", undefined as never) : error),
       );

@@ -26,7 +26,7 @@ export interface CountAggregations extends Readonly<Record<keyof typeof FIELDS, 
   readonly repeats: { readonly doc_count: number };
   readonly pages?: { readonly value: number };
   /** One member for each of `periodsOf`. */
-  readonly years: Readonly<Record<number, { readonly whole: FacetBuckets; readonly ends: FacetBuckets }>>;
+  readonly years: Readonly<Record<number, { readonly whole: FacetBuckets; readonly ends?: FacetBuckets }>>;
   /** Documents with hidden captures between visible ones, whose years are found from their times. */
   readonly partly?: { readonly listed: { readonly hits: { readonly hits: readonly Hit<never, TimeFields>[] } } };
 }
@@ -56,7 +56,9 @@ export function countAggregations({ bounds, values, hasRepeats }: Counting): obj
         histogram: { field: "times", interval: YEAR_UNIT, min_doc_count: 1 },
         aggs: { ...pages(PRECISE_FACET_PAGES) },
       },
-      ends: { range: { field: "times", ranges: endsOf(period) }, aggs: { ...pages(PRECISE_FACET_PAGES) } },
+      ...(endYears(period).length > 0 && {
+        ends: { range: { field: "times", ranges: endsOf(period) }, aggs: { ...pages(PRECISE_FACET_PAGES) } },
+      }),
     },
   }));
   const listed = {
@@ -79,9 +81,14 @@ function periodsOf({ scopes, from = 0, to = LAST_TIME }: Bounds): readonly { col
     .map(([until, same]) => ({ collections: same.map(({ name }) => name), period: [from, until] }));
 }
 
-/** The visible parts of the first and last year of a period. A bucket of the whole year would count hidden captures. */
+/** The years in which a period begins or ends. An open end has none. */
+function endYears([from, to]: Span): readonly number[] {
+  return [...new Set([...(from > 0 ? [yearOf(from)] : []), ...(to < LAST_TIME ? [yearOf(to)] : [])])];
+}
+
+/** The visible parts of those years. A bucket of the whole year would count hidden captures. */
 function endsOf([from, to]: Span): readonly object[] {
-  return Array.from(new Set([yearOf(from), yearOf(to)]), (year) => ({
+  return endYears([from, to]).map((year) => ({
     key: String(year),
     from: Math.max(from, year * YEAR_UNIT),
     to: Math.min(to + 1, (year + 1) * YEAR_UNIT),
@@ -92,8 +99,12 @@ function endsOf([from, to]: Span): readonly object[] {
 function yearBuckets({ years }: CountAggregations, bounds: Bounds): FacetBuckets["buckets"] {
   return periodsOf(bounds).flatMap(({ period: [from, to] }, at) => {
     const whole = (years[at]?.whole.buckets ?? []).map((bucket) => ({ ...bucket, key: yearOf(Number(bucket.key)) }));
-    const ends = (years[at]?.ends.buckets ?? []).filter(({ doc_count }) => doc_count > 0);
-    const inPeriod = [...whole.filter(({ key }) => key > yearOf(from) && key < yearOf(to)), ...ends];
+    const ends = (years[at]?.ends?.buckets ?? []).filter(({ doc_count }) => doc_count > 0);
+    const cut = endYears([from, to]);
+    const inPeriod = [
+      ...whole.filter(({ key }) => key >= yearOf(from) && key <= yearOf(to) && !cut.includes(key)),
+      ...ends,
+    ];
     return inPeriod.filter(({ key }) => gapAt(bounds.gaps, Number(key) * YEAR_UNIT) === undefined);
   });
 }

@@ -59,6 +59,8 @@ export const PROPERTIES = {
   written_impacts: { type: "rank_features" },
   /** Absent in documents of earlier programs, which lack these three fields. */
   has_forms: { type: "boolean" },
+  /** The title's stems and written forms, so that a query of one word is ranked without sources: see {@link parseTitleTerms}. */
+  title_terms: { type: "keyword", index: false },
   /** Size of the fields that never change. */
   text_bytes: LISTED,
   /** Unlike `_id`, it stays the same when a document is read again. Searches use only this. */
@@ -115,6 +117,14 @@ export const parseCapture = (text: string): Capture => ({
 
 type StoredWords = readonly [title: string, url: string, body: string, unplaced: string];
 
+/** No token has this character. */
+const TITLE_SEPARATOR = "|";
+
+export function parseTitleTerms(value: string): Record<"text" | "written", StoredWords> {
+  const [stems = "", forms = ""] = value.split(TITLE_SEPARATOR);
+  return { text: [stems, "", "", ""], written: [forms, "", "", ""] };
+}
+
 /** The stored fields that searches read. */
 export interface StoredDocument {
   readonly doc: number;
@@ -125,6 +135,7 @@ export interface StoredDocument {
   readonly times: readonly number[];
   readonly captured: readonly number[];
   readonly text: StoredWords;
+  /** Empty, like `written_impacts`, unless `readDocuments` was asked for them. */
   readonly impacts: Readonly<Record<string, number>>;
   readonly written?: StoredWords | undefined;
   readonly written_impacts?: Readonly<Record<string, number>> | undefined;
@@ -164,11 +175,11 @@ function wordMembers(
   { terms, words, impacts }: AnalysedWords,
   { vocabulary }: IndexDocument,
   fields: (typeof WORD_FIELDS)[keyof typeof WORD_FIELDS],
-): string {
+): { readonly members: string; readonly title: string } {
   // Tokens need no escaping.
   const tokens = vocabulary.terms.termsOf(terms).map((term) => tokenOf(formOfTerm(term)));
   const isPlaced = new Uint8Array(tokens.length);
-  const [title, url, body] = (["title", "url", "body"] as const).map((field) => {
+  const [title = "", url, body] = (["title", "url", "body"] as const).map((field) => {
     const placed = words[field].slice(0, POSITIONS[field].words);
     for (const term of placed) isPlaced[term] = 1;
     return placed.map((term) => tokens[term]).join(" ");
@@ -180,15 +191,19 @@ function wordMembers(
     weighted.set(token, Math.max(impacts[term] ?? 0, weighted.get(token) ?? 0));
   const features = [...weighted].flatMap(([token, impact]) => (impact === 0 ? [] : `"${token}":${impact}`));
   const text = `"${fields.any}":["${title}","${url}","${body}","${unplaced}"]`;
-  return `${text},"${fields.title}":"${title}","${fields.impacts}":{${features.join(",")}}`;
+  return { members: `${text},"${fields.title}":"${title}","${fields.impacts}":{${features.join(",")}}`, title };
 }
 
 function textJson(document: IndexDocument): string {
   const host = keywordOf(document.host);
   const labels = host.toLowerCase().split(".");
   const mime = keywordOf(document.mime);
+  const stems = wordMembers(document, document, WORD_FIELDS.stems);
+  const forms = wordMembers(document.written, document, WORD_FIELDS.forms);
+  const titleTerms = `${stems.title}${TITLE_SEPARATOR}${forms.title}`;
   const members = JSON.stringify({
     has_forms: true,
+    title_terms: titleTerms.length <= VALUE_CHARS ? titleTerms : undefined,
     url: document.url.toWellFormed(),
     title: (document.shownTitle || document.title).toWellFormed(),
     indexed_title: document.shownTitle ? document.title.toWellFormed() : undefined,
@@ -205,8 +220,7 @@ function textJson(document: IndexDocument): string {
     simhash_a: document.simhash[0],
     simhash_b: document.simhash[1],
   });
-  const stems = wordMembers(document, document, WORD_FIELDS.stems);
-  return `${members.slice(0, -1)},${stems},${wordMembers(document.written, document, WORD_FIELDS.forms)}}`;
+  return `${members.slice(0, -1)},${stems.members},${forms.members}}`;
 }
 
 function keysOf({ urlkey, url }: LedgerDocument): readonly string[] {

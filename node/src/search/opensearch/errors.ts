@@ -95,7 +95,7 @@ const RESPONSES: readonly (readonly [RegExp, ResponseCode])[] = [
   // Blocks come with 403, with 429 when the disk is full, and with 503 while there is no cluster manager.
   [/^(?!503).*cluster_block/, "READ_ONLY"],
   [/^40[13]/, "UNAUTHORIZED"],
-  [/^429|rejected_execution|circuit_breaking/, "OVERLOADED"],
+  [/^429|rejected_execution|circuit_breaking|time_exceeded/, "OVERLOADED"],
   [/index_not_found/, "INDEX_MISSING"],
   [/too_many_(nested_)?clauses/, "TOO_MANY_CLAUSES"],
   // A proxy in front of the cluster sends no error type.

@@ -71,7 +71,7 @@ export async function withUnsampledImpacts<M extends DocumentRef & { readonly im
 ): Promise<readonly M[]> {
   const lacking = matches.filter(({ impacts }) => units.some(({ isSampled }, at) => isSampled && impacts[at] === 0));
   const read = new Map<number, readonly number[]>();
-  for await (const document of readDocuments(session, session.isLate ? [] : lacking, visible)) {
+  for await (const document of readDocuments(session, session.isLate ? [] : lacking, visible, { needsImpacts: true })) {
     read.set(
       document.doc,
       units.map(({ prefixes }) => prefixImpact(prefixes, document)),

@@ -20,6 +20,7 @@ type RankedFields = Record<(typeof NUMBERS)[number], readonly [number]> &
     readonly language?: [string];
     readonly class?: [TextClass];
     readonly has_forms?: [boolean];
+    readonly title_terms?: [string];
   };
 export type RankedHit = Hit<never, RankedFields | (RankedFields & CaptureFields)>;
 
@@ -28,12 +29,20 @@ export interface Match extends Omit<Candidate, "score" | "positionFeatures"> {
   readonly sizeBytes: number;
   /** False if OpenSearch may have preferred this text to a better one of its page. */
   readonly isCertain: boolean;
+  /** The field `title_terms`, if the query has one word and the document has that field. */
+  readonly titleTerms: string | undefined;
+}
+
+export function candidateOf(match: Match, score: number, positionFeatures: Candidate["positionFeatures"]): Candidate {
+  const { tie: _tie, sizeBytes: _size, isCertain: _isCertain, titleTerms: _terms, ...features } = match;
+  return { ...features, score, positionFeatures };
 }
 
 /** The doc values for {@link matchOf}. All captures are listed only if a hit may open another one than the newest. */
-export function rankedFields(query: IndexQuery): readonly string[] {
+export function rankedFields(query: IndexQuery, units: number): readonly string[] {
   const captures = dependsOnTime(query) || query.order === "oldest" ? CAPTURE_FIELDS : [];
-  return [...new Set([...NUMBERS, ...TEXTS, "text_bytes", "language", "class", "has_forms", ...captures])];
+  const title = units === 1 && query.order === undefined ? ["title_terms"] : [];
+  return [...new Set([...NUMBERS, ...TEXTS, "text_bytes", "language", "class", "has_forms", ...title, ...captures])];
 }
 
 /** `undefined` if the document has no capture to show. */
@@ -54,6 +63,7 @@ export function matchOf(hit: RankedHit, query: IndexQuery, level: Level, units: 
     sizeBytes: fields.text_bytes?.[0] ?? 0,
     // OpenSearch sorts equal scores by the tie-breaker, which earlier programs made for each text, and then by `last`.
     isCertain: hasExactScore(hit, units) && tie === tieBreakerOf({ urlkey }) && opened.timestamp === last,
+    titleTerms: fields.title_terms?.[0],
     class: fields.class?.[0] ?? "page",
     depth: fields.depth[0],
     urlkey,

@@ -6,8 +6,12 @@ import { appliesTo, type Place, type Term, type Unit } from "./terms.ts";
 
 const STARTS = [POSITIONS.title.from, POSITIONS.url.from, POSITIONS.body.from];
 
+const SPACE = 0x20;
+
+export type DocumentWords = Pick<StoredDocument, "language" | "text" | "written">;
+
 /** In the order of their positions. A word that matches two words of the query counts for the first. */
-export function occurrencesIn(document: StoredDocument, units: readonly Unit[]): readonly Occurrence[] {
+export function occurrencesIn(document: DocumentWords, units: readonly Unit[]): readonly Occurrence[] {
   const unitAt = new Map<number, number>();
   for (const kind of ["forms", "stems"] as const) {
     for (const { position, unit } of occurrencesOf(kind, document, units)) {
@@ -18,25 +22,28 @@ export function occurrencesIn(document: StoredDocument, units: readonly Unit[]):
 }
 
 /** Finds the unit of a token; `undefined` if no unit has terms of this kind for the document. */
-function unitFinder(of: Place["of"], document: StoredDocument, units: readonly Unit[]) {
+function unitFinder(of: Place["of"], document: DocumentWords, units: readonly Unit[]) {
   const applies = ({ place }: Term): boolean => place.of === of && appliesTo(place, document);
   const counted = (list: "terms" | "prefixes") =>
     units.flatMap((one, unit) => one[list].filter(applies).map(({ token }) => [token, unit] as const));
   const terms = new Map(counted("terms").reverse());
   const prefixes = counted("prefixes");
   if (terms.size + prefixes.length === 0) return undefined;
-  return (token: string) => terms.get(token) ?? prefixes.find(([prefix]) => token.startsWith(prefix))?.[1];
+  return {
+    initials: initialsOf([...terms.keys(), ...prefixes.map(([prefix]) => prefix)]),
+    unitOf: (token: string) => terms.get(token) ?? prefixes.find(([prefix]) => token.startsWith(prefix))?.[1],
+  };
 }
 
-function occurrencesOf(of: Place["of"], document: StoredDocument, units: readonly Unit[]): readonly Occurrence[] {
-  const unitOf = unitFinder(of, document, units);
+function occurrencesOf(of: Place["of"], document: DocumentWords, units: readonly Unit[]): readonly Occurrence[] {
+  const finder = unitFinder(of, document, units);
   const fields = document[WORD_FIELDS[of].any];
-  if (unitOf === undefined || fields === undefined) return [];
+  if (finder === undefined || fields === undefined) return [];
   const occurrences: Occurrence[] = [];
   const met = new Map<string, number>();
   for (const [field, from] of STARTS.entries()) {
-    fields[field]?.split(" ").forEach((token, at) => {
-      const unit = unitOf(token);
+    visitTokens(fields[field] ?? "", finder.initials, (token, at) => {
+      const unit = finder.unitOf(token);
       if (unit === undefined) return;
       const count = (met.get(token) ?? 0) + 1;
       met.set(token, count);
@@ -44,4 +51,18 @@ function occurrencesOf(of: Place["of"], document: StoredDocument, units: readonl
     });
   }
   return occurrences;
+}
+
+/** One bit for each first character; characters can share a bit. */
+const initialsOf = (tokens: readonly string[]): number =>
+  tokens.reduce((bits, token) => bits | (1 << token.charCodeAt(0)), 0);
+
+/** Skips the tokens with other initials. A search scans 200,000 tokens, and a string for each would take most of its time. */
+function visitTokens(text: string, initials: number, visit: (token: string, at: number) => void): void {
+  for (let start = 0, at = 0; start < text.length; at += 1) {
+    let end = start;
+    while (end < text.length && text.charCodeAt(end) !== SPACE) end += 1;
+    if ((initials & (1 << text.charCodeAt(start))) !== 0) visit(text.slice(start, end), at);
+    start = end + 1;
+  }
 }

@@ -7,9 +7,10 @@ import type { PositionFeatures } from "../query/ranking.ts";
 import { captureFor } from "../query/shown-captures.ts";
 import { firstShownWord, makeSnippet } from "../query/snippet.ts";
 import { shownSightings } from "./captures.ts";
-import type { StoredDocument } from "./documents.ts";
+import { parseTitleTerms, type StoredDocument } from "./documents.ts";
 import { visibleDocuments, visibleTimes } from "./filters.ts";
-import { occurrencesIn } from "./occurrences.ts";
+import type { Match } from "./matches.ts";
+import { type DocumentWords, occurrencesIn } from "./occurrences.ts";
 import { all, type Hit, type Query, type SearchSession } from "./requests.ts";
 import { type DocumentRef, readDocuments } from "./stored-documents.ts";
 import type { Unit } from "./terms.ts";
@@ -51,6 +52,7 @@ export class HitReader {
   readonly #matches: readonly DocumentRef[];
   readonly #hasRepeats: boolean;
   readonly #documents = new Map<number, ReadDocument>();
+  readonly #features = new Map<number, PositionFeatures>();
 
   constructor(session: SearchSession, query: IndexQuery, { units, matches, hasRepeats }: Matches) {
     this.#matches = matches;
@@ -61,8 +63,21 @@ export class HitReader {
     this.#units = units;
   }
 
+  /** Finds the position features of these matches. A single word has no proximity, so its features need only the title. */
+  async findPositions(matches: readonly Match[]): Promise<void> {
+    await this.#read(matches.flatMap(({ doc, titleTerms }) => (titleTerms === undefined ? doc : [])));
+    for (const { doc, titleTerms, facets } of matches) {
+      const found =
+        titleTerms === undefined
+          ? this.#documents.get(doc)
+          : this.#positionsIn({ ...parseTitleTerms(titleTerms), language: facets?.language });
+      if (found !== undefined)
+        this.#features.set(doc, positionFeatures(found.placed, this.#units.length, found.titleWords));
+    }
+  }
+
   /** Reads these documents, and finds the words of the query in them. */
-  async read(docs: readonly number[]): Promise<void> {
+  async #read(docs: readonly number[]): Promise<void> {
     const wanted = new Set(docs);
     const unread = this.#matches.filter(({ doc }) => wanted.has(doc) && !this.#documents.has(doc));
     for await (const stored of readDocuments(this.#session, unread, this.#visible)) {
@@ -73,10 +88,9 @@ export class HitReader {
     }
   }
 
-  /** `undefined` when the document was not read, or the query has no words. */
+  /** `undefined` unless {@link findPositions} has found them. */
   positionFeatures(doc: number): PositionFeatures | undefined {
-    const document = this.#units.length === 0 ? undefined : this.#documents.get(doc);
-    return document && positionFeatures(document.placed, this.#units.length, document.titleWords);
+    return this.#features.get(doc);
   }
 
   /** In the given order. Documents that were removed meanwhile are left out. */
@@ -91,7 +105,7 @@ export class HitReader {
   }
 
   async #presentBatch(candidates: readonly Presentable[]): Promise<PresentedDocument[]> {
-    await this.read(candidates.map(({ doc }) => doc));
+    await this.#read(candidates.map(({ doc }) => doc));
     const timelines = this.#hasRepeats ? await this.#readTimes(candidates.map(({ page }) => page)) : undefined;
     return candidates.flatMap(({ doc, page, host }) => {
       const document = this.#documents.get(doc);
@@ -142,7 +156,7 @@ export class HitReader {
     return Map.groupBy(texts, ({ page }) => page[0]);
   }
 
-  #positionsIn(document: StoredDocument): Positions {
+  #positionsIn(document: DocumentWords): Positions {
     const [title] = document.text;
     return { placed: occurrencesIn(document, this.#units), titleWords: title === "" ? 0 : title.split(" ").length };
   }

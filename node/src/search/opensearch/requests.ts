@@ -97,9 +97,9 @@ export class SearchSession {
 
   async search<H = never, A = never>(
     body: object,
-    query: Readonly<Record<string, string>> = {},
+    options: Pick<OpenSearchRequest, "query" | "shorten"> = {},
   ): Promise<SearchResponse<H, A>> {
-    const request = { method: "POST", path: `/${this.#alias}/_search`, query, body } as const;
+    const request = { method: "POST", path: `/${this.#alias}/_search`, body, ...options } as const;
     return this.#noted(await this.#send<SearchResponse<H, A>>(request));
   }
 

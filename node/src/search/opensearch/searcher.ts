@@ -42,7 +42,7 @@ import { BORROWED_MARK, keyOf } from "./documents.ts";
 import { permittedDocuments, visibleDocuments } from "./filters.ts";
 import { scoreShortfall, scoringQueries, withUnsampledImpacts } from "./impacts.ts";
 import { listMatches } from "./listing.ts";
-import { bestTexts, type Match, matchOf, type RankedHit, rankedFields } from "./matches.ts";
+import { bestTexts, candidateOf, type Match, matchOf, type RankedHit, rankedFields } from "./matches.ts";
 import { withoutOrphans } from "./orphaned-revisits.ts";
 import { HitReader } from "./presentation.ts";
 import { all, type Hit, type Query, type SearchSession } from "./requests.ts";
@@ -295,11 +295,7 @@ async function searchByDate(session: SearchSession, order: DateOrder, search: Le
 /** With rough scores, in the same order. */
 function scored(matches: readonly Match[], statistics: Statistics): readonly Candidate[] {
   const weights = weightsOf(statistics);
-  return matches.map(({ tie: _tie, sizeBytes: _size, isCertain: _isCertain, ...match }) => ({
-    ...match,
-    score: hitScore(match, weights),
-    positionFeatures: undefined,
-  }));
+  return matches.map((match) => candidateOf(match, hitScore(match, weights), undefined));
 }
 
 /** Finds and scores the matches of a level. */
@@ -313,11 +309,14 @@ function scoredSearch(session: SearchSession, level: Level, { query, words, rank
     sort: ["_score", "tie", { last: "desc" }],
     track_total_hits: false,
     stored_fields: "_none_",
-    docvalue_fields: rankedFields(query),
+    docvalue_fields: rankedFields(query, words.units.length),
     ...session.timeout,
   };
   return async <A = never>(more: object) => {
-    const response = await session.search<RankedHit, A>({ ...body, ...more }, { include_named_queries_score: "true" });
+    const response = await session.search<RankedHit, A>(
+      { ...body, ...more },
+      { query: { include_named_queries_score: "true" } },
+    );
     const matches = response.hits.hits.flatMap((hit) => matchOf(hit, query, level, words.units.length) ?? []);
     return { response, matches };
   };
@@ -390,10 +389,6 @@ async function rank(
     });
   // The first pass has no positions yet, so it orders by rough scores.
   const rescored = statistics.frequencies.length === 0 ? [] : ranked().slice(0, RESCORED_HITS);
-  await reader.read(rescored.map(({ hit }) => hit.doc));
-  return ranked().map(({ hit: { tie: _tie, sizeBytes: _size, isCertain: _isCertain, ...match }, score }) => ({
-    ...match,
-    score,
-    positionFeatures: reader.positionFeatures(match.doc),
-  }));
+  await reader.findPositions(rescored.map(({ hit }) => hit));
+  return ranked().map(({ hit, score }) => candidateOf(hit, score, reader.positionFeatures(hit.doc)));
 }

@@ -93,7 +93,10 @@ export function documentsOf({ languages, isStemOnly }: Place): readonly Query[] 
   ];
 }
 
-export function appliesTo({ languages, isStemOnly }: Place, { language = "", written }: StoredDocument): boolean {
+export function appliesTo(
+  { languages, isStemOnly }: Place,
+  { language = "", written }: Pick<StoredDocument, "language" | "written">,
+): boolean {
   return (languages?.includes(language) ?? true) && (isStemOnly !== true || written === undefined);
 }
 

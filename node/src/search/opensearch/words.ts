@@ -140,9 +140,7 @@ async function expand({ place, token: prefix }: Term, { session, visible }: Look
     });
     const found = hits.hits.map(({ fields }) => ({ doc: fields.doc[0], sizeBytes: fields.text_bytes?.[0] ?? 0 }));
     for await (const document of readDocuments(session, found, visible)) {
-      const terms = (document[field] ?? [])
-        .flatMap((text) => text.split(" "))
-        .filter((term) => term.startsWith(prefix));
+      const terms = (document[field] ?? []).flatMap((text) => tokensWith(prefix, text));
       for (const term of new Set(terms)) documents.set(term, (documents.get(term) ?? 0) + 1);
     }
     isAll = hits.total.value <= SAMPLED_DOCUMENTS;
@@ -152,6 +150,16 @@ async function expand({ place, token: prefix }: Term, { session, visible }: Look
     terms: commonest.slice(0, limit).map(([token]) => ({ place, token })),
     isSampled: !isAll || commonest.length > limit,
   };
+}
+
+function tokensWith(prefix: string, text: string): readonly string[] {
+  const tokens: string[] = [];
+  for (let start = text.indexOf(prefix); start >= 0; start = text.indexOf(prefix, start + 1)) {
+    if (start > 0 && text[start - 1] !== " ") continue;
+    const end = text.indexOf(" ", start);
+    tokens.push(text.slice(start, end < 0 ? undefined : end));
+  }
+  return tokens;
 }
 
 /** Matches the terms with a prefix, except for known ones: the ranges between these, in Lucene's order of bytes. */
