@@ -78,44 +78,49 @@ function spellingsOf(text: string): Set<string> {
   return new Set([text, arabic, arabic.replaceAll("ي", "ی").replaceAll("ك", "ک"), arabic.replace(/ي(?!\p{L})/gu, "ى")]);
 }
 
-type Scanned = Capture & { readonly forms: readonly string[]; readonly stems: readonly string[] };
+type Scanned = Capture & Readonly<Record<"forms" | "stems", readonly string[]>> & { readonly host: string };
+type Test = (capture: Scanned) => boolean;
 
-function hasWords(
-  capture: Scanned,
-  { is, text, inTitle }: Extract<Query, { is: "word" | "quoted" | "prefix" }>,
-): boolean {
+function wordsTest({ is, text, inTitle }: Extract<Query, { is: "word" | "quoted" | "prefix" }>): Test {
   const has = (lines: readonly string[], wanted: string) =>
-    lines.slice(0, inTitle ? 1 : undefined).some((line) => line.includes(wanted));
-  if (is === "prefix") return has(capture.forms, ` ${formOf(text.toLowerCase())}`);
-  return [...spellingsOf(text)].map(wordsOf).some((words) => {
-    if (has(capture.forms, ` ${words.map(formOf).join(" ")} `)) return true;
-    return is === "word" && has(capture.stems, ` ${words.map((word) => stemOf(word, capture.language)).join(" ")} `);
-  });
+    inTitle ? lines[0]?.includes(wanted) === true : lines.some((line) => line.includes(wanted));
+  const start = ` ${formOf(text.toLowerCase())}`;
+  if (is === "prefix") return ({ forms }) => has(forms, start);
+  const spellings = [...spellingsOf(text)].map(wordsOf);
+  const spelt = (spell: (word: string) => string) => spellings.map((words) => ` ${words.map(spell).join(" ")} `);
+  const typed = spelt(formOf);
+  return ({ forms, stems, language }) =>
+    typed.some((wanted) => has(forms, wanted)) ||
+    (is === "word" && spelt((word) => stemOf(word, language)).some((wanted) => has(stems, wanted)));
 }
 
-function matches(capture: Scanned, query: Query): boolean {
-  const year = Number(capture.timestamp.slice(0, 4));
+/** The words of the query are prepared once, not for each capture. */
+function testOf(query: Query): Test {
   switch (query.is) {
     case "all":
-      return query.of.every((part) => matches(capture, part));
-    case "any":
-      return query.of.some((part) => matches(capture, part));
-    case "not":
-      return !matches(capture, query.of);
+    case "any": {
+      const parts = query.of.map(testOf);
+      return (capture) => parts[query.is === "all" ? "every" : "some"]((part) => part(capture));
+    }
+    case "not": {
+      const part = testOf(query.of);
+      return (capture) => !part(capture);
+    }
     case "years":
-      return year >= query.from && year <= query.to;
+      return ({ timestamp }) =>
+        Number(timestamp.slice(0, 4)) >= query.from && Number(timestamp.slice(0, 4)) <= query.to;
     case "host":
-      return `.${new URL(capture.url).hostname}`.endsWith(`.${query.text}`);
+      return ({ host }) => `.${host}`.endsWith(`.${query.text}`);
     case "url":
-      return capture.url === query.text;
+      return ({ url }) => url === query.text;
     case "lang":
-      return capture.language === query.text;
+      return ({ language }) => language === query.text;
     case "type":
-      return [capture.mime, ...capture.mime.split("/")].includes(query.text);
+      return ({ mime }) => [mime, ...mime.split("/")].includes(query.text);
     case "word":
     case "quoted":
     case "prefix":
-      return hasWords(capture, query);
+      return wordsTest(query);
   }
 }
 
@@ -126,12 +131,9 @@ export type ReferenceSearch = (query: Query) => ReadonlyMap<string, readonly Cap
 export function referenceSearch(captures: readonly Capture[]): ReferenceSearch {
   const scanned = captures.map((capture) => ({
     ...capture,
+    host: new URL(capture.url).hostname,
     forms: linesOf(capture, formOf),
     stems: linesOf(capture, (word) => stemOf(word, capture.language)),
   }));
-  return (query) =>
-    Map.groupBy(
-      scanned.filter((capture) => matches(capture, query)),
-      ({ url }) => url,
-    );
+  return (query) => Map.groupBy(scanned.filter(testOf(query)), ({ url }) => url);
 }
