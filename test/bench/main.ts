@@ -11,6 +11,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   "search-load": () => import("./search-load.ts"),
   sizing: () => import("./sizing.ts"),
   scale: () => import("./scale.ts"),
+  opensearch: () => import("./opensearch.ts"),
   "large-index": () => import("./large-index.ts"),
   "old-archive": () => import("./old-archive.ts"),
   "shared-engines": () => import("./shared-engines.ts"),

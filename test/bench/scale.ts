@@ -1,6 +1,6 @@
 /**
  * Bench `scale`: loads real pages and their resources into a node with the embedded index and one with OpenSearch, and prints the
- * costs at growing sizes. Then it measures latency. `results/scale.md` lists the settings.
+ * costs at growing sizes. Then it measures the latency of the first. `results/scale.md` lists the settings.
  */
 import { tempDir } from "../testkit/temp-dir.ts";
 import { costTables } from "./scale/costs.ts";

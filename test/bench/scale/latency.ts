@@ -1,7 +1,7 @@
 /** Measures restart, CDX and search latency over HTTPS, at each size that the kept folder has. It needs an idle machine. */
 
 import { join } from "node:path";
-import { processorMs, threadProcessorMs } from "../processes.ts";
+import { processorMs } from "../processes.ts";
 import { realCorpus, type SearchCorpus } from "../search-corpus.ts";
 import type { QueryKind } from "../search-queries.ts";
 import { randomNumbers } from "../synthetic-pages.ts";
@@ -9,16 +9,14 @@ import { percentile, table } from "../table.ts";
 import { openKeptTantivy } from "../tantivy.ts";
 import { type BenchArchive, type SearchResult, startBenchArchive } from "./bench-archive.ts";
 import { resourceUrl } from "./files.ts";
-import { COPIED_AT, copyFolder, currentFolder, EMBEDDED, EXPORTER, pidOf, setting, startServerIn } from "./folders.ts";
+import { COPIED_AT, copyFolder, currentFolder, EMBEDDED, setting } from "./folders.ts";
 import { loadedCaptures, loadedPages, readProgress } from "./progress.ts";
 
 const KINDS = ["two words", "one common word", "phrase", "prefix"];
 const LOOKUPS = 2_000;
 /** Each kind ends at whichever comes first. */
 const PER_KIND = { queries: 100, ms: 1_000 * setting("KIND_SECONDS", 4) };
-/** The JVM needs thousands of queries to compile its hot code; the node needs far fewer. */
-const WARM_UP_MS = 1_000 * setting("WARM_UP_SECONDS", 30);
-const EMBEDDED_WARM_UP_MS = WARM_UP_MS / 6;
+const WARM_UP_MS = 1_000 * setting("WARM_UP_SECONDS", 5);
 
 type Row = (string | number)[];
 
@@ -39,22 +37,16 @@ export async function latencyTables(root: string): Promise<string> {
     const corpus = await realCorpus(pages);
     const queries = corpus.queryKinds.filter(({ name }) => KINDS.includes(name));
     const embedded = await measureEmbedded(folder, pages, queries);
-    const engines = [
-      embedded.kinds,
-      await measureOpenSearch(folder, queries),
-      await measureTantivy(folder, corpus, queries),
-    ];
+    const engines = [embedded.kinds, await measureTantivy(folder, corpus, queries)];
     lookupRows.push([loadedCaptures(progress), ...embedded.lookupRow]);
     for (const [kind, { name }] of queries.entries()) {
-      const all = engines.flatMap((kinds) => kinds[kind] ?? []);
-      const [own, other] = all;
-      if (own && other) searchRows.push([pages, name, ...all.flatMap(cells), sameShare(own, other)]);
+      searchRows.push([pages, name, ...engines.flatMap((kinds) => kinds[kind] ?? []).flatMap(cells)]);
     }
   }
-  const columns = ["embedded", "OpenSearch", "Tantivy"].flatMap((engine) => [`${engine} p50 ms`, "p95", "CPU ms"]);
+  const columns = ["embedded", "Tantivy"].flatMap((engine) => [`${engine} p50 ms`, "p95", "CPU ms"]);
   return [
     table(["captures", "restart s", "CDX p50 ms", "p99"], lookupRows),
-    table(["pages", "query", ...columns, "same top 10 in OpenSearch %"], searchRows),
+    table(["pages", "query", ...columns], searchRows),
   ].join("\n\n");
 }
 
@@ -63,14 +55,9 @@ function cells({ results, cpuMsPerQuery }: Measured): number[] {
   return [percentile(times, 0.5), percentile(times, 0.95), cpuMsPerQuery];
 }
 
-function sameShare(own: Measured, other: Measured): number {
-  const compared = own.results.slice(0, other.results.length);
-  return (100 * compared.filter(({ urls }, at) => urls === other.results[at]?.urls).length) / compared.length;
-}
-
 async function measureEmbedded(folder: string, pages: number, queries: readonly QueryKind[]) {
   await using archive = await startBenchArchive(folder, EMBEDDED);
-  const kinds = await searches(archive, queries, EMBEDDED_WARM_UP_MS, () => processorMs(archive.node.pid));
+  const kinds = await searches(archive, queries, WARM_UP_MS, () => processorMs(archive.node.pid));
   const random = randomNumbers(1);
   const times: number[] = [];
   // The first half warms up.
@@ -82,15 +69,6 @@ async function measureEmbedded(folder: string, pages: number, queries: readonly 
   }
   const percentiles = [0.5, 0.99].map((share) => percentile(times.slice(LOOKUPS), share));
   return { kinds, lookupRow: [archive.start.ms / 1_000, ...percentiles] };
-}
-
-async function measureOpenSearch(folder: string, queries: readonly QueryKind[]): Promise<readonly Measured[]> {
-  await using server = await startServerIn(folder);
-  await using archive = await startBenchArchive(folder, EXPORTER, server);
-  // Without the threads of the JIT compiler, which are still busy after the warm-up.
-  const cpuMs = async () =>
-    (await processorMs(archive.node.pid)) + (await threadProcessorMs(pidOf(server), "opensearch"));
-  return await searches(archive, queries, WARM_UP_MS, cpuMs);
 }
 
 /** In this process, without HTTPS. */
