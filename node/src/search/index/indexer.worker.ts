@@ -29,8 +29,10 @@ import { inodeOf, isDamage, setAside } from "./schema.ts";
 import type { OpenIndexSource } from "./source.ts";
 import { threadCpuMs } from "./thread-time.ts";
 
-/** This thread reads all files and writes all pages, and cannot keep more busy. */
-const MAX_EXTRA_THREADS = 7;
+/** Reading all files and writing all pages is at least a fifth of the work, so this thread cannot keep more busy. */
+const MAX_EXTRA_THREADS = 4;
+/** A PDF takes far longer to read than to write. */
+const MAX_DOCUMENT_THREADS = 8;
 /** Pages that take several times as long as starting a thread. */
 const BYTES_PER_START = 4 * 1024 ** 2;
 /** No command announces the end of a load, for which the full text waits. */
@@ -117,8 +119,9 @@ export const main = await threadMain(async (options: IndexerThreadData, port) =>
   const module = (await import(options.sourceModule)) as { readonly openIndexSource: OpenIndexSource };
   const archive = await module.openIndexSource(options.sourceOptions);
   // This follows the processor limit of a container.
-  const maxExtraThreads = Math.min(availableParallelism() - 1, MAX_EXTRA_THREADS);
-  const documents = createDocumentPool({ maxThreads: maxExtraThreads + 1, spareMemoryBytes });
+  const cores = availableParallelism();
+  const maxExtraThreads = Math.min(cores - 1, MAX_EXTRA_THREADS);
+  const documents = createDocumentPool({ maxThreads: Math.min(cores, MAX_DOCUMENT_THREADS), spareMemoryBytes });
   const pages = new PagePool({
     store: storeOf(options),
     maxExtraThreads,
