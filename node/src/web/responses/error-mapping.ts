@@ -113,6 +113,7 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
   FullTextError: {
     INDEX_DAMAGED: "storage-unavailable",
     WORKER_LOST: "storage-unavailable",
+    LEDGER_UNUSABLE: "storage-unavailable",
     QUERY_TIMEOUT: "deadline-exceeded",
     OVERLOADED: "overloaded",
     TOO_COMMON: "bad-query",
