@@ -65,12 +65,13 @@ interface SearchResponse {
   readonly coverage?: { readonly local: { readonly status: string; readonly took_ms: number } };
 }
 
-/** Repeats a search that runs out of time on a busy machine. */
+/** Searches locally, because a replica without a primary reaches no peers. Repeats a search that runs out of time. */
 async function resultOf(at: NodeArchive, sample: SampleFile): Promise<object> {
-  const { status, json } = await at.get(`/api/v1/search?q=${sample.word}&collapse=none&timeout_ms=10000`);
+  const { status, json } = await at.get(`/api/v1/search?q=${sample.word}&scope=local&collapse=none`);
   const { hits, totalIsLowerBound, coverage } = json as SearchResponse;
-  if (coverage !== undefined && coverage.local.status !== "ok" && coverage.local.took_ms > 1_000)
-    return resultOf(at, sample);
+  const isLate = coverage !== undefined && coverage.local.status !== "ok" && coverage.local.took_ms > 1_000;
+  if (isLate || status === 504) return resultOf(at, sample);
+  return resultOf(at, sample);
   return { status, totalIsLowerBound, hits: hits?.map(({ url, snippet }) => ({ url, snippet })) };
 }
 
