@@ -6,7 +6,6 @@
 import type { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
 import { type PackedDigest, packDigest, unpackDigest } from "./packed-digest.ts";
-import type { RenderedTexts } from "./rendered-texts.ts";
 import { RENDERED_TEXT } from "./schema.ts";
 
 /** The document that has the text of a payload. */
@@ -88,12 +87,17 @@ const statements = (database: DatabaseSync) => ({
 
 export type DocumentPlace = Pick<HeldPayload, "page" | "doc">;
 
+/** Learns of changed captures of a page, with which its rendered texts are compared. */
+interface PageObserver {
+  notePageChanged(page: number, timestamp?: number): void;
+}
+
 export class Sightings {
   readonly #sql: ReturnType<typeof statements>;
 
-  readonly #rendered: Pick<RenderedTexts, "notePageChanged">;
+  readonly #rendered: PageObserver;
 
-  constructor(database: DatabaseSync, rendered: Pick<RenderedTexts, "notePageChanged">) {
+  constructor(database: DatabaseSync, rendered: PageObserver) {
     this.#rendered = rendered;
     this.#sql = statements(database);
   }
