@@ -71,7 +71,6 @@ async function resultOf(at: NodeArchive, sample: SampleFile): Promise<object> {
   const { hits, totalIsLowerBound, coverage } = json as SearchResponse;
   const isLate = coverage !== undefined && coverage.local.status !== "ok" && coverage.local.took_ms > 1_000;
   if (isLate || status === 504) return resultOf(at, sample);
-  return resultOf(at, sample);
   return { status, totalIsLowerBound, hits: hits?.map(({ url, snippet }) => ({ url, snippet })) };
 }
 
