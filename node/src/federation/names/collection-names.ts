@@ -73,7 +73,6 @@ export function originsOf(services: TitleSources, self: string, names: Iterable<
   return services.collectionList.all().flatMap((one) => {
     if (!wanted.has(one.name)) return [];
     const { owner = self, collection = one.name } = one.mirror ?? {};
-    const isDivided = one.mirror !== undefined && services.mirrorStates.all.get(one.name)?.isDivided === true;
-    return { name: one.name, owner, collection, title: titleOf(services, one), ...(isDivided && { divided: true }) };
+    return { name: one.name, owner, collection, title: titleOf(services, one) };
   });
 }
