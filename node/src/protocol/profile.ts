@@ -6,7 +6,15 @@ import Type, { type Static } from "typebox";
 import Value from "typebox/value";
 import { HOST_FILTER_BYTES } from "./host-filter.ts";
 import { NameFilter, nameFilterSchema } from "./name-filter.ts";
-import { Count, Languages, type OriginMessage, Sample, SEARCH_LIMITS, Unindexed } from "./search-messages.ts";
+import {
+  Count,
+  Languages,
+  MAX_ORIGINS,
+  type OriginMessage,
+  Origins,
+  Sample,
+  SEARCH_LIMITS,
+} from "./search-messages.ts";
 
 export const PROFILE = {
   path: "/profile",
@@ -37,7 +45,9 @@ export const ProfileSchema = Type.Object({
     Type.Object({ analyzer: Type.String({ maxLength: 64 }), filter: nameFilterSchema(PROFILE.termBytes) }),
   ),
   /** A caller that skips the node because of this summary still learns what it could not have answered for. */
-  unindexed: Unindexed,
+  unindexed: Origins,
+  /** The mirrors that have all files of their owner and a complete index. */
+  copies: Origins,
 });
 export type ProfileMessage = Static<typeof ProfileSchema>;
 
@@ -51,6 +61,7 @@ export interface Profile {
   readonly pages: NameFilter | undefined;
   readonly terms: NameFilter | undefined;
   readonly unindexed?: readonly OriginMessage[];
+  readonly copies?: readonly OriginMessage[];
 }
 
 /**
@@ -60,7 +71,7 @@ export interface Profile {
  */
 export function readProfile(body: unknown, analyzer: string): Profile | undefined {
   if (!Value.Check(ProfileSchema, body)) return undefined;
-  const { documents, sample, languages, years, hosts, pages, terms, unindexed } = body;
+  const { documents, sample, languages, years, hosts, pages, terms, unindexed, copies } = body;
   return {
     documents,
     sample,
@@ -70,17 +81,19 @@ export function readProfile(body: unknown, analyzer: string): Profile | undefine
     pages: pages && new NameFilter(pages),
     terms: terms?.analyzer === analyzer ? new NameFilter(terms.filter) : undefined,
     ...(unindexed && { unindexed }),
+    ...(copies && { copies }),
   };
 }
 
 /** Adds as many collections to a profile as its size allows. @param text - its JSON, which is too long to parse each time */
-export function withUnindexed(text: string, unindexed: readonly OriginMessage[]): string {
-  let bytesLeft = PROFILE.bytes - Buffer.byteLength(text) - ',"unindexed":[]\n'.length;
-  const listed = unindexed
+export function withOrigins(text: string, field: "unindexed" | "copies", origins: readonly OriginMessage[]): string {
+  let bytesLeft = PROFILE.bytes - Buffer.byteLength(text) - `,"${field}":[]\n`.length;
+  const listed = origins
+    .slice(0, MAX_ORIGINS)
     .map((one) => JSON.stringify(one))
     .filter((json) => {
       bytesLeft -= Buffer.byteLength(json) + 1;
       return bytesLeft >= 0;
     });
-  return listed.length === 0 ? text : `${text.slice(0, -1)},"unindexed":[${listed.join()}]}`;
+  return listed.length === 0 ? text : `${text.slice(0, -1)},"${field}":[${listed.join()}]}`;
 }

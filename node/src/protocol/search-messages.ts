@@ -269,13 +269,10 @@ const OriginSchema = Type.Object({
   owner: Type.String({ maxLength: 64 }),
   collection: CollectionName,
   title: Type.String({ maxLength: 200 }),
-  /** The node keeps only its part of a collection that is divided among holders. */
-  divided: Flag,
 });
 export type OriginMessage = Static<typeof OriginSchema>;
 
-/** The collections that the audience may search, and for which the node has no complete index. */
-export const Unindexed = Type.Optional(Type.Array(OriginSchema, { maxItems: MAX_ORIGINS }));
+export const Origins = Type.Optional(Type.Array(OriginSchema, { maxItems: MAX_ORIGINS }));
 
 export const SearchResponseSchema = Type.Object({
   query_id: Type.Optional(Type.String({ maxLength: 64 })),
@@ -300,11 +297,12 @@ export const SearchResponseSchema = Type.Object({
    * nothing was omitted.
    */
   rest: Type.Optional(Type.Number({ minimum: 0 })),
-  /** Those of `filters.collections` that were searched. The others do not exist, are `unindexed`, or the caller may not read them. */
+  /** Those of `filters.collections` that were searched. The others do not exist, or the caller may not read them. */
   collections: Type.Optional(Type.Array(Value, { maxItems: 64 })),
   /** Of the collections that the request, the hits and the facets name. */
-  origins: Type.Optional(Type.Array(OriginSchema, { maxItems: MAX_ORIGINS })),
-  unindexed: Unindexed,
+  origins: Origins,
+  /** The searched collections for which the node has no complete index. */
+  unindexed: Origins,
   /** Parts of the query that were ignored because they occur on too many pages. */
   left_out: Type.Optional(Type.Array(Type.String({ maxLength: 255 }), { maxItems: 64 })),
   /** A prefix stands for more words than were searched for. */

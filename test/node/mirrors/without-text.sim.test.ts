@@ -105,6 +105,9 @@ test("a mirror without full text replays, leaves searches to others, and says wh
   await untilResult(other, file, "&scope=local", { total: 2 });
   await holder.untilMirror("news", { holders: [{}, { nodeID: other.id }] });
   await owner.stop();
+  // The other holder's summary says that it has all files, so it also answers where it has no match.
+  await world.pass("2m");
+  await holder.until("the summary", async () => !("unindexed" in (await search(holder, sample("absent")))));
   for (const more of ["", named])
     expect(await untilResult(holder, file, more, { total: 2 })).not.toHaveProperty("unindexed");
 
@@ -121,6 +124,33 @@ test("a mirror without full text replays, leaves searches to others, and says wh
   await holder.place.command("mirror", "set", "news", "--full-text", "off");
   await holder.place.ask("mirror-remove", { name: "news" });
   await untilResult(holder, file, "&scope=local", { total: 0, unindexed: [{ local: "news" }] });
+});
+
+test("neither a holder of a part nor an owner that does not know the name hides the notice", SLOW, async () => {
+  await using stack = new AsyncDisposableStack();
+  const { origin, keeper, partial } = await MirrorArchive.startAll(stack, "origin", "keeper", "partial");
+  const [file, later] = [sample("early"), sample("later")];
+  await origin.upload("default", file);
+  await keeper.addMirror("kept", origin, { collection: "default", fullText: false });
+  await keeper.untilShown("kept", file.urls[0]);
+  const missing = { totalIsLowerBound: true, unindexed: [{ owner: origin.id }] };
+  await untilResult(partial, file, "&collection=kept", { total: 0, ...missing });
+  // Released callers refuse a name that no peer confirms.
+  const asked = { query: file.word, filters: { collections: ["kept"] } };
+  expect((await keeper.api.send("POST", "/api/v1/federation/search", asked)).json).toMatchObject({
+    collections: ["kept"],
+  });
+
+  await partial.addMirror("part", origin, { collection: "default", sites: [new URL(file.urls[0] ?? "").hostname] });
+  await untilResult(partial, file, "&scope=local", { total: 2 });
+  await origin.upload("default", later);
+  await keeper.untilShown("kept", later.urls[0]);
+  await world.pass("2m");
+  expect(await partial.stores(later)).toBe(false);
+  await origin.stop();
+  await search(keeper, file);
+  await world.pass("1m");
+  for (const at of [keeper, partial]) await untilResult(at, file, "", { total: 2, ...missing });
 });
 
 test("a group's setting applies to its copies, until one is divided", SLOW, async () => {

@@ -2,16 +2,17 @@
 import { hash } from "node:crypto";
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
+import type { LacksFiles } from "../../archive/collections/partial-mirrors.ts";
 import { FEDERATION_PATH } from "../../contract/federation-url.ts";
 import { originsOf } from "../../federation/names/collection-names.ts";
 import { TokenBuckets } from "../../platform/limits/token-buckets.ts";
 import { INVENTORY } from "../../protocol/inventory.ts";
-import { PROFILE, ProfileSchema, withUnindexed } from "../../protocol/profile.ts";
-import { MAX_ORIGINS } from "../../protocol/search-messages.ts";
+import { PROFILE, ProfileSchema, withOrigins } from "../../protocol/profile.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { ProblemReplies } from "../../web/responses/schemas.ts";
 import { admitSearch, type LeafSearchRoutesOptions, readableFor, searcherOf } from "./search.ts";
+import { createWholeMirrors } from "./whole-mirrors.ts";
 
 /** A peer requests a summary a few times a minute for each audience. */
 export const SUMMARY_RATE = { perSecond: 1, burst: 10 };
@@ -22,8 +23,13 @@ export const AudienceQuery = Type.Object({
   ),
 });
 
-export const profileRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions> = async (app, options) => {
+export interface ProfileRoutesOptions extends LeafSearchRoutesOptions {
+  readonly lacksFiles: LacksFiles;
+}
+
+export const profileRoutes: FastifyPluginAsyncTypebox<ProfileRoutesOptions> = async (app, options) => {
   const rates = new TokenBuckets(SUMMARY_RATE, options.monotonicMs);
+  const wholeMirrors = createWholeMirrors(options.lacksFiles, options.monotonicMs);
   app.get(
     `${FEDERATION_PATH}${PROFILE.path}`,
     {
@@ -41,14 +47,20 @@ export const profileRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions> =
       if (retryAfterMs > 0) throw new HttpProblem("rate-limited", "too many requests from this peer", { retryAfterMs });
       const collections = readableFor(request.query.audience, caller, options.access);
       const signal = requestSignal(request);
-      const names = await options.leaf.unindexed(collections, signal);
-      const unindexed = names.length === 0 ? [] : originsOf(options, options.nodeId(), names).slice(0, MAX_ORIGINS);
+      const self = options.nodeId();
+      const names = new Set(await options.leaf.unindexed(collections, signal));
+      const origins = originsOf(options, self, collections);
+      const unindexed = origins.filter(({ name }) => names.has(name));
+      const copies = await wholeMirrors(origins.filter(({ name, owner }) => owner !== self && !names.has(name)));
       const { text, etag } = await options.leaf.profile(collections, signal);
-      const tag = `"${unindexed.length === 0 ? etag : hash("sha256", etag + JSON.stringify(unindexed))}"`;
+      const hasLists = unindexed.length + copies.length > 0;
+      const tag = `"${hasLists ? hash("sha256", JSON.stringify([etag, unindexed, copies])) : etag}"`;
       reply.header("etag", tag).header("cache-control", "no-cache").header(INVENTORY.header, "1");
       if (request.headers["if-none-match"] === tag) return reply.code(304).send(null);
       // The text is JSON already.
-      return reply.type("application/json").send(withUnindexed(text, unindexed) as never);
+      return reply
+        .type("application/json")
+        .send(withOrigins(withOrigins(text, "unindexed", unindexed), "copies", copies) as never);
     },
   );
 };

@@ -217,11 +217,9 @@ async function runSearch(
   if (Buffer.byteLength(query) > SEARCH_LIMITS.queryBytes) {
     throw new HttpProblem("bad-query", `shorten the query: at most ${SEARCH_LIMITS.queryBytes} bytes`);
   }
-  const collections = selectedBy(services, admitted, admitted.readable).map(({ name }) => name);
+  const { collections, named } = selected(services, admitted);
   // Asked first: what is indexed during the search may be missing from it.
   const unindexed = await leaf.unindexed(collections, signal);
-  const complete = collections.filter((name) => !unindexed.includes(name));
-  const named = filters.collections && [...new Set(selectedBy(services, admitted, complete).flatMap(({ by }) => by))];
   const parsed = leaf.parse(query, filters, message.condition);
   const found = await leaf.ask(
     {
@@ -242,23 +240,23 @@ async function runSearch(
     ...(message.query_id === undefined ? {} : { query_id: message.query_id }),
     ...forCallerVersion(message, withoutInFacets(found, named === undefined ? unlisted : [], message)),
     ...(named === undefined ? {} : { collections: named }),
-    ...originsFor(services, admitted, found, named === undefined ? [] : complete),
+    ...originsFor(services, admitted, found, named === undefined ? [] : collections),
     ...unindexedFor(services, admitted, unindexed),
   };
 }
 
-/** The collections that pass the filter of the request, each with the names of the filter that select it. */
-function selectedBy(
+/** The collections to search, and those names of the filter that select any. */
+function selected(
   { collectionList }: TitleSources,
-  { message, self = "" }: AdmittedSearch,
-  collections: readonly string[],
-): readonly { readonly name: string; readonly by: readonly string[] }[] {
+  { message, readable, self = "" }: AdmittedSearch,
+): { readonly collections: readonly string[]; readonly named?: string[] } {
   const wanted = message.filters?.collections;
-  if (wanted === undefined) return collections.map((name) => ({ name, by: [] }));
+  if (wanted === undefined) return { collections: readable };
   const entries = new Map(collectionList.all().map((one) => [one.name, one]));
   const selecting = (name: string) =>
     searchNamesOf(entries.get(name) ?? { name }, self).filter((one) => wanted.includes(one));
-  return collections.map((name) => ({ name, by: selecting(name) })).filter(({ by }) => by.length > 0);
+  const collections = readable.filter((name) => selecting(name).length > 0);
+  return { collections, named: [...new Set(collections.flatMap(selecting))] };
 }
 
 function unindexedFor(

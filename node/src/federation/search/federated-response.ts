@@ -9,7 +9,7 @@ import { SearchError } from "../../search/errors.ts";
 import { isNearDuplicate } from "../../search/query/shown-hits.ts";
 import { PREFIX_TERMS } from "../../search/query/term-lists.ts";
 import { hasMoreMatches } from "./counts.ts";
-import { type Leaf, lacksCollection } from "./leaf-response.ts";
+import type { Leaf } from "./leaf-response.ts";
 import { type Merged, type MergedHit, shownHits } from "./merge.ts";
 import type { Outcome } from "./peer-client.ts";
 import type { PeerSearchStatus } from "./peer-selection.ts";
@@ -106,9 +106,7 @@ export function buildResponse(
 /** A peer that was not queried, or did not say which collections it has, may have any. */
 function unknownToPeers(named: readonly string[], { peers, skipped }: Archives): readonly string[] {
   if (skipped.length > 0) return [];
-  return named.filter((name) =>
-    [...peers.values()].every(({ leaf }) => leaf !== undefined && lacksCollection(leaf, name)),
-  );
+  return named.filter((name) => [...peers.values()].every(({ leaf }) => leaf?.collections?.includes(name) === false));
 }
 
 /** A hit without title and snippet keeps its place, or further pages would shift. Only the first page is filled up. */

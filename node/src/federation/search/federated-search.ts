@@ -29,7 +29,7 @@ import type { PeerProfiles } from "./peer-profiles.ts";
 import { expectedGain, type Selection, selectPeers } from "./peer-selection.ts";
 import type { SearchCache } from "./search-cache.ts";
 import type { SpotChecks } from "./spot-checks.ts";
-import { missingCollections, type PeerClaims, withMissingCollections } from "./unindexed-collections.ts";
+import { missingCollections, type PeerClaims, unindexedAt, withMissingCollections } from "./unindexed-collections.ts";
 
 /** The settings in the federation document. */
 export interface FederatedSettings {
@@ -126,27 +126,30 @@ async function search(
       : await searchFederation(deps, request, signal, (used) => {
           leaves = used;
         });
-  const { self, originsOf, allCollections } = deps;
-  const { named = [], withoutFullText = [] } = request;
+  const { self, originsOf, allCollections, dividedOf } = deps;
+  const { withoutFullText = [] } = request;
   const peers = claimsOf(deps, request, response, leaves);
   if (originsOf === undefined || (withoutFullText.length === 0 && peers.every((one) => one.unindexed.length === 0)))
     return response;
   const local = originsOf(withoutFullText).filter(({ owner }) => owner !== self);
   const held = originsOf(allCollections?.() ?? []);
-  // Only a divided mirror that the reader has searched depends on the indexes of its other holders.
-  const isDecidedHere = ({ owner, collection }: OriginMessage): boolean => {
+  // Only a mirror of a part, which the reader has searched, depends on the indexes of other holders.
+  const isDecidedHere = ({ owner, collection }: OriginMessage, peer: string): boolean => {
+    if (owner === self) return true;
     const copy = held.find((one) => one.owner === owner && one.collection === collection);
-    return copy === undefined ? owner === self : copy.divided !== true || !request.collections.includes(copy.name);
+    if (copy === undefined) return false;
+    const mirror = request.collections.includes(copy.name) ? dividedOf?.(copy.name) : undefined;
+    return mirror === undefined || peer === owner || (mirror.holders.length === 0 && !mirror.hasSites);
   };
-  return withMissingCollections(response, missingCollections({ named, local, peers, isDecidedHere }));
+  return withMissingCollections(response, missingCollections({ local, peers, isDecidedHere }));
 }
 
 /** With any other status, the summary of the response already says that the archive is missing. */
 const ANSWERED_STATUSES: ReadonlySet<string> = new Set(["ok", "partial", "not_needed", "covered"]);
 
 function claimsOf(
-  { directory, checks, profiles }: FederatedSearchDeps,
-  { audience }: FederatedRequest,
+  { directory, checks, profiles, dividedOf }: FederatedSearchDeps,
+  { audience, named, collections }: FederatedRequest,
   { peers }: FederatedResponse,
   leaves: readonly Leaf[],
 ): readonly PeerClaims[] {
@@ -154,11 +157,19 @@ function claimsOf(
   const known = checks.withDemotions(directory.known());
   const trusted = new Set(known.flatMap(({ nodeId, isTrusted }) => (isTrusted ? nodeId : [])));
   const responses = new Map(leaves.map((leaf) => [leaf.nodeId, leaf]));
+  // The name of a mirror is not passed on. Its holders are asked for their own names, which their responses confirm.
+  const passedOn = named?.filter((name) => !collections.includes(name) || dividedOf?.(name)?.kind !== "mirror");
   return peers.map(({ node_id: nodeId, status }) => {
     const leaf = responses.get(nodeId);
-    const { unindexed = [] } = leaf ?? profiles.of(audience, nodeId) ?? {};
-    const hasAnswered = ANSWERED_STATUSES.has(status);
-    return { nodeId, isTrusted: trusted.has(nodeId), hasAnswered, unindexed, origins: leaf?.origins ?? [] };
+    const summary = profiles.of(audience, nodeId);
+    return {
+      nodeId,
+      isTrusted: trusted.has(nodeId),
+      hasAnswered: ANSWERED_STATUSES.has(status),
+      filter: passedOn && [...passedOn, ...(leaf?.collections ?? [])],
+      unindexed: unindexedAt(leaf, summary?.unindexed),
+      copies: summary?.copies ?? [],
+    };
   });
 }
 

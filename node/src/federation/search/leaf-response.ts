@@ -7,13 +7,11 @@
 import { surt } from "../../archive/captures/surt.ts";
 import type { FacetName } from "../../archive/services/search-services.ts";
 import type { Withheld } from "../../archive/withdrawals/withheld.ts";
-import { copyNameOf } from "../../contract/copy-name.ts";
 import { type Omission, parseOmission } from "../../contract/text-omissions.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import {
   type FeaturesMessage,
   type LevelMessage,
-  type OriginMessage,
   type OtherHitMessage,
   SEARCH_LIMITS,
   type SearchResponseMessage,
@@ -174,17 +172,9 @@ export function validateResponse(body: unknown, expected: Expected): ValidatedRe
   };
 }
 
-/** Whether an archive has said that it has no collection of this name for the caller, indexed or not. */
-export function lacksCollection({ collections, unindexed = [] }: Leaf, name: string): boolean {
-  return collections?.includes(name) === false && !unindexed.some((one) => isNamedAs(one, name));
-}
-
 /** @param collection - as that archive stores it */
 export const isUnindexedAt = (leaf: Leaf | undefined, collection: string): boolean =>
   leaf?.unindexed?.some(({ name }) => name === collection) === true;
-
-export const isNamedAs = (origin: OriginMessage, name: string): boolean =>
-  origin.name === name || copyNameOf(origin) === name;
 
 /** This is how earlier versions respond if they have none of the named collections. */
 function hasSearchedNothing({ stats, levels, timed_out: timedOut }: SearchResponseMessage): boolean {

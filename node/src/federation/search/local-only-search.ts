@@ -147,7 +147,7 @@ export function createReplicaSearch(
       const notice = request.scope === "local" ? undefined : NOTICES.primaryUnavailable;
       const found = await searchLocalOnly(deps, request, { signal, notice });
       const local = deps.originsOf(request.withoutFullText ?? []).filter(({ owner }) => owner !== deps.self);
-      const missing = missingCollections({ named: [], local, peers: [], isDecidedHere: () => true });
+      const missing = missingCollections({ local, peers: [], isDecidedHere: () => true });
       const response = withMissingCollections(found, missing);
       return request.collapse === "similar" ? { ...response, hits: collapseSimilar(response.hits) } : response;
     },

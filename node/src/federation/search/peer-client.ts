@@ -16,7 +16,6 @@ import { isTimeout, SearchError } from "../../search/errors.ts";
 import type { KnownPeer, PeerCall, PeerCalls } from "../peers/peer-calls.ts";
 import {
   type Leaf,
-  lacksCollection,
   type ValidatedResponse,
   validateResponse,
   withoutWithheld,
@@ -133,7 +132,7 @@ export class PeerClient {
       if (status === "timeout") return { status, tookMs: tookMs(), isExcused: true };
       const sent = isByStems ? { ...validated.leaf, isByStems, isAsWritten: false } : validated.leaf;
       const leaf = await this.#shown(sent, query, deadline.signal);
-      const lacksMirror = mirrors?.names.some((name) => lacksCollection(leaf, name)) === true;
+      const lacksMirror = mirrors?.names.some((name) => leaf.collections?.includes(name) === false) === true;
       return { status: lacksMirror ? "refused" : status, leaf, tookMs: tookMs() };
     } catch (error) {
       if (deadline.signal.aborted) return { status: "timeout", tookMs: tookMs() };

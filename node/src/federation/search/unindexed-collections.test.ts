@@ -1,11 +1,13 @@
 import { expect, test } from "vitest";
-import { PROFILE, readProfile, withUnindexed } from "../../protocol/profile.ts";
-import { missingCollections, type PeerClaims, type SearchedCopies } from "./unindexed-collections.ts";
+import { PROFILE, readProfile, withOrigins } from "../../protocol/profile.ts";
+import { missingCollections, type PeerClaims, type SearchedCopies, unindexedAt } from "./unindexed-collections.ts";
 
 const NEWS = { name: "their-news", owner: "owner", collection: "news", title: "News" };
 const AT_OWNER = { ...NEWS, name: "news" };
+const THEIRS = { filter: ["their-news"] };
+const MAPS = { filter: ["maps"] };
 const peer = (nodeId: string, claims: Partial<PeerClaims> = {}): PeerClaims => ({
-  ...{ nodeId, isTrusted: true, hasAnswered: true, unindexed: [], origins: [] },
+  ...{ nodeId, isTrusted: true, hasAnswered: true, filter: undefined, unindexed: [], copies: [] },
   ...claims,
 });
 const holder = peer("holder", { unindexed: [NEWS] });
@@ -17,25 +19,37 @@ test.each<[string, Partial<SearchedCopies>, boolean]>([
   ["nobody was asked", { local: [NEWS] }, true],
   ["the owner is away", { peers: [holder, peer("owner", { hasAnswered: false })] }, true],
   ["the owner has no index either", { peers: [holder, ownerOff] }, true],
-  ["another holder answered", { peers: [holder, peer("other", { origins: [NEWS] })] }, false],
-  ["a holder of a part answered", { peers: [holder, peer("other", { origins: [{ ...NEWS, divided: true }] })] }, true],
-  ["a stranger claims a copy", { peers: [holder, peer("other", { origins: [NEWS], isTrusted: false })] }, true],
-  ["the holder sent the hits that it has so far", { peers: [{ ...holder, origins: [NEWS] }] }, true],
+  ["a holder of all files answered", { peers: [holder, peer("other", { copies: [NEWS] })] }, false],
+  ["a holder of a part answered", { peers: [holder, peer("other")] }, true],
+  ["a holder was asked for another name", { local: [NEWS], peers: [peer("other", { copies: [NEWS], ...MAPS })] }, true],
+  ["a stranger claims a copy", { peers: [holder, peer("other", { copies: [NEWS], isTrusted: false })] }, true],
+  ["the holder's summary is out of date", { peers: [{ ...holder, copies: [NEWS] }] }, true],
+  ["this archive and a peer have no index", { local: [NEWS], peers: [holder] }, true],
+  ["the owner does not know the name", { peers: [{ ...holder, ...THEIRS }, peer("owner", THEIRS)] }, true],
+  ["the owner was asked for its name", { local: [NEWS], peers: [peer("owner", { filter: ["news"] })] }, false],
   ["this archive hides or has the collection", { peers: [holder], isDecidedHere: () => true }, false],
   ["only a stranger says so", { peers: [stranger] }, false],
-  ["a stranger says so about a named collection", { peers: [stranger], named: ["their-news"] }, true],
-  ["the search names another collection", { peers: [holder], named: ["maps"] }, false],
+  ["a stranger says so about a named collection", { peers: [{ ...stranger, ...THEIRS }] }, true],
+  ["the search names another collection", { peers: [{ ...holder, ...MAPS }] }, false],
   ["only its owner has no index", { peers: [ownerOff] }, false],
-  ["it is named, and its owner has no index", { peers: [ownerOff], named: ["news"] }, true],
+  ["it is named, and its owner has no index", { peers: [{ ...ownerOff, filter: ["news"] }] }, true],
 ])("whether a collection is missing if %s", (_case, searched, isMissing) => {
-  const missing = missingCollections({ named: [], local: [], peers: [], isDecidedHere: () => false, ...searched });
+  const missing = missingCollections({ local: [], peers: [], isDecidedHere: () => false, ...searched });
   expect(missing).toMatchObject(isMissing ? [{ title: "News", owner: "owner" }] : []);
+});
+
+test("a summary counts for the collections that the request to its peer left out", () => {
+  expect(unindexedAt(undefined, [NEWS])).toEqual([NEWS]);
+  expect(unindexedAt({ collections: ["maps"] }, [NEWS])).toEqual([NEWS]);
+  expect(unindexedAt({ collections: ["their-news"] }, [NEWS])).toEqual([]);
+  expect(unindexedAt({}, [NEWS])).toEqual([]);
 });
 
 test("a summary lists as many collections as fit into its size", () => {
   const text = JSON.stringify({ documents: 0, sample: "", filler: "x".repeat(PROFILE.bytes - 300) });
-  const sent = withUnindexed(
+  const sent = withOrigins(
     text,
+    "unindexed",
     Array.from({ length: 10 }, () => NEWS),
   );
   expect(sent.length).toBeLessThan(PROFILE.bytes);

@@ -7,27 +7,27 @@ import { copyNameOf, withoutOwner } from "../../contract/copy-name.ts";
 import { cleanTitle } from "../../contract/peer-name.ts";
 import type { OriginMessage } from "../../protocol/search-messages.ts";
 import { joinNotices, NOTICES } from "./federated-response.ts";
-import { isNamedAs } from "./leaf-response.ts";
+import type { Leaf } from "./leaf-response.ts";
 
-/** What a peer has said in its response, or else in its summary. */
+/** What a peer has said in its response and its summary. */
 export interface PeerClaims {
   readonly nodeId: string;
   readonly isTrusted: boolean;
   /** It has searched, or is known to add nothing. */
   readonly hasAnswered: boolean;
+  /** The names of collections that the search has for this peer. `undefined`: all collections. */
+  readonly filter: readonly string[] | undefined;
   readonly unindexed: readonly OriginMessage[];
-  /** The collections that its response describes. */
-  readonly origins: readonly OriginMessage[];
+  /** Its mirrors that have all files of their owner. */
+  readonly copies: readonly OriginMessage[];
 }
 
 export interface SearchedCopies {
-  /** The filter of the search. */
-  readonly named: readonly string[];
   /** The searched mirrors of this archive that have no full text. */
   readonly local: readonly OriginMessage[];
   readonly peers: readonly PeerClaims[];
-  /** Whether this archive's own rules and index decide about a collection, whatever peers say about their copies. */
-  readonly isDecidedHere: (origin: OriginMessage) => boolean;
+  /** Whether this archive's own rules and index decide about a collection, whatever this peer says about it. */
+  readonly isDecidedHere: (origin: OriginMessage, peer: string) => boolean;
 }
 
 /** Of the peers' claims, so that they cannot fill a page. */
@@ -35,15 +35,29 @@ const MAX_LISTED = 20;
 
 const originKey = ({ owner, collection }: OriginMessage): string => `${owner}/${collection}`;
 
-export function missingCollections({ named, local, peers, isDecidedHere }: SearchedCopies): FoundCollection[] {
+const passes = (filter: PeerClaims["filter"], origin: OriginMessage): boolean =>
+  filter === undefined || filter.includes(origin.name) || filter.includes(copyNameOf(origin));
+
+/** A response is newer than a summary, but describes only the collections that its request selected. */
+export function unindexedAt(
+  leaf: Pick<Leaf, "collections" | "unindexed"> | undefined,
+  summarized: readonly OriginMessage[] = [],
+): readonly OriginMessage[] {
+  if (leaf === undefined) return summarized;
+  return [...(leaf.unindexed ?? []), ...summarized.filter((one) => !passes(leaf.collections, one))];
+}
+
+export function missingCollections({ local, peers, isDecidedHere }: SearchedCopies): FoundCollection[] {
   const isAnswered = answeredBy(peers);
-  const isNamed = (origin: OriginMessage) => named.some((name) => isNamedAs(origin, name));
   // A stranger must not put a notice on every search. An owner without full text is mentioned only when asked for.
-  const claimed = peers.flatMap(({ nodeId, isTrusted, unindexed }) =>
-    unindexed.filter((one) => (named.length > 0 ? isNamed(one) : isTrusted && one.owner !== nodeId)),
+  const claimed = peers.flatMap(({ nodeId, isTrusted, filter, unindexed }) =>
+    unindexed
+      .filter((one) => (filter === undefined ? isTrusted && one.owner !== nodeId : passes(filter, one)))
+      .filter((one) => !isDecidedHere(one, nodeId)),
   );
+  const localKeys = new Set(local.map(originKey));
   const ofPeers = [...new Map(claimed.map((one) => [originKey(one), one])).values()]
-    .filter((one) => !isAnswered(one) && !isDecidedHere(one))
+    .filter((one) => !localKeys.has(originKey(one)) && !isAnswered(one))
     .slice(0, MAX_LISTED);
   return [
     ...local.flatMap((one) =>
@@ -57,19 +71,19 @@ export function missingCollections({ named, local, peers, isDecidedHere }: Searc
   ];
 }
 
-/** Another holder is known to have searched only if its response describes the collection. */
+/** The owner or a trusted holder of all files must have answered, for a search that selects the collection there. */
 function answeredBy(peers: readonly PeerClaims[]): (origin: OriginMessage) => boolean {
-  const lackedBy = new Map<string, ReadonlySet<string>>();
+  const owners = new Map<string, (origin: OriginMessage) => boolean>();
   const searchedInCopies = new Set<string>();
-  for (const { nodeId, isTrusted, unindexed, origins } of peers.filter(({ hasAnswered }) => hasAnswered)) {
+  for (const { nodeId, isTrusted, filter, unindexed, copies } of peers.filter(({ hasAnswered }) => hasAnswered)) {
     const lacked = new Set(unindexed.map(originKey));
-    lackedBy.set(nodeId, lacked);
-    for (const one of isTrusted ? origins : []) {
-      if (one.divided !== true && !lacked.has(originKey(one))) searchedInCopies.add(originKey(one));
-    }
+    const hasSearched = (one: OriginMessage): boolean => passes(filter, one) && !lacked.has(originKey(one));
+    owners.set(nodeId, hasSearched);
+    for (const one of isTrusted ? copies.filter(hasSearched) : []) searchedInCopies.add(originKey(one));
   }
   return (origin) =>
-    lackedBy.get(origin.owner)?.has(originKey(origin)) === false || searchedInCopies.has(originKey(origin));
+    owners.get(origin.owner)?.({ ...origin, name: origin.collection }) === true ||
+    searchedInCopies.has(originKey(origin));
 }
 
 export function withMissingCollections(response: FederatedResponse, unindexed: FoundCollection[]): FederatedResponse {
