@@ -1,5 +1,6 @@
 /**
  * Real nodes: the read replica of an index archive searches its index-only mirror, and replays through the primary.
+ * The replica of a mirror without full text says that its results lack the mirror.
  *
  * @module-tag system
  */
@@ -23,14 +24,19 @@ function issue(path: string, content: object): Promise<void> {
   return writeFile(path, JSON.stringify({ ...named, ...issued }));
 }
 
-test("a read replica has the index, also without its primary", { tags: "full" }, async () => {
+const KINDS = [
+  { kind: "the index", setting: { indexOnly: true } },
+  { kind: "no index of a mirror without full text", setting: { fullText: false } },
+];
+
+test.for(KINDS)("a read replica has $kind, also without its primary", { tags: "full" }, async ({ setting }) => {
   const { bytes, urls, word } = sampleFile({ name: "indexed", pages: 1 });
   const [url = ""] = urls;
   await using owner = await startTestNode();
   await using atOwner = new NodeArchive(owner);
   await atOwner.upload(bytes);
   const nodeID = owner.nodeId;
-  const mirror = { name: "news", peer: nodeID, collection: "default", indexOnly: true };
+  const mirror = { name: "news", peer: nodeID, collection: "default", ...setting };
   await using members = await archiveMembers(2, { mirrors: [mirror] });
   const trusted = { mode: "Public", require: "Key", entries: [{ nodeID, pins: [] }], revoked: [] };
   await issue(join(members.federation, "../trust", DOCUMENT_FILES.trust), trusted);
@@ -42,9 +48,10 @@ test("a read replica has the index, also without its primary", { tags: "full" },
   await using client = nodeClient(replica.url, { ca: replica.caPem });
   const textOf = (path: string) => async () => (await client.call(path)).text;
   const search = textOf(`/api/v1/search?collection=news&scope=local&q=${word}`);
+  const result = "indexOnly" in setting ? url : '"unindexed":[{"value":"news"';
 
-  await expect.poll(search, SOON).toContain(url);
+  await expect.poll(search, SOON).toContain(result);
   await expect.poll(textOf(`/news/2030id_/${url}`), SOON).toContain(word);
   await members.places[0]?.kill();
-  await expect.poll(search, SOON).toContain(url);
+  await expect.poll(search, SOON).toContain(result);
 });
