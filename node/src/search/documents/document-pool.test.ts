@@ -51,3 +51,14 @@ test("extra threads end when memory runs short, and aborted documents hold up no
   state.spareMib = 0;
   expect([await all, state.threads]).toEqual(["abcdefghij", 1]);
 });
+
+test("the documents of a file go before those of the file that it has interrupted", async () => {
+  const { pool } = openPool(0);
+  let order = "";
+  const readFile = (names: string) => {
+    const { signal } = new AbortController();
+    return names.split("").map(async (name) => pool.read(name, signal).then(({ body }) => (order += body)));
+  };
+  await Promise.all([...readFile("abcd"), ...readFile("XY")]);
+  expect(order).toBe("aXYbcd");
+});

@@ -18,7 +18,7 @@ export function createDocumentPool(
 ): DocumentReader {
   const idle: DocumentReader[] = [];
   const busy = new Set<DocumentReader>();
-  const waiting: ((reader: DocumentReader) => void)[] = [];
+  const waiting: { readonly signal: AbortSignal; readonly begin: (reader: DocumentReader) => void }[] = [];
   const hasMemoryFor = (threads: number): boolean =>
     spareMemoryBytes() >= RESERVE_BYTES + threads * DOCUMENT_LIMITS.memoryBytes;
   const hasRoomFor = (threads: number): boolean => threads === 1 || (threads <= maxThreads && hasMemoryFor(threads));
@@ -26,12 +26,13 @@ export function createDocumentPool(
     while (waiting.length >= (idle.length > 0 || busy.size === 0 ? 1 : MIN_BACKLOG) && hasRoomFor(busy.size + 1)) {
       const reader = idle.pop() ?? createReader();
       busy.add(reader);
-      waiting.shift()?.(reader);
+      waiting.shift()?.begin(reader);
     }
   };
   const read: DocumentReader["read"] = async (document, signal) => {
-    const reader = await new Promise<DocumentReader>((resolve) => {
-      waiting.push(resolve);
+    const reader = await new Promise<DocumentReader>((begin) => {
+      // Each file has its own signal. A new file has interrupted those whose documents wait, and goes first.
+      waiting.splice(waiting.findLastIndex((one) => one.signal === signal) + 1, 0, { signal, begin });
       dispatch();
     });
     try {
