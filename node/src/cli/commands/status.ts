@@ -47,7 +47,8 @@ function backlogLines({ textBacklog }: OperationResult<"status">): string[] {
   if (textBacklog === undefined) return [];
   const { files, bytes, remainingSeconds: seconds } = textBacklog;
   const left = seconds === undefined ? "remaining time unknown" : `about ${timeText(seconds)} left (estimate)`;
-  return [`to index:     ${files} (${FORMATS.en.size(bytes)}), ${left}`];
+  const size = bytes > 0 ? ` (${FORMATS.en.size(bytes)})` : "";
+  return [`to index:     ${files}${size}, ${left}`];
 }
 
 function linesOf(status: OperationResult<"status">): string[] {

@@ -140,7 +140,7 @@ function backlogSections({ textBacklog }: StatePage, language: Language): readon
   const t = STATE_TEXTS[language].backlog;
   const { files, bytes, remainingSeconds } = textBacklog;
   const left = remainingSeconds === undefined ? t.timeUnknown : t.left(timeText(remainingSeconds));
-  const facts = [FORMATS[language].size(bytes), left];
+  const facts = bytes > 0 ? [FORMATS[language].size(bytes), left] : [left];
   return [
     {
       heading: t.heading,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { BacklogMeter } from "./backlog-meter.ts";
-import { backlogAfter } from "./backlog-state.ts";
+import { backlogAfter, doneShare } from "./backlog-state.ts";
 
 const GB = 1e9;
 
@@ -26,4 +26,21 @@ test("estimates the end from the recent pace, and not from idle times or another
   expect(at(122, 31, 19)?.remainingSeconds).toBe(19 * 60);
   expect(at(123, 0, 19)?.remainingSeconds).toBeUndefined();
   expect(at(124, 19, 0)).toBeUndefined();
+});
+
+test("the files of a renewal count too, at their own pace", () => {
+  const meter = new BacklogMeter((name) => name === "off");
+  meter.observeRenewal(100, 0);
+  expect(meter.summary(0)).toEqual({ files: 100, bytes: 0 });
+  meter.observe(stateOf(0, 3), 0);
+  meter.observe(stateOf(1, 2), 60_000);
+  meter.observeRenewal(90, 60_000);
+  expect(meter.summary(60_000)).toEqual({ files: 92, bytes: 2 * GB, remainingSeconds: 120 + 540 });
+  meter.observe(stateOf(3, 0), 70_000);
+  meter.observeRenewal(0, 70_000);
+  expect(meter.summary(70_000)).toBeUndefined();
+});
+
+test("newer files count as done while the first one waits", () => {
+  expect([doneShare(stateOf(90, 3), 100), doneShare(stateOf(90, 3), 200)]).toEqual([0.9, 0.45]);
 });

@@ -1,4 +1,4 @@
-/** Estimates from an indexer's reports when its backlog will be done. Pure. */
+/** Estimates from an indexer's reports when its backlog, and then its renewal, will be done. Pure. */
 import type { TextBacklog } from "../../contract/text-backlog.ts";
 import { type BacklogState, backlogAfter, type IsOff, waitingIn } from "./backlog-state.ts";
 
@@ -10,11 +10,39 @@ const BYTES_PER_FILE = 10_000;
 
 const workOf = ({ files, bytes }: BacklogState["done"]): number => bytes + files * BYTES_PER_FILE;
 
+/** How fast a measure of finished work has grown recently. */
+class Pace {
+  /** Oldest first. */
+  #samples: { readonly atMs: number; readonly work: number }[] = [];
+
+  note(work: number, nowMs: number): void {
+    // A new thread counts from zero.
+    if (work < (this.#samples.at(-1)?.work ?? work)) this.reset();
+    while ((this.#samples[1]?.atMs ?? nowMs) < nowMs - WINDOW_MS) this.#samples.shift();
+    this.#samples.push({ atMs: nowMs, work });
+  }
+
+  reset(): void {
+    this.#samples = [];
+  }
+
+  /** `undefined` while the pace is unknown. */
+  secondsFor(work: number, nowMs: number): number | undefined {
+    if (work === 0) return 0;
+    const [first, last] = [this.#samples[0], this.#samples.at(-1)];
+    if (first === undefined || last === undefined) return undefined;
+    if (last.work === first.work || nowMs - first.atMs < MIN_ELAPSED_MS) return undefined;
+    return Math.ceil(((work / (last.work - first.work)) * (nowMs - first.atMs)) / 1_000);
+  }
+}
+
 export class BacklogMeter {
   readonly #isOff: IsOff;
   #state = backlogAfter(0);
-  /** Since files began to wait, oldest first. */
-  #samples: { readonly atMs: number; readonly work: number }[] = [];
+  readonly #pace = new Pace();
+  /** The files that a renewal still has to check. Their sizes are not known. */
+  #renewalFiles = 0;
+  readonly #renewalPace = new Pace();
 
   constructor(isOff: IsOff) {
     this.#isOff = isOff;
@@ -25,22 +53,25 @@ export class BacklogMeter {
   }
 
   observe(state: BacklogState, nowMs: number): void {
-    const work = workOf(state.done);
-    // A new thread counts from zero.
-    if (work < workOf(this.#state.done)) this.#samples = [];
     this.#state = state;
-    while ((this.#samples[1]?.atMs ?? nowMs) < nowMs - WINDOW_MS) this.#samples.shift();
-    if (waitingIn(state, this.#isOff).files === 0) this.#samples = [];
-    else this.#samples.push({ atMs: nowMs, work });
+    if (waitingIn(state, this.#isOff).files === 0) this.#pace.reset();
+    else this.#pace.note(workOf(state.done), nowMs);
+  }
+
+  observeRenewal(filesLeft: number, nowMs: number): void {
+    this.#renewalFiles = filesLeft;
+    if (filesLeft === 0) this.#renewalPace.reset();
+    else this.#renewalPace.note(-filesLeft, nowMs);
   }
 
   /** `undefined` while no file waits. */
   summary(nowMs: number): TextBacklog | undefined {
-    const left = waitingIn(this.#state, this.#isOff);
+    const waiting = waitingIn(this.#state, this.#isOff);
+    const left = { files: waiting.files + this.#renewalFiles, bytes: waiting.bytes };
     if (left.files === 0) return undefined;
-    const [first] = this.#samples;
-    const done = workOf(this.#state.done) - (first?.work ?? 0);
-    if (first === undefined || done === 0 || nowMs - first.atMs < MIN_ELAPSED_MS) return left;
-    return { ...left, remainingSeconds: Math.ceil(((workOf(left) / done) * (nowMs - first.atMs)) / 1_000) };
+    const seconds = this.#pace.secondsFor(workOf(waiting), nowMs);
+    const renewalSeconds = this.#renewalPace.secondsFor(this.#renewalFiles, nowMs);
+    if (seconds === undefined || renewalSeconds === undefined) return left;
+    return { ...left, remainingSeconds: seconds + renewalSeconds };
   }
 }

@@ -40,6 +40,13 @@ export function completeUpTo({ listed, collections }: BacklogState, isOff: IsOff
   return sequence;
 }
 
+/** The share of the files up to the catalog's last sequence number that no longer wait, from 0 to 1. */
+export function doneShare({ listed, collections }: BacklogState, lastSequence: number): number {
+  let done = listed;
+  for (const { files } of collections.values()) done -= files;
+  return Math.max(0, done) / Math.max(1, listed, lastSequence);
+}
+
 /** The listed files that wait, except in collections whose full text is switched off. */
 export function waitingIn({ collections }: BacklogState, isOff: IsOff): BacklogState["done"] {
   const total = { files: 0, bytes: 0 };

@@ -84,6 +84,8 @@ export type IndexerEvent =
   | { readonly kind: "failed"; readonly sequence: number; readonly hash: string; readonly reason: string }
   /** Number of files to read again because an earlier version extracted their text. 0 when done. */
   | { readonly kind: "renewing"; readonly files: number }
+  /** What is left of that number after each file. At least 1 until the renewal ends. */
+  | { readonly kind: "renewed"; readonly files: number }
   /** A document has no text that can be read: it is found by the words of its URL only. */
   | { readonly kind: "unread"; readonly hash: string; readonly url: string; readonly reason: string }
   /** An extra thread has ended early, or could not start. The others do its work. */

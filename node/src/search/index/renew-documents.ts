@@ -19,12 +19,15 @@ export async function renewDocuments(deps: FollowDeps, signal: AbortSignal): Pro
   const { writer, post } = deps;
   const { renewal } = writer;
   if (renewal.isDone) return;
-  post({ kind: "renewing", files: Math.max(1, renewal.filesLeft) });
+  let files = Math.max(1, renewal.filesLeft);
+  post({ kind: "renewing", files });
   const away: AwaySources = new Set();
   for (let sequence = renewal.next(); sequence !== undefined; sequence = renewal.next()) {
     const failure = await renewFile(deps, sequence, signal);
     if (signal.aborted) return void renewal.countAttempt(-1);
     renewal.noteDone(sequence);
+    files = Math.max(1, files - 1);
+    post({ kind: "renewed", files });
     await pauseAfter(failure, deps, away);
     away.add(unavailableSource(failure));
     await purgeIfDue(deps, signal);

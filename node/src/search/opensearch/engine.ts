@@ -10,7 +10,7 @@ import type { Report } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import { type FullTextEngine, type Indexing, Progress } from "../engine.ts";
-import { backlogAfter } from "../index/backlog-state.ts";
+import { backlogAfter, doneShare } from "../index/backlog-state.ts";
 import type { ExportOptions, ExportState } from "../index/indexer.ts";
 import { removeDatabase } from "../index/schema.ts";
 import { Availability } from "./availability.ts";
@@ -132,7 +132,13 @@ export class OpenSearchEngine {
   status(): AdminOpenSearch {
     const ofReplica = this.#availability?.isConfirmed === true ? "Serving" : "Copying";
     const phase = this.#parts.openExporter === undefined ? ofReplica : this.#export.phase;
-    const percent = Math.min(99, Math.floor((100 * this.#export.sequence) / Math.max(1, this.#lastSequence.sequence)));
+    const last = this.#lastSequence.sequence;
+    // The published sequence number ignores newer files that went first, and the backlog includes collections without text.
+    const share = Math.max(
+      this.#export.sequence / Math.max(1, last),
+      doneShare(this.#exporter?.backlog() ?? backlogAfter(0), last),
+    );
+    const percent = Math.min(99, Math.floor(100 * share));
     const kept = this.#isEmbeddedCurrent ? "Current" : "Rebuilding";
     const fault = this.#export.fault ?? this.#availability?.fault;
     return {

@@ -100,12 +100,14 @@ export function createIndexing(
         if (isReported()) report(event);
         follow(event);
         gaps.observe(event);
+        if (event.kind === "renewing" || event.kind === "renewed") meter.observeRenewal(event.files, performance.now());
         if (event.kind === "ready") reserve.ready();
         onEvent?.(event);
       },
       onRestart: (error) => {
         metrics.restarted();
         gaps.indexerExited();
+        meter.observeRenewal(0, performance.now());
         const failure = storageErrorOf(error, target.file) ?? error;
         onFailure(failure);
         // The pause before the next thread begins after this call.
