@@ -25,13 +25,14 @@ const SEEDS = Array.from({ length: process.env["ARCHIVE_TEST_FULL"] === "1" ? 20
 const WORDS = ["apple", "birch", "cedar", "daisy"];
 const URLS = ["one", "two", "six"].map((name) => `https://example.org/${name}`);
 const COLLECTIONS = ["web", "news"];
+const TYPES = ["text/html", "text/html", "text/plain", "application/xhtml+xml"];
 const NEVER = new AbortController().signal;
 
 type Random = () => number;
 const pick = <T>(random: Random, values: readonly T[]): T => values[Math.floor(random() * values.length)] as T;
 
 /** Few addresses and words, so that captures often share a payload or a text. */
-function randomCapture(random: Random, timestamp: string, originals: ListedCapture[]): ListedCapture {
+function randomCapture(random: Random, timestamp: string, originals: ListedCapture[], varies: boolean): ListedCapture {
   const [url, word, kind] = [pick(random, URLS), pick(random, WORDS), random()];
   if (kind < 0.3) {
     const text = `${word}\n${pick(random, ["", "daisy"])}`;
@@ -50,18 +51,24 @@ function randomCapture(random: Random, timestamp: string, originals: ListedCaptu
   const text = `<title>On ${word}</title><!-- ${pick(random, [1, 2])} --><p>${word}`;
   const page = { url, timestamp, digest: `${url} ${text}`, text };
   originals.push(page);
-  return page;
+  if (!varies) return page;
+  return { ...page, url: pick(random, [url, url.replace("https", "http")]), mime: pick(random, TYPES) };
 }
 
-/** In the order in which they were crawled. */
-function randomFiles(random: Random): readonly GrowingFile[] {
+/**
+ * Their years are in no order, so a revisit can be dated before its original.
+ *
+ * @param varies - whether a payload is captured under several spellings of its URL, and with several types
+ */
+function randomFiles(random: Random, varies: boolean): readonly GrowingFile[] {
   const originals: ListedCapture[] = [];
+  const years = Array.from({ length: 10 }, (_none, at) => 1900 + 10 * Math.floor(random() * 10) + at);
   return Array.from({ length: 10 }, (_none, at) => ({
     hash: String(at),
     collection: pick(random, ["web", ...COLLECTIONS]),
     size: pick(random, [1e3, 1e6, 1e7, 1e8]),
     captures: Array.from({ length: pick(random, [1, 3, 6, 20]) }, (_capture, second) =>
-      randomCapture(random, `${2010 + at}01010000${10 + second}`, originals),
+      randomCapture(random, `${years[at]}01010000${10 + second}`, originals, varies),
     ),
   }));
 }
@@ -156,7 +163,8 @@ async function contentOf(file: string): Promise<readonly string[]> {
   using reader = openReader(file);
   const rows = reader
     .prepare(
-      `SELECT collection, urlkey, timestamp, hash, text, title, length, text_hash, timestamp BETWEEN first AND last
+      `SELECT collection, urlkey, timestamp, hash, text, title, length, text_hash, timestamp BETWEEN first AND last,
+         url, mime, (SELECT urlkey || ' ' || timestamp FROM borrowed WHERE doc = d.id)
        FROM sightings s JOIN pages p ON p.id = s.page JOIN docs d ON d.id = doc JOIN blob_stats b ON b.blob = s.blob`,
     )
     .all();
@@ -174,8 +182,10 @@ test.each(SEEDS)("files in a random order give the index of the files in their o
   await using dir = await tempDir("any-order");
   const random = randomNumbers(seed);
   const kind = seed % 3 === 0 ? "ledger" : "db";
-  const files = randomFiles(random);
-  const gone = files.filter(() => random() < 0.25);
+  // A text that other files hold too keeps the spelling and the type that it had in a withdrawn file.
+  const withdraws = seed % 2 === 0;
+  const files = randomFiles(random, !withdraws);
+  const gone = files.filter(() => withdraws && random() < 0.25);
   const inOrder = new GrowingArchive();
   for (const file of files) if (!gone.includes(file)) inOrder.add({ ...file, size: 0 });
   await runThread(`${dir.path}/expected.${kind}`, inOrder, CALM);

@@ -5,7 +5,7 @@
  */
 import type { DatabaseSync } from "node:sqlite";
 import { timestampText } from "../../contract/timestamp.ts";
-import type { Sightings } from "./sightings.ts";
+import type { DocumentPlace, Sightings, StoredSighting } from "./sightings.ts";
 import type { SourceBlob } from "./source.ts";
 
 /** One payload of one page. */
@@ -76,6 +76,12 @@ const statements = (database: DatabaseSync) => ({
     `INSERT INTO borrowed(doc, collection, urlkey, timestamp, blob)
      SELECT d.id, :collection, :target, :timestamp, :blob FROM pages p JOIN docs d ON d.page = p.id WHERE ${OF_TEXT}`,
   ),
+  redate: database.prepare(
+    `UPDATE borrowed SET timestamp = :timestamp, blob = :blob
+     WHERE collection = :collection AND urlkey = :urlkey AND timestamp > :timestamp
+       AND (SELECT digest FROM docs WHERE id = doc) = :digest
+     RETURNING doc, (SELECT page FROM docs WHERE id = doc) AS page`,
+  ),
   own: database.prepare("DELETE FROM borrowed WHERE doc = ?"),
   borrowers: database.prepare("SELECT doc, page FROM borrowed b JOIN docs d ON d.id = doc WHERE b.blob = ? LIMIT ?"),
   forget: database.prepare("DELETE FROM revisit_targets WHERE blob = ?"),
@@ -103,6 +109,17 @@ export class BorrowedTexts {
     if (!this.#hasAny) return;
     this.#sql.own.run(doc);
     this.#sql.dueByTarget.run({ ...text });
+  }
+
+  /**
+   * Makes a capture the original of the texts that were borrowed from later captures of its payload. The original
+   * decides who may see such a text, so it must not depend on the order of indexing.
+   *
+   * @returns their documents
+   */
+  preferOriginal(text: TextKey, { timestamp, blob }: StoredSighting): readonly DocumentPlace[] {
+    // The columns are those of the type.
+    return this.#hasAny ? (this.#sql.redate.all({ ...text, timestamp, blob }) as unknown as DocumentPlace[]) : [];
   }
 
   /** Records that the document of a revisit, which was just added, has the text of this original. */

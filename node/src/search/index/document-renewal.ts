@@ -227,6 +227,13 @@ export class DocumentRenewal {
     }
   }
 
+  /** Gives a payload the document of an earlier capture, unless reading that has failed. @returns whether it did */
+  supersede(held: HeldPayload, digest: string, document: PackedDocument): boolean {
+    if (hasFailed(document.omission) && !isBetter(document, this.#sql.former.get(held.doc) ?? {})) return false;
+    this.#move(held, { digest, document });
+    return true;
+  }
+
   /** Replaces a document with one that was made of its stored text. A newer reader still has to read it again. */
   replace(doc: number, document: PackedDocument): void {
     const former = this.#sql.former.get(doc);

@@ -21,7 +21,7 @@ export interface BatchDeps extends TextDeps {
 }
 
 /** An entry, or a pending one for a document that is read in the background. `undefined` if not indexed. */
-type BegunEntry<Entry = BatchEntry> =
+export type BegunEntry<Entry = BatchEntry> =
   | { readonly entry: Entry | undefined; readonly later?: never }
   | { readonly later: Promise<BatchEntry>; readonly bytes: number; readonly entry?: never };
 

@@ -13,7 +13,7 @@ import { DocumentError, omissionOf } from "../documents/errors.ts";
 import type { OwnText } from "../text/rendered-text.ts";
 import { type CommitDeps, type CommitSchedule, commit, commitIfDue, removeWithdrawn } from "./commits.ts";
 import { compareRendered } from "./compare-rendered.ts";
-import type { BatchDeps } from "./index-batch.ts";
+import type { BatchDeps, BegunEntry } from "./index-batch.ts";
 import type { BatchEntry, WritableEntry } from "./index-writer.ts";
 import { loadExtraction } from "./load-extraction.ts";
 import type { PagePool } from "./page-pool.ts";
@@ -172,6 +172,9 @@ async function disposeUnread(body: Uint8Array | LongPayload): Promise<undefined>
   return undefined;
 }
 
+const isKnownPayload = (entry: WritableEntry | undefined): boolean =>
+  entry?.bringsText === true && entry.isShownText !== true && entry.document === undefined;
+
 /** One pass over a blob. */
 class BlobRun {
   readonly #deps: BlobDeps;
@@ -206,7 +209,10 @@ class BlobRun {
 
   async take(read: ReadCapture): Promise<void> {
     const { beginReadEntry } = await loadExtraction();
-    const begun = await beginReadEntry(read, this.#work.blob, this.#extraction, this.#signal);
+    const { blob } = this.#work;
+    let begun = await beginReadEntry(read, blob, this.#extraction, this.#signal);
+    if (isKnownPayload(begun.entry) && this.#deps.writer.texts.supersedes(blob.collection, read.capture))
+      begun = (await this.#beginWithPayload(read.capture)) ?? begun;
     this.ordinal += 1;
     if (read.capture.isShownText === true && !read.capture.revisit) this.#noteRendered(read.capture, begun.entry);
     if (begun.later !== undefined) this.#pending.add(this.ordinal, begun);
@@ -219,6 +225,22 @@ class BlobRun {
     if (!(await this.#pending.isReadyWithin(SOON_MS))) return commit(this.#deps);
     this.#signal.throwIfAborted();
     this.#add(this.#pending.takeDone());
+  }
+
+  /** Reads a capture whose payload was passed over. `undefined` if that gives no text. */
+  async #beginWithPayload(wanted: SourceCapture): Promise<BegunEntry<WritableEntry> | undefined> {
+    const { beginReadEntry, readCapture } = await loadExtraction();
+    const { source, pages } = this.#deps;
+    const { blob } = this.#work;
+    const { url, urlkey, timestamp, digest } = wanted;
+    for await (const capture of source.captures(blob, this.#signal, { urlkey, timestamp })) {
+      const isSame = capture.url === url && capture.timestamp === timestamp && capture.digest === digest;
+      if (!isSame || capture.revisit || capture.isShownText === true) continue;
+      const asIfNew = { ...this.#extraction, holds: () => false };
+      const begun = await beginReadEntry(await readCapture(capture, pages), blob, asIfNew, this.#signal);
+      return (begun.later ?? begun.entry) === undefined ? undefined : begun;
+    }
+    return undefined;
   }
 
   #noteRendered({ urlkey, digest, timestamp, url }: SourceCapture, entry: WritableEntry | undefined): void {

@@ -505,9 +505,9 @@ export class IndexWriter {
     const key = { collection: blob.collection, urlkey, digest };
     this.#rev += 1;
     if (entry.other !== undefined) this.#borrowed.noteRevisit({ ...key, ...entry.other, blob: blob.sequence });
-    const captures = [{ timestamp, blob: blob.sequence, text: textKindOf(entry) }];
+    const capture = { timestamp, blob: blob.sequence, text: textKindOf(entry) };
     if (held !== undefined) {
-      this.#addToDocument(key, held, entry, captures);
+      this.#addToDocument(key, held, entry, capture);
       return undefined;
     }
     if (document === undefined) {
@@ -519,6 +519,7 @@ export class IndexWriter {
     // Rendered and borrowed texts come from another record than the response.
     const status = bringsText && entry.isShownText !== true ? (entry.status ?? 200) : undefined;
     const isNewPage = known === undefined;
+    const captures = [capture];
     const payload = { page, isNewPage, urlkey, blob: blob.sequence, digest, status, captures, rev: this.#rev };
     const written = this.#documents.add(payload, this.#packed(document));
     if (bringsText) this.#borrowed.notePayload(key, written.doc);
@@ -537,10 +538,25 @@ export class IndexWriter {
     }
   }
 
-  #addToDocument(key: TextKey, held: HeldPayload, entry: WritableEntry, captures: readonly StoredSighting[]): void {
+  #addToDocument(key: TextKey, held: HeldPayload, entry: WritableEntry, capture: StoredSighting): void {
+    const document = entry.document && this.#packed(entry.document);
+    const isOriginal = entry.bringsText && entry.isShownText !== true;
+    const isEarliest =
+      isOriginal && document !== undefined && this.texts.supersedes(key.collection, { ...entry, ...document });
     if (entry.bringsText) this.#borrowed.notePayload(key, held.doc);
-    this.#documents.addCaptures(held, { captures, rev: this.#rev, status: entry.status });
-    if (entry.document !== undefined) this.#renewal.offer(held, key.digest, this.#packed(entry.document));
+    this.#documents.addCaptures(held, { captures: [capture], rev: this.#rev, status: entry.status });
+    const isSuperseded = isEarliest && this.#renewal.supersede(held, key.digest, document);
+    if (document !== undefined && !isSuperseded) this.#renewal.offer(held, key.digest, document);
+    if (isOriginal) this.#preferOriginal(key, capture, isSuperseded);
+  }
+
+  /** @param isSuperseded - whether the payload got another document, so that its borrowers need another text too */
+  #preferOriginal(key: TextKey, capture: StoredSighting, isSuperseded: boolean): void {
+    for (const borrower of this.#borrowed.preferOriginal(key, capture)) {
+      if (isSuperseded) this.#removal.dropBorrower(borrower);
+      else this.#removal.settle(borrower);
+      this.#mayWait ||= isSuperseded;
+    }
   }
 
   #packed(document: IndexDocument | PackedDocument): PackedDocument {

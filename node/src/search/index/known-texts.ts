@@ -7,6 +7,7 @@ import { unpackDigest } from "./packed-digest.ts";
 import { PASSAGE_IDS, PASSAGES_OF_DOCUMENT, type PackedPassage, unpackPassages } from "./passages.ts";
 import type { RenderedTexts } from "./rendered-texts.ts";
 import type { Sightings } from "./sightings.ts";
+import type { SourceCapture } from "./source.ts";
 
 const PAGE_ID = "(SELECT id FROM pages WHERE collection = ?1 AND urlkey = ?2)";
 
@@ -15,6 +16,7 @@ const statements = (database: DatabaseSync) => ({
   row: database.prepare(
     "SELECT title, shown_title, coalesce(main_words, length - title_words) AS main FROM docs WHERE id = ?",
   ),
+  labels: database.prepare("SELECT url, mime FROM docs WHERE id = ?"),
   passages: database.prepare(PASSAGES_OF_DOCUMENT),
   holder: database.prepare(
     `SELECT timestamp, s.blob, hash, coalesce(s.digest, d.digest) AS digest
@@ -53,6 +55,22 @@ export class KnownTexts {
     const { sightings, isRenewable } = this.#options;
     const held = sightings.find(sightings.pageOf(collection, urlkey), digest);
     return held !== undefined && !(isRenewed && isRenewable(held.doc));
+  }
+
+  /**
+   * Whether a capture has to be read although its payload is indexed. A payload can be captured under several spellings
+   * of a URL, or with several types. Its document is made of the earliest capture, whichever was indexed first.
+   */
+  supersedes(
+    collection: string,
+    { urlkey, digest, timestamp, url, mime }: Pick<SourceCapture, "urlkey" | "digest" | "timestamp" | "url" | "mime">,
+  ): boolean {
+    const { sightings } = this.#options;
+    const held = sightings.find(sightings.pageOf(collection, urlkey), digest);
+    const indexed = held && this.#sql.labels.get(held.doc);
+    if (held === undefined || (indexed?.["url"] === url && indexed["mime"] === mime)) return false;
+    const first = sightings.firstHeldAt(held);
+    return Number(timestamp) < first || (Number(timestamp) === first && url < String(indexed?.["url"]));
   }
 
   /** The text of the last capture of a page up to this time, or else of its first one. */

@@ -26,6 +26,8 @@ export interface OwnCapture {
   readonly doc: number;
   readonly timestamp: number;
   readonly digest: string;
+  /** The type as which the payload was read. An earlier capture can change it. */
+  readonly mime: string;
 }
 
 /** Stands for the time of a page's own capture if it has none. */
@@ -33,7 +35,8 @@ const NEVER = 10 ** 14;
 const OF_TEXT = "collection = :collection AND urlkey = :urlkey AND digest = :digest";
 const OF_PAGE = "(collection, urlkey) = (SELECT collection, urlkey FROM pages WHERE id = :page)";
 /** The revisit of a rendered text is not the page's own. */
-const OWN = `SELECT doc, timestamp, coalesce(digest, (SELECT digest FROM docs WHERE id = doc)) AS payload FROM sightings s
+const OWN = `SELECT doc, timestamp, coalesce(digest, (SELECT digest FROM docs WHERE id = doc)) AS payload,
+    (SELECT mime FROM docs WHERE id = doc) AS mime FROM sightings s
   WHERE page = (SELECT id FROM pages WHERE collection = ?1 AND urlkey = ?2) AND (text = 1 OR text = 0 AND NOT EXISTS (
     SELECT 1 FROM sightings o WHERE o.page = s.page AND o.doc = s.doc AND o.digest IS s.digest AND o.text = ${RENDERED_TEXT}))`;
 
@@ -72,7 +75,7 @@ const statements = (database: DatabaseSync) => ({
 });
 
 /** Not the digest itself, of which no trace may stay after a withdrawal. */
-const ownHashOf = (own: OwnCapture | undefined): number => crc32(own?.digest ?? "");
+const ownHashOf = (own: OwnCapture | undefined): number => crc32(own === undefined ? "" : `${own.digest} ${own.mime}`);
 
 export class RenderedTexts {
   readonly #sql: ReturnType<typeof statements>;
@@ -87,9 +90,9 @@ export class RenderedTexts {
   /** The last capture of a page up to this time, or else its first one. */
   ownCapture(collection: string, urlkey: string, time: number): OwnCapture | undefined {
     const row = this.#sql.before.get(collection, urlkey, time) ?? this.#sql.after.get(collection, urlkey, time);
-    return (
-      row && { doc: Number(row["doc"]), timestamp: Number(row["timestamp"]), digest: unpackDigest(row["payload"]) }
-    );
+    if (row === undefined) return undefined;
+    const [doc, timestamp] = [Number(row["doc"]), Number(row["timestamp"])];
+    return { doc, timestamp, digest: unpackDigest(row["payload"]), mime: String(row["mime"]) };
   }
 
   /** Records a capture that the indexer has just met. The text is due unless its captures arrive in their order. */

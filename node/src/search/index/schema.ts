@@ -147,7 +147,7 @@ UPDATE cursor SET ordinal = 0, attempts = 0;
 
 const RENDERED_TEXTS = `
 -- The captures of rendered texts (rendered-texts.ts). 'adds': whether one adds to the page's capture of 'own_time', whose digest
--- has the checksum 'own_hash'. NULL: an earlier one does. 'due_ms': when to compare again. Earlier versions recorded none.
+-- and type have the checksum 'own_hash'. NULL: an earlier one does. 'due_ms': when to compare again. Earlier versions recorded none.
 CREATE TABLE IF NOT EXISTS rendered_texts(collection TEXT NOT NULL, urlkey TEXT NOT NULL, digest TEXT NOT NULL,
   timestamp INTEGER NOT NULL, blob INTEGER NOT NULL, url TEXT NOT NULL, adds INTEGER, own_time INTEGER NOT NULL,
   own_hash INTEGER NOT NULL, due_ms INTEGER, UNIQUE(collection, urlkey, digest, timestamp, blob));

@@ -68,6 +68,9 @@ const statements = (database: DatabaseSync) => ({
     `SELECT digest AS stored, coalesce(digest, (SELECT digest FROM docs WHERE id = :doc)) AS payload
      FROM sightings WHERE ${OF_DOC} GROUP BY digest HAVING max(text) <= :text`,
   ),
+  firstHeld: database.prepare(
+    `SELECT timestamp FROM sightings WHERE ${OF_DOC} AND digest IS :stored AND text = 1 ORDER BY timestamp LIMIT 1`,
+  ),
   other: database.prepare(`SELECT 1 FROM sightings WHERE ${OF_DOC} AND digest IS NOT :stored LIMIT 1`),
   take: database.prepare(`DELETE FROM sightings WHERE ${OF_DOC} AND digest IS :stored RETURNING timestamp, blob, text`),
   takeHinted: database.prepare(
@@ -155,6 +158,11 @@ export class Sightings {
   /** The payloads of a document of which it has only revisits. */
   unheldPayloadsOf(place: DocumentPlace): readonly NamedPayload[] {
     return this.#payloads(place, 0);
+  }
+
+  /** The time of the earliest capture that holds the payload itself; infinity if none does. */
+  firstHeldAt({ page, doc, stored }: HeldPayload): number {
+    return Number(this.#sql.firstHeld.get({ page, doc, stored })?.["timestamp"] ?? Number.POSITIVE_INFINITY);
   }
 
   isOnlyPayload({ page, doc, stored }: HeldPayload): boolean {
