@@ -12,6 +12,7 @@ export async function run(): Promise<void> {
   if (!canLosePackets()) throw new Error("the bench sync needs Linux, root, /dev/net/tun and Python 3");
   await installPackages(["rsync"]);
   const program = join(import.meta.dirname, "sync", "measure.worker.ts");
-  const [code] = await once(spawn("unshare", ["--net", process.execPath, program], { stdio: "inherit" }), "exit");
-  if (code !== 0) throw new Error(`the bench sync ended with ${code}`);
+  const measuring = spawn("unshare", ["--net", process.execPath, program], { stdio: "inherit" });
+  await once(measuring, "exit");
+  if (measuring.exitCode !== 0) throw new Error(`the bench sync ended with ${measuring.exitCode}`);
 }

@@ -26,10 +26,11 @@ export async function copiesTable({ cluster, originals, pages }: Setup): Promise
   for (const [name, copy] of Object.entries(COPIES)) {
     const listed = await urlkeysIn(server, copy);
     const distinct = new Set(listed);
-    const [missing, unknown] = [expected.difference(distinct), distinct.difference(expected)];
-    const faults = [missing.size, listed.length - distinct.size, unknown.size];
+    const missing = [...expected].filter((key) => !distinct.has(key));
+    const unknown = [...distinct].filter((key) => !expected.has(key));
+    const faults = [missing.length, listed.length - distinct.size, unknown.length];
     if (sum(faults) > 0) {
-      console.error(name, { missing: [...missing].slice(0, 5), unknown: [...unknown].slice(0, 5) });
+      console.error(name, { missing: missing.slice(0, 5), unknown: unknown.slice(0, 5) });
       process.exitCode = 1;
     }
     rows.push([name, listed.length, ...faults, (await segmentBytes(server, `${ARCHIVE}.*`, copy)) / pages / 1e3]);

@@ -173,7 +173,7 @@ test("a group's setting applies to its copies, until one is divided", SLOW, asyn
   // The copy is not listed on the holder's site.
   await using anonymous = nodeClient(first.node.url, { ca: first.node.caPem });
   const { json } = await anonymous.call(`/api/v1/search?q=${file.word}&scope=local`);
-  expect(json).toMatchObject({ unindexed: [], notice: expect.not.stringContaining("films") });
+  expect(json).toMatchObject({ unindexed: [], notice: expect.not.stringContaining("films") as string });
 
   await second.place.ask("group-set", { name: GROUP, space });
   await founder.upload("films", ...more);

@@ -11,7 +11,7 @@ export interface OpenSearchServer extends AsyncDisposable {
   /** `undefined` for a server that was given by its URL. */
   readonly pid: number | undefined;
   /** Sends a request that must succeed, and returns the parsed response. */
-  call<T = unknown>(method: string, path: string, body?: unknown): Promise<T>;
+  readonly call: <T = unknown>(method: string, path: string, body?: unknown) => Promise<T>;
 }
 
 const READY_MS = 240_000;

@@ -54,7 +54,7 @@ describe("a run", () => {
 });
 
 test("only the wanted members are decoded", async () => {
-  const members = [..."abcde"].map((name) => gzipSync(pageRecord(`http://example.com/${name}`)));
+  const members = ["a", "b", "c", "d", "e"].map((name) => gzipSync(pageRecord(`http://example.com/${name}`)));
   const startOf = (index: number): number => Buffer.concat(members.slice(0, index)).length;
   const ranges = [0, 3].map((first) => ({ from: startOf(first), to: startOf(first + 2) }));
   const window = new SourceWindow(memorySource(Buffer.concat(members)), RUN_BYTES);

@@ -56,7 +56,8 @@ test("gzip members before the wanted record are not read", async () => {
     readBytes += length;
   });
   const found: unknown[] = [];
-  for await (const entry of readArchive(source, undefined, () => file.length - members[2]!.length)) {
+  const last = { from: file.length - members[2]!.length, to: file.length };
+  for await (const entry of readArchive(source, undefined, () => last)) {
     found.push(entry.kind === "record" && entry.record.targetUri);
   }
   expect(found).toEqual(["http://example.com/0", "http://example.com/2"]);

@@ -68,7 +68,10 @@ export class Watcher implements Component, Watches {
     });
     this.#storingUpgradeTime = new Scheduler({
       schedule: {},
-      run: async (signal) => void (await parts.services.watches.storeUpgradeTime(signal)),
+      run: async (signal) => {
+        await parts.services.watches.storeUpgradeTime(signal);
+        return undefined;
+      },
       onError: (err) => {
         parts.logger.warn({ err }, "could not record the time of the upgrade for feeds and watches");
         return POLL_MS;

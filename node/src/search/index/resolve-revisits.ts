@@ -49,7 +49,7 @@ interface ReadRevisit {
 export async function resolveRevisits(deps: RevisitDeps, signal: AbortSignal): Promise<void> {
   await using _originals = { [Symbol.asyncDispose]: async () => deps.source.release?.() };
   const { urgentBlob } = deps;
-  if (urgentBlob === undefined) return resolveUpTo(deps, Number.POSITIVE_INFINITY, undefined, signal);
+  if (urgentBlob === undefined) return await resolveUpTo(deps, Number.POSITIVE_INFINITY, undefined, signal);
   await resolveUpTo(deps, Number.POSITIVE_INFINITY, urgentBlob, signal);
   await resolveUpTo(deps, GROUP.revisits, undefined, signal);
 }

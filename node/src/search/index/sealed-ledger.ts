@@ -159,7 +159,8 @@ function renumber(database: DatabaseSync): void {
   const last = Number(
     database.prepare("SELECT coalesce(max(max(former, own)), 0) AS last FROM numbers").get()?.["last"],
   );
-  for (const { table, column } of database.prepare(NUMBERED_TABLES).all()) {
+  for (const row of database.prepare(NUMBERED_TABLES).all()) {
+    const [table, column] = [String(row["table"]), String(row["column"])];
     if (
       database
         .prepare(`SELECT 1 FROM ${table} WHERE ${column} NOT IN (SELECT former FROM numbers UNION SELECT 0)`)

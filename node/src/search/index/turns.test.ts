@@ -103,7 +103,7 @@ test("an interrupted file is read only once, and waits until all of it is indexe
   await followBlobs(deps, NEVER);
   expect(clock.ms).toBe(100 * 1_001);
   const states = events.flatMap((event) =>
-    event.kind === "backlog" ? `${event.sequence} ${[1, 2].map((one) => isWaiting(event, one))}` : [],
+    event.kind === "backlog" ? `${event.sequence} ${isWaiting(event, 1)},${isWaiting(event, 2)}` : [],
   );
   expect([...new Set(states)]).toEqual(["0 true,true", "0 true,false", "2 false,false"]);
 });
