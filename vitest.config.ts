@@ -47,6 +47,7 @@ const project = (name: string, include: string[], timeoutMs: number, options = {
       "test/run/random-stalls.ts",
       "test/testkit/setup/buffer-equality.ts",
       "test/testkit/setup/bundled-threads.ts",
+      "test/testkit/setup/seeded-properties.ts",
       "test/testkit/setup/well-formed-requests.ts",
     ],
     tags: [

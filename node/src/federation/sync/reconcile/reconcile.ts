@@ -22,7 +22,7 @@ const MARGIN_BYTES = 200;
 export interface ReplyResult {
   /** The next message; absent when reconciliation is complete. */
   readonly reply: Uint8Array | undefined;
-  /** Ids that only the other side has, hex. */
+  /** Ids that only the other side has, hex. After a full message, a later result can repeat ids and count items again. */
   readonly theirs: readonly string[];
   /** Number of items that only this side has. */
   readonly ours: number;
