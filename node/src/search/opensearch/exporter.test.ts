@@ -3,6 +3,8 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { pageEntry } from "../../../../test/testkit/search/page-entry.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { backlogAfter } from "../index/backlog-state.ts";
+import type { IndexerEvent } from "../index/indexer.ts";
 import { Ledger } from "../index/ledger.ts";
 import { Exporter, type ExporterDeps } from "./exporter.ts";
 
@@ -34,4 +36,19 @@ test("the indexer pauses while the outbox is full, and a withdrawal takes text o
   expect([await hasRoom(), ledger.outboxBytes]).toEqual([true, large.length]);
   ledger.acknowledge([...ledger.changes(10)]);
   expect([ledger.outboxBytes, [...ledger.changes(10)]]).toEqual([0, []]);
+});
+
+test("a file whose full text was switched on again is not searchable after a restart, until OpenSearch has it", async () => {
+  await using dir = await tempDir("ledger");
+  using ledger = new Ledger(join(dir.path, "opensearch.db"), "test", { encode: () => Buffer.of(), onFlush: () => {} });
+  const posted: IndexerEvent[] = [];
+  const post: ExporterDeps["post"] = (event) => {
+    posted.push(event);
+  };
+  const doneUpTo = (sequence: number): IndexerEvent => ({ kind: "backlog", sequence, ...backlogAfter(10) });
+  ledger.published = { sequence: 10, withdrawn: 0 };
+  const before = new Exporter({ ledger, post } as ExporterDeps);
+  for (const sequence of [10, 2, 10]) before.observe(doneUpTo(sequence));
+  new Exporter({ ledger, post } as ExporterDeps).observe(doneUpTo(10));
+  expect(posted.at(-1)).toMatchObject({ kind: "backlog", listed: 2, sequence: 2 });
 });

@@ -79,6 +79,9 @@ export class Exporter {
       post({ ...event, listed, sequence: Math.min(event.sequence, listed) });
       this.#hasPostedBacklog = true;
     }
+    // Files wait again when their full text is switched on. A restart must not count them as published.
+    if (event.kind === "backlog" && event.sequence < ledger.published.sequence)
+      ledger.published = { ...ledger.published, sequence: event.sequence };
     const { kind } = event;
     if (kind === "ready" || kind === "backlog" || kind === "indexed" || kind === "failed" || kind === "withdrawn") {
       this.#held.push({ rev: ledger.committedRev, event });
@@ -190,6 +193,7 @@ export class Exporter {
       else if (event.kind === "backlog") sequence = event.sequence;
       if (event.kind === "ready") withdrawn = event.withdrawn;
     }
+    for (const { event } of this.#held) if (event.kind === "backlog") sequence = Math.min(sequence, event.sequence);
     ledger.published = { sequence, withdrawn };
     for (const { event } of due) post(event);
     this.#due.refresh = performance.now() + REFRESH_MS;
