@@ -25,7 +25,7 @@ import { createPeerMetrics } from "../../node/src/federation/peers/metrics.ts";
 import { createReverseMetrics } from "../../node/src/federation/reverse/metrics.ts";
 import { createFederatedMetrics } from "../../node/src/federation/search/metrics.ts";
 import { createSyncMetrics } from "../../node/src/federation/sync/metrics.ts";
-import { createFullTextMetrics } from "../../node/src/search/index/metrics.ts";
+import { addBacklogEstimate, createFullTextMetrics } from "../../node/src/search/index/metrics.ts";
 import { createSearchMetrics } from "../../node/src/search/metrics.ts";
 import { createOpenSearchMetrics } from "../../node/src/search/opensearch/metrics.ts";
 import { createHttpMetrics } from "../../node/src/web/metrics.ts";
@@ -41,6 +41,7 @@ export function nodeMetrics(): Registry {
   createCollectionMetrics(registry, async () => []);
   createIngestMetrics(registry);
   createFullTextMetrics(registry, none);
+  addBacklogEstimate(registry, () => undefined);
   createCrawlMetrics(registry);
   createCampaignMetrics(registry, () => new Map());
   createSourceMetrics(registry);
