@@ -10,6 +10,7 @@ import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { InPlaceFiles } from "../../../node/src/archive/locations/in-place/in-place-files.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { SMALL_BYTES } from "../../../node/src/search/index/turns.ts";
 import { sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
 import { type InPlaceNode, inPlaceNode } from "../../testkit/nodes/in-place-node.ts";
 import { waczFile } from "../../testkit/samples/wacz-builder.ts";
@@ -127,12 +128,12 @@ test("a load shows its progress, reads each file once, and resumes after a kill"
   );
   expect(during).toMatchObject({ bytes: first.bytes.length, pendingFiles: 1, pendingBytes: slow.bytes.length });
   expect(await node.archive.cdx(first.urls[0] ?? "")).toHaveLength(1);
-  // The load holds back the text of an upload. It records that once a second, and so possibly after the estimate.
+  // The load holds back the text of a large upload. It records that once a second, and so possibly after the estimate.
   {
     await using places = new InPlaceFiles(dataFiles(node.dataDir).inPlace);
     await waitUntil("the load to be recorded", () => places.isLoading(Date.now()), SOON);
   }
-  const upload = sampleFile({ name: "waiting", pages: 1 });
+  const upload = sampleFile({ name: "waiting", pages: 9, padding: randomBytes(SMALL_BYTES / 8) });
   await node.archive.upload(upload.bytes);
   const search = async () => (await node.archive.get(`/api/v1/search?q=${upload.word}`)).json;
   expect(await search()).toMatchObject({
@@ -144,7 +145,7 @@ test("a load shows its progress, reads each file once, and resumes after a kill"
 
   await node.restart(async () => stalled.clear());
   expect((await node.checked("load")).inPlace).toMatchObject({ files: 2, pendingFiles: 0 });
-  await node.archive.searchable(slow.sha256);
+  for (const { sha256 } of [first, upload, slow]) await node.archive.searchable(sha256);
   expect(await search()).not.toHaveProperty("indexing");
   // Once for the hash and the captures, and once for the text. The list of sites may have read 256 KiB for a title.
   expect(sentBytes.get("/slow.warc.gz")).toBeLessThan(2.1 * slow.bytes.length + 256 * 1024);
