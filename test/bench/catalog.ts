@@ -64,7 +64,7 @@ async function requests(count: number): Promise<ReadonlyMap<string, number>> {
     await archive.upload(file, "c0");
     hashes.push(hash("sha256", file));
   }
-  await archive.searchable(hashes.at(-1) ?? "", "c0");
+  for (const one of hashes) await archive.searchable(one, "c0");
   const base = "/api/v1/collections/c0";
   const steps = {
     "withdraw a page": (at: number) =>

@@ -66,18 +66,20 @@ export async function startBenchArchive(
     start,
     load: async (makeFile, from, to) => {
       let isNew = true;
-      let last: Buffer = Buffer.alloc(0);
+      const hashes: string[] = [];
       for (let first = from; first < to; first += PAGES_PER_FILE) {
-        last = makeFile(first);
-        const { status, text } = await api.upload(last);
+        const file = makeFile(first);
+        hashes.push(sha256Of(file));
+        const { status, text } = await api.upload(file);
         if (status !== 200 && status !== 201) throw new Error(`an upload got status ${status}: ${text}`);
         isNew &&= status === 201;
       }
-      const hash = sha256Of(last);
-      await waitUntil("all files to be searchable", async () => (await api.state(hash)) === "searchable", {
-        deadlineMs: INDEXED_MS,
-        everyMs: POLL_MS,
-      });
+      for (const hash of hashes) {
+        await waitUntil("all files to be searchable", async () => (await api.state(hash)) === "searchable", {
+          deadlineMs: INDEXED_MS,
+          everyMs: POLL_MS,
+        });
+      }
       return isNew;
     },
     search: async (query) => {
