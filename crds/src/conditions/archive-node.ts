@@ -131,7 +131,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
     reasons: {
       Requested: "A user promoted the pod. The message says what could have been lost.",
       Failover:
-        "The primary was unreachable or could not be scheduled, so the operator promoted a replica. The message says what could have been lost. Bring the former primary back, or delete its claim and pod.",
+        "The primary was unreachable or could not be scheduled, so the operator promoted a replica. The message says what could have been lost. Bring the former primary back. Only if its volume is lost, delete its claim and pod, which gives up the changes that only it has.",
       FailoverPending:
         "The primary is unreachable or cannot be scheduled. The message says when which pod replaces it.",
       FailingOver: "The successor is promoted as soon as the former primary can no longer accept writes. Wait.",

@@ -163,6 +163,14 @@ test("the primary's dead machine is named first, with what keeps the archive fro
   expect(said({ 0: DEAD })).toContain("has no successor, so a failover waits");
 });
 
+test("a document that is on its way does not hide a dead machine", () => {
+  const lagging = { says: { federation: { ...POD_STATUS.federation, sequence: 0 } } };
+  expect(condition(three({ 1: lagging }), "Ready")?.reason).toBe("ConfigNotSynced");
+  const ready = condition(three({ 1: lagging, 2: DEAD }), "Ready");
+  expect(ready).toMatchObject({ status: "False", reason: "PodsMissing" });
+  expect(ready?.message).toContain("machine worker-1, which is down");
+});
+
 test("pods on one machine are a note that changes no condition, and ends when one moves", () => {
   const [here, there] = [{ machine: "worker-1" }, { machine: "worker-2" }];
   const status = three({ 0: here, 1: here, 2: here });

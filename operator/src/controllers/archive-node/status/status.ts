@@ -25,6 +25,7 @@ import { hasMtls } from "../resources/ports.ts";
 import { missingPods } from "./available-condition.ts";
 import { backupGate, backupStatus, restoredStatus } from "./backup-condition.ts";
 import { type ConditionInput, decideConditions } from "./conditions.ts";
+import { downMachineText } from "./down-machines.ts";
 import { replicasCondition } from "./replicas-condition.ts";
 import { sourcesStatus } from "./sources.ts";
 import { roundedSize, smallestCapacity } from "./storage-conditions.ts";
@@ -203,6 +204,11 @@ function gateReason(
   return reason === "PodsStarting" ? "Starting" : otherwise;
 }
 
+/** Each step of a failover issues a new document, whose short delay is not the cause that a reader needs. */
+function hidesDeadMachine(input: ConditionInput, gate: ArchiveNodeCondition, serving: Verdict<"Ready">): boolean {
+  return gate.reason === "Propagating" && serving.reason === "PodsMissing" && downMachineText(input) !== undefined;
+}
+
 /** False comes before Unknown, because a known problem helps the reader more. */
 function readyVerdict(
   input: ConditionInput,
@@ -212,16 +218,17 @@ function readyVerdict(
   const of = (type: ArchiveNodeConditionType) => conditions.find((condition) => condition.type === type);
   const stalled = of("Stalled");
   if (stalled !== undefined) return verdict("Ready", "False", "Stalled", stalled.message);
+  const serving = servingVerdict(input, of("Available"), before);
   for (const [type, reason] of GATES) {
     const condition = of(type);
-    if (condition?.status === "False")
-      return verdict("Ready", "False", gateReason(condition, reason), condition.message);
+    if (condition?.status !== "False") continue;
+    if (hidesDeadMachine(input, condition, serving)) return serving;
+    return verdict("Ready", "False", gateReason(condition, reason), condition.message);
   }
   for (const [type] of GATES) {
     const condition = of(type);
     if (condition?.status !== "True") return verdict("Ready", "Unknown", "Pending", condition?.message ?? "waiting");
   }
-  const serving = servingVerdict(input, of("Available"), before);
   return serving.reason === "Ready" ? withProblems(serving, of("BackupHealthy"), of("CrawlsFailed")) : serving;
 }
 
