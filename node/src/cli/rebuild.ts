@@ -5,7 +5,7 @@
  */
 
 import { createReadStream, existsSync } from "node:fs";
-import { rename, rm } from "node:fs/promises";
+import { rename } from "node:fs/promises";
 import { finalState } from "../archive/catalog/journal-state.ts";
 import { deletedEdits, PreviousCatalog } from "../archive/catalog/previous-catalog.ts";
 import { RESTRICTING_KINDS } from "../archive/edits/merge-edits.ts";
@@ -25,6 +25,7 @@ import { NodeState } from "../platform/lifecycle/node-state.ts";
 import { createLogger } from "../platform/observability/logging.ts";
 import { createRegistry } from "../platform/observability/registry.ts";
 import { useOutgoingConfig } from "../platform/outgoing/outgoing-settings.ts";
+import { removeDatabase } from "../search/index/schema.ts";
 import { stoppedJournalFixity } from "../start/archive/journal-fixity.ts";
 import { lastRun } from "../start/archive/last-run.ts";
 import { type Adoption, openArchive } from "../start/archive/open-archive.ts";
@@ -58,9 +59,9 @@ export async function rebuild(options: RebuildOptions, { show }: Io): Promise<nu
   restateLostEnd({ journal, database: catalog, kinds: RESTRICTING_KINDS }, new Date().toISOString());
   const catalogs = await setAside(catalog);
   // An interrupted rebuild of a released program leaves the second one.
-  for (const file of [fullText, `${fullText}${FORMER}`]) await removeDatabase(file);
+  for (const file of [fullText, `${fullText}${FORMER}`]) removeDatabase(file);
   const { left, missing, adopted, files, captures } = await fill(loaded, { catalogs, journal }, options.adopt);
-  for (const file of catalogs) await removeDatabase(file);
+  for (const file of catalogs) removeDatabase(file);
   const summary = `rebuilt: ${files} files, ${captures} captures; ${adopted} files were not in the journal`;
   await show({ files, captures, adopted, left, missing }, summary);
   const problems: string[] = [];
@@ -157,10 +158,6 @@ async function setAside(file: string): Promise<readonly string[]> {
   while (existsSync(versions[0] as string)) versions.unshift(`${file}${FORMER}${versions.length + 1}`);
   for (const suffix of SUFFIXES) await rename(`${file}${suffix}`, `${versions[0]}${suffix}`).catch(ignoreMissing);
   return versions;
-}
-
-async function removeDatabase(file: string): Promise<void> {
-  for (const suffix of SUFFIXES) await rm(`${file}${suffix}`, { force: true });
 }
 
 function ignoreMissing(error: NodeJS.ErrnoException): void {
