@@ -11,7 +11,7 @@ const NOT_EXPORTED = "its collection is declared already, or left out";
 
 export function exportCollections(draft: Draft): void {
   for (const setting of draft.open("collections")) exportCollection(draft, setting);
-  for (const kind of ["descriptions", "sites", "sources"] as const) {
+  for (const kind of ["descriptions", "sites", "siteCare", "sources"] as const) {
     for (const setting of draft.open(kind)) draft.omit(setting, NOT_EXPORTED);
   }
   for (const setting of draft.open("images")) draft.omit(setting, "no manifest has a field for it");

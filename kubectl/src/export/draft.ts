@@ -31,6 +31,7 @@ const NOUNS: { readonly [K in keyof UserValues]: string } = {
   descriptions: "description of the collection",
   images: "image of the collection",
   sites: "site",
+  siteCare: "private part of the site",
   sources: "source",
   crawls: "crawl",
   participations: "participation in the campaign",

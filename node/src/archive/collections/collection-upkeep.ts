@@ -116,8 +116,12 @@ export class CollectionUpkeep implements Component {
     const { tags, collectionList, settings, history } = this.#parts.services;
     // Otherwise the archive would show these files from the peers that keep them, without the collection's rules.
     for await (const hash of history.freedFiles(name, signal)) await this.#withdraw(name, hash, signal);
-    for (const { key, value, owner } of settings.entries("sites")) {
-      if (value.collection === name && owner === "user") await settings.remove("sites", key, "");
+    for (const kind of ["sites", "siteCare"] as const) {
+      const own = settings.entries(kind).filter(({ value, owner }) => value.collection === name && owner === "user");
+      await settings.write(
+        own.map(({ key }) => ({ kind, key, value: null })),
+        "",
+      );
     }
     await tags.removeAll(name);
     await collectionList.removeDescription(name);

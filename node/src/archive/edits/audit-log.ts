@@ -110,6 +110,7 @@ export type ChangeAction =
   | "remove-source"
   | "describe-site"
   | "reset-site"
+  | "remove-site"
   | "save-notification"
   | "remove-notification"
   | "save-watch"

@@ -119,6 +119,12 @@ export const EDIT_STATES: readonly EditState[] = [
   defineState({ kind: "capture-review", merge: latestWins, liveRestore: "content", contents: "reviews of captures" }),
   defineState({ kind: "site", merge: latestWins, liveRestore: "settings", contents: "notes on sites" }),
   defineState({
+    kind: "site-care",
+    merge: latestWins,
+    liveRestore: "settings",
+    contents: "private notes on sites, and how they are crawled",
+  }),
+  defineState({
     kind: "appearance",
     merge: latestWins,
     liveRestore: "skipped",

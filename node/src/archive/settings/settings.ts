@@ -34,6 +34,13 @@ export interface SettingsParts {
   readonly failed: (error: unknown) => void;
 }
 
+interface EntryChange<K extends SettingKind> {
+  readonly kind: K;
+  readonly key: string;
+  /** `null` removes the entry. */
+  readonly value: SettingValue<K> | null;
+}
+
 type Kinds = { readonly [K in SettingKind]: MergedEntries<SettingValue<K>> };
 
 export class Settings {
@@ -136,12 +143,7 @@ export class Settings {
    * @throws {StorageError}
    */
   async save<K extends SettingKind>(kind: K, value: SettingValue<K>, author: string): Promise<void> {
-    const key = entryKey(kind, value);
-    const found = this.reserved(kind).has(key) ? RESERVED : entryProblem(kind, value);
-    if (found !== undefined) throw new SettingsError("INVALID", { kind, ...found });
-    // Users can make a member of a group a peer of their own.
-    if (kind !== "peers" || this.get(kind, key)?.owner !== "group") this.checkOwner(kind, key);
-    await this.#parts.edits.write(editOf(kind, key, value, author));
+    await this.write([{ kind, key: entryKey(kind, value), value }], author);
   }
 
   /**
@@ -151,8 +153,19 @@ export class Settings {
    * @throws {StorageError}
    */
   async remove(kind: SettingKind, key: string, author: string): Promise<void> {
-    this.checkOwner(kind, key);
-    await this.#parts.edits.write(editOf(kind, key, null, author));
+    await this.write([{ kind, key, value: null }], author);
+  }
+
+  /** Saves and removes several entries, all or none. Each write merges its kinds anew, so prefer this to a loop. */
+  async write<K extends SettingKind>(entries: readonly EntryChange<K>[], author: string): Promise<void> {
+    for (const { kind, key, value } of entries) {
+      const found = value && (this.reserved(kind).has(key) ? RESERVED : entryProblem(kind, value));
+      if (found) throw new SettingsError("INVALID", { kind, ...found });
+      // Users can make a member of a group a peer of their own.
+      if (value === null || kind !== "peers" || this.get(kind, key)?.owner !== "group") this.checkOwner(kind, key);
+    }
+    if (entries.length > 0)
+      await this.#parts.edits.write(...entries.map(({ kind, key, value }) => editOf(kind, key, value, author)));
   }
 
   /** @throws {SettingsError} unless users may change the entry */

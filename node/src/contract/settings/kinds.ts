@@ -14,6 +14,7 @@ import { PEERS } from "./peers.ts";
 import { POLICIES } from "./policies.ts";
 import { RELAY } from "./relay.ts";
 import { ROLES } from "./roles.ts";
+import { SITE_CARE } from "./site-care.ts";
 import { SITES } from "./sites.ts";
 import { SOURCES } from "./sources.ts";
 import { TRANSLATIONS } from "./translations.ts";
@@ -22,6 +23,7 @@ import { WATCHES } from "./watches.ts";
 const KINDS = {
   collections: COLLECTIONS,
   sites: SITES,
+  siteCare: SITE_CARE,
   crawls: CRAWLS,
   sources: SOURCES,
   peers: PEERS,

@@ -25,8 +25,8 @@ const reset = operation({
   output: Type.Boolean({ description: "Whether there was one" }),
   ...contributorOf("collection"),
   allowsUnknown: "local",
-  run: ({ siteNotes, changes }, { collection, host }, { author }) =>
-    siteNotes.remove({ collection, host: typedHost(host) }, { author, changes }),
+  run: ({ siteRecords, changes }, { collection, host }, { author, caller }) =>
+    siteRecords.removeNote(collection, { host: typedHost(host) }, { author, caller, changes }),
   preview: async ({ settings }, { collection, host }) => {
     const key = siteEntryKey(collection, typedHost(host));
     settings.checkOwner("sites", key);
@@ -59,13 +59,12 @@ export const SITE_OPERATIONS = {
     output: Type.Boolean({ description: "Whether the list has the site" }),
     ...contributorOf("collection"),
     run: async (
-      { settings, unrestricted, siteNotes, changes },
+      { unrestricted, siteRecords, changes },
       { collection, host: typed, note },
-      { author, signal },
+      { author, caller, signal },
     ) => {
       const host = typedHost(typed);
-      const before = settings.get("sites", siteEntryKey(collection, host))?.value;
-      await siteNotes.save({ ...before, ...note, collection, host }, { author, changes });
+      await siteRecords.change(collection, [{ site: { host }, set: note }], { author, caller, changes });
       // A local user may also describe the sites of a dark copy.
       const found = await unrestricted.siteList.find(collection, host, signal);
       return found.site !== undefined || found.isUpdating;
@@ -79,7 +78,11 @@ export const SITE_OPERATIONS = {
     input: SiteWithNote,
     output: SiteWithNote,
     ...contributorOf("collection"),
-    run: ({ siteNotes, changes }, note, { author }) => siteNotes.save(note, { author, changes }),
+    run: async ({ siteRecords, settings, changes }, { collection, host, ...note }, { author, caller }) => {
+      const set = { title: null, description: null, featured: null, unlisted: null, ...note };
+      await siteRecords.change(collection, [{ site: { host }, set }], { author, caller, changes });
+      return { ...settings.get("sites", siteEntryKey(collection, host))?.value, collection, host };
+    },
     audit: "by-service",
     http: { route: `PUT ${NOTE_PATH}`, isReleased: true },
   }),

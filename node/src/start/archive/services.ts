@@ -14,7 +14,7 @@ import type { HiddenCollections } from "../../archive/collections/hidden-collect
 import type { MirrorStates } from "../../archive/collections/mirror-states.ts";
 import { nameCheck } from "../../archive/collections/new-collection.ts";
 import { createLacksFiles } from "../../archive/collections/partial-mirrors.ts";
-import { siteNoteService } from "../../archive/collections/site-notes.ts";
+import { SiteRecords } from "../../archive/collections/site-records.ts";
 import type { Edits } from "../../archive/edits/edits.ts";
 import type { Tags } from "../../archive/edits/tags.ts";
 import { FileHistory } from "../../archive/history/file-history.ts";
@@ -153,7 +153,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     lacksFiles,
     tags: engines.tags,
     siteList: engines.siteList,
-    siteNotes: siteNoteService(engines.settings),
+    siteRecords: new SiteRecords(engines.settings, () => new Date()),
     contents: blobContents(engines),
     checksums: engines.checksums,
     packages: createPackageService({

@@ -13,10 +13,11 @@ import { latestVersions, shorterVersionsIn } from "../../../archive/withdrawals/
 import { WITHDRAWN_PAGE } from "../../../archive/withdrawals/withdrawn-pages.ts";
 import { fromStoredRules } from "../../../contract/collection-rules.ts";
 import { COLLECTIONS, type CollectionConfig } from "../../../contract/settings/collections.ts";
+import { SITE_CARE } from "../../../contract/settings/site-care.ts";
 import { SITES } from "../../../contract/settings/sites.ts";
 
 /** An erasure removes these. */
-const CLEARED_KINDS = [DESCRIPTION, IMAGE_CHUNK, COLLECTION_IMAGE, TAGS, SITES.editKind];
+const CLEARED_KINDS = [DESCRIPTION, IMAGE_CHUNK, COLLECTION_IMAGE, TAGS, SITES.editKind, SITE_CARE.editKind];
 export const RECOVERED_KINDS = new Set([...CLEARED_KINDS, COLLECTIONS.editKind, MIRROR_STATE, WITHDRAWN_PAGE]);
 
 export const collectionOfValue = ({ key }: Edit): string => key.split("/", 1)[0] ?? "";

@@ -156,7 +156,7 @@ function wireSites({ entry, siteNotes = [] }: CollectionState): Pick<RecordConte
   const rankOf = ({ unlisted, featured }: SiteSetting) => 2 * Number(unlisted === true) + Number(featured === true);
   let bytes = 0;
   const sites = siteNotes
-    .filter(({ collection }) => collection === entry.name)
+    .filter(({ collection, path }) => collection === entry.name && path === undefined)
     .sort((a, b) => rankOf(b) - rankOf(a) || (a.host < b.host ? -1 : 1))
     .slice(0, RECORD_SITES.count)
     .map(({ collection: _collection, title, description, ...rest }) => ({

@@ -280,6 +280,7 @@ export interface Texts {
       readonly "save-session": string;
       readonly "remove-session": string;
       readonly "save-source": string;
+      readonly "remove-site": string;
       readonly "describe-site": string;
       readonly "reset-site": string;
       readonly "remove-source": string;

@@ -1,0 +1,178 @@
+/**
+ * Reads and changes the records of sites. A record joins two entries with the same key: the public note (`sites`) and
+ * the private part (`siteCare`). Either can be missing, and each has its own owner. Code that serves readers or peers
+ * reads only the kind `sites`.
+ */
+import type { FieldProblem } from "../../contract/settings/entry-kind.ts";
+import { siteEntryKey } from "../../contract/settings/sites.ts";
+import { addressOfSite, type Site } from "../../contract/site-address.ts";
+import { MAX_SITES, PRIVATE_SITE_FIELDS, type SiteRecord } from "../../contract/site-record.ts";
+import { requireRole } from "../access.ts";
+import { type Caller, hasRole } from "../caller.ts";
+import type { AuditLogService, ChangeAction } from "../edits/audit-log.ts";
+import { SettingsError } from "../errors.ts";
+import type { Settings } from "../settings/settings.ts";
+import {
+  changedParts,
+  effectOf,
+  isForAdministrators,
+  joinedRecord,
+  partProblem,
+  type SiteChange,
+  type SiteEffect,
+} from "./site-changes.ts";
+
+export interface Curator {
+  readonly author: string;
+  /** The operation checks that the caller may write to the collection; the service, what needs an administrator. */
+  readonly caller: Caller;
+  readonly changes: Pick<AuditLogService, "record">;
+}
+
+export interface PlannedSite extends SiteEffect {
+  /** Why the change would be refused. */
+  readonly problem: FieldProblem | undefined;
+}
+
+const KINDS = ["sites", "siteCare"] as const;
+const NONE: readonly SiteRecord[] = [];
+
+/** The methods that write throw `SettingsError`, `AccessError` and `StorageError`, and then have changed nothing. */
+export class SiteRecords {
+  readonly #settings: Settings;
+  readonly #now: () => Date;
+  #joined: { readonly of: readonly unknown[]; readonly lists: ReadonlyMap<string, readonly SiteRecord[]> } | undefined;
+  #writing: Promise<unknown> = Promise.resolve();
+
+  constructor(settings: Settings, now: () => Date) {
+    this.#settings = settings;
+    this.#now = now;
+  }
+
+  get(collection: string, site: Site): SiteRecord | undefined {
+    return this.#recordAt(siteEntryKey(collection, site.host, site.path));
+  }
+
+  #recordAt(key: string): SiteRecord | undefined {
+    const [note, care] = KINDS.map((kind) => this.#settings.get(kind, key)?.value);
+    return joinedRecord(note, care);
+  }
+
+  /** Sorted by address. The same array until a record changes. */
+  list(collection: string): readonly SiteRecord[] {
+    const of = KINDS.map((kind) => this.#settings.entries(kind));
+    if (this.#joined === undefined || this.#joined.of.some((entries, at) => entries !== of[at])) {
+      const keys = [...new Set(of.flat().map(({ key }) => key))].sort();
+      const records = keys.flatMap((key) => this.#recordAt(key) ?? []);
+      this.#joined = { of, lists: Map.groupBy(records, (record) => record.collection) };
+    }
+    return this.#joined.lists.get(collection) ?? NONE;
+  }
+
+  onChange(listener: () => void): void {
+    for (const kind of KINDS) this.#settings.onChange(kind, listener);
+  }
+
+  /** What `change` would do, in the order of the changes. */
+  plan(collection: string, changes: readonly SiteChange[], caller: Caller): readonly PlannedSite[] {
+    const [seen, now] = [new Set<string>(), this.#now()];
+    let count = this.list(collection).length;
+    return changes.map((change) => {
+      const effect = effectOf(collection, change, this.get(collection, change.site), now);
+      const refused = (problem: string): PlannedSite => ({ ...effect, problem: { path: "", problem } });
+      if (seen.has(effect.after.address)) return refused("the site is listed twice");
+      seen.add(effect.after.address);
+      const problem = this.#problemOf(effect, caller);
+      if (problem === undefined && effect.before === undefined && ++count > MAX_SITES)
+        return refused(`a collection has at most ${MAX_SITES.toLocaleString("en")} sites: use another collection`);
+      return { ...effect, problem };
+    });
+  }
+
+  #problemOf(effect: SiteEffect, caller: Caller): FieldProblem | undefined {
+    const key = recordKey(effect.after);
+    for (const part of changedParts(effect)) {
+      const owner = this.#settings.get(part.kind, key)?.owner ?? "user";
+      if (owner !== "user")
+        return { path: "", problem: new SettingsError("OTHER_OWNER", { kind: part.kind, key, owner }).message };
+      const problem = partProblem(part);
+      if (problem !== undefined) return problem;
+    }
+    if (!isForAdministrators(effect) || hasRole(caller, "administrator")) return undefined;
+    return { path: "", problem: "a crawl with private networks, steps or ignoreRobots needs an administrator" };
+  }
+
+  /** Makes all changes in one write, or none. Changes without an effect write nothing. */
+  change(collection: string, changes: readonly SiteChange[], curator: Curator): Promise<readonly SiteEffect[]> {
+    return this.#inTurn(async () => {
+      const planned = this.plan(collection, changes, curator.caller);
+      const refused = planned.find(({ problem }) => problem !== undefined);
+      if (refused?.problem !== undefined) {
+        for (const { kind } of changedParts(refused)) this.#settings.checkOwner(kind, recordKey(refused.after));
+        if (isForAdministrators(refused)) requireRole(curator.caller, "administrator");
+        const { path, problem } = refused.problem;
+        const where = changes.length > 1 ? ` (${refused.after.address})` : "";
+        throw new SettingsError("INVALID", { kind: "sites", path, problem: problem + where });
+      }
+      const effective = planned.filter(({ before, changed }) => before === undefined || changed.length > 0);
+      const entries = effective.flatMap((one) =>
+        changedParts(one).map((part) => ({ ...part, key: recordKey(one.after) })),
+      );
+      await this.#settings.write(entries, curator.author);
+      await log(
+        curator,
+        "describe-site",
+        effective.map(({ after }) => after),
+      );
+      return planned;
+    });
+  }
+
+  /** Captures stay. @returns the records that existed */
+  remove(collection: string, sites: readonly Site[], curator: Curator): Promise<readonly SiteRecord[]> {
+    return this.#inTurn(async () => {
+      const distinct = new Map(sites.map((site) => [addressOfSite(site), site]));
+      const records = [...distinct.values()].flatMap((site) => this.get(collection, site) ?? []);
+      await this.#removeParts(records, KINDS, curator);
+      await log(curator, "remove-site", records);
+      return records;
+    });
+  }
+
+  /** Removes the public note. The site stays in the list if it has private fields. @returns whether there was a note */
+  removeNote(collection: string, site: Site, curator: Curator): Promise<boolean> {
+    return this.#inTurn(async () => {
+      const record = this.get(collection, site);
+      if (record === undefined || this.#settings.get("sites", recordKey(record)) === undefined) return false;
+      const isDeclared = (this.#settings.get("siteCare", recordKey(record))?.owner ?? "user") !== "user";
+      const stays = isDeclared || PRIVATE_SITE_FIELDS.some((field) => field in record);
+      await this.#removeParts([record], stays ? ["sites"] : KINDS, curator);
+      await log(curator, "reset-site", [record]);
+      return true;
+    });
+  }
+
+  #removeParts(records: readonly SiteRecord[], kinds: readonly (typeof KINDS)[number][], { author }: Curator) {
+    const entries = records.flatMap((record) => kinds.map((kind) => ({ kind, key: recordKey(record), value: null })));
+    return this.#settings.write(entries, author);
+  }
+
+  /** A change builds on the stored record, so it waits for the previous one. */
+  #inTurn<T>(write: () => Promise<T>): Promise<T> {
+    const result = this.#writing.then(write, write);
+    this.#writing = result.then(
+      () => undefined,
+      () => undefined,
+    );
+    return result;
+  }
+}
+
+const recordKey = ({ collection, host, path }: SiteRecord): string => siteEntryKey(collection, host, path);
+
+async function log({ author, changes }: Curator, action: ChangeAction, records: readonly SiteRecord[]): Promise<void> {
+  const [first] = records;
+  if (first === undefined) return;
+  const subject = `${first.host}${first.path ?? ""}${records.length > 1 ? ` (+${records.length - 1})` : ""}`;
+  await changes.record(author, { action, collection: first.collection, subject });
+}
