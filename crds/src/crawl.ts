@@ -216,6 +216,13 @@ export const CrawlSpecSchema = object(
       ),
     },
     optional: {
+      title: string(
+        {
+          description: "What the archive's pages and notifications call the crawl. Not for campaigns.",
+          absent: "Its name.",
+        },
+        { minLength: 1, maxLength: 200 },
+      ),
       nodes,
       nodeSelector: labelSelector({
         description:

@@ -1,29 +1,26 @@
 /** The Crawl that `kubectl archive crawl` creates. Pure. */
 import { API_VERSION, type ArchiveNodeSpec, type CrawlSpec } from "@archivestream/crds";
+import { CRAWL_FIELDS, type CrawlFields, crawlOptionOf, withCrawlFields } from "@archivestream/node/contract";
 import { type KubeObject, UserError } from "./cluster.ts";
+import { amountsOf } from "./crawl-amounts.ts";
 
-const TEXT = { type: "string" } as const;
-export const CRAWL_OPTIONS = {
-  archive: { ...TEXT, multiple: true },
-  scope: TEXT,
-  depth: TEXT,
-  "linked-pages": { type: "boolean" },
-  "max-pages": TEXT,
-  browser: { type: "boolean" },
-  session: TEXT,
-  schedule: TEXT,
-  "time-zone": TEXT,
+const SHAPES = {
+  flag: { type: "boolean" },
+  value: { type: "string" },
+  list: { type: "string", multiple: true },
 } as const;
 
-type TextOption = "scope" | "depth" | "max-pages" | "session" | "schedule" | "time-zone" | "collection" | "name";
+export const CRAWL_OPTIONS = {
+  archive: SHAPES.list,
+  ...Object.fromEntries(CRAWL_FIELDS.map(crawlOptionOf).map(({ name, shape }) => [name, SHAPES[shape]])),
+} as const;
 
-export interface CrawlOptions extends Readonly<Partial<Record<TextOption, string | undefined>>> {
+export interface CrawlOptions extends Readonly<Record<string, CrawlFields[keyof CrawlFields]>> {
   readonly archive?: readonly string[] | undefined;
-  readonly "linked-pages"?: boolean | undefined;
-  readonly browser?: boolean | undefined;
+  readonly collection?: string | undefined;
+  readonly name?: string | undefined;
 }
 
-const SCOPES = ["Page", "Prefix", "Host", "Domain"] as const;
 /** The API server appends five characters, and a name may have 50. */
 const NAME_PREFIX_CHARS = 40;
 
@@ -33,19 +30,18 @@ const NAME_PREFIX_CHARS = 40;
  */
 export function crawlManifest(urls: readonly string[], options: CrawlOptions, archives?: readonly KubeObject[]) {
   const seeds = [...new Set(urls.map(seedOf))];
-  const { name, browser, session, schedule, "time-zone": timeZone } = options;
-  const [depth, pages] = (["depth", "max-pages"] as const).map((option) => wholeNumber(option, options[option]));
-  const spec: CrawlSpec = {
+  const { name } = options;
+  const { limits, hostLimits, delayMs, perHost, networks, ...others } = readOptions(options, seeds);
+  if (networks !== undefined) {
+    throw new UserError(
+      "--private-networks: a Crawl reaches the networks in spec.allowInCrawls.networks of its ArchiveNode",
+    );
+  }
+  const spec = {
     ...destination(options, archives),
     seeds,
-    scope: scopeOf(options.scope),
-    ...(depth !== undefined && { depth }),
-    ...(options["linked-pages"] === true && { linkedPages: true }),
-    ...(pages !== undefined && { limits: { pages } }),
-    ...(browser === true && { browser }),
-    ...(session !== undefined && { session }),
-    ...(schedule !== undefined && { schedule }),
-    ...(timeZone !== undefined && { timeZone }),
+    ...others,
+    ...amountsOf({ limits, hostLimits, delayMs, perHost }),
   };
   const metadata = name === undefined ? { generateName: namePrefix(seeds[0] ?? "") } : { name };
   return { apiVersion: API_VERSION, kind: "Crawl", metadata, spec };
@@ -57,15 +53,20 @@ function seedOf(text: string): string {
   return new URL(url).href;
 }
 
-function scopeOf(text = "page"): (typeof SCOPES)[number] {
-  const scope = SCOPES.find((one) => one.toLowerCase() === text.toLowerCase());
-  if (scope === undefined) throw new UserError(`--scope ${text}: expected page, prefix, host or domain`);
-  return scope;
-}
-
-function wholeNumber(option: string, text: string | undefined): number | undefined {
-  if (text !== undefined && !/^\d{1,9}$/.test(text)) throw new UserError(`--${option} ${text}: expected a number`);
-  return text === undefined ? undefined : Number(text);
+function readOptions(options: CrawlOptions, seeds: readonly string[]) {
+  const fields = Object.fromEntries(CRAWL_FIELDS.map((field) => [field, options[crawlOptionOf(field).name]]));
+  const empty = CRAWL_FIELDS.find((field) => fields[field] === "");
+  if (empty !== undefined) throw new UserError(`--${crawlOptionOf(empty).name}: expected a value`);
+  const read = withCrawlFields(
+    { scope: "Page" },
+    fields,
+    seeds.map((url) => ({ url })),
+  );
+  if (!("problem" in read)) return read;
+  const typed = fields[read.field];
+  throw new UserError(
+    `--${crawlOptionOf(read.field).name}${typeof typed === "string" ? ` ${typed}` : ""}: ${read.problem}`,
+  );
 }
 
 function namePrefix(seed: string): string {

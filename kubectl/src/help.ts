@@ -13,7 +13,10 @@ in the cluster:
                                      --scope page|prefix|host|domain, default: page; --depth N;
                                      --linked-pages: also those one link outside the scope;
                                      --max-pages N; --browser; --session NAME; --schedule CRON;
-                                     --time-zone NAME; --name NAME; --dry-run: only prints the Crawl
+                                     --time-zone NAME; --name NAME; --dry-run: only prints the Crawl;
+                                     as for archive-node crawl: --title, --exclude, --ignore-robots, --step,
+                                     --skip-controls, --read-only-post, --max-size, --max-time,
+                                     --max-host-pages, --max-host-size, --delay, --per-host
   import ARCHIVE pywb CLAIM[/DIR]    prints the ArchiveNode with the collections of a pywb installation
                                      from a claim of spec.allowInBrowser; options as for archive-node
   export ARCHIVE [--patch]           prints what was set in the browser or by invitation as manifests, without

@@ -1,7 +1,8 @@
 /** Turns the scheduled crawls of users into Crawls. */
-import { type CrawlConfig, DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "@archivestream/node/contract";
+import { type CrawlConfig, DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS, hostMatcher } from "@archivestream/node/contract";
+import { amountsOf } from "../crawl-amounts.ts";
 import type { Draft, Valued } from "./draft.ts";
-import { durationOf, durationOfMs, looksSecret, quantityOf, setOf, unlessEmpty } from "./values.ts";
+import { looksSecret, setOf } from "./values.ts";
 
 const CAMPAIGN = "a Crawl would be another campaign, which starts again";
 
@@ -21,6 +22,9 @@ function obstacleOf({ archive: { spec } }: Draft, crawl: CrawlConfig): string | 
   const { campaign, proxy, seeds, networks = "private" } = crawl;
   if (campaign !== undefined) return CAMPAIGN;
   if (proxy !== undefined) return "it uses a proxy, which the ArchiveNode would have to allow for all Crawls";
+  if (crawl.ignoreRobots?.every(hostMatcher(spec.allowInCrawls?.ignoreRobots ?? [])) === false) {
+    return "it ignores robots.txt; list its hosts in spec.allowInCrawls.ignoreRobots";
+  }
   if (seeds.some(looksSecret)) return "a seed may have a secret";
   if (spec.capabilities?.includes("crawl") === false) return "spec.capabilities of the ArchiveNode lacks crawl";
   // A Crawl cannot choose its networks. A contributor may have entered a private address that the crawl cannot reach.
@@ -61,14 +65,14 @@ function exportCrawl(draft: Draft, setting: Valued<"crawls">): void {
       ...others,
       exclude: setOf(exclude),
       browser: browser || undefined,
-      limits: unlessEmpty({
-        pages: unlessDefault(limits.pages, DEFAULT_CRAWL_LIMITS.pages),
-        bytes: quantityOf(unlessDefault(limits.bytes, DEFAULT_CRAWL_LIMITS.bytes)),
-        duration: durationOf(unlessDefault(limits.seconds, DEFAULT_CRAWL_LIMITS.seconds)),
-      }),
-      hostLimits: unlessEmpty({ pages: hostLimits?.pages, bytes: quantityOf(hostLimits?.bytes) }),
-      politeness: unlessEmpty({
-        delay: delayMs === DEFAULT_POLITENESS.delayMs ? undefined : durationOfMs(delayMs),
+      ...amountsOf({
+        limits: {
+          pages: unlessDefault(limits.pages, DEFAULT_CRAWL_LIMITS.pages),
+          bytes: unlessDefault(limits.bytes, DEFAULT_CRAWL_LIMITS.bytes),
+          seconds: unlessDefault(limits.seconds, DEFAULT_CRAWL_LIMITS.seconds),
+        },
+        hostLimits,
+        delayMs: unlessDefault(delayMs, DEFAULT_POLITENESS.delayMs),
         perHost: unlessDefault(perHost, DEFAULT_POLITENESS.perHost),
       }),
       ...(setting.state === "paused" && { suspend: true }),

@@ -1,5 +1,6 @@
 /** Writes the values of an archive in the forms of Kubernetes, without rounding. Pure. */
 import { createHash } from "node:crypto";
+import { durationText } from "@archivestream/node/contract";
 
 const MAX_NAME_CHARS = 63;
 const HASH_CHARS = 8;
@@ -12,20 +13,8 @@ export function objectName(...parts: readonly string[]): string {
   return `${start}-${createHash("sha256").update(text).digest("hex").slice(0, HASH_CHARS)}`;
 }
 
-const TIME_UNITS = { d: 86_400_000, h: 3_600_000, m: 60_000, s: 1_000, ms: 1 };
-
-export function durationOfMs(ms: number): string {
-  let rest = ms;
-  const parts = Object.entries(TIME_UNITS).map(([unit, size]) => {
-    const count = Math.floor(rest / size);
-    rest -= count * size;
-    return count === 0 ? "" : `${count}${unit}`;
-  });
-  return parts.join("") || "0s";
-}
-
 export function durationOf(seconds: number | undefined): string | undefined {
-  return seconds === undefined ? undefined : durationOfMs(seconds * 1_000);
+  return seconds === undefined ? undefined : durationText(seconds * 1_000);
 }
 
 const SIZE_UNITS = Object.entries({ Ti: 2 ** 40, T: 1e12, Gi: 2 ** 30, G: 1e9, Mi: 2 ** 20, M: 1e6, Ki: 2 ** 10 });

@@ -8,7 +8,7 @@ export const REQUEST_LIMITS = {
   seeds: 1_000,
   patterns: 50,
   patternChars: 512,
-  /** Seeds, patterns and steps together, as JSON: they share one line of the journal with the report. */
+  /** Seeds, patterns, hosts and steps together, as JSON: they share one line of the journal with the report. */
   bytes: 128 * 1024,
   schedules: 1_000,
 } as const;
@@ -43,10 +43,12 @@ interface NamedCrawl {
   readonly id: string;
   readonly seed: string;
   readonly owner: SettingOwner;
+  readonly settings: Pick<CrawlConfig, "title">;
 }
 
-/** Crawls of users have generated ids, so they are known by their first seed. */
-export const crawlName = ({ id, seed, owner }: NamedCrawl): string => (owner === "user" ? seed : id);
+/** Crawls of users have generated ids, so without a title they are known by their first seed. */
+export const crawlName = ({ id, seed, owner, settings }: NamedCrawl): string =>
+  settings.title || (owner === "user" ? seed : id);
 
 /** Whether it is configured or scheduled. The user who starts a single run sees its result. */
 export const isUnattended = ({ owner, settings }: LastRun & NamedCrawl): boolean =>

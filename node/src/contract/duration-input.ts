@@ -29,3 +29,16 @@ export function parseDurationMs(typed: string): number | undefined {
   }
   return length === text.length && length > 0 && totalMs <= Number.MAX_SAFE_INTEGER ? Math.ceil(totalMs) : undefined;
 }
+
+const WRITTEN_UNITS = { d: DAY_MS, h: 3_600_000, m: 60_000, s: 1_000, ms: 1 };
+
+/** A text that `parseDurationMs` reads as exactly this duration. */
+export function durationText(ms: number): string {
+  let rest = ms;
+  const parts = Object.entries(WRITTEN_UNITS).map(([unit, size]) => {
+    const count = Math.floor(rest / size);
+    rest -= count * size;
+    return count === 0 ? "" : `${count}${unit}`;
+  });
+  return parts.join("") || "0s";
+}

@@ -57,6 +57,7 @@ export * from "./settings/accept-entries.ts";
 export * from "./settings/appearance.ts";
 export * from "./settings/campaign.ts";
 export * from "./settings/collections.ts";
+export * from "./settings/crawl-fields.ts";
 export * from "./settings/crawl-patterns.ts";
 export * from "./settings/crawls.ts";
 export { GROUP_LIMITS, type GroupSetting } from "./settings/groups.ts";

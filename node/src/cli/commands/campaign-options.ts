@@ -3,83 +3,62 @@
 import type { Options, OwnTerms } from "../../contract/campaign-requests.ts";
 import { parseDurationMs } from "../../contract/duration-input.ts";
 import { CAMPAIGN_LIMITS } from "../../contract/settings/campaign.ts";
+import type { CrawlFields } from "../../contract/settings/crawl-fields.ts";
 import { NAME } from "../../contract/settings/fields.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { given } from "../option-values.ts";
-import { limitsOf, scopeOf, type TypedLimits } from "./crawl-limits.ts";
+import { crawlOptionsOf, requireValues } from "./crawl-options.ts";
 
-/** An empty value removes the option. */
-const orNull = (typed: string | undefined) => (typed === "" ? null : typed);
-const withoutEmpty = <T extends object>(input: T, options: readonly (keyof T)[]): T => ({
-  ...input,
-  ...Object.fromEntries(options.filter((one) => input[one] === "").map((one) => [one, undefined])),
-});
 const listOf = (typed: readonly string[]) => (typed.length === 0 ? undefined : typed.filter((one) => one !== ""));
 
 type Typed<Text extends string, Switch extends string> = Partial<Record<Text, string | undefined>> &
   Partial<Record<Switch, string | boolean | undefined>>;
-type TypedOptions = TypedLimits &
-  Typed<
-    "scope" | "schedule" | "timeZone" | "session" | "capacity" | "lease" | "group",
-    "linkedPages" | "browser" | "skipControls"
-  > & {
-    readonly exclude: readonly string[];
-  };
+type TypedOptions = CrawlFields &
+  Typed<"capacity" | "lease" | "group", never> & { readonly exclude: readonly string[] };
 
-/** @throws {StartError} `BAD_USAGE` */
+/** An empty value removes the option. @throws {StartError} `BAD_USAGE` */
 export function optionsOf(input: TypedOptions): Options {
-  const { limits: read, ...others } = limitsOf(withoutEmpty(input, ["depth", "maxPages", "maxSize", "maxTime"]));
-  const limit = (typed: string | undefined, value: number | undefined) => (typed === "" ? null : value);
+  requireValues(input, ["scope", "maxHostPages", "maxHostSize", "delay"]);
+  const options = crawlOptionsOf(input);
+  const orNull = <T>(typed: unknown, value: T | undefined) => (typed === undefined ? undefined : (value ?? null));
   const limits = given({
-    pages: limit(input.maxPages, read?.pages),
-    bytes: limit(input.maxSize, read?.bytes),
-    seconds: limit(input.maxTime, read?.seconds),
+    pages: orNull(input.maxPages, options.limits?.pages),
+    bytes: orNull(input.maxSize, options.limits?.bytes),
+    seconds: orNull(input.maxTime, options.limits?.seconds),
   });
-  const skipsControls = switchOf(input.skipControls);
   return given({
-    ...others,
-    ...(input.depth === "" && { depth: null }),
+    ...options,
     limits: Object.keys(limits).length === 0 ? undefined : limits,
-    scope: input.scope === undefined ? undefined : scopeOf(input.scope),
-    exclude: listOf(input.exclude),
-    schedule: orNull(input.schedule),
-    timeZone: orNull(input.timeZone),
-    session: orNull(input.session),
-    group: orNull(input.group),
-    linkedPages: switchOf(input.linkedPages),
-    browser: switchOf(input.browser),
-    interact: skipsControls === undefined ? undefined : !skipsControls,
+    exclude: input.exclude.length === 0 ? undefined : (options.exclude ?? []),
+    depth: orNull(input.depth, options.depth),
+    schedule: orNull(input.schedule, options.schedule),
+    timeZone: orNull(input.timeZone, options.timeZone),
+    session: orNull(input.session, options.session),
+    group: orNull(input.group, input.group || undefined),
     capacity: capacityOf(input.capacity),
     leaseSeconds: input.lease === undefined ? undefined : leaseOf(input.lease),
   });
 }
 
-type TypedTerms = TypedLimits &
-  Typed<"capacity" | "session", "acceptChanges" | "keepAll" | "browser" | "suspend"> & {
+type TypedTerms = CrawlFields &
+  Typed<"capacity", "acceptChanges" | "keepAll" | "suspend"> & {
     readonly network: readonly string[];
   };
 
 /** An empty value restores the default. @throws {StartError} `BAD_USAGE` */
 export function termsOf(input: TypedTerms, present: OwnTerms = {}): OwnTerms {
-  const { maxPages, maxSize, maxTime, delay, capacity, session } = input;
-  const { limits: read = {}, delayMs } = limitsOf(withoutEmpty(input, ["maxPages", "maxSize", "maxTime", "delay"]));
+  const { limits, minDelayMs, session, browser } = present;
+  const { delayMs, ...options } = crawlOptionsOf(input, given({ limits, delayMs: minDelayMs, session, browser }));
   const changed = <T>(typed: unknown, value: T, before: T) => (typed === undefined ? before : value);
-  const limits = given({
-    pages: changed(maxPages, read.pages, present.limits?.pages),
-    bytes: changed(maxSize, read.bytes, present.limits?.bytes),
-    seconds: changed(maxTime, read.seconds, present.limits?.seconds),
-  });
-  const switched = (name: "acceptChanges" | "keepAll" | "browser" | "suspend") =>
+  const switched = (name: "acceptChanges" | "keepAll" | "suspend") =>
     changed(input[name], switchOf(input[name]), present[name]);
   return given({
-    capacity: changed(capacity, capacityOf(capacity), present.capacity),
-    limits: Object.keys(limits).length === 0 ? undefined : limits,
-    minDelayMs: changed(delay, delayMs, present.minDelayMs),
-    session: changed(session, session || undefined, present.session),
+    ...options,
+    capacity: changed(input.capacity, capacityOf(input.capacity), present.capacity),
+    minDelayMs: delayMs,
     networks: listOf(input.network) ?? present.networks,
     acceptChanges: switched("acceptChanges"),
     keepAll: switched("keepAll"),
-    browser: switched("browser"),
     suspend: switched("suspend"),
   });
 }

@@ -6,10 +6,10 @@ import { isStartFailure } from "../../collect/browser/start-failure.ts";
 import type { CrawlInput, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../collect/crawl/errors.ts";
 import { reportLines, seedLines } from "../../collect/crawl/report/crawl-report.ts";
-import { readSteps } from "../../collect/crawl/step-lines.ts";
 import { cutOffBy, isCutShort } from "../../contract/crawl-requests.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { archivedPath } from "../../contract/replay-path.ts";
+import { CRAWL_FIELDS } from "../../contract/settings/crawl-fields.ts";
 import { badUsage, StartError } from "../../platform/config/errors.ts";
 import { shellWord } from "../../platform/shell-word.ts";
 import {
@@ -28,7 +28,7 @@ import { readInput } from "../input-file.ts";
 import { given } from "../option-values.ts";
 import type { StartedCrawl } from "../stopped/stopped-crawls.ts";
 import { columnsOf } from "../table.ts";
-import { limitsOf, scopeOf } from "./crawl-limits.ts";
+import { crawlOptionsOf, requireValues } from "./crawl-options.ts";
 import { showOmissions } from "./omissions.ts";
 
 const POLL_MS = 250;
@@ -44,6 +44,7 @@ const CRAWL = {
     "--list FILE":
       "Archive the URLs in this file, up to 1,000: text, CSV, XLSX or a bookmark export. `-` reads standard input.",
     "--dry-run": "Print the URLs that are understood and what is skipped, and fetch nothing. Needs no archive.",
+    "--title TEXT": "What pages and notifications call the crawl. Default: its URLs.",
     "--browser": "Open pages in Chromium, for sites that are rendered by scripts.",
     "--skip-controls": "With `--browser`: do not try the search, menus, tabs and other controls of pages.",
     "--read-only-post URL...":
@@ -58,6 +59,9 @@ const CRAWL = {
       "Default: `page`.",
     "--linked-pages": "Also capture the pages and documents one link outside the scope.",
     "--depth N": "Follow at most this many links from a URL. Default: no limit.",
+    "--exclude PATTERN...": "Do not fetch URLs that contain a match of this regular expression.",
+    "--ignore-robots HOST...":
+      "Do not obey the `robots.txt` of this host: `example.org`, `*.example.org` with its subdomains, or `*` for all. For administrators.",
     "--max-pages N": "End after this many pages, such as `500` or `20k`, and those in progress. Default: 10,000.",
     "--max-size SIZE": "End after receiving this much, such as `500MB` or `2GiB`. Default: `10GiB`.",
     "--max-time TIME": "End after this long, such as `90s` or `1h30m`. Default: `24h`.",
@@ -84,11 +88,10 @@ export const COMMANDS: Commands = {
     ...CRAWL,
     run: async (input, io) => {
       const source = sourceOf(input);
-      const settings = settingsOf(input);
       const { urls, credentials } = await seedsOf(source);
       const [first, ...moreSeeds] = urls.map(asWritten);
       if (first === undefined) throw badUsage("the list has no http or https URL");
-      const steps = readSteps(input.step, urls);
+      const settings = settingsOf(input, urls);
       if (input.dryRun) return io.show([first, ...moreSeeds], [first, ...moreSeeds].join("\n"));
       const named = io.target();
       const folder = "dataDir" in named ? named.dataDir : "";
@@ -97,7 +100,6 @@ export const COMMANDS: Commands = {
         ...(moreSeeds.length === 0 ? {} : { moreSeeds }),
         ...(credentials && { credentials }),
         ...(input.privateNetworks && "url" in named && { networks: "private" as const }),
-        ...(steps.length > 0 && { steps }),
         ...settings,
       };
       await using started = await start(io, request);
@@ -119,6 +121,7 @@ export const COMMANDS: Commands = {
       STATE: (status) => (status.isPaused ? "paused" : stateOf(status)),
       ...columnsOf("pages", "bytes", "collection", "seed"),
       PROBLEM: (status) => lacksOf(status).join(", "),
+      TITLE: ({ settings }) => settings.title ?? "",
     }),
   }),
   "crawl show": onCrawl("crawl-status", "Prints the progress of a crawl."),
@@ -251,18 +254,11 @@ function sourceOf({ url, list }: Input<typeof CRAWL>): SeedSource {
   throw badUsage(`${reason}; see archive-node help`);
 }
 
-function settingsOf(input: Input<typeof CRAWL>): Omit<CrawlInput, "seed"> {
-  const { scope = "page", browser, collection, session } = input;
-  return {
-    scope: scopeOf(scope),
-    browser,
-    ...(input.linkedPages && { linkedPages: true }),
-    ...(input.skipControls && { interact: false }),
-    ...(input.readOnlyPost.length > 0 && { readOnlyPosts: input.readOnlyPost }),
-    ...given({ collection, session }),
-    ...limitsOf(input),
-    ...proxyOf(input),
-  };
+function settingsOf(input: Input<typeof CRAWL>, seeds: UrlList["urls"]): Omit<CrawlInput, "seed"> {
+  requireValues(input, CRAWL_FIELDS);
+  // The networks depend on how the archive is reached.
+  const { networks: _networks, ...options } = crawlOptionsOf(input, { scope: "Page", browser: false }, seeds);
+  return { ...options, ...given({ collection: input.collection }), ...proxyOf(input) };
 }
 
 function proxyOf({ proxy: url, proxyCredentials }: Input<typeof CRAWL>): Pick<CrawlInput, "proxy"> {

@@ -30,6 +30,7 @@ export const CrawlRequestSchema = Type.Object({
   seed: Seed,
   moreSeeds: Type.Optional(Type.Array(Seed)),
   ...Type.Pick(CrawlConfigSchema, [
+    "title",
     "credentials",
     "depth",
     "linkedPages",
@@ -38,6 +39,7 @@ export const CrawlRequestSchema = Type.Object({
     "readOnlyPosts",
     "steps",
     "hostLimits",
+    "ignoreRobots",
   ]).properties,
   scope: Type.Optional(
     Type.Enum(["Page", "Prefix", "Host", "Domain"], {

@@ -22,6 +22,8 @@ export const DEFAULT_CAMPAIGN_LIMITS = {
 
 export const DEFAULT_POLITENESS = { delayMs: 1_000, perHost: 1 };
 
+export const CRAWL_TITLE_CHARS = 200;
+
 const Selector = { minLength: 1, maxLength: 1024 };
 const PageStepSchema = Type.Union([
   Type.Object({ click: Type.String({ ...Selector, description: "Click this element (CSS selector)." }) }),
@@ -42,6 +44,13 @@ export const CrawlNetworksSchema = Type.Array(CollectionRulesSchema.properties.n
 /** A crawl that the node runs: which pages it fetches, and its politeness settings. */
 export const CrawlConfigSchema = Type.Object({
   name: Type.String({ ...NAME, description: "Name of the crawl." }),
+  title: Type.Optional(
+    Type.String({
+      maxLength: CRAWL_TITLE_CHARS,
+      description: "What pages and notifications call the crawl. Not for campaigns.",
+      "x-absent": "its name; for the crawl of a user, its seeds",
+    }),
+  ),
   collection: Type.String({ ...NAME, description: "Collection in which the files are stored." }),
   seeds: Type.Array(Type.String({ minLength: 1, maxLength: 2048 }), {
     maxItems: 100_000,

@@ -6,16 +6,9 @@ import { parseBytes, sizeText } from "../size-input.ts";
 import { DAY_SECONDS } from "../time-units.ts";
 import { entryProblem } from "./accept-entries.ts";
 import { CONSENT_KINDS, type MirrorSetting } from "./mirrors.ts";
+import { itemsOf, Refused, withoutAbsent } from "./typed-text.ts";
 
 type Rules = NonNullable<MirrorSetting["rules"]>;
-
-/** Why a text is refused, in English. */
-class Refused {
-  readonly problem: string;
-  constructor(problem: string) {
-    this.problem = problem;
-  }
-}
 
 interface Field {
   /** Where the value is in an entry. */
@@ -25,9 +18,6 @@ interface Field {
   readonly format: (mirror: MirrorSetting) => string | undefined;
 }
 
-const itemsOf = (text: string, separator: RegExp): string[] => [
-  ...new Set(text.split(separator).flatMap((item) => item.trim() || [])),
-];
 const linesOf = (text: string): string[] => itemsOf(text, /[\r\n]/);
 
 function flag(member: "divided" | "indexOnly" | "suspend" | "takeOver"): Field {
@@ -165,12 +155,6 @@ export function withMirrorFields(mirror: MirrorSetting, fields: MirrorFields): M
   const result = withoutAbsent({ ...members, rules: withoutAbsent(rules) }) as MirrorSetting;
   const found = entryProblem("mirrors", result);
   return found === undefined ? result : { field: fieldAt(found.path), problem: found.problem };
-}
-
-/** @returns `undefined` if no member is left */
-function withoutAbsent(members: Readonly<Record<string, unknown>>): object | undefined {
-  const present = Object.entries(members).filter(([, value]) => value !== undefined);
-  return present.length === 0 ? undefined : Object.fromEntries(present);
 }
 
 function fieldAt(path: string): string {

@@ -4,7 +4,7 @@ import { CAMPAIGN_LIMITS } from "../../contract/settings/campaign.ts";
 import { checkboxField, type FormValues, inputField, linesField, selectField } from "../../web/ui/form-controls.ts";
 import { Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
-import { exclusionsField, scheduleFields } from "../crawls/forms.ts";
+import { exclusionsField, foldedFields, scheduleFields } from "../crawls/forms.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import { CAMPAIGN_TEXTS } from "./campaign-items.ts";
 
@@ -68,7 +68,7 @@ ${inputField({ name: "hours", label: labels.hours, hint, attributes: FRACTION },
 
 /** It is open after a refusal, because the wrong value may be inside. */
 function folded({ refusal }: CampaignForm, fields: Html, language: Language): Html {
-  return html`<details class="crawl-proxy"${refusal === undefined ? undefined : html` open`}><summary>${CAMPAIGN_TEXTS[language].form.more}</summary><div class="fields">${fields}</div></details>`;
+  return foldedFields(CAMPAIGN_TEXTS[language].form.more, fields, refusal !== undefined);
 }
 
 /** What the owner sets. `typed-fields.ts` reads them. */

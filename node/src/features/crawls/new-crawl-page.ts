@@ -3,6 +3,7 @@
 import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import type { SeedPreview } from "../../collect/crawl/scope/scope-preview.ts";
 import { REQUEST_LIMITS } from "../../contract/crawl-requests.ts";
+import { CRAWL_TITLE_CHARS } from "../../contract/settings/crawls.ts";
 import type { UrlList } from "../../platform/url-lists/url-list.ts";
 import { formTokenField } from "../../web/ui/elements.ts";
 import { checkboxField, type FormValues, inputField, linesField, selectField } from "../../web/ui/form-controls.ts";
@@ -11,7 +12,7 @@ import { Html, html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { shownName } from "../../web/ui/slots.ts";
-import { exclusionsField, proxyFields, refusalNotice, scheduleFields } from "./forms.ts";
+import { exclusionsField, FORM_LIMITS, foldedFields, proxyFields, refusalNotice, scheduleFields } from "./forms.ts";
 import { CRAWL_TEXTS, crawlPath, dotted, editCrawlPath } from "./pages.ts";
 
 const SHOWN_SKIPPED = 100;
@@ -23,7 +24,7 @@ export interface CrawlForm {
   readonly collections: readonly string[];
   /** Names of the saved logins that the user may use. */
   readonly sessions: readonly string[];
-  /** Whether the user may crawl the private network, choose a proxy, and set steps. */
+  /** Whether the user may crawl the private network, choose a proxy, set steps, and ignore robots.txt. */
   readonly isAdministrator: boolean;
   readonly formToken: string;
   readonly refusal?: string | undefined;
@@ -47,7 +48,8 @@ export function savePage(form: CrawlForm, origin: string, language: Language): s
   const main = html`<h1>${t.title}</h1>${refusalNotice(form.refusal, language)}
 <form class="fields" method="post" action="/save">${formTokenField(form.formToken)}
 ${inputField({ name: "url", label: labels.url, attributes }, form.values)}
-${commonFields(form, language)}
+${choices(form, language)}${switches(form, language)}
+${checkboxField({ name: "skipControls", label: labels.skipControls }, form.values)}
 <button>${t.submit}</button></form>
 <p>${t.more}</p>
 <h2>${t.bookmarklet}</h2><p>${t.drag(bookmark)}</p>
@@ -61,19 +63,15 @@ export function newCrawlPage(form: CrawlForm, preview: ScopePreview | undefined,
   const t = edited === undefined ? create : edit;
   const hasChoice = list !== undefined && list.problems > 0 && list.urls.length > 0;
   const seeds = { label: labels.seeds, hint: labels.seedsHint(REQUEST_LIMITS.seeds), attributes: html`required` };
-  const depth = { label: labels.depth, hint: labels.depthHint, attributes: html`type="number" min="0"` };
-  const limit = (name: "pages" | "gigabytes" | "hours", steps: Html) =>
-    inputField({ name, label: labels[name], attributes: html`type="number" required ${steps}` }, values);
+  const title = { label: labels.title, hint: labels.titleHint, attributes: html`maxlength="${CRAWL_TITLE_CHARS}"` };
   const fields = html`<form class="fields" method="post" action="${edited === undefined ? "/crawls/new" : editCrawlPath(edited.id)}">${formTokenField(form.formToken)}
 ${linesField({ name: "seeds", ...seeds }, values)}
 ${hasChoice ? checkboxField({ name: "skip", label: edited === undefined ? urlList.accept : edit.accept }, values) : undefined}
-${commonFields(form, language)}
-${exclusionsField(values, language)}
-${linesField({ name: "readOnlyPosts", label: labels.readOnlyPosts, hint: labels.readOnlyPostsHint }, values)}
-${form.isAdministrator ? linesField({ name: "steps", label: labels.steps, hint: labels.stepsHint }, values) : undefined}
-${inputField({ name: "depth", ...depth }, values)}
-${limit("pages", html`min="1"`)}${limit("gigabytes", html`min="0.001" step="any"`)}${limit("hours", html`min="0.01" step="any"`)}
+${inputField({ name: "title", ...title }, values)}
+${choices(form, language)}
 ${scheduleFields(values, language)}
+${switches(form, language)}
+${limitFields(form, language)}${browserFields(form, language)}
 ${form.isAdministrator ? proxyFields(values, language) : undefined}
 <div class="crawl-actions"><button class="minor" name="preview" value="on">${create.preview}</button><button>${t.submit}</button></div>
 <p class="hint">${t.submitHint}</p></form>`;
@@ -90,8 +88,8 @@ function effects({ id, isOver, isPaused }: CrawlStatus, language: Language): Htm
 <ul>${t[state].map((effect) => html`<li>${effect}</li>`)}</ul><p><a href="${crawlPath(id)}">${t.back}</a></p></section>`;
 }
 
-function commonFields(form: CrawlForm, language: Language): Html {
-  const { values, isAdministrator, edited } = form;
+function choices(form: CrawlForm, language: Language): Html {
+  const { values, edited } = form;
   // A deleted choice stays selected. Otherwise saving would silently choose another collection, or no login.
   const collections = [...new Set([...form.collections, edited?.collection ?? []].flat())];
   const sessions = [...new Set([...form.sessions, edited?.settings.session ?? []].flat())];
@@ -104,11 +102,43 @@ ${selectField(
   collections.map((name) => [name, shownName(name)]),
   values,
 )}
-${sessions.length === 0 ? undefined : selectField(session, [["", none], ...named(sessions)], values)}
+${sessions.length === 0 ? undefined : selectField(session, [["", none], ...named(sessions)], values)}`;
+}
+
+function switches({ values, isAdministrator }: CrawlForm, language: Language): Html {
+  const t = CRAWL_TEXTS[language].form;
+  return html`${checkboxField({ name: "browser", label: t.browser }, values)}
 ${checkboxField({ name: "linkedPages", label: t.linkedPages }, values)}
-${checkboxField({ name: "browser", label: t.browser }, values)}
-${checkboxField({ name: "skipControls", label: t.skipControls }, values)}
 ${isAdministrator ? checkboxField({ name: "private", label: t.private }, values) : undefined}`;
+}
+
+/** Folded fields open if one of them is set, so that no choice and no mistake is hidden. */
+function hasChosen(values: FormValues, names: readonly string[]): boolean {
+  const defaults: FormValues = FORM_LIMITS;
+  return names.some((name) => String(values[name] ?? "") !== String(defaults[name] ?? ""));
+}
+
+function limitFields({ values, isAdministrator }: CrawlForm, language: Language): Html {
+  const t = CRAWL_TEXTS[language].form;
+  const limit = (name: keyof typeof FORM_LIMITS, least: number) =>
+    inputField(
+      { name, label: t[name], attributes: html`type="number" required min="${least}" step="${least || "any"}"` },
+      values,
+    );
+  const fields = html`${limit("pages", 1)}${limit("gigabytes", 0)}${limit("hours", 0)}
+${inputField({ name: "depth", label: t.depth, hint: t.depthHint, attributes: html`type="number" min="0"` }, values)}
+${exclusionsField(values, language)}
+${isAdministrator ? linesField({ name: "ignoreRobots", label: t.ignoreRobots, hint: t.ignoreRobotsHint }, values) : undefined}`;
+  const isOpen = hasChosen(values, [...Object.keys(FORM_LIMITS), "depth", "exclude", "ignoreRobots"]);
+  return foldedFields(t.limitOptions, fields, isOpen);
+}
+
+function browserFields({ values, isAdministrator }: CrawlForm, language: Language): Html {
+  const t = CRAWL_TEXTS[language].form;
+  const fields = html`${checkboxField({ name: "skipControls", label: t.skipControls }, values)}
+${linesField({ name: "readOnlyPosts", label: t.readOnlyPosts, hint: t.readOnlyPostsHint }, values)}
+${isAdministrator ? linesField({ name: "steps", label: t.steps, hint: t.stepsHint }, values) : undefined}`;
+  return foldedFields(t.browserOptions, fields, hasChosen(values, ["skipControls", "readOnlyPosts", "steps"]));
 }
 
 function listSection({ urls, skipped, problems }: UrlList, hasLogin: boolean, language: Language): Html {

@@ -5,13 +5,11 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
-import Type, { type Static, type TObject } from "typebox";
+import Type, { type Static } from "typebox";
 import { hasRole } from "../../archive/caller.ts";
 import type { CrawlInput, CrawlRequest, CrawlSettings, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../collect/crawl/errors.ts";
-import { readSteps, stepLines } from "../../collect/crawl/step-lines.ts";
 import { splitCredentials } from "../../contract/seed-credentials.ts";
-import { DEFAULT_CRAWL_LIMITS } from "../../contract/settings/crawls.ts";
 import { AS_SEEDS, asWritten, readUrlList, skippedText, type UrlList } from "../../platform/url-lists/url-list.ts";
 import { originOf } from "../../web/links.ts";
 import { archivedUrl } from "../../web/requests/archived-url.ts";
@@ -25,44 +23,30 @@ import { sendPage } from "../../web/responses/send-page.ts";
 import type { FormValues } from "../../web/ui/form-controls.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { call } from "../calls.ts";
-import { scheduleValues } from "./forms.ts";
+import { CRAWL_FORM_NAMES, crawlFormValues, readCrawlForm } from "./form-values.ts";
+import { FORM_LIMITS } from "./forms.ts";
 import { type CrawlForm, newCrawlPage, type ScopePreview, savePage } from "./new-crawl-page.ts";
-import { CRAWLING, type CrawlPagesOptions, crawlRefusal, linesOf, ScheduleFields, scheduleOf } from "./options.ts";
+import { CRAWLING, type CrawlPagesOptions, crawlRefusal, ScheduleFields } from "./options.ts";
 import { crawlPath } from "./pages.ts";
-import { changeableCrawl, HIGHEST, LOGIN_ROLE, requireRoleFor } from "./permissions.ts";
+import { authorizedRequest, changeableCrawl, LOGIN_ROLE } from "./permissions.ts";
 
 const SAVE_PATH = "/save/";
 const NEW_PATH = "/crawls/new";
 const EDIT_PATH = "/crawls/edit";
 const WRITING = contributorIn("body.collection");
-const DEFAULTS = { pages: DEFAULT_CRAWL_LIMITS.pages, gigabytes: 10, hours: DEFAULT_CRAWL_LIMITS.seconds / 3_600 };
 
 const Address = Type.Object({ url: Type.String({ default: "" }) });
 const OfCrawl = Type.Object({ id: Type.String({ maxLength: 63 }) });
 const CommonFields = {
+  ...Object.fromEntries(CRAWL_FORM_NAMES.map((name) => [name, Type.Optional(Type.String())])),
   scope: Type.Enum(["Page", "Prefix", "Host", "Domain"]),
   collection: CollectionName,
-  /** Empty: none. */
-  session: Type.String({ default: "" }),
-  /** Checkboxes. */
-  linkedPages: Type.Optional(Type.String()),
-  browser: Type.Optional(Type.String()),
-  skipControls: Type.Optional(Type.String()),
-  private: Type.Optional(Type.String()),
 };
 const Save = Type.Object({ ...CommonFields, url: Type.String({ minLength: 1, maxLength: 2048 }) });
 const NewCrawl = Type.Object({
   ...CommonFields,
   ...ScheduleFields,
   seeds: Type.String(),
-  exclude: Type.String({ default: "" }),
-  readOnlyPosts: Type.String({ default: "" }),
-  steps: Type.String({ default: "" }),
-  /** Empty: no limit. */
-  depth: Type.String({ pattern: "^\\d{0,6}$", default: "" }),
-  pages: Type.Integer({ minimum: 1, maximum: HIGHEST.pages, default: DEFAULTS.pages }),
-  gigabytes: Type.Number({ minimum: 0.001, maximum: HIGHEST.bytes / 1e9, default: DEFAULTS.gigabytes }),
-  hours: Type.Number({ minimum: 0.01, maximum: HIGHEST.seconds / 3_600, default: DEFAULTS.hours }),
   /** Empty: the proxy of the node. */
   proxy: Type.String({ maxLength: 2048, default: "" }),
   proxyUsername: Type.String({ maxLength: 256, default: "" }),
@@ -126,17 +110,21 @@ export const newCrawlRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asyn
     edited?: CrawlStatus,
   ) => {
     const { body } = request;
-    // A preview fetches pages too, so it needs the same role as the crawl.
-    requireRoleFor({ ...requestOf(body, []), proxy: proxyOf(body) }, callerOf(request));
     const list = readUrlList(body.seeds, AS_SEEDS);
     try {
       checkList(list, body.preview !== undefined || body.skip !== undefined);
-      const wanted = fullRequestOf(body, list);
+      const wanted = {
+        ...requestOf({ ...FORM_LIMITS, ...body }, list.urls.map(asWritten), list.urls),
+        credentials: list.credentials,
+        proxy: proxyOf(body),
+      };
       if (body.preview === undefined) {
         const { id } = await save(request, wanted, edited);
         return await reply.redirect(crawlPath(id), 303);
       }
-      const seeds = await crawls.preview(wanted, requestSignal(request), edited?.id);
+      // A preview fetches pages too, so it needs the same rights as the crawl.
+      const allowed = authorizedRequest(options, wanted, callerOf(request));
+      const seeds = await crawls.preview(allowed, requestSignal(request), edited?.id);
       return await show(request, reply, renderNew(edited, list, { seeds, total: list.urls.length }), body);
     } catch (error) {
       return refuse(request, reply, renderNew(edited, list), error);
@@ -155,8 +143,8 @@ export const newCrawlRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asyn
   app.post("/save", formRoute(WRITING, { body: Save }), async (request, reply) => {
     const split = splitCredentials(request.body.url.trim());
     const credentials = split && { [split.origin]: split.userInfo };
-    const wanted = { ...requestOf(request.body, [split?.url ?? request.body.url.trim()]), credentials };
     try {
+      const wanted = { ...requestOf(request.body, [split?.url ?? request.body.url.trim()]), credentials };
       const { id } = await save(request, wanted);
       return await reply.redirect(crawlPath(id, { open: "copy" }), 303);
     } catch (error) {
@@ -165,7 +153,7 @@ export const newCrawlRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asyn
   });
 
   app.get(NEW_PATH, pageRoute(CRAWLING), async (request, reply) =>
-    show(request, reply, renderNew(), { ...DEFAULTS, scope: "Prefix" }),
+    show(request, reply, renderNew(), { ...FORM_LIMITS, scope: "Prefix" }),
   );
   app.post(NEW_PATH, formRoute(WRITING, { body: NewCrawl }), async (request, reply) => submit(request, reply));
 
@@ -179,27 +167,14 @@ export const newCrawlRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asyn
 };
 
 function valuesOf(settings: CrawlSettings): FormValues {
-  const { seeds, scope, collection, session, browser, networks, exclude = [], depth, limits } = settings;
+  const { seeds, collection } = settings;
   return {
+    ...crawlFormValues({ networks: "private", ...settings }),
     // Without quotes, punctuation at the end of a URL would be read as part of a sentence.
     seeds: seeds.map((seed) => (/[\w/]$/.test(seed) ? seed : `"${seed}"`)).join("\n"),
-    scope,
     collection,
-    session,
-    linkedPages: settings.linkedPages === true ? "on" : undefined,
-    browser: browser === true ? "on" : undefined,
-    skipControls: settings.interact === false ? "on" : undefined,
-    private: networks === "public" ? undefined : "on",
-    exclude: exclude.join("\n"),
-    readOnlyPosts: settings.readOnlyPosts?.join("\n"),
-    steps: stepLines(settings.steps ?? []).join("\n"),
-    depth,
-    pages: limits.pages,
-    gigabytes: limits.bytes / 1e9,
-    hours: limits.seconds / 3_600,
     proxy: settings.proxy?.url,
     proxyUsername: settings.proxy?.username,
-    ...scheduleValues(settings),
   };
 }
 
@@ -215,39 +190,19 @@ function checkList({ urls, skipped, problems }: UrlList, maySkip: boolean): void
   throw new CrawlError("SETTING_INVALID", { reason });
 }
 
-function requestOf(form: Static<TObject<typeof CommonFields>>, urls: readonly string[]): FormRequest {
-  const [seed = "", ...moreSeeds] = urls;
-  return {
-    seed,
-    moreSeeds,
-    scope: form.scope,
-    collection: form.collection,
-    linkedPages: form.linkedPages !== undefined,
-    browser: form.browser !== undefined,
-    interact: form.skipControls === undefined,
-    session: form.session === "" ? undefined : form.session,
-    // A domain's owner controls what it resolves to.
-    networks: form.private === undefined ? "public" : "private",
-  };
+/** @throws {CrawlError} `SETTING_INVALID` */
+function requestOf(
+  form: FormValues & { readonly collection: string },
+  [seed = "", ...moreSeeds]: readonly string[],
+  urls: UrlList["urls"] = [],
+): FormRequest {
+  const options = readCrawlForm(form, (reason) => new CrawlError("SETTING_INVALID", { reason }), urls);
+  // An edit keeps the title and the steps unless it names them.
+  return { seed, moreSeeds, collection: form.collection, title: "", steps: [], ...options };
 }
 
 function proxyOf({ proxy, proxyUsername, proxyPassword }: Static<typeof NewCrawl>): CrawlRequest["proxy"] {
   // Credentials without a URL are refused, not ignored.
   if (`${proxy}${proxyUsername}${proxyPassword}`.trim() === "") return undefined;
   return { url: proxy, username: proxyUsername.trim(), password: proxyPassword };
-}
-
-function fullRequestOf(form: Static<typeof NewCrawl>, { urls, credentials }: UrlList): FormRequest {
-  const { exclude, depth, pages, gigabytes, hours } = form;
-  return {
-    ...requestOf(form, urls.map(asWritten)),
-    credentials,
-    exclude: linesOf(exclude),
-    readOnlyPosts: linesOf(form.readOnlyPosts),
-    steps: readSteps(form.steps.split("\n"), urls),
-    depth: depth === "" ? undefined : Number(depth),
-    ...scheduleOf(form),
-    proxy: proxyOf(form),
-    limits: { pages, bytes: Math.round(gigabytes * 1e9), seconds: Math.round(hours * 3_600) },
-  };
 }

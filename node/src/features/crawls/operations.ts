@@ -93,10 +93,13 @@ function edited(needs: CrawlNeeds, before: CrawlStatus, wanted: CrawlRequest, ca
 }
 
 /** Uses the stored definition, whose URLs have no passwords. */
-function defined(action: ChangeAction, { collection, seeds, proxy, steps }: CrawlSettings): ChangeDetails {
+function defined(
+  action: ChangeAction,
+  { collection, seeds, proxy, steps, ignoreRobots }: CrawlSettings,
+): ChangeDetails {
   const [first = "", ...more] = seeds;
   const urls = more.length === 0 ? first : `${first} (+${more.length})`;
-  const parts = [urls, proxy && `proxy ${proxy.url}`, steps && "with steps"];
+  const parts = [urls, proxy && `proxy ${proxy.url}`, steps && "with steps", ignoreRobots && "ignoring robots.txt"];
   return { action, collection, subject: parts.filter(Boolean).join(", ") };
 }
 
@@ -179,7 +182,7 @@ export const CRAWL_OPERATIONS = {
     ...WITH_STATUS,
     summary: "Replace the settings of a crawl",
     description:
-      "Absent fields get their defaults, except `collection`, `credentials`, `steps`, `hostLimits`, `delayMs` and `perHost`, " +
+      "Absent fields get their defaults, except `title`, `collection`, `credentials`, `steps`, `hostLimits`, `delayMs` and `perHost`, " +
       "which stay. Other seeds or another scope start a new run.",
     input: Type.Object({ id: CrawlId, ...CrawlRequestSchema.properties }),
     version,

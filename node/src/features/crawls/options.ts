@@ -1,15 +1,13 @@
 /** What the routes about crawls have in common: their options, the fields that several forms send, and refusals. */
 
 import type { FastifyRequest } from "fastify";
-import Type, { type Static, type TObject } from "typebox";
+import Type from "typebox";
 import { CrawlError } from "../../collect/crawl/errors.ts";
-import type { Scheduled } from "../../contract/time-zone.ts";
 import { OperationError } from "../../operations/errors.ts";
 import type { PerformServices } from "../../web/requests/perform.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import type { CampaignLists } from "../campaigns/listed.ts";
 import type { CollectionOwner } from "../collection-settings/pages.ts";
-import { SCHEDULES } from "./forms.ts";
 import type { CrawlNeeds } from "./operations.ts";
 import { OF_CONTRIBUTORS } from "./permissions.ts";
 
@@ -23,7 +21,9 @@ export const CRAWLING = { ...OF_CONTRIBUTORS, runsOn: "primary" } as const;
 
 /** @returns the reason, for showing a form again @throws other errors, and `bad-request` for a program */
 export function crawlRefusal(error: unknown, { formToken }: FastifyRequest): string {
-  const isRefusal = error instanceof CrawlError || (error instanceof OperationError && error.code === "BAD_PARAMETERS");
+  const isRefusal =
+    error instanceof CrawlError ||
+    (error instanceof OperationError && (error.code === "BAD_PARAMETERS" || error.code === "LOCAL_ONLY"));
   if (!isRefusal) throw error;
   if (formToken === "") throw new HttpProblem("bad-request", error.message);
   return error.message;
@@ -34,18 +34,6 @@ export const ScheduleFields = {
   cron: Type.Optional(Type.String({ maxLength: 128 })),
   timeZone: Type.Optional(Type.String({ maxLength: 64 })),
 };
-
-export function scheduleOf({
-  schedule = "none",
-  cron = "",
-  timeZone = "",
-}: Static<TObject<typeof ScheduleFields>>): Scheduled {
-  if (schedule === "none") return {};
-  return {
-    schedule: schedule === "custom" ? cron.trim() : SCHEDULES[schedule],
-    timeZone: timeZone.trim() || undefined,
-  };
-}
 
 /** The non-empty lines of a text area. */
 export function linesOf(text: string): readonly string[] {

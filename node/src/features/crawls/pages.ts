@@ -1,7 +1,7 @@
 /** The list of crawls. Pure. */
 
 import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
-import { beyondHostLimit, cutOffBy, retriedCount } from "../../contract/crawl-requests.ts";
+import { beyondHostLimit, crawlName, cutOffBy, retriedCount } from "../../contract/crawl-requests.ts";
 import { catalog } from "../../web/ui/catalog.ts";
 import { pageHeading } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
@@ -79,7 +79,7 @@ export function runningMark(crawl: CrawlStatus): Html | undefined {
 }
 
 export function crawlTitle(crawl: CrawlStatus, language: Language): string {
-  if (crawl.owner !== "user") return crawl.id;
+  if (crawl.settings.title || crawl.owner !== "user") return crawlName(crawl);
   const more = crawl.settings.seeds.length - 1;
   return more === 0 ? crawl.seed : `${crawl.seed} ${CRAWL_TEXTS[language].moreSeeds(more)}`;
 }

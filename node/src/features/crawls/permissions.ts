@@ -24,8 +24,12 @@ export const LOGIN_ROLE = "contributor";
 export const HIGHEST = { depth: 999_999, pages: 1e9, bytes: 1e15, seconds: 3.6e8 } as const;
 
 /** The role in the whole archive that running a crawl requires; `undefined`: the right to write to its collection is enough. */
-export function roleFor(crawl: Pick<CrawlRequest, "networks" | "session" | "proxy" | "steps">): Role | undefined {
-  const { networks, session, proxy, steps = [] } = crawl;
+export function roleFor(
+  crawl: Pick<CrawlRequest, "networks" | "session" | "proxy" | "steps" | "ignoreRobots">,
+): Role | undefined {
+  const { networks, session, proxy, steps = [], ignoreRobots = [] } = crawl;
+  // Overriding the wish of a site's owner is a decision of the institution.
+  if (ignoreRobots.length > 0) return "administrator";
   // Steps are exempt from the safety rules, so they can change a site.
   if (steps.length > 0) return "administrator";
   // Otherwise a contributor could read what is inside the archive's own network, or forge what a site has sent.

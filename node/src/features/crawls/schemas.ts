@@ -10,6 +10,7 @@ export const CrawlId = Type.String({ maxLength: 63, description: "Id of the craw
 /** All that a caller over HTTP gets of a definition, besides the proxy. Headers and steps can hold secrets. */
 export const SHOWN_SETTINGS = [
   "name",
+  "title",
   "collection",
   "seeds",
   "seedsFile",
@@ -23,6 +24,7 @@ export const SHOWN_SETTINGS = [
   "readOnlyPosts",
   "session",
   "exclude",
+  "ignoreRobots",
   "networks",
   "suspend",
   "limits",

@@ -40,13 +40,15 @@ ${crawl.owner === "user" ? editing(crawl) : definition(crawl.settings, owner, la
 function overview(settings: CrawlConfig, language: Language): Html {
   const { crawl: t, form: labels, scopes, moreSeeds } = CRAWL_TEXTS[language];
   const { seeds, scope, collection, depth, limits, browser, session } = settings;
-  const more = seeds.length > SHOWN_SEEDS ? moreSeeds(seeds.length - SHOWN_SEEDS) : undefined;
   const row = (label: string, value: Part) =>
     value === undefined ? undefined : html`<dt>${label}</dt><dd>${value}</dd>`;
   const withBrowser = settings.interact === false ? t.withoutControls : t.yes;
-  const urls = seeds.slice(0, SHOWN_SEEDS).map((seed) => html`<div>${seed}</div>`);
+  const shortList = (items: readonly string[]) => [
+    items.slice(0, SHOWN_SEEDS).map((item) => html`<div>${item}</div>`),
+    items.length > SHOWN_SEEDS ? moreSeeds(items.length - SHOWN_SEEDS) : undefined,
+  ];
   return html`<dl class="crawl-settings">${[
-    row(labels.seeds, seeds.length === 0 ? undefined : [urls, more]),
+    row(labels.seeds, seeds.length === 0 ? undefined : shortList(seeds)),
     row(labels.scope, scopes[scope]),
     row(labels.collection, html`<a href="${collectionPath(collection)}">${shownName(collection)}</a>`),
     row(labels.depth, depth),
@@ -61,6 +63,7 @@ function overview(settings: CrawlConfig, language: Language): Html {
       labels.steps,
       settings.steps?.flatMap((group) => group.do.map((step) => html`<div>${stepName(step)}</div>`)),
     ),
+    row(labels.ignoreRobots, settings.ignoreRobots?.length ? shortList(settings.ignoreRobots) : undefined),
     row(labels.session, session),
     row(labels.proxy, settings.proxy?.url),
   ]}</dl>`;

@@ -1,7 +1,9 @@
 /** Fetches single resources from live sites, one at a time per host, and obeys the safety rule and robots.txt. */
+
 import { setTimeout as delay } from "node:timers/promises";
 import { storageErrorOf } from "../../../archive/storage/errors.ts";
 import { fieldOf } from "../../../contract/header-field.ts";
+import { hostMatcher } from "../../../contract/host-matcher.ts";
 import { PeerError } from "../../../platform/outgoing/errors.ts";
 import { configuredSites } from "../../../platform/outgoing/web-client.ts";
 import { mayRequest, UNSAFE_REQUEST, type UrlCause } from "../../safety/request-rule.ts";
@@ -9,7 +11,7 @@ import { decodedBody, isHtml, redirection } from "../links/page-links.ts";
 import type { FetchedPage } from "./fetched-page.ts";
 import { type FetcherParts, PageFetcher } from "./page-fetcher.ts";
 import { crawlHeaders } from "./request-headers.ts";
-import { MAX_ROBOTS_BYTES, type RobotsText, SiteRules } from "./robots.ts";
+import { MAX_ROBOTS_BYTES, ROBOT_NAME, type RobotsText, SiteRules } from "./robots.ts";
 
 const MAX_HOSTS = 8;
 const MAX_RESOURCE_BYTES = 256 * 1024 ** 2;
@@ -21,6 +23,7 @@ export interface LiveSitesParts
   extends Pick<FetcherParts, "folder" | "room" | "nowMs" | "leftBytes" | "networks" | "proxy"> {
   /** The page that the resources belong to. A user specified its site. */
   readonly page: string;
+  readonly ignoreRobots?: readonly string[] | undefined;
 }
 
 /** Receives the result for one URL: its response, or a human-readable reason why there is none. */
@@ -38,7 +41,7 @@ export class LiveSites {
   readonly #fetcher: PageFetcher;
   readonly #rules: SiteRules;
 
-  constructor({ page, ...parts }: LiveSitesParts) {
+  constructor({ page, ignoreRobots = [], ...parts }: LiveSitesParts) {
     const named = configuredSites(new URL(page));
     this.#folder = parts.folder;
     this.#fetcher = new PageFetcher({
@@ -46,7 +49,10 @@ export class LiveSites {
       isNamed: (site) => named.includes(site),
       headersFor: crawlHeaders({}, []),
     });
-    this.#rules = new SiteRules((url) => this.#robots(url, AbortSignal.timeout(60_000)), parts.nowMs);
+    this.#rules = new SiteRules((url) => this.#robots(url, AbortSignal.timeout(60_000)), parts.nowMs, {
+      name: ROBOT_NAME,
+      isIgnored: hostMatcher(ignoreRobots),
+    });
   }
 
   /** @throws {StorageError}; what `settle` throws; the signal's reason */

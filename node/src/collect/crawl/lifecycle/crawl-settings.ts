@@ -2,6 +2,7 @@
 
 import { randomBytes } from "node:crypto";
 import { isSinglePage, REQUEST_LIMITS } from "../../../contract/crawl-requests.ts";
+import { withCrawlFields } from "../../../contract/settings/crawl-fields.ts";
 import {
   type CrawlConfig,
   DEFAULT_CRAWL_LIMITS,
@@ -41,6 +42,7 @@ export function settingsOf(
   }
   const settings: CrawlSettings = {
     name,
+    ...normalised(request),
     collection,
     seeds,
     scope,
@@ -61,6 +63,13 @@ export function settingsOf(
   return withSchedule(withExclusions(settings, request.exclude ?? []), request, nowMs);
 }
 
+/** The API takes these values in the same spellings as a form. */
+function normalised({ title, ignoreRobots }: CrawlRequest): Pick<CrawlConfig, "title" | "ignoreRobots"> {
+  const options = withCrawlFields({}, { title, ignoreRobots });
+  if ("problem" in options) throw invalid(`${options.field}: ${options.problem}`);
+  return options;
+}
+
 function postsOf({ readOnlyPosts = [] }: CrawlRequest): Pick<CrawlConfig, "readOnlyPosts"> {
   const found = postsProblem({ readOnlyPosts });
   if (found !== undefined) throw invalid(`an address for POST requests is invalid: ${found.problem}`);
@@ -76,31 +85,36 @@ function stepsOf({ steps = [], browser }: CrawlRequest): Pick<CrawlConfig, "step
   return { steps: steps.map((group) => ({ url: new URL(group.url).href, do: [...group.do] })) };
 }
 
-/** An edit keeps the settings for which the form has no fields, and the steps, which the API does not return. */
+/** An edit keeps the title, the settings for which the form has no fields, and the steps, which the API does not return. */
 export function withKeptLimits(request: CrawlRequest, before: CrawlSettings): CrawlRequest {
   const defaults = isSinglePage(before) ? LIKE_A_BROWSER : DEFAULT_POLITENESS;
   const chosen = (name: keyof typeof defaults) => (before[name] === defaults[name] ? undefined : before[name]);
-  const { hostLimits, steps } = before;
-  return { hostLimits, steps, delayMs: chosen("delayMs"), perHost: chosen("perHost"), ...request };
+  const { title, hostLimits, steps } = before;
+  return { title, hostLimits, steps, delayMs: chosen("delayMs"), perHost: chosen("perHost"), ...request };
 }
 
 /** @throws {CrawlError} `SETTING_INVALID` */
 export function withExclusions(settings: CrawlSettings, patterns: readonly string[]): CrawlSettings {
   const exclude = [...new Set(patterns)];
-  const { patterns: maxPatterns, patternChars, bytes } = REQUEST_LIMITS;
+  const { patterns: maxPatterns, patternChars } = REQUEST_LIMITS;
   if (exclude.length > maxPatterns || exclude.some(({ length }) => length === 0 || length > patternChars)) {
     throw invalid(`enter at most ${maxPatterns} patterns of 1 to ${patternChars} characters`);
   }
-  if (Buffer.byteLength(JSON.stringify([settings.seeds, exclude, ...(settings.steps ?? [])])) > bytes) {
-    throw invalid(
-      `URLs${settings.steps ? ", steps" : ""} and patterns exceed ${bytes / 1024} KiB: split the crawl, or use seedsFile in the configuration`,
-    );
-  }
+  checkSize({ ...settings, exclude });
   for (const pattern of exclude) {
     const problem = settings.exclude?.includes(pattern) === true ? undefined : patternProblem(pattern);
     if (problem !== undefined) throw invalid(problem);
   }
   return { ...settings, exclude };
+}
+
+function checkSize({ seeds, exclude, steps, ignoreRobots }: CrawlSettings): void {
+  const { bytes } = REQUEST_LIMITS;
+  if (Buffer.byteLength(JSON.stringify([seeds, exclude, ...(steps ?? []), ...(ignoreRobots ?? [])])) <= bytes) return;
+  const parts = ["URLs", steps && "steps", ignoreRobots && "hosts"].filter(Boolean).join(", ");
+  throw invalid(
+    `${parts} and patterns exceed ${bytes / 1024} KiB: split the crawl, or use seedsFile in the configuration`,
+  );
 }
 
 /** @throws {CrawlError} `SETTING_INVALID` */

@@ -70,6 +70,7 @@ async function previewSeed(
     nowMs: () => Date.now(),
     leftBytes: () => LIMITS.bytes,
     networks: settings.networks,
+    ignoreRobots: settings.ignoreRobots,
     proxy: ownProxyOf(settings),
   });
   try {

@@ -1518,6 +1518,12 @@ export interface Texts {
       readonly url: string;
       readonly seeds: string;
       readonly seedsHint: (most: number) => string;
+      readonly title: string;
+      readonly titleHint: string;
+      readonly limitOptions: string;
+      readonly browserOptions: string;
+      readonly ignoreRobots: string;
+      readonly ignoreRobotsHint: string;
       readonly scope: string;
       readonly collection: string;
       readonly session: string;

@@ -38,7 +38,7 @@ export function ownerEntry({ spec }: Crawl, placement: Placement, owner: Member)
     ...requestsOf({ ...spec, proxy: owner.proxy }),
     ...(spec.suspend === true && { suspend: true }),
   };
-  if (placement.kind !== "campaign") return crawl;
+  if (placement.kind !== "campaign") return { ...crawl, ...given("title", spec.title) };
   return {
     ...crawl,
     limits: { ...DEFAULT_CAMPAIGN_LIMITS.limits, ...explicitLimits(spec) },

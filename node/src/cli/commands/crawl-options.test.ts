@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { limitsOf } from "./crawl-limits.ts";
+import { crawlOptionsOf } from "./crawl-options.ts";
 
 test.each([
   [{}, {}],
@@ -13,7 +13,7 @@ test.each([
     { depth: 0, delayMs: 0, perHost: 16 },
   ],
 ])("%j", (input, limits) => {
-  expect(limitsOf(input)).toEqual(limits);
+  expect(crawlOptionsOf(input)).toEqual(limits);
 });
 
 test.each([
@@ -24,5 +24,5 @@ test.each([
   [{ perHost: "17" }, "--per-host"],
   [{ depth: "-1" }, "--depth"],
 ])("%j is refused", (input, message) => {
-  expect(() => limitsOf(input)).toThrow(message);
+  expect(() => crawlOptionsOf(input)).toThrow(message);
 });

@@ -1,16 +1,13 @@
 /** The steps of a crawl as lines of text, for the form and the command line. Pure. */
-import type { CrawlSteps, PageStep } from "../../contract/settings/crawls.ts";
-import { stepName } from "../../contract/step-texts.ts";
-import { CrawlError } from "./errors.ts";
+import { stepName } from "../step-texts.ts";
+import type { CrawlSteps, PageStep } from "./crawls.ts";
+import { Refused } from "./typed-text.ts";
 
-const invalid = (reason: string) => new CrawlError("SETTING_INVALID", { reason });
 const FORMS = 'write on URL, click SELECTOR, type "TEXT" into SELECTOR, or wait SELECTOR';
 
-/**
- * @param seeds - steps before the first `on` apply to the only seed
- * @throws {CrawlError} `SETTING_INVALID`
- */
-export function readSteps(lines: readonly string[], seeds: readonly { readonly url: string }[]): CrawlSteps {
+/** @param seeds - steps before the first `on` apply to the only seed */
+export function readSteps(lines: readonly string[], seeds: readonly { readonly url: string }[]): CrawlSteps | Refused {
+  const onlySeed = onlyOf(seeds);
   const groups: CrawlSteps = [];
   for (const [index, line] of lines.map((one) => one.trim()).entries()) {
     if (line === "") continue;
@@ -18,17 +15,18 @@ export function readSteps(lines: readonly string[], seeds: readonly { readonly u
     const step = stepIn(line);
     const group = groups.at(-1);
     if (url !== undefined) groups.push({ url, do: [] });
-    else if (step === undefined) throw invalid(`line ${index + 1} of the steps is not understood: ${FORMS}`);
+    else if (step === undefined) return new Refused(`line ${index + 1} of the steps is not understood: ${FORMS}`);
     else if (group !== undefined) group.do.push(step);
-    else groups.push({ url: onlySeed(seeds), do: [step] });
+    else if (onlySeed !== undefined) groups.push({ url: onlySeed.url, do: [step] });
+    else return new Refused('with several start URLs, begin the steps with a line "on URL"');
   }
-  if (groups.some((group) => group.do.length === 0)) throw invalid('add a step after each line "on URL"');
-  return groups;
+  return unlessIncomplete(groups);
 }
 
-function onlySeed([seed, ...more]: readonly { readonly url: string }[]): string {
-  if (seed !== undefined && more.length === 0) return seed.url;
-  throw invalid('with several start URLs, begin the steps with a line "on URL"');
+const onlyOf = <T>(items: readonly T[]): T | undefined => (items.length === 1 ? items[0] : undefined);
+
+function unlessIncomplete(groups: CrawlSteps): CrawlSteps | Refused {
+  return groups.some((group) => group.do.length === 0) ? new Refused('add a step after each line "on URL"') : groups;
 }
 
 function stepIn(line: string): PageStep | undefined {

@@ -13,9 +13,9 @@ test("steps survive being written as lines", () => {
 
 test("steps without a prefix apply to the only seed", () => {
   expect(readSteps(["", " Click #a\r"], [SEED])).toEqual([{ ...SEED, do: [{ click: "#a" }] }]);
-  expect(() => readSteps(["click #a"], [SEED, SEED])).toThrow("several start URLs");
+  expect(readSteps(["click #a"], [SEED, SEED])).toEqual({ problem: expect.stringContaining("several start URLs") });
 });
 
 test.each(["click", "press #a", "type ferns into #q", 'type "\\x" into #q', "on"])("%s is refused", (line) => {
-  expect(() => readSteps(["", line], [SEED])).toThrow("line 2 of the steps");
+  expect(readSteps(["", line], [SEED])).toEqual({ problem: expect.stringContaining("line 2 of the steps") });
 });

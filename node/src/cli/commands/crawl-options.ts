@@ -1,0 +1,26 @@
+/** Reads the options of the commands that crawl. Pure. */
+
+import {
+  type CrawlFields,
+  type CrawlOptions,
+  crawlOptionOf,
+  withCrawlFields,
+} from "../../contract/settings/crawl-fields.ts";
+import { badUsage } from "../../platform/config/errors.ts";
+
+/** @param present - the options that stay unless they are typed @throws {StartError} `BAD_USAGE` */
+export function crawlOptionsOf(
+  typed: CrawlFields,
+  present: CrawlOptions = {},
+  seeds: readonly { readonly url: string }[] = [],
+): CrawlOptions {
+  const options = withCrawlFields(present, typed, seeds);
+  if ("problem" in options) throw badUsage(`--${crawlOptionOf(options.field).name}: ${options.problem}`);
+  return options;
+}
+
+/** An empty value often comes from a shell variable that is not set. @throws {StartError} `BAD_USAGE` */
+export function requireValues(typed: CrawlFields, fields: readonly (keyof CrawlFields)[]): void {
+  const empty = fields.find((field) => typed[field] === "");
+  if (empty !== undefined) throw badUsage(`--${crawlOptionOf(empty).name}: expected a value`);
+}

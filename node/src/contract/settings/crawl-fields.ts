@@ -1,0 +1,174 @@
+/** The options of a crawl as people type them: in commands, in the kubectl plugin and in forms. Pure. */
+
+import { durationText, parseDurationMs } from "../duration-input.ts";
+import { hostPatternOf } from "../host-matcher.ts";
+import { parseBytes, sizeText } from "../size-input.ts";
+import { CRAWL_TITLE_CHARS, type CrawlConfig } from "./crawls.ts";
+import { readSteps, stepLines } from "./step-lines.ts";
+import { itemsOf, Refused, withoutAbsent } from "./typed-text.ts";
+
+type Member =
+  | ("title" | "scope" | "linkedPages" | "depth" | "exclude" | "schedule" | "timeZone" | "session")
+  | ("browser" | "interact" | "readOnlyPosts" | "steps" | "delayMs" | "perHost" | "ignoreRobots" | "networks");
+type Limits = Partial<CrawlConfig["limits"]>;
+
+/** An absent member has its default, which depends on what is crawled and by whom. */
+export type CrawlOptions = Partial<Pick<CrawlConfig, Member | "hostLimits">> & { limits?: Limits };
+
+type Seeds = readonly { readonly url: string }[];
+
+interface Kind {
+  /** In a command, a flag has no value, and a list is a repeated option. */
+  readonly shape: "flag" | "value" | "list";
+  /** @param texts - the items of a list, or else one text */
+  readonly parse: (texts: readonly string[], seeds: Seeds) => unknown;
+  readonly format: (value: never) => string;
+}
+
+interface Field extends Kind {
+  /** Where the value is in the options. */
+  readonly path: readonly [Member] | readonly ["limits" | "hostLimits", keyof Limits];
+}
+
+function single<T>(parse: (text: string) => T | undefined, expected: string, format: (value: T) => string): Kind {
+  return { shape: "value", parse: ([text = ""]) => parse(text) ?? new Refused(`expected ${expected}`), format };
+}
+
+function amount(
+  parse: (text: string) => number | undefined,
+  [least, most = Number.MAX_SAFE_INTEGER]: readonly [number, number?],
+  expected: string,
+  format: (value: number) => string = String,
+): Kind {
+  const inRange = (value = Number.NaN) => (value >= least && value <= most ? value : undefined);
+  return single((text) => inRange(parse(text)), expected, format);
+}
+
+function flag<T>(on: T, off: T, isOn = (value: T): boolean => value === on): Kind {
+  const parse = (text: string) => {
+    if (/^(?:true|on|yes)$/i.test(text)) return on;
+    return /^(?:false|off|no)$/i.test(text) ? off : undefined;
+  };
+  return { ...single(parse, "true or false", (value) => String(isOn(value))), shape: "flag" };
+}
+
+/** `10000`, `10,000`, `10_000`, `10k`, `2M`. */
+function parseCount(text: string): number | undefined {
+  const [, digits, unit = ""] = /^(\d{1,15}|\d{1,3}(?:[,_]\d{3}){1,4}) ?([km]?)$/i.exec(text) ?? [];
+  if (digits === undefined) return undefined;
+  return Number(digits.replace(/\D/g, "")) * 1_000 ** ["", "k", "m"].indexOf(unit.toLowerCase());
+}
+
+const parseSeconds = (text: string): number => Math.ceil((parseDurationMs(text) ?? Number.NaN) / 1_000);
+
+const parseScope = (text: string): string | undefined =>
+  ["Page", "Prefix", "Host", "Domain"].find((scope) => scope.toLowerCase() === text.toLowerCase());
+
+const parseTitle = (text: string): string | undefined =>
+  text.length > CRAWL_TITLE_CHARS ? undefined : text.replace(/[\s\p{Cc}]+/gu, " ");
+
+function parseHosts(texts: readonly string[]): readonly string[] | Refused {
+  const hosts = new Set<string>();
+  for (const item of itemsOf(texts.join(" "), /[\s,;]/)) {
+    const host = hostPatternOf(item);
+    if (host === undefined) {
+      return new Refused(`"${item.slice(0, 100)}" is not a host; write example.org, *.example.org or *`);
+    }
+    hosts.add(host);
+  }
+  return [...hosts];
+}
+
+const TEXT: Kind = { shape: "value", parse: ([text]) => text, format: String };
+const LIST: Kind = {
+  shape: "list",
+  parse: (texts) => [...new Set(texts.filter((text) => text !== ""))],
+  format: (items: readonly string[]) => items.join("\n"),
+};
+const PAGES = amount(parseCount, [1], "a number of pages such as 500 or 20k");
+const SIZE = amount(parseBytes, [1], "a size such as 500MB or 2GiB", sizeText);
+const TIME = amount(parseSeconds, [1], "a time with a unit, such as 90s or 1h30m", (s) => durationText(s * 1_000));
+const DELAY = amount(parseDurationMs, [0], "a time with a unit, such as 500ms or 2s", durationText);
+const NETWORKS = flag<string | string[]>("private", "public", (value) => value !== "public" && value.length > 0);
+
+const FIELDS = {
+  title: { path: ["title"], ...single(parseTitle, `at most ${CRAWL_TITLE_CHARS} characters`, String) },
+  scope: { path: ["scope"], ...single(parseScope, "page, prefix, host or domain", String) },
+  linkedPages: { path: ["linkedPages"], ...flag(true, false) },
+  depth: { path: ["depth"], ...amount(parseCount, [0], "a number of links such as 3") },
+  exclude: { path: ["exclude"], ...LIST },
+  schedule: { path: ["schedule"], ...TEXT },
+  timeZone: { path: ["timeZone"], ...TEXT },
+  browser: { path: ["browser"], ...flag(true, false) },
+  skipControls: { path: ["interact"], ...flag(false, true) },
+  readOnlyPost: { path: ["readOnlyPosts"], ...LIST },
+  step: { path: ["steps"], shape: "list", parse: readSteps, format: (steps) => stepLines(steps).join("\n") },
+  maxPages: { path: ["limits", "pages"], ...PAGES },
+  maxSize: { path: ["limits", "bytes"], ...SIZE },
+  maxTime: { path: ["limits", "seconds"], ...TIME },
+  maxHostPages: { path: ["hostLimits", "pages"], ...PAGES },
+  maxHostSize: { path: ["hostLimits", "bytes"], ...SIZE },
+  delay: { path: ["delayMs"], ...DELAY },
+  perHost: { path: ["perHost"], ...amount(parseCount, [1, 16], "a number from 1 to 16") },
+  session: { path: ["session"], ...TEXT },
+  ignoreRobots: { path: ["ignoreRobots"], ...LIST, parse: parseHosts },
+  privateNetworks: { path: ["networks"], ...NETWORKS },
+} as const satisfies Record<string, Field>;
+
+export type CrawlField = keyof typeof FIELDS;
+export const CRAWL_FIELDS = Object.keys(FIELDS) as readonly CrawlField[];
+
+/**
+ * An empty text stands for the default, and the text of a list has one item per line. `false` and `[]` count as absent,
+ * because a command line yields them for options that were not given.
+ */
+export type CrawlFields = { readonly [F in CrawlField]?: string | boolean | readonly string[] | undefined };
+
+export interface InvalidCrawlField {
+  readonly field: CrawlField;
+  readonly problem: string;
+}
+
+/** The field as the option of a command, such as `max-pages`. */
+export function crawlOptionOf(field: CrawlField): { readonly name: string; readonly shape: Kind["shape"] } {
+  return { name: field.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`), shape: FIELDS[field].shape };
+}
+
+/** The texts of the options that are set. `withCrawlFields` reads them as the same values, except a list of networks. */
+export function crawlFieldsOf(options: CrawlOptions): { readonly [F in CrawlField]?: string } {
+  const texts = CRAWL_FIELDS.flatMap((field) => {
+    const { path, format }: Field = FIELDS[field];
+    const value = path.length === 1 ? options[path[0]] : (options[path[0]] as Limits | undefined)?.[path[1]];
+    return value === undefined ? [] : [[field, format(value as never)] as const];
+  });
+  return Object.fromEntries(texts);
+}
+
+/**
+ * Replaces the given fields, and keeps the others. The archive checks roles, patterns and schedules when it saves them.
+ *
+ * @param seeds - for steps that name no URL
+ */
+export function withCrawlFields(
+  options: CrawlOptions,
+  fields: CrawlFields,
+  seeds: Seeds = [],
+): CrawlOptions | InvalidCrawlField {
+  const members: Record<string, unknown> = { ...options };
+  for (const field of CRAWL_FIELDS) {
+    const { path, shape, parse }: Field = FIELDS[field];
+    const texts = textsOf(fields[field], shape);
+    if (texts.length === 0) continue;
+    const value = texts.every((text) => text === "") ? undefined : parse(texts, seeds);
+    if (value instanceof Refused) return { field, problem: value.problem };
+    const [member, limit] = path;
+    members[member] = limit === undefined ? value : withoutAbsent({ ...(members[member] as Limits), [limit]: value });
+  }
+  return withoutAbsent(members) ?? {};
+}
+
+function textsOf(typed: CrawlFields[CrawlField], shape: Kind["shape"]): readonly string[] {
+  if (typed === undefined || typed === false) return [];
+  if (typeof typed === "object") return typed;
+  return (shape === "list" ? String(typed).split(/\r\n?|\n/) : [String(typed)]).map((text) => text.trim());
+}

@@ -1,0 +1,19 @@
+/** The parts from which the readers of typed settings are built. Pure. */
+
+/** Why a text is refused, in English. */
+export class Refused {
+  readonly problem: string;
+  constructor(problem: string) {
+    this.problem = problem;
+  }
+}
+
+export const itemsOf = (text: string, separator: RegExp): string[] => [
+  ...new Set(text.split(separator).flatMap((item) => item.trim() || [])),
+];
+
+/** @returns `undefined` if no member is left */
+export function withoutAbsent(members: Readonly<Record<string, unknown>>): object | undefined {
+  const present = Object.entries(members).filter(([, value]) => value !== undefined);
+  return present.length === 0 ? undefined : Object.fromEntries(present);
+}
