@@ -17,6 +17,7 @@ import type { HiddenCollections } from "./collections/hidden-collections.ts";
 import type { MirrorStates } from "./collections/mirror-states.ts";
 import type { NameCheck } from "./collections/new-collection.ts";
 import type { LacksFiles } from "./collections/partial-mirrors.ts";
+import type { SiteHistories } from "./collections/site-histories.ts";
 import type { SiteRecords } from "./collections/site-records.ts";
 import type { EditService } from "./edits/edits.ts";
 import type { Tags } from "./edits/tags.ts";
@@ -316,6 +317,7 @@ export interface ArchiveServices extends CaptureServices {
   readonly hollowRevisits: HollowRevisitService;
   readonly fileIndex: FileIndexService;
   readonly siteRecords: SiteRecords;
+  readonly siteHistories: SiteHistories;
   /** Those of these collections that have files whose text is still to be indexed. */
   readonly pendingText: (collections: readonly string[], signal: AbortSignal) => Promise<readonly string[]>;
 }

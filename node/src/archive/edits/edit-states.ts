@@ -125,6 +125,12 @@ export const EDIT_STATES: readonly EditState[] = [
     contents: "private notes on sites, and how they are crawled",
   }),
   defineState({
+    kind: "site-history",
+    merge: latestWins,
+    liveRestore: "settings",
+    contents: "the last runs of each site, and what curators have accepted",
+  }),
+  defineState({
     kind: "appearance",
     merge: latestWins,
     liveRestore: "skipped",

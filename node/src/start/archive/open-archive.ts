@@ -17,6 +17,7 @@ import { polledSizes } from "../../archive/collections/collection-sizes.ts";
 import { HiddenCollections } from "../../archive/collections/hidden-collections.ts";
 import { createCollectionMetrics } from "../../archive/collections/metrics.ts";
 import { MirrorStates } from "../../archive/collections/mirror-states.ts";
+import { SiteHistories } from "../../archive/collections/site-histories.ts";
 import { TextPlan } from "../../archive/collections/text-plan.ts";
 import { undeclaredMessage, undeclaredOf } from "../../archive/collections/undeclared.ts";
 import { Edits } from "../../archive/edits/edits.ts";
@@ -238,6 +239,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     parts.registry,
     polledSizes({ settings, room, totals, nextChange: () => fileEvents.next, isOpen }),
   );
+  const siteHistories = new SiteHistories(edits, () => Date.now());
   const siteList = new SiteList({
     files: { sites: dataFiles(dataDir).sites, catalog: dataFiles(dataDir).catalog, locations: locationSettings },
     settings,
@@ -367,6 +369,7 @@ export function openArchive(parts: ArchiveParts): Archive {
       }),
       mirrorStates,
       tags,
+      siteHistories,
       siteList,
       pages,
       texts,

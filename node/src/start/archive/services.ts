@@ -88,6 +88,7 @@ export interface Engines extends FileEngines {
   readonly checksums: ChecksumThread;
   readonly edits: Edits;
   readonly tags: Tags;
+  readonly siteHistories: ArchiveServices["siteHistories"];
   readonly siteList: ArchiveServices["siteList"];
   readonly withdrawnPages: WithdrawnPages;
   readonly settings: Settings;
@@ -152,6 +153,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     mirrorStates: engines.mirrorStates,
     lacksFiles,
     tags: engines.tags,
+    siteHistories: engines.siteHistories,
     siteList: engines.siteList,
     siteRecords: new SiteRecords(engines.settings, () => new Date()),
     contents: blobContents(engines),

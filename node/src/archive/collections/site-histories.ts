@@ -1,0 +1,93 @@
+/** Keeps the history of each site in the journal, so that replicas and backups have it. A history outlives its record. */
+
+import { siteEntryKey } from "../../contract/settings/sites.ts";
+import type { Site } from "../../contract/site-address.ts";
+import { NO_HISTORY, type SiteHistory, SiteHistorySchema } from "../../contract/site-history.ts";
+import type { SiteRecord } from "../../contract/site-record.ts";
+import { type SiteStatus, siteStatusOf, trustedUntilMs } from "../../contract/site-status.ts";
+import { timestampOf } from "../../contract/timestamp.ts";
+import { lazyValidator } from "../../platform/lazy-validator.ts";
+import { Semaphore } from "../../platform/limits/semaphore.ts";
+import type { EditService } from "../edits/edits.ts";
+
+const KIND = "site-history";
+const isHistory = lazyValidator(SiteHistorySchema);
+
+export interface CollectedSite extends Site {
+  readonly collection: string;
+}
+
+const historyKey = ({ collection, host, path }: CollectedSite): string => siteEntryKey(collection, host, path);
+
+export class SiteHistories {
+  readonly #edits: Pick<EditService, "write">;
+  readonly #nowMs: () => number;
+  readonly #histories = new Map<string, SiteHistory>();
+  /** By collection. */
+  readonly #goodUntil = new Map<string, ReadonlyMap<string, string>>();
+  readonly #listeners: (() => void)[] = [];
+  readonly #writing = new Semaphore();
+
+  /** Must be created before the archive starts. */
+  constructor(edits: Pick<EditService, "cached" | "write">, nowMs: () => number) {
+    this.#edits = edits;
+    this.#nowMs = nowMs;
+    edits.cached(KIND).onChange((changed) => {
+      for (const { key, value } of changed) {
+        const before = this.#histories.get(key) ?? NO_HISTORY;
+        const history = isHistory(value) ? value : NO_HISTORY;
+        this.#histories.set(key, history);
+        if (trustedUntilMs(history) !== trustedUntilMs(before)) this.#goodUntil.delete(key.slice(0, key.indexOf("/")));
+      }
+      for (const listener of this.#listeners) listener();
+    });
+  }
+
+  of(site: CollectedSite): SiteHistory {
+    return this.#histories.get(historyKey(site)) ?? NO_HISTORY;
+  }
+
+  /** For the staff. */
+  statusOf(record: SiteRecord): SiteStatus {
+    return siteStatusOf(record, this.of(record), this.#nowMs());
+  }
+
+  /**
+   * For each site with captures in doubt, by address: the last timestamp from which its card may take a title and a
+   * picture. The same map until one changes.
+   */
+  readonly goodUntilIn = (collection: string): ReadonlyMap<string, string> => {
+    const known = this.#goodUntil.get(collection);
+    if (known !== undefined) return known;
+    const [times, prefix] = [new Map<string, string>(), `${collection}/`];
+    for (const [key, history] of this.#histories) {
+      const untilMs = key.startsWith(prefix) ? trustedUntilMs(history) : undefined;
+      if (untilMs !== undefined) times.set(key.slice(prefix.length), timestampOf(new Date(untilMs)));
+    }
+    this.#goodUntil.set(collection, times);
+    return times;
+  };
+
+  /** Also called on read replicas. */
+  onChange(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
+  /** Stores all changes in one write. @returns the sites for which `change` returned another history */
+  async update<S extends CollectedSite>(
+    sites: readonly S[],
+    change: (history: SiteHistory, site: S) => SiteHistory,
+    author = "",
+  ): Promise<readonly S[]> {
+    using _turn = await this.#writing.acquire();
+    const changed = sites
+      .map((site) => ({ site, history: change(this.of(site), site) }))
+      .filter(({ site, history }) => history !== this.of(site));
+    const edits = changed.map(({ site, history }) => {
+      const value = Object.fromEntries(Object.entries(history).filter(([, member]) => member !== undefined));
+      return { kind: KIND, key: historyKey(site), value, collection: site.collection, author };
+    });
+    if (edits.length > 0) await this.#edits.write(...edits);
+    return changed.map(({ site }) => site);
+  }
+}
