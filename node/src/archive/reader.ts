@@ -31,7 +31,7 @@ import type {
   RecordFile,
   SharedCaptureService,
 } from "./services/raw-capture-service.ts";
-import type { SiteQuery } from "./services/site-list.ts";
+import type { MatchingSite, SiteQuery } from "./services/site-list.ts";
 import { type Audience, localView, type View } from "./services/view.ts";
 import type { ChangeSelection, WatchedSearch } from "./services/watch-service.ts";
 
@@ -57,6 +57,8 @@ export interface Search extends FederatedRequest {
     signal: AbortSignal,
     change?: Partial<Pick<FederatedRequest, "q" | "sort" | "offset" | "limit" | "scope" | "snapshot" | "needsListing">>,
   ): Promise<FederatedResponse>;
+  /** The listed sites of this archive whose descriptions match. */
+  sites(limit: number, signal: AbortSignal): Promise<readonly MatchingSite[]>;
   export(content: ExportContent, signal: AbortSignal, currentCaller?: CurrentCaller): AsyncIterable<ExportBatch>;
   /** Every hit in this archive. @param needsAllWords - whether pages that lack a word are left out, however few remain */
   ownHits(needsAllWords: boolean, signal: AbortSignal): AsyncIterable<HitBatch>;
@@ -123,6 +125,7 @@ export class Reader {
           ...(partlyIndexed.length > 0 && { partlyIndexed: [...partlyIndexed] }),
         };
       },
+      sites: (limit, signal) => services.siteList.matching(collections.filter(isOffered), asked.q, limit, signal),
       export: (content, signal, caller) => services.exports.ofSearch(request, content, this.#originals(caller), signal),
       ownHits: (needsAllWords, signal) => services.exports.hitsOf(request, needsAllWords, signal),
       records: (hits, signal, caller) =>
@@ -139,8 +142,8 @@ export class Reader {
     return this.#sources.services.siteList.list(this.#readable(collection), query, signal);
   }
 
-  site(collection: string, host: string, signal: AbortSignal) {
-    return this.#sources.services.siteList.find(this.#readable(collection), host, signal);
+  site(collection: string, address: string, signal: AbortSignal) {
+    return this.#sources.services.siteList.find(this.#readable(collection), address, signal);
   }
 
   /** Those of these URLs of which the collection shows a capture. */

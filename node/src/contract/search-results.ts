@@ -3,3 +3,6 @@
 export const SORT_ORDERS = ["relevance", "newest", "oldest"] as const;
 
 export const MAX_PAGED_HITS = 1_000;
+
+/** The most sites that a search lists for their descriptions. */
+export const MAX_MATCHING_SITES = 30;

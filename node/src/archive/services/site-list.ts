@@ -1,8 +1,9 @@
 /**
- * The interface for listing the sites of a collection: the hosts of which it shows pages. Results describe only visible
- * captures, and are the same for everyone who may read the collection. Callers check that permission.
+ * The interface for listing the sites of a collection: the hosts and prefixes of which it shows pages. Apart from
+ * `usage`, results describe only visible captures, and are the same for everyone who may read the collection.
+ * Callers check that permission.
  */
-import Type from "typebox";
+import Type, { type Static } from "typebox";
 import type { ValueOf } from "../../contract/schema-fields.ts";
 import type { SiteOrder } from "../../contract/site-orders.ts";
 
@@ -16,16 +17,33 @@ export type SitePage = ValueOf<typeof Page>;
 
 export const ListedSiteSchema = Type.Object({
   host: Type.String({ description: "With the port, if its URLs have one" }),
+  path: Type.Optional(Type.String({ description: "The part of the host, such as `/club/`. Absent for a whole host" })),
   title: Type.String({ description: "The curator's, or that of the front page. It can be empty" }),
   description: Type.String({ description: "The curator's. It can be empty" }),
+  creator: Type.Optional(Type.String({ description: "Who publishes the site" })),
+  subjects: Type.Optional(Type.Array(Type.String(), { description: "Its topics" })),
+  language: Type.Optional(Type.String({ description: "As the curator wrote it" })),
+  rights: Type.Optional(Type.String({ description: "A statement of rights, or a licence" })),
   featured: Type.Boolean({ description: "Whether curators feature it" }),
   front: Type.Object(Page.properties, { description: "The latest full capture of its front page" }),
+  frontState: Type.Optional(
+    Type.Enum(["kept", "doubtful"], {
+      description:
+        "Present if the latest captures may not show this site. `kept`: `front` is the last good capture. `doubtful`: no good capture is visible",
+    }),
+  ),
   first: time("Time of the first capture of a page"),
   last: time("Time of the last one"),
   pages: Type.Integer({ description: "Distinct URLs of HTML pages and PDF files" }),
   captures: Type.Integer({ description: "Successful captures of these pages" }),
 });
-export type ListedSite = ValueOf<typeof ListedSiteSchema>;
+export type ListedSite = Static<typeof ListedSiteSchema>;
+
+export const MatchingSiteSchema = Type.Object({
+  collection: Type.String({ description: "The collection that lists it" }),
+  ...ListedSiteSchema.properties,
+});
+export type MatchingSite = Static<typeof MatchingSiteSchema>;
 
 const captures = Type.Integer({ description: "Successful captures" });
 const title = Type.String({ description: "Empty if the page has none, or could not be read in time" });
@@ -44,7 +62,7 @@ export type SiteDetails = ValueOf<typeof SiteDetailsSchema>;
 export interface SiteQuery {
   /** Default: `featured`, which lists the other sites by their number of captures. */
   readonly sort?: SiteOrder | undefined;
-  /** Words that must all be in the host, title or description. */
+  /** Words that must all be in the address, title, creator, subjects or description. */
   readonly q?: string | undefined;
   readonly year?: number | undefined;
   readonly offset?: number | undefined;
@@ -72,10 +90,36 @@ export interface FrontPages {
   readonly pages: readonly SitePage[];
 }
 
+/** Inclusive, as 8 digits in UTC. A type, not an interface: it is passed as the parameters of statements. */
+export type Days = { readonly from: string; readonly to: string };
+
+export interface StoredAmount {
+  readonly captures: number;
+  readonly bytes: number;
+}
+
+export interface SiteUsage {
+  /** The sites that have a record, by address. A site is absent until it has been counted. */
+  readonly sites: ReadonlyMap<string, StoredAmount>;
+  /** All files of the collection. Only for a period. */
+  readonly total: StoredAmount | undefined;
+  readonly isUpdating: boolean;
+}
+
 /** Its methods throw `ThreadError` and `StorageError`. */
 export interface SiteListService {
   list(collection: string, query: SiteQuery, signal: AbortSignal): Promise<SiteListing>;
-  find(collection: string, host: string, signal: AbortSignal): Promise<FoundSite>;
+  /** @param address - a host, followed by the path of a prefix */
+  find(collection: string, address: string, signal: AbortSignal): Promise<FoundSite>;
+  /** The listed sites whose descriptions match a search, the best first. @throws {SearchError} */
+  matching(
+    collections: readonly string[],
+    q: string,
+    limit: number,
+    signal: AbortSignal,
+  ): Promise<readonly MatchingSite[]>;
+  /** For the staff: captures of any type, also hidden ones. @param days - on which their files arrived */
+  usage(collection: string, days: Days | undefined, signal: AbortSignal): Promise<SiteUsage>;
   /** For background work: the front pages of the first sites, once the list is up to date. */
   frontPages(collections: readonly string[], limit: number, signal: AbortSignal): Promise<readonly FrontPages[]>;
 }

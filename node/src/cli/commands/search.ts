@@ -2,6 +2,7 @@
 
 import type { FederatedResponse } from "../../archive/archive.ts";
 import { SORT_ORDERS } from "../../contract/search-results.ts";
+import { addressOfSite } from "../../contract/site-address.ts";
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import { archiveCommand } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
@@ -37,7 +38,10 @@ export const COMMANDS: Commands = {
         ...given({ from, to }),
         ...(collection.length > 0 && { collection: [...collection] }),
       });
-      return show(messageOf(response), hitTable(response), ...notesOf(response).map(printable));
+      const { sites } = response;
+      const described = (sites ?? []).map((site) => `site in ${site.collection}: ${addressOfSite(site)} ${site.title}`);
+      const notes = [...notesOf(response), ...described];
+      return show({ ...messageOf(response), sites }, hitTable(response), ...notes.map(printable));
     },
   }),
 };

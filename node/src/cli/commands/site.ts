@@ -16,7 +16,7 @@ export const COMMANDS: Commands = {
     options: {
       ...COLLECTION,
       "--sort ORDER": "`featured` (default), `title`, `captures`, `newest` or `oldest`.",
-      "--filter WORDS": "Only sites with these words in their host, title or description.",
+      "--filter WORDS": "Only sites with these words in their address, title, creator, subjects or description.",
       "--limit N": "At most this many, up to 1,000. Default: 100.",
       "--offset N": "Skip this many.",
     },
@@ -27,7 +27,7 @@ export const COMMANDS: Commands = {
       const listing = await call("site-list", { collection, sort, q: filter, ...page });
       const day = (time: string): string => time.replace(/^(\d{4})(\d\d)(\d\d).*/, "$1-$2-$3");
       const table = tableOf(listing.sites, {
-        HOST: ({ host }) => printable(host),
+        HOST: ({ host, path = "" }) => printable(host + path),
         CAPTURES: "captures",
         FIRST: ({ first }) => day(first),
         LAST: ({ last }) => day(last),

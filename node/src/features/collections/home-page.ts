@@ -14,6 +14,7 @@ import { ARCHIVE_NAME, pageOf, searchForm } from "../../web/ui/layout.ts";
 import { icon } from "../../web/ui/navigation.ts";
 import { CITE_PATH, collectionImagePath, collectionPath } from "../../web/ui/paths.ts";
 import { shownName } from "../../web/ui/slots.ts";
+import { sitePicture } from "../site-list/site-items.ts";
 import { thumbnail } from "../thumbnails/pages.ts";
 
 const TEXTS = catalog("home");
@@ -101,8 +102,8 @@ function cardFacts(totals: ShownCollection["totals"], preview: SiteListing | und
 /** The collection's image, else one or three thumbnails, else a placeholder. */
 function picture(collection: ShownCollection, previews: HomePage["previews"]): Html {
   const { name, description } = collection;
-  const pages = previews.get(name)?.sites.map(({ front }) => front) ?? [];
-  const shown = pages.slice(0, pages.length < 3 ? 1 : 3).map((page) => thumbnail({ ...page, collection: name }));
+  const sites = previews.get(name)?.sites ?? [];
+  const shown = sites.slice(0, sites.length < 3 ? 1 : 3).map((site) => sitePicture(name, site));
   return (
     collectionImage(collection) ?? (shown.length > 0 ? html`${shown}` : thumbnail({ url: description.title || name }))
   );

@@ -11,6 +11,7 @@ import { deadlineSignal } from "../../web/requests/request-signal.ts";
 import { SearchQuery, searchArchives, searchOf } from "../../web/requests/search-request.ts";
 import { ProblemReplies } from "../../web/responses/schemas.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
+import { matchingSites } from "./matching-sites.ts";
 import { withReading } from "./reading-notice.ts";
 import { SearchReply } from "./schemas.ts";
 
@@ -30,8 +31,8 @@ export const searchRoutes: FastifyPluginAsyncTypebox<SearchRoutesOptions> = asyn
     async (request) => {
       const search = searchOf(request.query, options.readerFor(options.callerOf(request)));
       const signal = deadlineSignal(request, options.deadlineMs);
-      const result = await searchArchives(search, signal);
-      return shape(withReading(result, search.q), options, request);
+      const [result, sites] = await Promise.all([searchArchives(search, signal), matchingSites(search, signal)]);
+      return { ...shape(withReading(result, search.q), options, request), ...sites };
     },
   );
 };

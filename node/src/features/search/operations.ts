@@ -3,6 +3,7 @@
 import Type from "typebox";
 import { SearchQuery, searchArchives, searchOf } from "../../web/requests/search-request.ts";
 import { operation } from "../declare.ts";
+import { matchingSites } from "./matching-sites.ts";
 import { withReading } from "./reading-notice.ts";
 import { SearchResultSchema } from "./schemas.ts";
 
@@ -13,7 +14,10 @@ export const SEARCH_OPERATIONS = {
     output: SearchResultSchema,
     role: "reader",
     in: "any-collection",
-    run: async ({ readerFor }, query, { caller, signal }) =>
-      withReading(await searchArchives(searchOf(query, readerFor(caller)), signal), query.q),
+    run: async ({ readerFor }, query, { caller, signal }) => {
+      const search = searchOf(query, readerFor(caller));
+      const [result, sites] = await Promise.all([searchArchives(search, signal), matchingSites(search, signal)]);
+      return { ...withReading(result, query.q), ...sites };
+    },
   }),
 };

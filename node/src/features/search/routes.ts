@@ -22,6 +22,7 @@ import { sendPage } from "../../web/responses/send-page.ts";
 import { rowLimitOf } from "../exports/row-limit.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
 import { taggedFiles } from "../tags/tagged-files.ts";
+import { matchingSites } from "./matching-sites.ts";
 import { HITS, type SearchPage, searchPage } from "./pages.ts";
 
 /** An empty field is not an error, and external links may have additional parameters. */
@@ -41,11 +42,12 @@ export const resultsRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
     const reader = options.readerFor(options.callerOf(request));
     const searchQuery = searchOf({ ...request.query, limit: HITS }, reader);
     const understood = understoodQuery(asked.q);
-    const [found, allYears, addresses, tagged] = await Promise.all([
+    const [found, allYears, addresses, tagged, sites] = await Promise.all([
       runSearch(searchQuery, signal),
       unfilteredYears(searchQuery, understood.text, signal),
       addressesOf(searchQuery, reader, signal),
       filesOf({ ...searchQuery, q: understood.text }, options.callerOf(request), options, signal),
+      matchingSites(searchQuery, signal),
     ]);
     const captured = await timesOf(found.answer, reader, options.nodeId(), signal);
     const shown = { ...found, refusal: addresses.length > 0 ? undefined : found.refusal };
@@ -58,6 +60,7 @@ export const resultsRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
       exportRows: rowLimitOf(options.callerOf(request)),
       addresses,
       ...tagged,
+      ...sites,
       captured,
       self: options.nodeId(),
       peerName: options.peerName,

@@ -2,6 +2,8 @@
 
 import Type from "typebox";
 import type { FacetName } from "../../archive/services/search-services.ts";
+import { MatchingSiteSchema } from "../../archive/services/site-list.ts";
+import { MAX_MATCHING_SITES } from "../../contract/search-results.ts";
 import { OMISSION_CODES } from "../../contract/text-omissions.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 
@@ -108,6 +110,11 @@ export const SearchReply = Type.Object({
     }),
   ),
   hits: Type.Array(Hit),
+  sites: Type.Optional(
+    Type.Array(MatchingSiteSchema, {
+      description: `With the first hits: up to ${MAX_MATCHING_SITES} sites of this archive whose descriptions match`,
+    }),
+  ),
   facets: Type.Object(
     {
       host: Facets,

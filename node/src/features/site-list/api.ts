@@ -2,6 +2,7 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
+import { SITE_PATH } from "../../contract/site-address.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
 import { PUBLIC } from "../../web/requests/declarations.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
@@ -11,6 +12,11 @@ import type { FeatureOptions } from "../options.ts";
 import { Details, LISTING_FIELDS, SITES_PATH, SiteParams, SiteQuery, Updating } from "./schemas.ts";
 
 const Listing = Type.Object({ ...LISTING_FIELDS, updating: Updating });
+const Prefix = Type.Object({
+  path: Type.Optional(
+    Type.String({ ...SITE_PATH, description: "For a site that is a part of the host, such as `/club/`" }),
+  ),
+});
 
 export const siteListRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
   const { callerOf, readerFor, deadlineMs } = options;
@@ -41,10 +47,23 @@ export const siteListRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (
   const response = { 200: Details, ...ProblemReplies };
   app.get(
     `${SITES_PATH}/:host`,
-    { config: PUBLIC, schema: { summary: "A site, with its timeline and main pages", params: SiteParams, response } },
+    {
+      config: PUBLIC,
+      schema: {
+        summary: "A site, with its timeline and main pages",
+        params: SiteParams,
+        querystring: Prefix,
+        response,
+      },
+    },
     async (request, reply) => {
       const { collection, host } = request.params;
-      const { site } = await readerFor(callerOf(request)).site(collection, host, deadlineSignal(request, deadlineMs));
+      const address = host + (request.query.path ?? "");
+      const { site } = await readerFor(callerOf(request)).site(
+        collection,
+        address,
+        deadlineSignal(request, deadlineMs),
+      );
       if (site === undefined) throw new HttpProblem("not-found", "the collection lists no such site");
       reply.header("cache-control", "private, no-cache");
       return { ...site, years: [...site.years], versions: [...site.versions], mainPages: [...site.mainPages] };

@@ -3,6 +3,7 @@ import type { SiteQuery } from "../../archive/services/site-list.ts";
 import { collectionPath } from "../../web/ui/paths.ts";
 
 export const SITE_PATH = "/_site";
+export const SITE_REPORT_PATH = "/_site/report";
 export const NOTES_PATH = "/_site/notes";
 
 export interface SitesLink extends Pick<SiteQuery, "q" | "sort" | "year"> {
@@ -10,9 +11,14 @@ export interface SitesLink extends Pick<SiteQuery, "q" | "sort" | "year"> {
   readonly page: number;
 }
 
-export function sitePath(collection: string, host: string): string {
-  return `${SITE_PATH}?${new URLSearchParams({ collection, host }).toString()}`;
+/** The permanent link of a site. @param address - a host, followed by the path of a prefix */
+export function sitePath(collection: string, address: string): string {
+  return `${SITE_PATH}?${new URLSearchParams({ collection, host: address }).toString()}`;
 }
+
+export const siteReportPath = (collection: string): string => `${SITE_REPORT_PATH}?collection=${collection}`;
+
+export const dublinCorePath = (collection: string): string => `/api/v1/collections/${collection}/sites.xml`;
 
 /** @param host - the form for this site; absent: the list of notes */
 export function notesPath(collection: string, host?: string): string {

@@ -3,6 +3,7 @@
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { plainHost, type SiteSetting, siteEntryKey } from "../../contract/settings/sites.ts";
+import { parseSite } from "../../contract/site-address.ts";
 import { typedHost } from "../../contract/typed-host.ts";
 import { contributorIn, PUBLIC } from "../../web/requests/declarations.ts";
 import { refusalOf } from "../../web/requests/entry-forms.ts";
@@ -52,7 +53,11 @@ export const siteListPageRoutes: Routes = async (app, options) => {
         const filter = `host:${plainHost(host).replace(/:\d+$/, "")}`;
         return sendRedirect(reply, searchPath({ q: `${filter} ${q}`, collection: [name] }));
       }
-      const { site, isUpdating } = await readerFor(caller).site(name, host, deadlineSignal(request, deadlineMs));
+      const path = parseSite(request.query.host).site?.path ?? "";
+      const { site, isUpdating } = await readerFor(caller).site(name, host + path, deadlineSignal(request, deadlineMs));
+      // A whole URL may be any page of a host. The permanent link of a prefix has no scheme, and leads to no other site.
+      if (site === undefined && path !== "" && /^https?:\/\//i.test(request.query.host))
+        return sendRedirect(reply, sitePath(name, host));
       if (site === undefined)
         return sendPage(reply.code(404), (language) => unknownSitePage({ collection: name }, isUpdating, language));
       const page = { collection: name, site, isWritable: access.isWritable(caller, name) };

@@ -14,7 +14,9 @@ export const LISTING_FIELDS = {
 export const Updating = Type.Boolean({ description: "Sites may be missing, or have more captures than listed" });
 export const Details = Type.Object({ ...ListedSiteSchema.properties, ...SiteDetailsSchema.properties });
 export const SiteQuery = Type.Object({
-  q: Type.Optional(Type.String({ maxLength: 200, description: "Words in the host, title or description" })),
+  q: Type.Optional(
+    Type.String({ maxLength: 200, description: "Words in the address, title, creator, subjects or description" }),
+  ),
   year: Type.Optional(Type.Integer({ minimum: 1000, maximum: 9999, description: "With a capture in this year" })),
   sort: Type.Optional(Type.Enum(SITE_ORDERS, { description: "Default: `featured` first, then by captures" })),
   offset: Type.Integer({ minimum: 0, maximum: 1e9, default: 0, description: "Sites to skip" }),

@@ -3,6 +3,7 @@
 import { domainToUnicode } from "node:url";
 import type { ListedSite, SiteListing } from "../../archive/services/site-list.ts";
 import { plainHost } from "../../contract/settings/sites.ts";
+import { addressOfSite, type Site } from "../../contract/site-address.ts";
 import { SITE_ORDERS } from "../../contract/site-orders.ts";
 import { catalog } from "../../web/ui/catalog.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
@@ -26,7 +27,22 @@ export interface ShownSites {
 
 export const shownHost = (host: string): string => plainHost((host.includes("xn--") && domainToUnicode(host)) || host);
 
-export const siteTitle = ({ title, host }: ListedSite): string => (title === "" ? shownHost(host) : title);
+export function decodedPath(path: string): string {
+  try {
+    return decodeURI(path);
+  } catch {
+    return path;
+  }
+}
+
+export const shownAddress = ({ host, path = "" }: Site): string => shownHost(host) + decodedPath(path);
+
+export const siteTitle = (site: ListedSite): string => (site.title === "" ? shownAddress(site) : site.title);
+
+/** A capture that may show other content is not the picture of a site. */
+export function sitePicture(collection: string, { front, frontState }: ListedSite): Html {
+  return thumbnail(frontState === "doubtful" ? { url: front.url } : { collection, ...front });
+}
 
 export function siteCards({ collection, link, listing }: ShownSites, language: Language): Html {
   const t = SITE_TEXTS[language];
@@ -70,14 +86,14 @@ ${paging(collection, link, Math.ceil(total / SITES_PER_PAGE), language)}`;
 
 function card(collection: string, site: ListedSite, language: Language): Html {
   const t = SITE_TEXTS[language];
-  const { host, description, featured, front, first, last, captures } = site;
+  const { description, featured, first, last, captures } = site;
   const [from, to] = [first.slice(0, 4), last.slice(0, 4)];
   const month = `${FORMATS[language].month(Number(first.slice(4, 6)))} ${from}`;
   const period = from === to ? (first.slice(0, 6) === last.slice(0, 6) ? month : from) : `${from}–${to}`;
-  return html`<li>${thumbnail({ collection, ...front })}<div>
-<h3><a href="${sitePath(collection, host)}" dir="auto">${siteTitle(site)}</a></h3>
+  return html`<li>${sitePicture(collection, site)}<div>
+<h3><a href="${sitePath(collection, addressOfSite(site))}" dir="auto">${siteTitle(site)}</a></h3>
 ${featured ? html`<span class="site-featured">${t.featured}</span>` : undefined}
-${site.title === "" ? undefined : html`<p class="site-host">${shownHost(host)}</p>`}
+${site.title === "" ? undefined : html`<p class="site-host">${shownAddress(site)}</p>`}
 ${description === "" ? undefined : html`<p class="site-description" dir="auto">${description}</p>`}
 <p class="site-figures"><span>${period}</span> <span>${t.pageCaptures(captures)}</span></p></div></li>`;
 }

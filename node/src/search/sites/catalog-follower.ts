@@ -1,15 +1,17 @@
 /**
- * Follows the files and withdrawals of the catalog, and marks the sites that they change. Summaries count only files up to
- * the stored position, so `file_sites` names every site that a withdrawal can affect.
+ * Follows the files and withdrawals of the catalog, and marks the hosts that they change. Summaries count only files up to
+ * the stored position, so `file_sites` names every host that a withdrawal can affect.
  */
 
 import type { DatabaseSync } from "node:sqlite";
 import { type ClassifiedFields, isContent } from "../../archive/captures/record-class.ts";
 import { sitePageFormat } from "../../archive/catalog/sites/site-keys.ts";
+import type { Days, StoredAmount } from "../../archive/services/site-list.ts";
 import { inTransaction, prepared } from "../../archive/storage/database.ts";
+import type { FileFacts, HostCapture } from "./host-tally.ts";
 import type { StoredPage } from "./page-starts.ts";
-import { DUE } from "./schema.ts";
-import type { SiteId } from "./site-rows.ts";
+import { ON_HOST } from "./site-layout.ts";
+import { markHost, markInFile, type SiteId } from "./site-rows.ts";
 import type { TalliedCapture } from "./site-tally.ts";
 import { CLEAR } from "./site-view.ts";
 
@@ -20,18 +22,19 @@ const MAX_SITE_CHARS = 261;
 
 const KIND = `CASE WHEN method IS NOT NULL OR timestamp = 0 OR url NOT LIKE 'http%' OR length(url) > 2048 THEN NULL
   ELSE tallied_kind(type, url, mime, coalesce(status, 200)) END`;
-const SITES_OF_CAPTURES = `SELECT DISTINCT substr(urlkey, 1, instr(urlkey, ')')) AS site FROM captures
-  WHERE id BETWEEN :first AND :last AND ${KIND} IS NOT NULL`;
-const CAPTURES_OF_SITE = `SELECT id, urlkey, url, timestamp AS time, digest, iif(blob <= :file, ${KIND}, NULL) AS kind
+const HOSTS_OF_CAPTURES = `SELECT substr(urlkey, 1, instr(urlkey, ')')) AS site, count(${KIND}) AS pages FROM captures
+  WHERE id BETWEEN :first AND :last GROUP BY 1`;
+const CAPTURES_OF_HOST = `SELECT id, urlkey, url, timestamp AS time, digest, ${KIND} AS kind, blob AS file,
+  iif(skip = 0, length, 0) AS bytes
   FROM captures INDEXED BY captures_by_key WHERE collection = (SELECT id FROM collections WHERE name = :collection)
   AND (urlkey, timestamp, id) > (:urlkey, :time, :id) AND urlkey < :keyTo ORDER BY urlkey, timestamp, id LIMIT ${STEP}`;
 const NEXT_FILE = `SELECT sequence, hash, first_id, last_id, c.name FROM blobs b JOIN collections c ON c.id = b.collection
   WHERE sequence > ? ORDER BY sequence LIMIT 1`;
 const EPOCH = "SELECT value FROM meta WHERE name = 'epoch'";
+const DAY = "replace(substr(received_at, 1, 10), '-', '')";
+const HAS_RECORD = `SELECT 1 FROM usage WHERE ${ON_HOST}`;
 
-type Row = Omit<TalliedCapture, "kind"> & { readonly kind: TalliedCapture["kind"] | null };
-
-function kindOf(record: ClassifiedFields): Row["kind"] {
+function kindOf(record: ClassifiedFields): HostCapture["kind"] {
   if (record.type === "revisit") return isContent(record) ? "revisit" : null;
   return sitePageFormat(record) ?? null;
 }
@@ -80,7 +83,8 @@ export class CatalogFollower {
     const withdrawn = prepared(this.#catalog, sql).all(this.withdrawal);
     if (withdrawn.length === 0) return;
     const last = Number(withdrawn.at(-1)?.["sequence"]);
-    const ofFile = "(collection, site) IN (SELECT collection, site FROM file_sites WHERE file = ?)";
+    const ofFile = `(collection, site) IN (SELECT s.collection, s.site FROM file_sites f CROSS JOIN sites s
+      ON s.collection = f.collection AND s.site >= f.site AND s.site < f.site || '!' WHERE file = ?)`;
     inTransaction(this.#database, () => {
       for (const { blob = 0 } of withdrawn) {
         prepared(this.#database, `UPDATE sites ${CLEAR} WHERE ${ofFile}`).run(blob);
@@ -100,9 +104,10 @@ export class CatalogFollower {
       if (row === undefined) return;
       const [file, end] = [Number(row["sequence"]), Number(row["last_id"])];
       for (let first = Number(row["first_id"]); first <= end; first += STEP) {
-        const sites = prepared(this.#catalog, SITES_OF_CAPTURES).all({ first, last: Math.min(end, first + STEP - 1) });
+        const sites = prepared(this.#catalog, HOSTS_OF_CAPTURES).all({ first, last: Math.min(end, first + STEP - 1) });
         inTransaction(database, () => {
-          for (const { site } of sites) this.#mark(file, { collection: String(row["name"]), site: String(site) });
+          for (const { site, pages } of sites)
+            this.#mark(file, { collection: String(row["name"]), site: String(site) }, pages !== 0);
         });
         yield;
       }
@@ -113,24 +118,33 @@ export class CatalogFollower {
     }
   }
 
-  #mark(file: number, id: SiteId): void {
+  #mark(file: number, id: SiteId, hasPages: boolean): void {
     if (id.site === "" || id.site.length > MAX_SITE_CHARS) return;
-    prepared(this.#database, "INSERT OR IGNORE INTO file_sites VALUES (:file, :collection, :site)").run({
-      ...id,
-      file,
-    });
-    prepared(
-      this.#database,
-      `INSERT INTO sites (collection, site, due) VALUES (:collection, :site, ${DUE.outdated})
-       ON CONFLICT DO UPDATE SET due = ${DUE.outdated} WHERE due = ${DUE.no}`,
-    ).run(id);
+    // Other captures change only the stored bytes, which are counted for sites with a record.
+    if (!hasPages && prepared(this.#database, HAS_RECORD).get(id) === undefined) return;
+    markInFile(this.#database, id, file);
+    markHost(this.#database, id);
   }
 
-  *capturesOf({ collection, site }: SiteId): Generator<readonly TalliedCapture[], void> {
-    const range = { collection, file: this.#file, keyTo: `${site}\x7f` };
+  factsOf(file: number): FileFacts {
+    const sql = `SELECT ${DAY} AS day, size / max(captures, 1) AS bytes FROM blobs WHERE sequence = ?`;
+    const { day = "", bytes = 0 } = prepared(this.#catalog, sql).get(file) ?? {};
+    return { day: String(day), bytesPerCapture: Number(bytes) };
+  }
+
+  /** Sums up the files of a collection that arrived on these days. */
+  arrivedIn(collection: string, days: Days): StoredAmount {
+    const sql = `SELECT total(captures) AS captures, total(size) AS bytes FROM blobs
+      WHERE collection = (SELECT id FROM collections WHERE name = :collection) AND ${DAY} BETWEEN :from AND :to`;
+    const { captures, bytes } = prepared(this.#catalog, sql).get({ collection, ...days }) ?? {};
+    return { captures: Number(captures), bytes: Number(bytes) };
+  }
+
+  *capturesOf({ collection, site }: SiteId): Generator<readonly HostCapture[], void> {
+    const range = { collection, keyTo: `${site}\x7f` };
     for (let after = { urlkey: site, time: 0, id: 0 }; ; ) {
-      const rows = prepared(this.#catalog, CAPTURES_OF_SITE).all({ ...range, ...after }) as unknown as Row[];
-      yield rows.filter((row): row is TalliedCapture => row.kind !== null);
+      const rows = prepared(this.#catalog, CAPTURES_OF_HOST).all({ ...range, ...after }) as unknown as HostCapture[];
+      yield rows.filter(({ file }) => file <= this.#file);
       const last = rows[STEP - 1];
       if (last === undefined) return;
       after = { urlkey: last.urlkey, time: last.time, id: last.id };

@@ -1,6 +1,7 @@
 /** Decides whether a host is a site or only supplies parts of other sites, and finds its front page and title. */
+import type { TalliedSite } from "./host-tally.ts";
 import type { PageStart } from "./page-starts.ts";
-import { isRoot, type SiteTally, type TalliedCapture } from "./site-tally.ts";
+import { isRoot, type TalliedCapture } from "./site-tally.ts";
 
 export interface FrontPage {
   /** Position among the main pages. */
@@ -17,7 +18,7 @@ const PAGES_OF_APPLICATION = 10;
 
 /** @param read - gives `undefined` for a capture that cannot be read */
 export async function frontPageOf(
-  { mainPages, pages }: SiteTally,
+  { described: { mainPages, pages }, record }: TalliedSite,
   known: FrontPage | undefined,
   read: (capture: TalliedCapture) => Promise<PageStart | undefined>,
 ): Promise<FrontPage> {
@@ -28,7 +29,7 @@ export async function frontPageOf(
   let redirect: FrontPage | undefined;
   for (const [at, capture] of candidates.entries()) {
     const start = await read(capture);
-    const isTitleEnough = isLarge || isRoot(capture.urlkey);
+    const isTitleEnough = isLarge || isRoot(capture.urlkey) || record?.path !== undefined;
     if (start === undefined) return { at, title: "", isSite: isTitleEnough, ...redirect, basis: "" };
     if (!hasContent(start, isTitleEnough)) continue;
     const front = { at, title: start.title, isSite: true, basis };

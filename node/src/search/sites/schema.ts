@@ -12,7 +12,7 @@ const listIndex = (name: string, order: string): string =>
   `CREATE INDEX sites_by_${name} ON sites (collection, ${order}, site, years, words, listed) WHERE listed = 1`;
 
 /**
- * `site` is the start of the keys of a host, such as `org,example)`. Times are 14 digits as numbers: `first` and `last`
+ * `site` is a key of `site-layout.ts`, such as `org,example)`. Times are 14 digits as numbers: `first` and `last`
  * of the captures that were counted, `hidden_first` and `hidden_last` of those that rules hid, and `embargoed` of the
  * first one under embargo.
  */
@@ -38,6 +38,12 @@ const MIGRATIONS = [
    ${listIndex("captures", "captures DESC")};
    ${listIndex("newest", "last DESC")};
    ${listIndex("oldest", "first")}`,
+  // `days` is JSON: captures and bytes by day.
+  `ALTER TABLE applied ADD COLUMN layout TEXT NOT NULL DEFAULT '[]';
+   CREATE TABLE usage (
+     collection TEXT NOT NULL, site TEXT NOT NULL, address TEXT NOT NULL, captures INTEGER NOT NULL,
+     bytes INTEGER NOT NULL, days TEXT NOT NULL, UNIQUE (collection, site));
+   CREATE INDEX usage_totals ON usage (collection, address, captures, bytes)`,
 ];
 
 /**

@@ -1,14 +1,18 @@
-/** Brings the summaries of sites up to date, in short steps between which its thread answers queries. */
+/**
+ * Brings the summaries of sites up to date, in short steps between which its thread answers queries. All sites of a host
+ * are counted together, in one pass over its captures.
+ */
 import type { DatabaseSync } from "node:sqlite";
 import { setImmediate as nextTurn, setTimeout as pause } from "node:timers/promises";
 import type { FileLocations } from "../../archive/locations/file-locations.ts";
 import { inTransaction, prepared } from "../../archive/storage/database.ts";
 import type { CatalogFollower } from "./catalog-follower.ts";
 import { frontPageOf } from "./front-page.ts";
+import { HostTally } from "./host-tally.ts";
 import { PageStarts } from "./page-starts.ts";
 import { DUE } from "./schema.ts";
-import { type CountedSite, type SiteId, storeSummary, summaryOf } from "./site-rows.ts";
-import { SiteTally } from "./site-tally.ts";
+import { hostPart, ON_HOST } from "./site-layout.ts";
+import { type CountedSite, markInFile, type SiteId, storeSummary, summaryOf } from "./site-rows.ts";
 import type { SiteView } from "./site-view.ts";
 
 const SLICE_MS = 5;
@@ -21,7 +25,12 @@ const AT_ONCE = 8;
 /** In the order of the collection's page, so that its start is the first to be complete again. */
 const NEXT_DUE = `SELECT site FROM sites INDEXED BY sites_due WHERE collection = ? AND due > 0
   ORDER BY due DESC, featured DESC, captures DESC LIMIT ?`;
-const IS_DUE = "SELECT 1 FROM sites WHERE collection = :collection AND site = :site AND due > 0";
+const IS_DUE = `SELECT 1 FROM sites WHERE ${ON_HOST} AND +due > 0`;
+
+interface TalliedHost {
+  readonly id: SiteId;
+  readonly tally: HostTally;
+}
 
 export interface BuilderParts {
   readonly database: DatabaseSync;
@@ -36,7 +45,7 @@ export class SiteBuilder {
   /** Why the last run ended early. */
   failure: Error | undefined;
   readonly #parts: BuilderParts;
-  /** Due sites for which readers wait, by collection. */
+  /** Due hosts for which readers wait, by collection. */
   readonly #wanted = new Map<string, Set<string>>();
   #sliceEndMs = 0;
   #busyUntilMs = 0;
@@ -58,7 +67,8 @@ export class SiteBuilder {
   }
 
   /** Has the site counted before the others. @returns whether it is due */
-  prefer(id: SiteId): boolean {
+  prefer({ collection, site }: SiteId): boolean {
+    const id = { collection, site: hostPart(site) };
     if (prepared(this.#parts.database, IS_DUE).get(id) === undefined) return false;
     const wanted = this.#wanted.get(id.collection) ?? new Set();
     if (wanted.size < BATCH.sites) this.#wanted.set(id.collection, wanted.add(id.site));
@@ -104,42 +114,60 @@ export class SiteBuilder {
       await this.#giveWay(true);
       return true;
     }
-    const due = [...(this.#wanted.get(collection) ?? this.#dueIn(collection, BATCH.sites))];
+    const due = [...(this.#wanted.get(collection) ?? new Set(this.#dueIn(collection, BATCH.sites).map(hostPart)))];
     this.#wanted.delete(collection);
     if (due.length === 0) return false;
     const [version, withdrawal, endMs] = [view.version, follower.withdrawal, performance.now() + BATCH.ms];
+    const hosts: TalliedHost[] = [];
     const counted: CountedSite[] = [];
     await using starts = new PageStarts(files);
     do {
       const ids = due.splice(0, AT_ONCE).map((site) => ({ collection, site }));
-      counted.push(...(await this.#count(ids, view, starts)));
+      const tallied = await this.#tally(ids, view);
+      hosts.push(...tallied);
+      counted.push(...(await this.#withFrontPages(tallied, starts)));
     } while (due.length > 0 && performance.now() < endMs && this.#wanted.size === 0);
     // Otherwise the sites stay due, and are summed up under the new restrictions.
     if (version === view.version && !view.isClearing && withdrawal === follower.withdrawal) {
       inTransaction(database, () => {
+        for (const { id, tally } of hosts) for (const file of tally.files.keys()) markInFile(database, id, file);
         for (const one of counted) storeSummary(database, one, view.notes.get(one.id.site));
       });
     }
     return true;
   }
 
-  async #count(ids: readonly SiteId[], view: SiteView, starts: PageStarts): Promise<CountedSite[]> {
-    const { database, follower } = this.#parts;
-    const tallied: Omit<CountedSite, "frontPage">[] = [];
+  async #tally(ids: readonly SiteId[], view: SiteView): Promise<TalliedHost[]> {
+    const { follower } = this.#parts;
+    const tallied: TalliedHost[] = [];
     for (const id of ids) {
-      const tally = new SiteTally(view.scope);
+      const tally = new HostTally(id.site, view.layout.get(id.site) ?? [], view.scope, (file) =>
+        follower.factsOf(file),
+      );
       for (const captures of follower.capturesOf(id)) {
         for (const capture of captures) tally.add(capture);
         await this.#giveWay();
       }
-      tally.finish();
       tallied.push({ id, tally });
     }
-    const withFrontPages = tallied.map(async ({ id, tally }) => {
-      const known = summaryOf(database, id)?.frontPage;
-      return { id, tally, frontPage: await frontPageOf(tally, known, (page) => starts.read(follower.placeOf(page))) };
-    });
-    return Promise.all(withFrontPages);
+    return tallied;
+  }
+
+  async #withFrontPages(hosts: readonly TalliedHost[], starts: PageStarts): Promise<CountedSite[]> {
+    const { database, follower } = this.#parts;
+    const sites = hosts.flatMap(({ id, tally }) =>
+      tally.finish().map((one) => ({ ...one, id: { ...id, site: one.key } })),
+    );
+    const counted: CountedSite[] = [];
+    while (sites.length > 0) {
+      const reading = sites.splice(0, AT_ONCE).map(async (site) => {
+        const known = summaryOf(database, site.id)?.frontPage;
+        return { ...site, frontPage: await frontPageOf(site, known, (page) => starts.read(follower.placeOf(page))) };
+      });
+      counted.push(...(await Promise.all(reading)));
+      await this.#giveWay();
+    }
+    return counted;
   }
 
   async #giveWay(isSliceOver = false): Promise<void> {

@@ -2,25 +2,29 @@
  * Lists the sites of collections. Each member of an archive derives them from its catalog: in the background once no files
  * have arrived for a moment, and whenever a reader asks. Without recent readers, the thread ends when idle.
  */
+
 import { isDarkCopy } from "../../archive/access.ts";
 import type { LocationSettings } from "../../archive/locations/file-locations.ts";
 import type {
+  Days,
   FoundSite,
   FrontPages,
+  MatchingSite,
   SiteListing,
   SiteListService,
   SiteQuery,
+  SiteUsage,
 } from "../../archive/services/site-list.ts";
-import type { SettingsView } from "../../archive/settings/settings.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
-import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
-import type { CollectionConfig } from "../../contract/settings/collections.ts";
-import type { SiteSetting } from "../../contract/settings/sites.ts";
+import { parseSite, type Site } from "../../contract/site-address.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import { THREAD_IDLE_MS, WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import { removeDatabase } from "../index/schema.ts";
+import { bestSites, type PickedSite } from "./best-sites.ts";
 import type { ViewInput } from "./site-view.ts";
+import { ViewInputs, type ViewSources } from "./view-inputs.ts";
 
 export interface SiteListFiles {
   readonly sites: string;
@@ -36,15 +40,20 @@ interface FoundSoFar extends FoundSite {
 // A type, not an interface: it must fit the index signature of the calls.
 export type SiteListCalls = {
   readonly list: (input: { readonly view: ViewInput; readonly query: SiteQuery }) => Promise<SiteListing>;
-  readonly find: (input: { readonly view: ViewInput; readonly host: string }) => Promise<FoundSoFar>;
+  readonly find: (input: { readonly view: ViewInput; readonly wanted: Site }) => Promise<FoundSoFar>;
+  /** The first of the wanted sites that are listed. */
+  readonly pick: (input: {
+    readonly view: ViewInput;
+    readonly wanted: readonly Site[];
+    readonly limit: number;
+  }) => Promise<readonly PickedSite[]>;
+  readonly usage: (input: { readonly view: ViewInput; readonly days: Days | undefined }) => Promise<SiteUsage>;
   readonly update: (views: readonly ViewInput[]) => void;
   readonly isRunning: (input: undefined) => boolean;
 };
 
-export interface SiteListParts {
+export interface SiteListParts extends ViewSources {
   readonly files: SiteListFiles;
-  readonly settings: Pick<SettingsView, "list" | "get">;
-  readonly withdrawnIn: (collection: string) => Hiding | undefined;
   /** Grows with each file and each withdrawal of one; 0 for an empty archive. */
   readonly catalogPosition: (signal: AbortSignal) => Promise<number>;
   readonly nextChange: () => Promise<void>;
@@ -59,14 +68,15 @@ const POLL_MS = 500;
 const READER_IDLE_MS = 10 * 60_000;
 /** A slow bucket or a large site must not hold up its page for longer. */
 const PENDING_MS = 1_000;
+/** A busy list must not hold up a search for longer. */
+const MATCH_MS = 2_000;
 const NO_SITES = { sites: [], total: 0, period: undefined, isUpdating: false };
 
 export class SiteList implements SiteListService {
   readonly #parts: SiteListParts;
   readonly #thread: WorkerCalls<SiteListCalls>;
   readonly #lifetime = new AbortController();
-  readonly #texts = new WeakMap<object, string>();
-  #notes: { readonly of: readonly SiteSetting[]; readonly in: ReadonlyMap<string, SiteSetting[]> } | undefined;
+  readonly #views: ViewInputs;
   #following: Promise<void> = Promise.resolve();
   /** Calls wait for it, so that they do not reach a damaged database. */
   #discarding: Promise<void> = Promise.resolve();
@@ -75,6 +85,7 @@ export class SiteList implements SiteListService {
 
   constructor(parts: SiteListParts) {
     this.#parts = parts;
+    this.#views = new ViewInputs(parts);
     const url = new URL("./site-list.worker.ts", import.meta.url);
     this.#thread = new WorkerCalls({
       url,
@@ -101,15 +112,40 @@ export class SiteList implements SiteListService {
     return (await this.#read(collection, (view) => this.#thread.call("list", { view, query }, signal))) ?? NO_SITES;
   }
 
-  async find(collection: string, host: string, signal: AbortSignal): Promise<FoundSite> {
+  async find(collection: string, address: string, signal: AbortSignal): Promise<FoundSite> {
+    const wanted = parseSite(`http://${address}`).site ?? { host: address };
     // The thread answers one call at a time, so the waiting is done here.
     for (let waitedMs = 0; ; ) {
-      const found = await this.#read(collection, (view) => this.#thread.call("find", { view, host }, signal));
+      const found = await this.#read(collection, (view) => this.#thread.call("find", { view, wanted }, signal));
       if (!found?.isPending || waitedMs >= PENDING_MS) return { site: found?.site, isUpdating: !!found?.isUpdating };
       const delayMs = 3 + waitedMs / 2;
       await background.pause(delayMs, { signal });
       waitedMs += delayMs;
     }
+  }
+
+  async matching(
+    collections: readonly string[],
+    q: string,
+    limit: number,
+    signal: AbortSignal,
+  ): Promise<readonly MatchingSite[]> {
+    const notes = collections.flatMap((name) => this.#views.notesIn(name));
+    let inTime: AbortSignal | undefined;
+    return bestSites(notes, q, limit, (collection, sites) => {
+      inTime ??= anySignal([signal, AbortSignal.timeout(MATCH_MS)]);
+      return this.#pick(collection, sites, limit, inTime);
+    });
+  }
+
+  async #pick(collection: string, sites: readonly Site[], limit: number, signal: AbortSignal) {
+    const wanted = sites.map(({ host, path }) => ({ host, ...(path && { path }) }));
+    return (await this.#read(collection, (view) => this.#thread.call("pick", { view, wanted, limit }, signal))) ?? [];
+  }
+
+  async usage(collection: string, days: Days | undefined, signal: AbortSignal): Promise<SiteUsage> {
+    const usage = await this.#read(collection, (view) => this.#thread.call("usage", { view, days }, signal));
+    return usage ?? { sites: new Map(), total: undefined, isUpdating: false };
   }
 
   async frontPages(collections: readonly string[], limit: number, signal: AbortSignal): Promise<readonly FrontPages[]> {
@@ -118,7 +154,7 @@ export class SiteList implements SiteListService {
     for (const collection of collections) {
       const config = this.#parts.settings.get("collections", collection)?.value;
       if (config === undefined) continue;
-      const { sites } = await this.#thread.call("list", { view: this.#viewOf(config), query: { limit } }, signal);
+      const { sites } = await this.#thread.call("list", { view: this.#views.of(config), query: { limit } }, signal);
       found.push({ collection, pages: sites.map(({ front }) => front) });
     }
     return found;
@@ -130,28 +166,10 @@ export class SiteList implements SiteListService {
     await this.#discarding;
     const config = this.#parts.settings.get("collections", collection)?.value;
     if (config === undefined) return undefined;
-    return call(this.#viewOf(config)).catch((error: unknown) => {
+    return call(this.#views.of(config)).catch((error: unknown) => {
       this.#discardIfDamaged(error);
       throw error;
     });
-  }
-
-  #viewOf(config: CollectionConfig): ViewInput {
-    const { settings, withdrawnIn } = this.#parts;
-    const all = settings.list("sites");
-    if (this.#notes?.of !== all) this.#notes = { of: all, in: Map.groupBy(all, ({ collection }) => collection) };
-    return {
-      collection: config.name,
-      config: this.#jsonOf(config),
-      withdrawn: this.#jsonOf(withdrawnIn(config.name)?.ranges() ?? []),
-      notes: this.#jsonOf(this.#notes.in.get(config.name) ?? []),
-    };
-  }
-
-  #jsonOf(value: object): string {
-    const text = this.#texts.get(value) ?? JSON.stringify(value);
-    this.#texts.set(value, text);
-    return text;
   }
 
   async #follow(signal: AbortSignal): Promise<void> {
@@ -186,7 +204,7 @@ export class SiteList implements SiteListService {
     const views = this.#parts.settings
       .list("collections")
       .filter((config) => !isDarkCopy(config))
-      .map((config) => this.#viewOf(config));
+      .map((config) => this.#views.of(config));
     await this.#thread.call("update", views, signal);
     while (await this.#thread.call("isRunning", undefined, signal)) await background.pause(POLL_MS, { signal });
   }

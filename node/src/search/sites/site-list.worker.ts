@@ -9,10 +9,12 @@ import { CatalogFollower, followsCatalog } from "./catalog-follower.ts";
 import { PageTitles } from "./page-titles.ts";
 import { openSiteDatabase } from "./schema.ts";
 import { SiteBuilder } from "./site-builder.ts";
+import { rowKeyOf } from "./site-layout.ts";
 import type { SiteListCalls, SiteListFiles } from "./site-list.ts";
 import { listedSummary, listSites } from "./site-queries.ts";
 import { listedSite } from "./site-rows.ts";
-import { SiteView, siteOfHost, type ViewInput } from "./site-view.ts";
+import { usageIn } from "./site-usage.ts";
+import { SiteView, type ViewInput } from "./site-view.ts";
 
 /** A query that finds changes waits this long for them, which is enough for a few sites. */
 const WAIT_MS = 40;
@@ -48,10 +50,10 @@ export const main = await threadMain((paths: SiteListFiles) => {
         if (isClearing) return { sites: [], total: 0, period: undefined, isUpdating: true };
         return { ...listSites(database, view.collection, query, notes), isUpdating: builder.hasWork(view.collection) };
       },
-      find: async ({ view, host }) => {
+      find: async ({ view, wanted }) => {
         const { notes, isClearing } = await current(view);
         if (isClearing) return { site: undefined, isUpdating: true, isPending: true };
-        const id = { collection: view.collection, site: siteOfHost(host) };
+        const id = { collection: view.collection, site: rowKeyOf(wanted) };
         const [isDue, isUpdating] = [builder.prefer(id), builder.hasWork(view.collection)];
         const summary = listedSummary(database, id);
         if (summary === undefined) return { site: undefined, isUpdating, isPending: isDue };
@@ -59,6 +61,24 @@ export const main = await threadMain((paths: SiteListFiles) => {
         const mainPages = summary.mainPages.map(({ id: _id, ...page }, at) => ({ ...page, title: titles[at] ?? "" }));
         const site = { ...listedSite(summary, notes.get(id.site)), ...summary.details, mainPages };
         return { site, isUpdating, isPending: titles.includes(undefined) };
+      },
+      pick: async ({ view, wanted, limit }) => {
+        const { notes, isClearing } = await current(view);
+        if (isClearing) return [];
+        const picked = [];
+        for (const [at, one] of wanted.entries()) {
+          const site = rowKeyOf(one);
+          const summary = listedSummary(database, { collection: view.collection, site });
+          if (summary !== undefined) picked.push({ at, site: listedSite(summary, notes.get(site)) });
+          if (picked.length === limit) break;
+        }
+        return picked;
+      },
+      usage: async ({ view, days }) => {
+        await current(view);
+        const { collection } = view;
+        const total = days && follower.arrivedIn(collection, days);
+        return { sites: usageIn(database, collection, days), total, isUpdating: builder.hasWork(collection) };
       },
       update: (inputs) => {
         for (const input of inputs) restricted(input);

@@ -6,8 +6,10 @@ import { prepared } from "../../archive/storage/database.ts";
 import { plainHost, type SiteNote } from "../../contract/settings/sites.ts";
 import { timestampText } from "../../contract/timestamp.ts";
 import type { FrontPage } from "./front-page.ts";
+import type { TalliedSite } from "./host-tally.ts";
 import { DUE } from "./schema.ts";
-import { pageOf, type SiteTally } from "./site-tally.ts";
+import { pageOf } from "./site-tally.ts";
+import { storeUsage } from "./site-usage.ts";
 
 // A type, not an interface: it is passed as the parameters of statements.
 export type SiteId = { readonly collection: string; readonly site: string };
@@ -39,20 +41,49 @@ export function summaryOf(database: DatabaseSync, id: SiteId): StoredSummary | u
 }
 
 export function listedSite({ listed, frontPage }: StoredSummary, note: SiteNote = {}): ListedSite {
-  const { title = "", description = "", featured = false } = note;
-  return { ...listed, title: title === "" ? frontPage.title : title, description, featured };
+  const { title = "", description = "", featured = false, creator, subjects = [], language, rights } = note;
+  return {
+    ...listed,
+    title: title === "" && listed.frontState !== "doubtful" ? frontPage.title : title,
+    description,
+    featured,
+    ...(creator && { creator }),
+    ...(subjects.length > 0 && { subjects }),
+    ...(language && { language }),
+    ...(rights && { rights }),
+  };
 }
 
-export interface CountedSite {
+/** Has all sites of a host counted again. Their summaries stay meanwhile. */
+export function markHost(database: DatabaseSync, id: SiteId): void {
+  const sql = `INSERT INTO sites (collection, site, due) VALUES (:collection, :site, ${DUE.outdated})
+    ON CONFLICT DO UPDATE SET due = ${DUE.outdated} WHERE due = ${DUE.no}`;
+  prepared(database, sql).run(id);
+}
+
+/** Has the host counted again if this file is withdrawn. */
+export function markInFile(database: DatabaseSync, id: SiteId, file: number): void {
+  prepared(database, "INSERT OR IGNORE INTO file_sites VALUES (:file, :collection, :site)").run({ ...id, file });
+}
+
+/** Without its record, a prefix is no longer a site. A host stays one. */
+export function removeRecord(database: DatabaseSync, id: SiteId, isPrefix: boolean): void {
+  for (const table of isPrefix ? ["usage", "summaries", "sites"] : ["usage"])
+    prepared(database, `DELETE FROM ${table} WHERE ${IS_SITE}`).run(id);
+}
+
+export interface CountedSite extends TalliedSite {
   readonly id: SiteId;
-  readonly tally: SiteTally;
   readonly frontPage: FrontPage;
 }
 
 /** Call it in a transaction. */
 export function storeSummary(database: DatabaseSync, counted: CountedSite, note: SiteNote | undefined): void {
   const { id, tally, frontPage } = counted;
-  const summary = summarised(tally, frontPage);
+  const summary = summarised(counted);
+  storeUsage(database, id.collection, counted);
+  if (counted.record?.path !== undefined)
+    prepared(database, "INSERT OR IGNORE INTO sites (collection, site, due) VALUES (:collection, :site, 0)").run(id);
   if (summary === undefined) prepared(database, `DELETE FROM summaries WHERE ${IS_SITE}`).run(id);
   else {
     const json = JSON.stringify(summary);
@@ -76,15 +107,17 @@ export function storeSummary(database: DatabaseSync, counted: CountedSite, note:
   });
 }
 
-function summarised(tally: SiteTally, frontPage: FrontPage): StoredSummary | undefined {
-  const { pages, captures, years, shown, mainPages } = tally;
-  const front = mainPages[frontPage.at];
+function summarised({ tally, described, record, frontState, frontPage }: CountedSite): StoredSummary | undefined {
+  const { pages, captures, years, shown } = tally;
+  const front = described.mainPages[frontPage.at];
   const host = URL.parse(front?.latest.url ?? "")?.host;
   if (front === undefined || host === undefined) return undefined;
   const period = { first: timestampText(shown.first ?? 0), last: timestampText(shown.last ?? 0) };
+  const optional = { ...(record?.path && { path: record.path }), ...(frontState && { frontState }) };
+  const [versions, mainPages] = frontState === "doubtful" ? [[], []] : [front.versions, described.mainPages];
   return {
-    listed: { host, front: pageOf(front.latest), ...period, pages, captures },
-    details: { years, versions: front.versions },
+    listed: { host, ...optional, front: pageOf(front.latest), ...period, pages, captures },
+    details: { years, versions },
     mainPages: mainPages.map(({ latest, captures }) => ({ ...pageOf(latest), id: latest.id, captures })),
     frontPage,
   };
@@ -98,14 +131,15 @@ export function applyNote(database: DatabaseSync, id: SiteId, note: SiteNote | u
 
 /** A host with a note is a site, whatever its pages look like. Without a visible page it has no summary. */
 function listingOf(summary: StoredSummary, note: SiteNote | undefined) {
-  const { host, title, description, featured } = listedSite(summary, note);
+  const { host, path = "", title, description, featured, creator = "", subjects = [] } = listedSite(summary, note);
+  const address = plainHost(host) + path;
   const unicode = host.includes("xn--") ? domainToUnicode(host) : "";
   return {
     listed: Number(note === undefined ? summary.frontPage.isSite : note.unlisted !== true),
     featured: Number(featured),
-    name: folded(title === "" ? plainHost(host) : title)
+    name: folded(title === "" ? address : title)
       .replace(/^[^\p{L}\p{N}]+/u, "")
       .slice(0, 40),
-    words: folded(`${plainHost(host)} ${unicode} ${title} ${description}`).slice(0, WORD_CHARS),
+    words: folded([address, unicode, title, creator, ...subjects, description].join(" ")).slice(0, WORD_CHARS),
   };
 }

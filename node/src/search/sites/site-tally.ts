@@ -1,4 +1,4 @@
-/** Sums up the captures of one host, in the order of the catalog. Its memory does not grow with their number. Pure. */
+/** Sums up the captures of one site, in the order of the catalog. Its memory does not grow with their number. Pure. */
 import { type AccessScope, isVisible } from "../../archive/catalog/access.ts";
 import type { SiteDetails, SitePage } from "../../archive/services/site-list.ts";
 import { timestampText } from "../../contract/timestamp.ts";
@@ -99,6 +99,8 @@ class PageTally {
   #step = 1;
   #count = 0;
   #lastChange: TalliedCapture | undefined;
+  /** The latest versions, to which a revisit can return. */
+  #recent: readonly TalliedCapture[] = [];
 
   constructor(first: TalliedCapture) {
     this.latest = first;
@@ -106,10 +108,15 @@ class PageTally {
 
   add(capture: TalliedCapture): void {
     this.captures += 1;
-    if (capture.kind === "revisit") return;
+    if (capture.kind === "revisit") {
+      if (capture.digest !== "-" && capture.digest !== this.latest.digest)
+        this.latest = this.#recent.findLast(({ digest }) => digest === capture.digest) ?? this.latest;
+      return;
+    }
     this.latest = capture;
     if (capture.digest !== "-" && capture.digest === this.#lastChange?.digest) return;
     this.#lastChange = capture;
+    this.#recent = [...this.#recent.slice(-VERSIONS), capture];
     if (this.#count % this.#step === 0) this.#changes.push(capture);
     this.#count += 1;
     if (this.#changes.length < 8 * VERSIONS) return;

@@ -3,14 +3,14 @@
  * summary may describe a hidden capture is cleared, and so is not listed until it has been summed up again.
  */
 import type { DatabaseSync } from "node:sqlite";
-import { surt } from "../../archive/captures/surt.ts";
 import { type AccessScope, scopeOf } from "../../archive/catalog/access.ts";
 import { inTransaction, prepared } from "../../archive/storage/database.ts";
 import { ALL_TIMES, type HiddenCaptures, type Hiding, hidingOf } from "../../archive/withdrawals/hidden-captures.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { SiteNote, SiteSetting } from "../../contract/settings/sites.ts";
 import { DUE } from "./schema.ts";
-import { applyNote } from "./site-rows.ts";
+import { changedKeys, hostPart, layoutOf, type RecordedSite, rowKeyOf, type SiteLayout } from "./site-layout.ts";
+import { applyNote, markHost, removeRecord } from "./site-rows.ts";
 import { uncovered } from "./uncovered-ranges.ts";
 
 /** Members are JSON, which is cheaper to send to a thread and to compare than objects. */
@@ -22,6 +22,8 @@ export interface ViewInput {
   readonly withdrawn: string;
   /** `SiteSetting[]`. */
   readonly notes: string;
+  /** `RecordedSite[]`. */
+  readonly layout: string;
 }
 
 export const CLEAR = `SET due = ${DUE.cleared}, listed = 0, name = NULL, words = NULL, first = NULL, last = NULL`;
@@ -50,15 +52,13 @@ interface Change {
   readonly ranges: string;
   readonly notes: string;
   readonly notesBefore: string;
+  readonly layout: string;
+  readonly layoutBefore: string;
 }
-
-/** The start of a key, up to the end of its host. */
-const hostPart = (key: string): string => key.replace(/\).*/s, ")");
-
-export const siteOfHost = (host: string): string => hostPart(surt(`http://${host}/`));
 
 export class SiteView {
   notes: ReadonlyMap<string, SiteNote> = new Map();
+  layout: SiteLayout = new Map();
   /** Closed until the first `apply`. */
   scope: AccessScope;
   /** Changes when a summary that is being made could no longer be stored. */
@@ -70,7 +70,7 @@ export class SiteView {
   readonly #collection: string;
   readonly #config = parsedOnce((json) => JSON.parse(json) as CollectionConfig);
   readonly #withdrawn = parsedOnce((json) => hidingOf(JSON.parse(json) as HiddenCaptures[]));
-  #applied: { readonly hidings: readonly Hiding[]; readonly notes: string } | undefined;
+  #applied: { readonly hidings: readonly Hiding[]; readonly notes: string; readonly layout: string } | undefined;
 
   constructor(database: DatabaseSync, collection: string) {
     this.#database = database;
@@ -78,17 +78,19 @@ export class SiteView {
     this.scope = { name: collection, cutoff: ALL_TIMES.timeFrom };
   }
 
-  apply({ config, withdrawn, notes }: ViewInput, now: Date): void {
+  apply({ config, withdrawn, notes, layout }: ViewInput, now: Date): void {
     const scope = scopeOf(this.#config(config), now, this.#withdrawn(withdrawn));
     const { hidings = [] } = scope;
     const before = this.#applied;
     const isSame = before?.hidings.length === hidings.length && hidings.every((one, at) => one === before.hidings[at]);
-    const isChanged = !isSame || before.notes !== notes;
+    const [hasNewNotes, hasNewLayout] = [before?.notes !== notes, before?.layout !== layout];
+    const isChanged = !isSame || hasNewNotes || hasNewLayout;
     if (isChanged) {
-      this.#change = this.#changeTo(hidings, notes);
-      this.#applied = { hidings, notes };
-      this.notes = notesIn(notes);
-      if (!isSame) this.version += 1;
+      this.#change = this.#changeTo(hidings, notes, layout);
+      this.#applied = { hidings, notes, layout };
+      if (hasNewNotes) this.notes = notesIn(notes);
+      if (hasNewLayout) this.layout = layoutIn(layout);
+      if (!isSame || hasNewLayout) this.version += 1;
     }
     this.scope = scope;
     if (isChanged || !this.isClearing) this.clearSome();
@@ -108,14 +110,16 @@ export class SiteView {
     this.isClearing = cleared.length === CLEAR_STEP;
   }
 
-  #changeTo(hidings: readonly Hiding[], notes: string): Change | undefined {
+  #changeTo(hidings: readonly Hiding[], notes: string, layout: string): Change | undefined {
     const stored = prepared(this.#database, "SELECT * FROM applied WHERE collection = ?").get(this.#collection);
     const [rangesBefore, notesBefore] = [String(stored?.["ranges"] ?? "[]"), String(stored?.["notes"] ?? "[]")];
+    const layoutBefore = String(stored?.["layout"] ?? "[]");
     const after = hidings.flatMap((hiding) => hiding.ranges());
     const ranges = JSON.stringify(after);
-    if (rangesBefore === ranges && notesBefore === notes) return undefined;
+    if (rangesBefore === ranges && notesBefore === notes && layoutBefore === layout) return undefined;
     const before = JSON.parse(rangesBefore) as HiddenCaptures[];
-    return { hidden: uncovered(after, before), shown: uncovered(before, after), ranges, notes, notesBefore };
+    const texts = { ranges, notes, notesBefore, layout, layoutBefore };
+    return { hidden: uncovered(after, before), shown: uncovered(before, after), ...texts };
   }
 
   /** The change is recorded last, so an interrupted one starts again. @returns what is left of it */
@@ -132,19 +136,27 @@ export class SiteView {
     return undefined;
   }
 
-  #finish({ shown, ranges, notes, notesBefore }: Change): void {
+  #finish({ shown, ranges, notes, notesBefore, layout, layoutBefore }: Change): void {
     const collection = this.#collection;
     for (const range of shown) {
       const hadHidden = "hidden_first <= :timeTo AND hidden_last >= :timeFrom";
       this.#run(`UPDATE sites ${OUTDATE} WHERE ${IN_KEYS} AND ${hadHidden}`, this.#valuesOf(range));
     }
-    const [before, after] = [notesIn(notesBefore), notesIn(notes)];
-    for (const site of new Set([...before.keys(), ...after.keys()])) {
-      const note = after.get(site);
-      if (JSON.stringify(before.get(site)) !== JSON.stringify(note))
-        applyNote(this.#database, { collection, site }, note);
+    if (layout !== layoutBefore) this.#applyLayout(layoutIn(layoutBefore));
+    for (const site of notes === notesBefore ? [] : changedKeys(notesIn(notesBefore), this.notes))
+      applyNote(this.#database, { collection, site }, this.notes.get(site));
+    const applied = { collection, ranges, notes, layout };
+    this.#run("INSERT OR REPLACE INTO applied VALUES (:collection, :ranges, :notes, :layout)", applied);
+  }
+
+  #applyLayout(before: SiteLayout): void {
+    const collection = this.#collection;
+    for (const host of changedKeys(before, this.layout)) {
+      const kept = new Set(this.layout.get(host)?.map(rowKeyOf));
+      const removed = (before.get(host) ?? []).map(rowKeyOf).filter((site) => !kept.has(site));
+      for (const site of removed) removeRecord(this.#database, { collection, site }, site !== host);
+      markHost(this.#database, { collection, site: host });
     }
-    this.#run("INSERT OR REPLACE INTO applied VALUES (:collection, :ranges, :notes)", { collection, ranges, notes });
   }
 
   #valuesOf({ keyFrom, keyTo, timeFrom, timeTo }: HiddenCaptures) {
@@ -157,8 +169,10 @@ export class SiteView {
   }
 }
 
+const layoutIn = (json: string): SiteLayout => layoutOf(JSON.parse(json) as RecordedSite[]);
+
 function notesIn(json: string): ReadonlyMap<string, SiteNote> {
-  return new Map((JSON.parse(json) as SiteSetting[]).map((note) => [siteOfHost(note.host), note]));
+  return new Map((JSON.parse(json) as SiteSetting[]).map((note) => [rowKeyOf(note), note]));
 }
 
 /** The same object for the same text as before, so that what is derived from it stays cached. */

@@ -3538,6 +3538,11 @@ export interface Texts {
     readonly noMatch: string;
     readonly updating: string;
     readonly unavailable: string;
+    readonly matches: {
+      readonly heading: string;
+      readonly more: (sites: number) => string;
+      readonly limit: (sites: number) => string;
+    };
     readonly paging: {
       readonly label: string;
       readonly previous: string;
@@ -3547,6 +3552,14 @@ export interface Texts {
     readonly site: {
       readonly path: string;
       readonly open: string;
+      readonly openOf: (day: string) => string;
+      readonly mayDiffer: string;
+      readonly permalink: string;
+      readonly creator: string;
+      readonly subjects: string;
+      readonly language: string;
+      readonly rights: string;
+      readonly searchHost: (host: string) => string;
       readonly calendar: string;
       readonly addresses: string;
       readonly edit: string;

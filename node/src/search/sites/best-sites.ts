@@ -1,0 +1,52 @@
+/** Finds the listed sites whose descriptions match a search best. Only collections with a match need their list. */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import type { ListedSite, MatchingSite } from "../../archive/services/site-list.ts";
+import type { SiteSetting } from "../../contract/settings/sites.ts";
+import type { Site } from "../../contract/site-address.ts";
+import { descriptionScorer } from "./description-match.ts";
+
+/** A listed site, with its position among those that were wanted. */
+export interface PickedSite {
+  readonly at: number;
+  readonly site: ListedSite;
+}
+
+interface Scored<T> {
+  readonly site: T;
+  readonly score: number;
+}
+
+/** Descriptions that are matched without a break. */
+const STEP = 250;
+
+const bestFirst = (one: Scored<unknown>, other: Scored<unknown>): number => other.score - one.score;
+
+export async function bestSites(
+  notes: readonly SiteSetting[],
+  q: string,
+  limit: number,
+  pick: (collection: string, wanted: readonly Site[]) => Promise<readonly PickedSite[]>,
+): Promise<readonly MatchingSite[]> {
+  let found: Scored<MatchingSite>[] = [];
+  for (const [collection, matches] of Map.groupBy(await matchesOf(notes, q), ({ site }) => site.collection)) {
+    const scoreAt = (at: number): number => matches[at]?.score ?? 0;
+    if ((found[limit - 1]?.score ?? 0) >= scoreAt(0)) break;
+    const wanted = matches.map(({ site }) => site);
+    for (const { at, site } of await pick(collection, wanted))
+      found.push({ site: { collection, ...site }, score: scoreAt(at) });
+    found = found.sort(bestFirst).slice(0, limit);
+  }
+  return found.map(({ site }) => site);
+}
+
+async function matchesOf(notes: readonly SiteSetting[], q: string): Promise<readonly Scored<SiteSetting>[]> {
+  const scoreOf = notes.length === 0 ? undefined : descriptionScorer(q);
+  if (scoreOf === undefined) return [];
+  const matches: Scored<SiteSetting>[] = [];
+  for (const [at, site] of notes.entries()) {
+    if ((at + 1) % STEP === 0) await nextTurn();
+    const score = scoreOf(site);
+    if (score > 0) matches.push({ site, score });
+  }
+  return matches.sort(bestFirst);
+}

@@ -1,0 +1,77 @@
+/** Matches a search against the public description of a site. Pure. */
+import { domainToASCII, domainToUnicode } from "node:url";
+import type { Expression } from "../../archive/services/search-services.ts";
+import { plainHost, type SiteSetting } from "../../contract/settings/sites.ts";
+import { typedHost } from "../../contract/typed-host.ts";
+import { fold, joined, leavesOf } from "../syntax/expression.ts";
+import { kindOf, type Part, readQuery } from "../syntax/typed-query.ts";
+import { folded } from "./site-rows.ts";
+
+/** Texts have a space before and after each word. */
+interface Searched {
+  readonly host: string;
+  readonly title: string;
+  readonly all: string;
+}
+type Test = (site: Searched) => boolean;
+
+/** These scripts have no spaces between words, so each character counts as one. */
+const UNSPACED = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}]/gu;
+/** Shorter words begin too many others. */
+const MIN_PREFIX_CHARS = 4;
+
+const spaced = (text: string): string =>
+  ` ${folded(text.replace(/\s/g, " ")).replaceAll("ß", "ss").replace(UNSPACED, " $& ")} `.replace(
+    /[^\p{L}\p{N}]+/gu,
+    " ",
+  );
+
+const searchedTexts = new WeakMap<SiteSetting, Searched>();
+
+function searchedOf(note: SiteSetting): Searched {
+  const known = searchedTexts.get(note);
+  if (known !== undefined) return known;
+  const { title = "", description = "", creator = "", subjects = [], path = "" } = note;
+  const host = plainHost(note.host).replace(/:\d+$/, "");
+  const all = [title, description, creator, ...subjects, domainToUnicode(host) + path].map(spaced).join("");
+  const searched = { host: `.${host}`, title: spaced(title), all };
+  searchedTexts.set(note, searched);
+  return searched;
+}
+
+function partTest(part: Part, field: "title" | "all"): Test {
+  const { value, isQuoted, negated } = part;
+  if (kindOf(part) === "host") {
+    const end = `.${plainHost(domainToASCII(typedHost(value).replace(/:\d+$/, "")))}`;
+    return ({ host }) => host.endsWith(end) !== negated;
+  }
+  const words = spaced(plainHost(value.replace(/^https?:\/\//i, "")));
+  const isPrefix = !isQuoted && (value.endsWith("*") || words.trim().length >= MIN_PREFIX_CHARS);
+  const wanted = isPrefix ? words.trimEnd() : words;
+  return (site) => site[part.field === "title" ? "title" : field].includes(wanted) !== negated;
+}
+
+function queryTest(query: Expression<Part>, field: "title" | "all"): Test {
+  return fold<Part, Test>(
+    query,
+    (part) => partTest(part, field),
+    (operator, tests) => (site) => tests[operator === "AND" ? "every" : "some"]((test) => test(site)),
+  );
+}
+
+/**
+ * @returns a function that gives 0 without a match, and more for a match in the title and for a featured site.
+ *   `undefined` if the query has no words, or a filter that only captures can meet.
+ * @throws {SearchError} `BAD_QUERY`
+ */
+export function descriptionScorer(q: string): ((note: SiteSetting) => number) | undefined {
+  const query = joined("AND", readQuery(q).required);
+  const parts = leavesOf(query);
+  const hasWords = parts.some((part) => kindOf(part) === "words" && !part.negated && spaced(part.value) !== " ");
+  if (!hasWords || parts.some((part) => !["words", "host"].includes(kindOf(part)))) return undefined;
+  const [matches, matchesTitle] = [queryTest(query, "all"), queryTest(query, "title")];
+  return (note) => {
+    const site = searchedOf(note);
+    return matches(site) ? 1 + 2 * Number(matchesTitle(site)) + Number(note.featured === true) : 0;
+  };
+}

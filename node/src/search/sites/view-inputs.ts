@@ -1,0 +1,70 @@
+/** Gathers what the thread of the site list must know about a collection. Texts are cached until their source changes. */
+import type { SettingsView } from "../../archive/settings/settings.ts";
+import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
+import type { CollectionConfig } from "../../contract/settings/collections.ts";
+import type { SiteSetting } from "../../contract/settings/sites.ts";
+import { addressOfSite } from "../../contract/site-address.ts";
+import type { RecordedSite } from "./site-layout.ts";
+import type { ViewInput } from "./site-view.ts";
+
+export interface ViewSources {
+  readonly settings: Pick<SettingsView, "list" | "get">;
+  readonly withdrawnIn: (collection: string) => Hiding | undefined;
+  /** The `goodUntil` of doubtful sites, by address. The same object until it changes. */
+  readonly goodUntilIn: (collection: string) => ReadonlyMap<string, string>;
+}
+
+const NONE: readonly never[] = [];
+
+export class ViewInputs {
+  readonly #sources: ViewSources;
+  readonly #texts = new WeakMap<object, string>();
+  readonly #byCollection = new WeakMap<object, ReadonlyMap<string, readonly SiteSetting[]>>();
+  readonly #layouts = new WeakMap<CollectionConfig, { readonly of: readonly unknown[]; readonly json: string }>();
+
+  constructor(sources: ViewSources) {
+    this.#sources = sources;
+  }
+
+  of(config: CollectionConfig): ViewInput {
+    return {
+      collection: config.name,
+      config: this.#jsonOf(config),
+      withdrawn: this.#jsonOf(this.#sources.withdrawnIn(config.name)?.ranges() ?? NONE),
+      notes: this.#jsonOf(this.notesIn(config.name)),
+      layout: this.#layoutOf(config),
+    };
+  }
+
+  notesIn(collection: string): readonly SiteSetting[] {
+    return this.#entriesIn("sites", collection);
+  }
+
+  #entriesIn(kind: "sites" | "siteCare", name: string): readonly SiteSetting[] {
+    const all: readonly SiteSetting[] = this.#sources.settings.list(kind);
+    const grouped = this.#byCollection.get(all) ?? Map.groupBy(all, ({ collection }) => collection);
+    this.#byCollection.set(all, grouped);
+    return grouped.get(name) ?? NONE;
+  }
+
+  /** A record may lack its public note. Only the address is taken from the private part. */
+  #layoutOf(config: CollectionConfig): string {
+    const entries = [this.notesIn(config.name), this.#entriesIn("siteCare", config.name)];
+    const times = this.#sources.goodUntilIn(config.name);
+    const [of, known] = [[...entries, times], this.#layouts.get(config)];
+    if (known?.of.every((source, at) => source === of[at])) return known.json;
+    const sites = Array.from(
+      new Map(entries.flat().map((site) => [addressOfSite(site), site])),
+      ([address, { host, path }]): RecordedSite => ({ host, ...(path && { path }), goodUntil: times.get(address) }),
+    );
+    const json = JSON.stringify(sites);
+    this.#layouts.set(config, { of, json });
+    return json;
+  }
+
+  #jsonOf(value: object): string {
+    const text = this.#texts.get(value) ?? JSON.stringify(value);
+    this.#texts.set(value, text);
+    return text;
+  }
+}
