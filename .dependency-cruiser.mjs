@@ -133,9 +133,9 @@ export default {
     ),
     forbid(
       "lifecycle-encoding",
-      "only code that reads or writes journals decodes a collection's entry; other code asks for its lifecycle",
+      "only code that reads or writes journals decodes entries and mirror states; other code asks for the lifecycle",
       { path: "^node/src/(?!archive/|buckets/backup/|cli/rebuild\\.ts$)", pathNot: TESTS },
-      { path: "^node/src/archive/lifecycle/stored-entry\\.ts$" },
+      { path: "^node/src/archive/lifecycle/(stored-entry|stored-flags|long-mirror-rules)\\.ts$" },
     ),
     forbid(
       "federation-services",

@@ -12,6 +12,7 @@ import { type CollectionConfig, groupCopiesOf } from "../../contract/settings/co
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { type CachedEdits, type EditService, internalEdit, type NewEdit } from "../edits/edits.ts";
 import { ClosingMarks } from "../lifecycle/closing-marks.ts";
+import { areRulesInDoubt } from "../lifecycle/closing-reasons.ts";
 import type { Settings } from "../settings/settings.ts";
 
 const ENFORCERS = "collection-enforcers";
@@ -84,8 +85,7 @@ export class CollectionOverrides {
   adjusted({ enforcers: _enforcers, placement: _placement, ...written }: CollectionConfig): CollectionConfig {
     if (written.mirror !== undefined) return written;
     const entry = this.withPlacement(written);
-    const isClosed =
-      this.marks.rollbackOf(entry.name) !== undefined || this.marks.awaitedVersion(entry.name) !== undefined;
+    const isClosed = areRulesInDoubt(this.marks.reasonsOf(entry.name));
     const applying: CollectionConfig = isClosed ? { ...entry, access: "Private", networks: [] } : entry;
     const enforcers = this.#enforcers.get(entry.name)?.value;
     return isRestricted(applying) && enforcers !== undefined && areEnforcers(enforcers)

@@ -11,30 +11,13 @@ import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { localRulesOf, type MirrorSetting } from "../../contract/settings/mirrors.ts";
 import type { Edit } from "../catalog/journal.ts";
 import type { CachedEdits, EditService, NewEdit } from "../edits/edits.ts";
-import {
-  decodeMirror,
-  encodeMirror,
-  hasPartedOwner,
-  isMirror,
-  isStoredMirror,
-  type MirrorState,
-} from "../lifecycle/stored-mirror.ts";
+import { isHiddenBrieflyFor, isHiddenFor } from "../lifecycle/closing-reasons.ts";
+import { joinRules, RULE_CHUNK, splitRules } from "../lifecycle/long-mirror-rules.ts";
+import { isStoredMirror, MIRROR_STATE } from "../lifecycle/stored-flags.ts";
+import { decodeMirror, encodeMirror, isMirror, type MirrorState, mirrorReasons } from "../lifecycle/stored-mirror.ts";
 import type { Settings } from "../settings/settings.ts";
-import { joinRules, RULE_CHUNK, splitRules } from "./long-mirror-rules.ts";
 
 export { isMirror, type MirrorState };
-
-export const MIRROR_STATE = "mirror-state";
-
-type Closure = "overtaken" | "parted" | "taking-over" | "hiding";
-
-/** Why a mirror shows nothing, whatever its rules. The reasons that need a person come first. */
-function closureOf(state: MirrorState | undefined): Closure | undefined {
-  if (state?.isOvertaken === true) return "overtaken";
-  if (hasPartedOwner(state)) return "parted";
-  if (state?.transition?.type === "taking-over") return "taking-over";
-  return state?.isHiding === true ? "hiding" : undefined;
-}
 
 /** @param edits - the values of a journal that are in effect */
 export function mirrorsAmong(edits: readonly Edit[]): readonly string[] {
@@ -125,8 +108,7 @@ function fullTextOf({ isDivided, isIndexOnly, isTextOff }: MirrorState): Pick<Co
 
 /** Whether a public mirror is closed only until a step ends that needs no person. */
 export function isClosedBriefly(state: MirrorState | undefined, entry: MirrorSetting | undefined): boolean {
-  const closure = closureOf(state);
-  if (state === undefined || (closure !== "hiding" && closure !== "taking-over")) return false;
+  if (state === undefined || !isHiddenBrieflyFor(mirrorReasons(state))) return false;
   return rulesInForce(state, entry).access === "Public";
 }
 
@@ -136,7 +118,8 @@ export function mirroredCollection(
   entry: MirrorSetting | undefined,
 ): CollectionConfig {
   const { owner, movedTo = owner, collection, custodians = [], holders, enforcers, contributors, copies } = state;
-  const { rules, layers }: LayeredRules = closureOf(state) ? { rules: CLOSED_RULES } : layersInForce(state, entry);
+  const isHidden = isHiddenFor(mirrorReasons(state));
+  const { rules, layers }: LayeredRules = isHidden ? { rules: CLOSED_RULES } : layersInForce(state, entry);
   const adopters = state.adopter === undefined ? [] : [state.adopter.owner];
   return {
     name,

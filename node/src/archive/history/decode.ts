@@ -6,6 +6,7 @@ import type { Readable } from "node:stream";
 import type { Edit, JournalEntry, JournalLine, Withdrawal } from "../catalog/journal.ts";
 import { type ParsedLine, parsedLines } from "../catalog/journal-state.ts";
 import { keyOf } from "../catalog/superseded-lines.ts";
+import { isStoredErasure, isStoredMirror, MIRROR_STATE } from "../lifecycle/stored-flags.ts";
 import { FREED_COPY } from "./encode.ts";
 import {
   type FileEvent,
@@ -19,7 +20,7 @@ import {
 import { TRASH_REVIEW } from "./review-mark.ts";
 import { readStoredName } from "./stored-names.ts";
 
-const [COLLECTION, MIRROR_STATE] = ["collection", "mirror-state"];
+const COLLECTION = "collection";
 
 /** The kinds of values that a decoder must be given, besides the lines about files. */
 export const HISTORY_KINDS: ReadonlySet<string> = new Set([FREED_COPY, TRASH_REVIEW, COLLECTION, MIRROR_STATE]);
@@ -155,14 +156,12 @@ function decodeNote(memory: DecoderMemory, { kind, key, value, editedAt: at }: E
 
 function noteCollection({ collections }: DecoderMemory, { kind, key, value, editedAt }: Edit): void {
   const known = collections.get(key) ?? {};
-  // Without their schemas, which the threads of the catalog would have to load.
-  const { isDeleted, isAdopted } = (value ?? {}) as Readonly<Record<string, unknown>>;
   if (kind === COLLECTION) {
-    collections.set(key, { ...known, deletedAt: isDeleted === true ? editedAt : undefined });
+    collections.set(key, { ...known, deletedAt: isStoredErasure(value) ? editedAt : undefined });
     return;
   }
-  const isMirror = value !== null && isAdopted !== true;
-  const deletedByOwnerAt = isMirror && isDeleted === true ? (known.deletedByOwnerAt ?? editedAt) : undefined;
+  const isMirror = isStoredMirror(value);
+  const deletedByOwnerAt = isMirror && isStoredErasure(value) ? (known.deletedByOwnerAt ?? editedAt) : undefined;
   if (isMirror !== known.isMirror || deletedByOwnerAt !== known.deletedByOwnerAt)
     collections.set(key, { ...known, isMirror, deletedByOwnerAt });
 }

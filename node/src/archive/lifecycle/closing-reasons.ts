@@ -7,6 +7,13 @@
  */
 type Effect = "private" | "hidden" | "stored";
 
+interface Reason {
+  readonly effect: Effect;
+  /** The archive ends the reason by itself, without an administrator. */
+  readonly isBrief?: true;
+  readonly step: (name: string) => string;
+}
+
 const reopen = (name: string): string => `check its settings and run archive-node collection reopen ${name}`;
 const upgrade = (): string => "upgrade this archive";
 
@@ -19,15 +26,19 @@ const REASONS = {
   overtaken: { effect: "hidden", step: () => "consent to following it" },
   /** The owner is no longer a member or a peer, so its takedowns would not arrive. */
   parted: { effect: "hidden", step: () => "add each other as peers" },
-  "taking-over": { effect: "hidden", step: () => "wait until the files that the owner lacks are moved out" },
-  hiding: { effect: "hidden", step: () => "wait until the owner's withdrawals are applied" },
+  "taking-over": {
+    effect: "hidden",
+    isBrief: true,
+    step: () => "wait until the files that the owner lacks are moved out",
+  },
+  hiding: { effect: "hidden", isBrief: true, step: () => "wait until the owner's withdrawals are applied" },
   "no-record": { effect: "stored", step: () => "wait for the owner's first record" },
   revoked: { effect: "stored", step: () => "ask the owner to admit this archive again" },
   "unknown-rule": { effect: "stored", step: upgrade },
   "unreadable-state": { effect: "stored", step: upgrade },
   /** The rules show nothing, and the cause is not stored. For example, a disputed deletion leaves such rules. */
   unknown: { effect: "stored", step: () => "set its rules again; for a mirror, check its owner and pending consents" },
-} as const satisfies Record<string, { readonly effect: Effect; readonly step: (name: string) => string }>;
+} as const satisfies Record<string, Reason>;
 
 export type ClosingReason = keyof typeof REASONS;
 
@@ -39,4 +50,14 @@ export function reopeningStep(reason: ClosingReason, collection: string): string
 /** Whether the owner's latest rules may be lost. The collection is then private, and nothing may be signed for it. */
 export function areRulesInDoubt(reasons: readonly ClosingReason[]): boolean {
   return reasons.some((reason) => REASONS[reason].effect === "private");
+}
+
+const hides = (reason: ClosingReason): boolean => REASONS[reason].effect === "hidden";
+
+/** Whether a mirror must show nothing, whatever its stored rules allow. */
+export const isHiddenFor = (reasons: readonly ClosingReason[]): boolean => reasons.some(hides);
+
+/** Whether a mirror is hidden, and only for reasons that end without an administrator. */
+export function isHiddenBrieflyFor(reasons: readonly ClosingReason[]): boolean {
+  return isHiddenFor(reasons) && reasons.filter(hides).every((reason) => "isBrief" in REASONS[reason]);
 }

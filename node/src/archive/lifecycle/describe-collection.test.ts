@@ -11,6 +11,8 @@ import type { MirrorState } from "./stored-mirror.ts";
 const OPEN: CollectionRules = { access: "Public", embargoSeconds: 0, exclude: [] };
 const REF = { owner: "a".repeat(64), collection: "theirs" };
 const MIRROR = { ...REF, rules: OPEN };
+const BEFORE_TRASH = { owner: REF.owner, rules: OPEN, custodians: [], sinceMs: 0, version: 5 };
+const TRASHED = { ...REF, rules: CLOSED_RULES, version: 5, beforeTrash: BEFORE_TRASH };
 
 function emptyArchive() {
   const [store, get] = [async () => undefined, async () => undefined];
@@ -87,6 +89,21 @@ test.each<[Lifecycle, MirrorState]>([
   [
     { is: "deleted", isInOwnersTrash: false, reasons: [] },
     { ...REF, rules: CLOSED_RULES, isDeleted: true },
+  ],
+  [{ is: "deleted", isInOwnersTrash: true, reasons: [] }, TRASHED],
+  // The holder got only the notice, so an earlier record is still the applied one.
+  [
+    { is: "deleted", isInOwnersTrash: true, reasons: [] },
+    { ...TRASHED, version: 4 },
+  ],
+  // The collection has returned from the trash, and waits for the holder's consent.
+  [
+    { is: "closed", reasons: ["unknown"] },
+    { ...TRASHED, version: 6 },
+  ],
+  [
+    { is: "closed", reasons: ["unknown"] },
+    { ...TRASHED, owner: "b".repeat(64) },
   ],
 ])("a mirror is %j", async (lifecycle, state) => {
   const { list, mirrors, settings } = emptyArchive();

@@ -4,7 +4,7 @@ import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
 import type { HandoverState } from "../collections/collection-handovers.ts";
 import type { ClosingReason } from "./closing-reasons.ts";
-import { isMirror, type MirrorState, mirrorReasons } from "./stored-mirror.ts";
+import { isMirror, type MirrorState, mirrorReasons, ownersDeletion } from "./stored-mirror.ts";
 
 export const TRASH_DAYS = 30;
 
@@ -72,9 +72,7 @@ export function collectionLifecycle(stored: Omit<StoredCollection, "handover">):
     return { is: "trashed", keptAtLeastUntil: new Date(trashExpiryMs(trashedAt)), reasons: marks };
   if (hasTombstone) return { is: "erased", reasons: marks };
   if (entry === undefined) return { is: "absent", reasons: marks };
-  const ofMirror = isMirror(mirror)
-    ? mirrorLifecycle(mirror, { deletion: mirror.isDeleted === true ? "deleted" : undefined })
-    : undefined;
+  const ofMirror = isMirror(mirror) ? mirrorLifecycle(mirror, { deletion: ownersDeletion(mirror) }) : undefined;
   const reasons = [...marks, ...(ofMirror?.reasons ?? [])];
   if (ofMirror !== undefined && ofMirror.is !== "open") return { ...ofMirror, reasons };
   return closedFor(areClosed(entry) ? [...reasons, "unknown"] : reasons);

@@ -145,10 +145,17 @@ export function isMirror(
   return state !== undefined && state.transition?.type !== "adopted";
 }
 
-/** `isMirror` for a value of the journal. The value is not validated, because long rules are stored apart from it. */
-export const isStoredMirror = (value: unknown): boolean => isMirror(fromStored(value as StoredState));
-
 export const decodeMirror = (value: unknown): MirrorState => (isState(value) ? fromStored(value) : UNREADABLE);
+
+/**
+ * How the owner has deleted the collection, as far as the mirror's state tells. `beforeTrash` outlasts the trash while the
+ * return waits for consent, so it counts only until a later record is applied.
+ */
+export function ownersDeletion(state: MirrorState): "trashed" | "deleted" | undefined {
+  const { isDeleted, beforeTrash, owner, version = 0 } = state;
+  if (isDeleted === true) return "deleted";
+  return beforeTrash?.owner === owner && version <= beforeTrash.version ? "trashed" : undefined;
+}
 
 /** Why a mirror is closed, as far as its state tells. `overtaken` and `parted` come first, because they need a person. */
 export function mirrorReasons(state: MirrorState | undefined): readonly ClosingReason[] {

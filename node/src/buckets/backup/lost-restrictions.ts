@@ -2,7 +2,6 @@
 import { stat } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { journalPart } from "../../archive/catalog/journal-state.ts";
-import { MIRROR_STATE } from "../../archive/collections/mirror-states.ts";
 import { RESTRICTING_KINDS } from "../../archive/edits/merge-edits.ts";
 import type { FileName } from "../../archive/history/file-state.ts";
 import { type HistoryEvent, historyOf, mergeHistory, onlyRestrictions } from "../../archive/history/merge.ts";
@@ -16,6 +15,7 @@ import {
 import { type JournalHistory, readJournal } from "../../archive/history/merge-journal.ts";
 import { outcomesOf } from "../../archive/history/merge-outcome.ts";
 import { standingValues } from "../../archive/history/merge-values.ts";
+import { MIRROR_STATE } from "../../archive/lifecycle/stored-flags.ts";
 import { hasLines } from "./own-journal.ts";
 import { type RestoreTarget, restoreSettings } from "./restore-restrictions.ts";
 

@@ -4,7 +4,8 @@
  */
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { Edit } from "../../archive/catalog/journal.ts";
-import { MIRROR_STATE, mirrorsAmong } from "../../archive/collections/mirror-states.ts";
+import { mirrorsAmong } from "../../archive/collections/mirror-states.ts";
+import { MIRROR_STATE } from "../../archive/lifecycle/stored-flags.ts";
 
 interface State {
   readonly owner?: unknown;

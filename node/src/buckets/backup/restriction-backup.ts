@@ -20,8 +20,8 @@ import { mergeJournals, readJournal } from "../../archive/history/merge-journal.
 import { outcomesOf } from "../../archive/history/merge-outcome.ts";
 import { closedIfDisputed } from "../../archive/history/merge-values.ts";
 import { maskDamage } from "../../archive/journal-fixity/damaged-lines.ts";
+import { decodeEntry } from "../../archive/lifecycle/stored-entry.ts";
 import type { BackupLocation } from "../../contract/bucket-fields.ts";
-import { COLLECTIONS } from "../../contract/settings/collections.ts";
 import type { WriteFence } from "../../platform/lifecycle/write-fence.ts";
 import { type BackupReader, readBackups, readCurrent } from "./backup-reader.ts";
 import { restrictionsKey, type StoredBackup, storedBackups, successorKey } from "./bucket-layout.ts";
@@ -133,7 +133,7 @@ export class RestrictionBackup {
    * has lost files of a collection, a closure follows its deletion and replaces it. The deletion stays for `#compare`.
    */
   async #sparingUnknownFiles(lines: readonly ParsedLine[], backedUp: () => Readable): Promise<readonly ParsedLine[]> {
-    if (!lines.some(({ edit }) => COLLECTIONS.tombstone?.is(edit?.value))) return lines;
+    if (!lines.some(({ edit }) => decodeEntry(edit?.value).is !== "present")) return lines;
     const ours = await readJournal(createReadStream(this.#parts.journal));
     const outcomes = outcomesOf(mergeJournals(ours, await readJournal(backedUp())));
     return lines.flatMap((line) => {

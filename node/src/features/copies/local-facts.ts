@@ -7,9 +7,9 @@ import type { CopySummary } from "../../contract/copy-map.ts";
 import type { PresentId } from "../../contract/present-id.ts";
 import { lacksCopies } from "../../contract/read-safety.ts";
 import type { CopyMapService } from "../../federation/copy-map/copy-map-service.ts";
+import { isDeletedByOwner } from "../../federation/mirrors/follow/mirror-condition.ts";
 import type { Holders } from "../../federation/mirrors/owner/holders.ts";
 import type { CollectionRecords } from "../../federation/mirrors/records/interfaces.ts";
-import { isDeletion } from "../../protocol/collection-record.ts";
 import { LastArrivals, usableBackupMs } from "./backup-coverage.ts";
 import type { Obstacle, SafetyFacts } from "./safety.ts";
 import { sharedReading } from "./shared-reading.ts";
@@ -115,7 +115,7 @@ export class LocalFactsReader {
     if (mirror === undefined) return {};
     const stored = records.get({ owner: mirror.owner, collection: mirror.collection });
     return {
-      isDeleted: stored !== undefined && isDeletion(stored.revokedBy?.notice ?? stored.record),
+      isDeleted: isDeletedByOwner(stored),
       followsOwner: !hasPartedOwner(mirror) && absentHolders.every(({ nodeId }) => nodeId !== presentId(mirror.owner)),
     };
   }

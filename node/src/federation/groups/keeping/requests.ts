@@ -4,8 +4,9 @@ import { hasPartedOwner } from "../../../archive/lifecycle/stored-mirror.ts";
 import { placedMembers, type WithPresentIds } from "../../../contract/placement.ts";
 import type { PresentId, PresentNodeId } from "../../../contract/present-id.ts";
 import { isStanding, type SignedHandover } from "../../../protocol/collection-handover.ts";
-import { beforeDeletion, isDeletion, needsCustody, recordRules } from "../../../protocol/collection-record.ts";
+import { beforeDeletion, needsCustody, recordRules } from "../../../protocol/collection-record.ts";
 import type { KeptCollection, MemberStatus, OwnCollection } from "../../../protocol/group-status.ts";
+import { isDeletedByOwner } from "../../mirrors/follow/mirror-condition.ts";
 import type { PlacedCopy, PlacedMirrors } from "../../mirrors/follow/placed-mirrors.ts";
 import type { CollectionRecords, StoredRecord } from "../../mirrors/records/interfaces.ts";
 import { Claims } from "../adoption/claims.ts";
@@ -178,7 +179,7 @@ class Reports {
     const [holders, substitutes] = [known.holders.map(presentId), known.substitutes.map(presentId)];
     const keptBy = (nodeId: string) => this.#keptBy(nodeId, ownerId, collection);
     const { bytes, storedAtOthers } = this.#sizesOf(known, isConnected ? [] : [...holders, ...substitutes], keptBy);
-    const isDeleted = stored !== undefined && isDeletion(stored.revokedBy?.notice ?? stored.record);
+    const isDeleted = isDeletedByOwner(stored);
     // Without a coordinator, it stays listed.
     const hasLeft = reported !== undefined && this.statusOf(ownerId)?.departure === "left";
     return {

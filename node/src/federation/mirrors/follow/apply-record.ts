@@ -2,9 +2,11 @@
  * Applies a stored record to a mirror: first what restricts, then tags and withdrawals, and last what opens and the
  * version, which lets new files in. Every step can be repeated, so an interrupted run continues after a restart.
  */
+
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
+import { ownersDeletion } from "../../../archive/lifecycle/stored-mirror.ts";
 import { literalId, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
 import type { ConsentKind } from "../../../contract/settings/mirrors.ts";
 import { type CollectionChange, subjectOf } from "../../../protocol/collection-feed.ts";
@@ -96,7 +98,8 @@ export async function applyRecord(
   if (isOutdated(record, before, parts.presentId)) return false;
   const hasWithdrawals = await applyChanges(parts, name, before, record, signal);
   const hasDropped = await endDroppedWithdrawals(parts, name, before, record, signal);
-  if (before.isDeleted === true && record.deleted !== true) await endDeletion(parts, name, refOf(before), signal);
+  if (ownersDeletion(before) === "deleted" && record.deleted !== true)
+    await endDeletion(parts, name, refOf(before), signal);
   const { hasReplaced, ...ofFiles } = await applyReplacements(parts, name, before, stored, signal);
   await moveOwnFiles(parts, name, signal);
   const hasOwnFiles = await reopenOwnFiles(parts, name, before, record, signal);

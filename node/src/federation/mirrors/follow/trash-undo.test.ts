@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
+import { ownersDeletion } from "../../../archive/lifecycle/stored-mirror.ts";
 import { CLOSED_RULES, type CollectionRules } from "../../../contract/collection-rules.ts";
 import { wireRules } from "../../../protocol/collection-record.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
@@ -55,6 +56,17 @@ test.each<[string, Step[], CollectionRules]>([
   ["under another owner", [trash(), { ...live(), owner: "museum" }], CLOSED_RULES],
 ])("a return from the trash %s", (_name, steps, rules) => {
   expect(stateAfter(steps).rules).toEqual(rules);
+});
+
+test.each<[string, Step[], boolean]>([
+  ["a trashed record", [trash()], true],
+  ["only a notice", [NOTICE], true],
+  ["a return", [trash(), live()], false],
+  ["a return that waits for consent", [trash(), live(OPEN, 31)], false],
+  ["a second deletion", [trash(), live(OPEN, 31), trash(OPEN, 32)], true],
+  ["an erasure", [trash(), { record: { deleted: true } }], false],
+])("the state tells whether the collection is in its owner's trash after %s", (_name, steps, isTrashed) => {
+  expect(ownersDeletion(stateAfter(steps)) === "trashed").toBe(isTrashed);
 });
 
 test("the accepted custodians return, although a notice names none", () => {
