@@ -1,5 +1,6 @@
 /** Kind ArchiveCollection: one collection of an ArchiveNode, with permissions and a status of its own. */
 import type { Static } from "typebox";
+import { siteRecords } from "./archive-collection/site-records.ts";
 import { ArchiveCollectionStatusSchema } from "./archive-collection/status.ts";
 import { access, collectionFields, collectionName, RESERVED_IN_CEL } from "./archive-node/collection.ts";
 import { source } from "./archive-node/source.ts";
@@ -38,6 +39,7 @@ export const ArchiveCollectionSpecSchema = object(
       },
       ...fields,
       quota: { ...fields.quota, "x-absent": "`allowInCollections.maxQuota` of the ArchiveNode." },
+      siteRecords,
       sources: mapList(
         {
           description:

@@ -66,6 +66,11 @@ export const allowInCollections = object(
         { maxItems: 64 },
       ),
       hosts: internalHosts,
+      crawls: names({
+        description:
+          "The collections whose `siteRecords` may be crawled, with `networks`, `ignoreRobots`, `maxBytes`, `minDelay` and `contact` of `allowInCrawls`.",
+        absent: "None: objects can only describe sites.",
+      }),
       peers: set(
         {
           description: "FederationPeers that may be custodians, and so get the files of restricted collections.",

@@ -104,6 +104,16 @@ const collectionDescription = object(
   },
 );
 
+export const siteNoteFields = {
+  title: string({ description: "Title of the site.", absent: "That of its front page." }, { maxLength: 200 }),
+  description: string({ description: "Shown on its card and its page.", absent: "None." }, { maxLength: 2_000 }),
+  featured: boolean({ description: "List it first.", absent: "`false`." }),
+  unlisted: boolean({
+    description: "Leave it out of the list of sites. Its captures can still be found and read.",
+    absent: "`false`.",
+  }),
+};
+
 const sites = mapList(
   {
     description: "Titles and descriptions of its sites, and which of them are featured. Others are set in the browser.",
@@ -123,15 +133,7 @@ const sites = mapList(
           },
         ),
       },
-      optional: {
-        title: string({ description: "Title of the site.", absent: "That of its front page." }, { maxLength: 200 }),
-        description: string({ description: "Shown on its card and its page.", absent: "None." }, { maxLength: 2_000 }),
-        featured: boolean({ description: "List it first.", absent: "`false`." }),
-        unlisted: boolean({
-          description: "Leave it out of the list of sites. Its captures can still be found and read.",
-          absent: "`false`.",
-        }),
-      },
+      optional: siteNoteFields,
     },
   ),
   { maxItems: 256 },

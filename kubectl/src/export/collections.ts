@@ -2,6 +2,7 @@
 import { specProblem } from "@archivestream/crds";
 import type { SourceConfig, UserValues } from "@archivestream/node/contract";
 import type { Draft, Valued } from "./draft.ts";
+import { exportSites } from "./sites.ts";
 import { durationOf, looksSecret, objectName, quantityOf, setOf, unlessEmpty } from "./values.ts";
 
 /** Where the operator mounts the claims and Secrets of `spec.allowInBrowser`. */
@@ -10,6 +11,9 @@ const CREDENTIALS = /^\/etc\/archive-node\/allowed\/credentials\/([^/]+)\/?$/;
 const NOT_EXPORTED = "its collection is declared already, or left out";
 
 export function exportCollections(draft: Draft): void {
+  // The archive keeps the date of a site, also when a manifest declares the site.
+  const isOnlyDate = (field: string) => ["collection", "host", "path", "addedAt"].includes(field);
+  draft.done(...draft.open("siteCare").filter(({ value }) => Object.keys(value).every(isOnlyDate)));
   for (const setting of draft.open("collections")) exportCollection(draft, setting);
   for (const kind of ["descriptions", "sites", "siteCare", "sources"] as const) {
     for (const setting of draft.open(kind)) draft.omit(setting, NOT_EXPORTED);
@@ -44,24 +48,26 @@ function exportCollection(draft: Draft, setting: Valued<"collections">): void {
     description: description && descriptionOf(description.value),
   };
   const isValid = specProblem("ArchiveCollection", core) === undefined;
-  const sites = isValid ? fitting(draft, "sites", core, ({ collection: _collection, ...site }) => site) : [];
-  const sources = isValid ? fitting(draft, "sources", core, sourceOf) : [];
+  const sites = isValid ? exportSites(draft, core) : undefined;
+  const sources = isValid ? fittingSources(draft, core) : [];
   const { maxQuota } = draft.archive.spec.allowInCollections ?? {};
   const isAdded = draft.add(setting, {
     kind: "ArchiveCollection",
     name: objectName(draft.name, name),
-    spec: { ...core, sites: setOf(sites.map(({ item }) => item)), sources: setOf(sources.map(({ item }) => item)) },
+    spec: { ...core, ...sites?.lists, sources: setOf(sources.map(({ item }) => item)) },
     notes: [
       setting.state === "tightened" &&
         `These are the rules that apply now. They are stricter than its settings: see kubectl archive status ${draft.name}.`,
+      sites?.hasPrivateNotes === true && "It has the private notes on its sites: check who can read the repository.",
       maxQuota !== undefined && `Its quota will be at most ${maxQuota}: see spec.allowInCollections.maxQuota.`,
     ],
   });
   if (!isAdded) return;
-  draft.done(...[...sites, ...sources].map((one) => one.setting));
+  draft.done(...(sites?.settings ?? []), ...sources.map((one) => one.setting));
   if (description !== undefined) finishDescription(draft, description);
   allowName(draft, name);
   if (others.publicName !== undefined) allowName(draft, others.publicName);
+  if (sites?.needsCrawls === true) draft.extend("allowInCollections.crawls", [name]);
   draft.extend("allowInCollections.peers", custodians);
   draft.extend("allowInCollections.groups", others.group === undefined ? [] : [others.group]);
   for (const { setting: source } of sources) allowSource(draft, source.value);
@@ -90,17 +96,12 @@ function finishDescription(draft: Draft, setting: Valued<"descriptions">): void 
   else draft.omit(setting, `its ${fields.join(" and ")}, for which no manifest has a field`);
 }
 
-/** The items that the collection's object can hold. The others stay as they are, and do not hold it back. */
-function fitting<K extends "sites" | "sources">(
-  draft: Draft,
-  kind: K,
-  core: { readonly collectionName: string },
-  itemOf: (value: UserValues[K]) => object | string,
-) {
-  const found: { readonly setting: Valued<K>; readonly item: object }[] = [];
-  for (const setting of draft.open(kind).filter(({ value }) => value.collection === core.collectionName)) {
-    const item = itemOf(setting.value);
-    const spec = { ...core, [kind]: [...found.map((one) => one.item), item] };
+/** The sources that the collection's object can hold. The others stay as they are, and do not hold it back. */
+function fittingSources(draft: Draft, core: { readonly collectionName: string }) {
+  const found: { readonly setting: Valued<"sources">; readonly item: object }[] = [];
+  for (const setting of draft.open("sources").filter(({ value }) => value.collection === core.collectionName)) {
+    const item = sourceOf(setting.value);
+    const spec = { ...core, sources: [...found.map((one) => one.item), item] };
     const problem = typeof item === "string" ? item : specProblem("ArchiveCollection", spec);
     if (problem !== undefined) draft.omit(setting, `no ArchiveCollection can hold it: ${problem}`);
     else found.push({ setting, item: item as object });

@@ -39,7 +39,7 @@ const KEPT_TEXTS = new RegExp(
 );
 /** Their parts are chosen by other archives or by the login provider, or describe crawled sites. */
 const WITHHELD_PARTS =
-  /\.(steps|readOnlyPosts|headers|login\.roles|refusedSites|assign|advertised|archivedSites|collections\.sites)$/;
+  /\.(steps|readOnlyPosts|headers|login\.roles|refusedSites|assign|advertised|archivedSites|siteRecords|collections\.sites)$/;
 
 interface Schema {
   readonly type?: string;

@@ -78,6 +78,8 @@ const AdminSettingsSchema = Type.Object({
   hasTimeZones: Type.Optional(Type.Boolean()),
   /** Absent in releases that ignore `linkedPages` of a crawl. */
   hasLinkedPages: Type.Optional(Type.Boolean()),
+  /** Absent in releases that ignore `sitePrefixes` and `siteCare`. */
+  hasSiteRecords: Type.Optional(Type.Boolean()),
 });
 export type AdminSettings = Static<typeof AdminSettingsSchema>;
 

@@ -35,10 +35,12 @@ import { PeerSettingSchema } from "./settings/peers.ts";
 import { PolicySettingSchema } from "./settings/policies.ts";
 import { RelaySchema } from "./settings/relay.ts";
 import { RoleRuleSchema } from "./settings/roles.ts";
-import { MAX_DECLARED_SITES, SiteSettingSchema } from "./settings/sites.ts";
+import { SiteCareSettingSchema } from "./settings/site-care.ts";
+import { SiteSettingSchema } from "./settings/sites.ts";
 import { MAX_DECLARED_SOURCES, SourceConfigSchema } from "./settings/sources.ts";
 import { TranslationSchema } from "./settings/translations.ts";
 import { MAX_WATCHES, WatchSchema } from "./settings/watches.ts";
+import { MAX_SITES } from "./site-record.ts";
 import { ScheduleZoneSchema } from "./time-zone.ts";
 
 const HOST_PORT = { pattern: "^.+:\\d{1,5}$", maxLength: 260, examples: ["0.0.0.0:8443"] };
@@ -179,9 +181,17 @@ export const NodeConfigSchema = Type.Object({
   }),
   sites: Type.Optional(
     Type.Array(SiteSettingSchema, {
-      maxItems: MAX_DECLARED_SITES,
+      maxItems: MAX_SITES,
       description:
         "Titles and descriptions of [sites](../curate/collections.md#describe-and-feature-sites), and which of them are featured.",
+      "x-absent": "none",
+    }),
+  ),
+  siteCare: Type.Optional(
+    Type.Array(SiteCareSettingSchema, {
+      maxItems: MAX_SITES,
+      description:
+        "The private part of [site records](site-records.md): notes for the staff, and how sites are crawled.",
       "x-absent": "none",
     }),
   ),

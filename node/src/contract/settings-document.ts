@@ -33,6 +33,9 @@ export const SettingsDocumentSchema = Type.Object({
     groups: Type.Optional(Entries),
     otherArchives: Type.Optional(Entries),
     sites: Type.Optional(Entries),
+    /** Notes with a `path`. In `sites`, earlier releases would take them for those of the hosts. */
+    sitePrefixes: Type.Optional(Entries),
+    siteCare: Type.Optional(Entries),
     sources: Entries,
     /** Each is a `ConfinedSource`. In `sources`, earlier releases would run them without their restrictions. */
     confinedSources: Type.Optional(Entries),

@@ -37,6 +37,7 @@ import { REPLICA_OPERATIONS } from "./replicas/operations.ts";
 import { RESTORE_OPERATIONS } from "./restore/operations.ts";
 import { SEARCH_OPERATIONS } from "./search/operations.ts";
 import { SITE_OPERATIONS } from "./site-list/operations.ts";
+import { SITE_RECORD_OPERATIONS } from "./site-records/operations.ts";
 import { SOURCE_OPERATIONS } from "./sources/operations.ts";
 import { STATUS_OPERATIONS } from "./status/operations.ts";
 import { TAG_OPERATIONS } from "./tags/operations.ts";
@@ -84,6 +85,7 @@ export const OPERATIONS = {
   ...RESTORE_OPERATIONS,
   ...SEARCH_OPERATIONS,
   ...SITE_OPERATIONS,
+  ...SITE_RECORD_OPERATIONS,
   ...SOURCE_OPERATIONS,
   ...STATUS_OPERATIONS,
   ...TAG_OPERATIONS,

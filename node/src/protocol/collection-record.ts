@@ -17,7 +17,6 @@ import { literalId } from "../contract/present-id.ts";
 import { recordedId } from "../contract/recorded-id.ts";
 import { groupCopiesOf } from "../contract/settings/collections.ts";
 import { NAME } from "../contract/settings/fields.ts";
-import { SITE_HOST, SiteNoteSchema, type SiteSetting } from "../contract/settings/sites.ts";
 import { Sha256Hex } from "../contract/sha256.ts";
 import { signValue } from "../contract/signature.ts";
 import { rulesProblem } from "../contract/visibility-rule.ts";
@@ -26,12 +25,10 @@ import { FEED_LIMITS } from "./collection-feed.ts";
 import { HandoversSchema, OfferSchema } from "./collection-handover.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 import { ownerStatementFlaw } from "./owner-statement.ts";
+import { RecordSitesSchema } from "./record-sites.ts";
 
 /** The longest lists of exclusions and visibility rules fit. */
 export const RECORD_BYTES = 6 * 1024 * 1024;
-
-/** The notes on sites in one record. An owner leaves out those that do not fit. */
-export const RECORD_SITES = { count: 256, bytes: 256 * 1024 } as const;
 
 /** A collection on the wire. */
 export interface CollectionRef {
@@ -83,12 +80,7 @@ const PresentRecordSchema = Type.Object({
   silent: Type.Boolean(),
   /** SHA-256 of the image. */
   image: Type.Optional(Sha256Hex),
-  /** What curators say about its sites. */
-  sites: Type.Optional(
-    Type.Array(Type.Object({ host: Type.String(SITE_HOST), ...SiteNoteSchema.properties }), {
-      maxItems: RECORD_SITES.count,
-    }),
-  ),
+  ...RecordSitesSchema.properties,
   /** See `recordRules`. */
   rules: Type.Record(Type.String(), Type.Unknown()),
   /** Names of later additions, outside `rules`, without which a reader would show too much. */
@@ -136,6 +128,8 @@ const FORMER = [
   "silent",
   "image",
   "sites",
+  "more_sites",
+  "omitted_sites",
   "rules",
   "critical",
   "networks",
@@ -228,14 +222,6 @@ export function recordDescription({ description, silent }: CollectionRecord): Co
   return { title, text, language, contact, ...(licence !== "" && { licence }), ...(silent && { isSilent: true }) };
 }
 
-/** Without the members that this version does not know. @param collection - its name at this archive */
-export function recordSiteNotes({ sites = [] }: CollectionRecord, collection: string): readonly SiteSetting[] {
-  return sites.map(({ host, title, description, featured, unlisted }) => {
-    const texts = { ...(title && { title }), ...(description && { description }) };
-    return { collection, host, ...texts, ...(featured && { featured }), ...(unlisted && { unlisted }) };
-  });
-}
-
 /** Whether only custodians get every file of a collection with these rules. Their copies are dark. */
 export function needsCustody(rules: CollectionRules | undefined): boolean {
   return rules === undefined || rules.access === "Private" || hidesCaptures(rules);
@@ -291,6 +277,8 @@ export function excerptOf(record: CollectionRecord, hasWithdrawals: boolean): Co
     image: _image,
     networks: _networks,
     sites: _sites,
+    more_sites: _moreSites,
+    omitted_sites: _omittedSites,
     enforcers: _enforcers,
     closed: _closed,
     placement: _placement,

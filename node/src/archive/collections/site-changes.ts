@@ -32,7 +32,7 @@ export interface SiteEffect {
 
 /** Records are kept in memory, and each part must fit a line of the journal. */
 const MAX_RECORD_BYTES = 64 * 1024;
-const CARE_MEMBERS = [...PRIVATE_SITE_FIELDS, "addedAt"] as const;
+const CARE_MEMBERS = [...PRIVATE_SITE_FIELDS, "addedAt", "contact", "delayMs"] as const;
 const FIELDS = [...PUBLIC_SITE_FIELDS, ...PRIVATE_SITE_FIELDS];
 
 export function effectOf(

@@ -35,6 +35,9 @@ export interface PlannedSite extends SiteEffect {
 }
 
 const KINDS = ["sites", "siteCare"] as const;
+/** Records are kept in memory. */
+const MAX_LIST_BYTES = 32 * 1024 ** 2;
+const sizeOf = (value: object = {}): number => Buffer.byteLength(JSON.stringify(value));
 const NONE: readonly SiteRecord[] = [];
 
 /** The methods that write throw `SettingsError`, `AccessError` and `StorageError`, and then have changed nothing. */
@@ -55,7 +58,10 @@ export class SiteRecords {
 
   #recordAt(key: string): SiteRecord | undefined {
     const [note, care] = KINDS.map((kind) => this.#settings.get(kind, key)?.value);
-    return joinedRecord(note, care);
+    const record = joinedRecord(note, care);
+    // A site keeps its date when a manifest takes it over.
+    const addedAt = record?.addedAt ?? this.#settings.of("user", "siteCare")?.get(key)?.addedAt;
+    return record && addedAt !== undefined ? Object.assign(record, { addedAt }) : record;
   }
 
   /** Sorted by address. The same array until a record changes. */
@@ -77,13 +83,19 @@ export class SiteRecords {
   plan(collection: string, changes: readonly SiteChange[], caller: Caller): readonly PlannedSite[] {
     const [seen, now] = [new Set<string>(), this.#now()];
     let count = this.list(collection).length;
+    let bytes = sizeOf(this.list(collection));
     return changes.map((change) => {
       const effect = effectOf(collection, change, this.get(collection, change.site), now);
       const refused = (problem: string): PlannedSite => ({ ...effect, problem: { path: "", problem } });
       if (seen.has(effect.after.address)) return refused("the site is listed twice");
       seen.add(effect.after.address);
       const problem = this.#problemOf(effect, caller);
-      if (problem === undefined && effect.before === undefined && ++count > MAX_SITES)
+      if (problem !== undefined) return { ...effect, problem };
+      const growth = sizeOf(effect.after) - sizeOf(effect.before);
+      bytes += growth;
+      if (growth > 0 && bytes > MAX_LIST_BYTES)
+        return refused(`the records of a collection may have ${MAX_LIST_BYTES / 1024 ** 2} MiB together`);
+      if (effect.before === undefined && ++count > MAX_SITES)
         return refused(`a collection has at most ${MAX_SITES.toLocaleString("en")} sites: use another collection`);
       return { ...effect, problem };
     });

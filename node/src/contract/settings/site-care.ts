@@ -10,7 +10,7 @@ import { SITE_LIMITS, SITES, SiteIdSchema, sitePathProblem } from "./sites.ts";
 export const SITE_FREQUENCIES = ["never", "once", "daily", "weekly", "monthly", "quarterly", "yearly"] as const;
 export type SiteFrequency = (typeof SITE_FREQUENCIES)[number];
 
-const { browser, depth, linkedPages, exclude, steps } = CrawlConfigSchema.properties;
+const { browser, depth, linkedPages, exclude, steps, contact } = CrawlConfigSchema.properties;
 const limit = (description: string, maximum: number) =>
   Type.Optional(Type.Integer({ minimum: 1, maximum, description, "x-absent": "the default of crawls" }));
 
@@ -67,6 +67,14 @@ export const SiteCareSchema = Type.Object({
 export const SiteCareSettingSchema = Type.Object({
   ...SiteIdSchema.properties,
   ...SiteCareSchema.properties,
+  contact,
+  delayMs: Type.Optional(
+    Type.Integer({
+      minimum: 0,
+      description: "Delay between two requests, in milliseconds.",
+      "x-absent": "that of crawls",
+    }),
+  ),
   addedAt: Type.Optional(
     Type.String({
       pattern: "^\\d{4}-\\d\\d-\\d\\dT[0-9:.]{8,12}Z$",

@@ -6,7 +6,6 @@ import { NAME } from "./fields.ts";
 
 export { plainHost, SITE_HOST };
 
-export const MAX_DECLARED_SITES = 1_000;
 export const SITE_LIMITS = {
   title: { maxLength: 200 },
   description: { maxLength: 2_000 },

@@ -2,7 +2,7 @@
 
 import Type from "typebox";
 import { isDarkCopy } from "../../archive/access.ts";
-import { SiteNoteSchema, siteEntryKey } from "../../contract/settings/sites.ts";
+import { type SiteNote, SiteNoteSchema, siteEntryKey } from "../../contract/settings/sites.ts";
 import { typedHost } from "../../contract/typed-host.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { contributorOf } from "../../operations/operation.ts";
@@ -18,6 +18,11 @@ const TypedSite = Type.Object({
 });
 const SiteWithNote = Type.Object({ ...SiteParams.properties, ...Note.properties });
 const year = Type.Integer();
+
+/** Released calls ignore the fields that they do not know, and do not return them. */
+function fieldsOf({ properties }: { readonly properties: object }, note: SiteNote = {}): SiteNote {
+  return Object.fromEntries(Object.entries(note).filter(([name]) => Object.hasOwn(properties, name)));
+}
 
 const reset = operation({
   summary: "Remove the note about the site of a host or a URL",
@@ -64,7 +69,11 @@ export const SITE_OPERATIONS = {
       { author, caller, signal },
     ) => {
       const host = typedHost(typed);
-      await siteRecords.change(collection, [{ site: { host }, set: note }], { author, caller, changes });
+      await siteRecords.change(collection, [{ site: { host }, set: fieldsOf(SiteNoteSchema, note) }], {
+        author,
+        caller,
+        changes,
+      });
       // A local user may also describe the sites of a dark copy.
       const found = await unrestricted.siteList.find(collection, host, signal);
       return found.site !== undefined || found.isUpdating;
@@ -74,14 +83,15 @@ export const SITE_OPERATIONS = {
   "site-reset": reset,
   "site-save": operation({
     summary: "Describe or feature a site",
-    description: "Replaces the note. The site is listed once the collection shows a page of it.",
+    description: "Replaces these fields of the note. The site is listed once the collection shows a page of it.",
     input: SiteWithNote,
     output: SiteWithNote,
     ...contributorOf("collection"),
     run: async ({ siteRecords, settings, changes }, { collection, host, ...note }, { author, caller }) => {
-      const set = { title: null, description: null, featured: null, unlisted: null, ...note };
+      const { title = null, description = null, featured = null, unlisted = null } = note;
+      const set = { title, description, featured, unlisted };
       await siteRecords.change(collection, [{ site: { host }, set }], { author, caller, changes });
-      return { ...settings.get("sites", siteEntryKey(collection, host))?.value, collection, host };
+      return { collection, host, ...fieldsOf(Note, settings.get("sites", siteEntryKey(collection, host))?.value) };
     },
     audit: "by-service",
     http: { route: `PUT ${NOTE_PATH}`, isReleased: true },

@@ -46,7 +46,7 @@ const SHOW: { readonly [K in SettingKind]: Show<K> } = {
     return isAsWritten ? { value } : { value, state: "tightened" };
   },
   sites: asStored,
-  siteCare: asStored,
+  siteCare: (value) => (value.steps === undefined ? { value } : { state: "secret" }),
   crawls: async (value: CrawlSettings, { crawls }) => {
     const secrets = [value.credentials, value.credentialsSecret, value.proxy?.username, value.headers, value.steps];
     if (secrets.some((one) => one !== undefined)) return { state: "secret" };

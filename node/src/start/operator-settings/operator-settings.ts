@@ -38,6 +38,7 @@ export async function openOperatorSettings(
       .map((problem) => problem.slice(0, REPORTED.chars)),
     hasTimeZones: true,
     hasLinkedPages: true,
+    hasSiteRecords: true,
   });
   return { delivered, watched: delivered === undefined ? [] : [delivered.watched], report };
 }
@@ -47,7 +48,7 @@ function problemsOf(settings: Settings, objectCollections: readonly string[]): r
   const isOfArchive = ({ kind, owner, key }: Pick<SettingProblem, "kind" | "owner" | "key">): boolean => {
     if (owner !== "operator") return owner === "file";
     if (kind === "collections") return !objectCollections.includes(key);
-    if (kind === "sites") return !objectCollections.includes(settings.of(owner, kind)?.get(key)?.collection ?? "");
+    if (kind === "sites" || kind === "siteCare") return !objectCollections.includes(key.split("/", 1)[0] ?? "");
     const value = kind === "sources" ? settings.of(owner, kind)?.get(key) : undefined;
     return value === undefined ? !isCrawlObject(key) : confinementOf({ owner, value }) === undefined;
   };

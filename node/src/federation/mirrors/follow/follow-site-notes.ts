@@ -2,15 +2,16 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Settings } from "../../../archive/settings/settings.ts";
 import { siteEntryKey } from "../../../contract/settings/sites.ts";
-import { type CollectionRecord, recordSiteNotes } from "../../../protocol/collection-record.ts";
+import type { CollectionRecord } from "../../../protocol/collection-record.ts";
+import { recordSiteNotes } from "../../../protocol/record-sites.ts";
 
 /** @throws {StorageError} */
 export async function followSiteNotes(
-  settings: Pick<Settings, "get" | "entries" | "save" | "remove">,
+  settings: Pick<Settings, "get" | "entries" | "write">,
   name: string,
   record: CollectionRecord,
 ): Promise<void> {
-  const wanted = new Map(recordSiteNotes(record, name).map((note) => [siteEntryKey(name, note.host), note]));
+  const wanted = new Map(recordSiteNotes(record, name).map((note) => [siteEntryKey(name, note.host, note.path), note]));
   const dropped = settings
     .entries("sites")
     .filter(({ key, value, owner }) => value.collection === name && owner === "user" && !wanted.has(key));
@@ -18,8 +19,11 @@ export async function followSiteNotes(
     const stored = settings.get("sites", key);
     return stored === undefined || (stored.owner === "user" && !isDeepStrictEqual(stored.value, note));
   });
-  await Promise.all([
-    ...dropped.map(({ key }) => settings.remove("sites", key, "")),
-    ...changed.map(([, note]) => settings.save("sites", note, "")),
-  ]);
+  await settings.write(
+    [
+      ...dropped.map(({ key }) => ({ kind: "sites" as const, key, value: null })),
+      ...changed.map(([key, value]) => ({ kind: "sites" as const, key, value })),
+    ],
+    "",
+  );
 }

@@ -15,11 +15,11 @@ import {
   formerOf,
   type KnownMirror,
   needsCustody,
-  RECORD_SITES,
   recordCustody,
   wireRules,
 } from "../../../protocol/collection-record.ts";
 import { ASFP_LIMITS } from "../../../protocol/limits.ts";
+import { wireSites } from "../../../protocol/record-sites.ts";
 
 export type RecordContent = Omit<
   CollectionRecord,
@@ -78,7 +78,7 @@ export function recordContent(state: CollectionState, peers: OwnerPeers): Record
     },
     silent: isSilent,
     ...(image !== undefined && { image }),
-    ...wireSites(state),
+    ...wireSites(state.siteNotes ?? [], entry.name),
     rules: wireRules(entry),
     ...(entry.networks && { networks: entry.networks }),
     custodians,
@@ -149,26 +149,6 @@ function wireClosed(
 ): Pick<RecordContent, "closed"> {
   const closed = everHeldBy.filter((id) => peers.isBlocked(id) || (hasWithdrawnPages && !peers.isTrusted(id)));
   return closed.length === 0 ? {} : { closed: closed.toSorted().slice(0, MAX_HOLDERS) };
-}
-
-/** Notes that unlist or feature a site are the last to be left out. */
-function wireSites({ entry, siteNotes = [] }: CollectionState): Pick<RecordContent, "sites"> {
-  const rankOf = ({ unlisted, featured }: SiteSetting) => 2 * Number(unlisted === true) + Number(featured === true);
-  let bytes = 0;
-  const sites = siteNotes
-    .filter(({ collection, path }) => collection === entry.name && path === undefined)
-    .sort((a, b) => rankOf(b) - rankOf(a) || (a.host < b.host ? -1 : 1))
-    .slice(0, RECORD_SITES.count)
-    .map(({ collection: _collection, title, description, ...rest }) => ({
-      ...rest,
-      ...(title && { title: title.toWellFormed() }),
-      ...(description && { description: description.toWellFormed() }),
-    }))
-    .filter((note) => {
-      bytes += Buffer.byteLength(JSON.stringify(note));
-      return bytes <= RECORD_SITES.bytes;
-    });
-  return sites.length === 0 ? {} : { sites };
 }
 
 /** The archives that the campaigns of this archive invite to write to a collection. */

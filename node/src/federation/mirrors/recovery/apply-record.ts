@@ -22,12 +22,8 @@ import type { PresentId } from "../../../contract/present-id.ts";
 import { COLLECTIONS, type CollectionConfig } from "../../../contract/settings/collections.ts";
 import { siteEntryKey } from "../../../contract/settings/sites.ts";
 import { causeOf } from "../../../protocol/collection-feed.ts";
-import {
-  type CollectionRecord,
-  ownerCustody,
-  recordDescription,
-  recordSiteNotes,
-} from "../../../protocol/collection-record.ts";
+import { type CollectionRecord, ownerCustody, recordDescription } from "../../../protocol/collection-record.ts";
+import { recordSiteNotes } from "../../../protocol/record-sites.ts";
 import { WITHOUT_WAITING } from "../follow/stored-files.ts";
 import { createWithdrawnCollection, type WithdrawnParts } from "../follow/withdrawn-collection.ts";
 import { editOfChange } from "../owner/change-edits.ts";
@@ -99,7 +95,7 @@ export async function applyContent(
   await noteVersions(edits, collection, feed.everReplaced);
   await applyWithdrawals(parts, collection, feed, editedAt, signal);
   const notes = recordSiteNotes(record, collection).map((note) =>
-    editOf("sites", siteEntryKey(collection, note.host), note, ""),
+    editOf("sites", siteEntryKey(collection, note.host, note.path), note, ""),
   );
   await writeReturned(parts, [...changed, description, ...notes], editedAt);
 }

@@ -71,6 +71,6 @@ function withinRoom(objects: readonly DeclaredObject[]): readonly Admitted[] {
 
 /** An empty list of networks tells the node that nobody has decided on `Private`, so it keeps inherited restrictions. */
 function closed({ metadata, spec }: DeclaredObject): DeclaredObject {
-  const { exclude: _a, sites: _b, sources: _c, description: _d, aliases: _e, ...others } = spec;
+  const { exclude: _a, sites: _b, sources: _c, description: _d, aliases: _e, siteRecords: _f, ...others } = spec;
   return { metadata, spec: { ...others, access: "Private", networks: [], visibilityRules: ["exclude *"] } };
 }

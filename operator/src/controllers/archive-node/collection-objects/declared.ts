@@ -1,6 +1,6 @@
 /** The ArchiveCollections of an archive as its settings document remembers them, and as they become entries. */
 import type { ArchiveCollection } from "@archivestream/crds";
-import type { ConfinedSource, SettingsDocument, SiteSetting } from "@archivestream/node/contract";
+import type { ConfinedSource, SettingsDocument, SiteCareSetting, SiteSetting } from "@archivestream/node/contract";
 import type { CollectionDecision } from "../../../model/collection-delivery.ts";
 
 export interface DeclaredObject extends Pick<ArchiveCollection, "spec"> {
@@ -20,6 +20,7 @@ export interface AppliedObjects {
   /** Of the collections that `spec.collections` does not have. */
   readonly names: readonly string[];
   readonly sites: readonly SiteSetting[];
+  readonly siteCare: readonly SiteCareSetting[];
   readonly sources: readonly ConfinedSource[];
   /** By UID. */
   readonly decisions: ReadonlyMap<string, CollectionDecision>;

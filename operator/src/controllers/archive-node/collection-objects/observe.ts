@@ -131,6 +131,7 @@ const NOT_IN_FILE = ["sources", "visibilityRules", "custodians", "holders", "cop
 function ignoredBy(pod: AdminStatus, { spec }: ArchiveCollection, quota: number | undefined): readonly string[] {
   const fields = [
     ...(pod.settings?.document === undefined ? NOT_IN_FILE : []),
+    ...(pod.settings?.hasSiteRecords === true ? [] : (["siteRecords"] as const)),
     ...(predatesGroups(pod) ? (["sources", "group", "quota"] as const) : []),
   ];
   return fields.filter((field) => (field === "quota" ? quota : spec[field]) !== undefined);

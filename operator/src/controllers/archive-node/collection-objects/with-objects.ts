@@ -1,6 +1,5 @@
 /** Adds the ArchiveCollections of an archive to the valid entries of its spec. Pure. */
 import {
-  acceptEntries,
   CLOSED_RULES,
   type CollectionConfig,
   DEFAULT_COLLECTION,
@@ -14,6 +13,7 @@ import { type AdmissionInput, type Admitted, admit, TOO_LARGE } from "./admissio
 import { type DeclaredObject, rememberedIn } from "./declared.ts";
 import { objectEntry, stricterEntry } from "./entry.ts";
 import { Paths } from "./paths.ts";
+import { type ObjectSites, objectSites } from "./sites.ts";
 import { ObjectSources } from "./sources.ts";
 
 export interface ObjectsInput extends Pick<AdmissionInput, "mirrors" | "wantedMirrors"> {
@@ -45,15 +45,13 @@ export function withObjects(
     ...(collectionObjects.length > 0 && { collectionObjects }),
     ...(withoutDefault && { hadDefaultObject: true as const }),
   };
-  const sites = outcomes.flatMap(({ object, name, isFirst }) =>
-    isFirst ? (object.spec.sites ?? []).map((site) => ({ collection: name, ...site })) : [],
-  );
+  const sites = outcomes.flatMap((one) => one.sites?.notes ?? []);
+  const siteCare = outcomes.flatMap((one) => one.sites?.care ?? []);
   const names = outcomes.flatMap(({ name, isFirst }) => (isFirst ? name : []));
-  const validSites = [...acceptEntries("sites", sites).values.values()];
   return {
     ...node,
     collections: [...entries.values()],
-    objects: { remembered, names, sources, decisions, sites: validSites },
+    objects: { remembered, names, sources, decisions, sites, siteCare },
   };
 }
 
@@ -87,6 +85,7 @@ function decisionsOf(
 interface Outcome extends Admitted {
   /** A later declaration of a collection only restricts it. */
   readonly isFirst: boolean;
+  readonly sites?: ObjectSites;
   readonly refusals: readonly CollectionRefusal[];
 }
 
@@ -112,7 +111,9 @@ function combine(node: EffectiveNode, admitted: readonly Admitted[], peerIds: Pe
     const [ofPaths, ofSources] = [paths.claim(entry), sources.add(one)];
     entries.set(one.name, ofPaths.entry);
     const object = { ...one.object, spec: { ...spec, sources: ofSources.sources } };
-    return { ...one, object, isFirst: true, refusals: [...refusals, ...ofPaths.refusals, ...ofSources.refusals] };
+    const sites = objectSites(node, one.name, object);
+    refusals.push(...ofPaths.refusals, ...ofSources.refusals, ...sites.refusals);
+    return { ...one, object, sites, isFirst: true, refusals };
   });
   return { entries, sources: sources.entries, outcomes };
 }

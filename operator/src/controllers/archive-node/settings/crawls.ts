@@ -103,7 +103,7 @@ function hostLimitsOf({ hostLimits }: CrawlSpec): Pick<CrawlConfig, "hostLimits"
   };
 }
 
-function limitsOf({ limits }: CrawlSpec): CrawlConfig["limits"] {
+export function limitsOf({ limits }: Pick<CrawlSpec, "limits">): CrawlConfig["limits"] {
   const { pages, bytes, seconds } = DEFAULT_CRAWL_LIMITS;
   return {
     pages: limits?.pages ?? pages,

@@ -24,10 +24,14 @@ export function entriesOf(node: EffectiveNode, paths: EntryPaths) {
   const inline = (spec.collections ?? []).flatMap(({ name, sites = [] }) =>
     sites.map((site) => ({ collection: name, ...site })),
   );
-  const sites = [...inline, ...(node.objects?.sites ?? [])];
+  const { sites: ofObjects = [], siteCare = [] } = node.objects ?? {};
+  const sites = [...inline, ...ofObjects.filter(({ path }) => path === undefined)];
+  const sitePrefixes = ofObjects.filter(({ path }) => path !== undefined);
   return {
     collections: [...collections],
     ...(sites.length > 0 && { sites }),
+    ...(sitePrefixes.length > 0 && { sitePrefixes }),
+    ...(siteCare.length > 0 && { siteCare: [...siteCare] }),
     crawls: crawls.map((crawl) => crawlOf(crawl, defaultCollection(node, "crawls", crawl.name), paths)),
     sources: (spec.ingest ?? []).flatMap(
       (source) => sourceOf(source, defaultCollection(node, "sources", source.name), paths) ?? [],

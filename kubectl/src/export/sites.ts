@@ -1,0 +1,106 @@
+/** Turns the records of a collection's sites into the lists of its ArchiveCollection. */
+import { specProblem } from "@archivestream/crds";
+import { hostMatcher, type SiteCareSetting, startUrlOf, type UserSetting } from "@archivestream/node/contract";
+import type { Draft } from "./draft.ts";
+import { durationOf, looksSecret, quantityOf, setOf, unlessEmpty } from "./values.ts";
+
+/** What an item of `spec.sites` can stand for. */
+const HOST_NOTE = ["collection", "host", "title", "description", "featured", "unlisted"];
+const MAX_ITEMS = { sites: 256, siteRecords: 1_000 } as const;
+/** A client-side apply takes 256 KiB. An archive's objects may have 512 KiB together; beyond that, the largest is closed. */
+const MAX_BYTES = { object: 192 * 1024, archive: 384 * 1024 } as const;
+
+interface ExportedSites {
+  readonly lists: { readonly [L in keyof typeof MAX_ITEMS]: readonly object[] | undefined };
+  readonly settings: readonly UserSetting[];
+  readonly needsCrawls: boolean;
+  readonly hasPrivateNotes: boolean;
+}
+
+const sizeOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(value));
+
+/** The sites that the object cannot hold stay as they are, and do not hold it back. */
+export function exportSites(draft: Draft, core: { readonly collectionName: string }): ExportedSites {
+  const all = [...draft.open("sites"), ...openCare(draft, core.collectionName)];
+  const lists = { sites: [] as object[], siteRecords: [] as object[] };
+  const exported: typeof all = [];
+  const others = [
+    ...draft.existing("ArchiveCollection"),
+    ...draft.manifests.filter(({ kind }) => kind === "ArchiveCollection"),
+  ];
+  let room = Math.min(MAX_BYTES.object, MAX_BYTES.archive - sizeOf(others.map(({ spec }) => spec))) - sizeOf(core);
+  const own = all.filter(({ value }) => value.collection === core.collectionName);
+  for (const parts of Map.groupBy(own, ({ key }) => key).values()) {
+    const record: SiteCareSetting = Object.assign({}, ...parts.map(({ value }) => value));
+    const isHostNote = Object.keys(record).every((field) => HOST_NOTE.includes(field));
+    const list = isHostNote && lists.sites.length < MAX_ITEMS.sites ? "sites" : "siteRecords";
+    const item = list === "sites" ? { ...record, collection: undefined } : itemOf(record);
+    const isFull = lists[list].length >= MAX_ITEMS[list] || sizeOf(item) > room;
+    const problem = isFull ? "the list of sites is too long" : itemProblem(list, item, record);
+    if (problem === undefined) {
+      lists[list].push(item);
+      exported.push(...parts);
+      room -= sizeOf(item);
+    } else for (const part of parts) draft.omit(part, `no ArchiveCollection can hold it: ${problem}`);
+  }
+  const has = (field: keyof SiteCareSetting) => exported.some(({ value }) => field in value);
+  return {
+    lists: { sites: setOf(lists.sites), siteRecords: setOf(lists.siteRecords) },
+    settings: exported,
+    needsCrawls: has("frequency") || has("networks") || has("ignoreRobots"),
+    hasPrivateNotes: has("privateNote"),
+  };
+}
+
+function itemProblem(list: string, item: object, { path = "" }: SiteCareSetting): string | undefined {
+  if (looksSecret(path)) return "its address may have a secret";
+  return specProblem("ArchiveCollection", { nodeRef: { name: "any" }, access: "Public", [list]: [item] });
+}
+
+/** Leaves out the private parts that would need a wider permission than the ArchiveNode gives. */
+function openCare(draft: Draft, collection: string) {
+  for (const setting of draft.open("siteCare").filter(({ value }) => value.collection === collection)) {
+    const obstacle = obstacleOf(draft, setting.value);
+    if (obstacle !== undefined) draft.omit(setting, obstacle);
+  }
+  return draft.open("siteCare");
+}
+
+function obstacleOf({ archive: { spec } }: Draft, care: SiteCareSetting): string | undefined {
+  const { networks: allowed = [], ignoreRobots = [] } = spec.allowInCrawls ?? {};
+  const { networks } = care;
+  if (looksSecret(startUrlOf(care))) return "its URL may have a secret";
+  if (care.frequency && spec.capabilities?.includes("crawl") === false)
+    return "spec.capabilities of the ArchiveNode lacks crawl";
+  if (care.ignoreRobots && !hostMatcher(ignoreRobots)(URL.parse(startUrlOf(care))?.hostname ?? ""))
+    return "it ignores robots.txt; list its host in spec.allowInCrawls.ignoreRobots";
+  if (networks === undefined) return undefined;
+  if (allowed.length === 0)
+    return "it may fetch from private networks; list those that it needs in spec.allowInCrawls.networks";
+  const isSame = networks === "private" || new Set(networks).symmetricDifference(new Set(allowed)).size === 0;
+  return isSame ? undefined : "its networks differ from spec.allowInCrawls.networks";
+}
+
+function itemOf(record: SiteCareSetting): object {
+  const {
+    collection: _collection,
+    addedAt: _addedAt,
+    host,
+    path = "",
+    frequency,
+    limits,
+    networks,
+    ...others
+  } = record;
+  return {
+    address: host + path,
+    ...others,
+    frequency: frequency?.replace(/^./, (first) => first.toUpperCase()),
+    limits: unlessEmpty({
+      pages: limits?.pages,
+      bytes: quantityOf(limits?.bytes),
+      duration: durationOf(limits?.seconds),
+    }),
+    privateNetworks: networks === undefined ? undefined : true,
+  };
+}
