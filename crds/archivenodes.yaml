@@ -2907,6 +2907,18 @@ spec:
                           - rule: self.matches(r'^([-a-z0-9._]+|\[[0-9a-f:]+\]):[1-9][0-9]{0,4}$')
                             message: must be a host in lower case with a port, such as files.example.org:443
                             reason: FieldValueInvalid
+                    crawls:
+                      type: array
+                      minItems: 1
+                      maxItems: 256
+                      x-kubernetes-list-type: set
+                      description: "The collections whose `siteRecords` may be crawled, with `networks`, `ignoreRobots`, `maxBytes`, `minDelay` and `contact` of `allowInCrawls`. Absent: None: objects can only describe sites."
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 63
+                        pattern: ^([a-z0-9][-_a-z0-9]*)?\*?$
+                        description: A name, a prefix such as `history-*`, or `*`.
                     peers:
                       type: array
                       maxItems: 64

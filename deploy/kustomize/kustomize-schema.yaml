@@ -174,6 +174,11 @@ definitions:
             x-kubernetes-patch-strategy: merge
             x-kubernetes-patch-merge-key: host
             items: {}
+          siteRecords:
+            type: array
+            x-kubernetes-patch-strategy: merge
+            x-kubernetes-patch-merge-key: address
+            items: {}
           sources:
             type: array
             x-kubernetes-patch-strategy: merge

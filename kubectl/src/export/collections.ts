@@ -48,26 +48,26 @@ function exportCollection(draft: Draft, setting: Valued<"collections">): void {
     description: description && descriptionOf(description.value),
   };
   const isValid = specProblem("ArchiveCollection", core) === undefined;
-  const sites = isValid ? exportSites(draft, core) : undefined;
+  const sites = exportSites(draft, core);
   const sources = isValid ? fittingSources(draft, core) : [];
   const { maxQuota } = draft.archive.spec.allowInCollections ?? {};
   const isAdded = draft.add(setting, {
     kind: "ArchiveCollection",
     name: objectName(draft.name, name),
-    spec: { ...core, ...sites?.lists, sources: setOf(sources.map(({ item }) => item)) },
+    spec: { ...core, ...sites.lists, sources: setOf(sources.map(({ item }) => item)) },
     notes: [
       setting.state === "tightened" &&
         `These are the rules that apply now. They are stricter than its settings: see kubectl archive status ${draft.name}.`,
-      sites?.hasPrivateNotes === true && "It has the private notes on its sites: check who can read the repository.",
+      sites.note,
       maxQuota !== undefined && `Its quota will be at most ${maxQuota}: see spec.allowInCollections.maxQuota.`,
     ],
   });
   if (!isAdded) return;
-  draft.done(...(sites?.settings ?? []), ...sources.map((one) => one.setting));
+  draft.done(...sites.settings, ...sources.map((one) => one.setting));
   if (description !== undefined) finishDescription(draft, description);
   allowName(draft, name);
   if (others.publicName !== undefined) allowName(draft, others.publicName);
-  if (sites?.needsCrawls === true) draft.extend("allowInCollections.crawls", [name]);
+  draft.extend("allowInCollections.crawls", sites.crawls);
   draft.extend("allowInCollections.peers", custodians);
   draft.extend("allowInCollections.groups", others.group === undefined ? [] : [others.group]);
   for (const { setting: source } of sources) allowSource(draft, source.value);

@@ -263,3 +263,34 @@ test("any text stays text, in values, keys and comments", () => {
     }),
   );
 });
+
+function siteRecord(host: string, note: object, care: object = {}): readonly UserSetting[] {
+  const [key, site] = [`news/${host}`, { collection: "news", host }];
+  return [setting("sites", key, { ...site, ...note }), setting("siteCare", key, { ...site, addedAt: "2026", ...care })];
+}
+
+test("site records are exported with the allowance to crawl, but with no wider one", () => {
+  const { objects, changes, leftOut } = exported([
+    news(),
+    ...siteRecord("a.example", { title: "A" }),
+    ...siteRecord("b.example", { path: "/b/", creator: "B" }, { frequency: "weekly", limits: { seconds: 60 } }),
+    ...siteRecord("c.example", {}, { frequency: "daily", networks: "private" }),
+    ...siteRecord("d.example", {}, { frequency: "daily", ignoreRobots: true }),
+  ]);
+  expect(objects[0]?.spec).toMatchObject({
+    sites: [{ host: "a.example", title: "A" }, { host: "c.example" }, { host: "d.example" }],
+    siteRecords: [{ address: "b.example/b/", creator: "B", frequency: "Weekly", limits: { duration: "1m" } }],
+  });
+  expect(changes.spec).toMatchObject({ allowInCollections: { crawls: ["news"] } });
+  expect(changes.spec).not.toHaveProperty("allowInCrawls");
+  expect(leftOut).toMatch(/c\.example.*allowInCrawls\.networks.*\n.*d\.example.*ignoreRobots/);
+});
+
+test("a long list of sites does not make its collection too large to apply", () => {
+  const sites = Array.from({ length: 300 }, (_, at) =>
+    siteRecord(`s${at}.example`, { description: "a".repeat(2_000) }),
+  );
+  const { objects, leftOut } = exported([news(), ...sites.flat()]);
+  expect(JSON.stringify(objects[0]).length).toBeLessThan(256 * 1024);
+  expect(leftOut).toContain("the list of sites is too long");
+});

@@ -1,4 +1,5 @@
 /** Turns the records of a collection's sites into the lists of its ArchiveCollection. */
+import { isDeepStrictEqual } from "node:util";
 import { specProblem } from "@archivestream/crds";
 import { hostMatcher, type SiteCareSetting, startUrlOf, type UserSetting } from "@archivestream/node/contract";
 import type { Draft } from "./draft.ts";
@@ -13,8 +14,9 @@ const MAX_BYTES = { object: 192 * 1024, archive: 384 * 1024 } as const;
 interface ExportedSites {
   readonly lists: { readonly [L in keyof typeof MAX_ITEMS]: readonly object[] | undefined };
   readonly settings: readonly UserSetting[];
-  readonly needsCrawls: boolean;
-  readonly hasPrivateNotes: boolean;
+  /** For `allowInCollections.crawls`. */
+  readonly crawls: readonly string[];
+  readonly note: string | false;
 }
 
 const sizeOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(value));
@@ -32,9 +34,7 @@ export function exportSites(draft: Draft, core: { readonly collectionName: strin
   const own = all.filter(({ value }) => value.collection === core.collectionName);
   for (const parts of Map.groupBy(own, ({ key }) => key).values()) {
     const record: SiteCareSetting = Object.assign({}, ...parts.map(({ value }) => value));
-    const isHostNote = Object.keys(record).every((field) => HOST_NOTE.includes(field));
-    const list = isHostNote && lists.sites.length < MAX_ITEMS.sites ? "sites" : "siteRecords";
-    const item = list === "sites" ? { ...record, collection: undefined } : itemOf(record);
+    const { list, item } = placeOf(record, lists.sites.length);
     const isFull = lists[list].length >= MAX_ITEMS[list] || sizeOf(item) > room;
     const problem = isFull ? "the list of sites is too long" : itemProblem(list, item, record);
     if (problem === undefined) {
@@ -47,9 +47,16 @@ export function exportSites(draft: Draft, core: { readonly collectionName: strin
   return {
     lists: { sites: setOf(lists.sites), siteRecords: setOf(lists.siteRecords) },
     settings: exported,
-    needsCrawls: has("frequency") || has("networks") || has("ignoreRobots"),
-    hasPrivateNotes: has("privateNote"),
+    crawls: (["frequency", "networks", "ignoreRobots"] as const).some(has) ? [core.collectionName] : [],
+    note: has("privateNote") && "It has the private notes on its sites: check who can read the repository.",
   };
+}
+
+function placeOf(record: SiteCareSetting, hostNotes: number) {
+  const isHostNote = hostNotes < MAX_ITEMS.sites && Object.keys(record).every((field) => HOST_NOTE.includes(field));
+  return isHostNote
+    ? { list: "sites" as const, item: { ...record, collection: undefined } }
+    : { list: "siteRecords" as const, item: itemOf(record) };
 }
 
 function itemProblem(list: string, item: object, { path = "" }: SiteCareSetting): string | undefined {
@@ -77,7 +84,7 @@ function obstacleOf({ archive: { spec } }: Draft, care: SiteCareSetting): string
   if (networks === undefined) return undefined;
   if (allowed.length === 0)
     return "it may fetch from private networks; list those that it needs in spec.allowInCrawls.networks";
-  const isSame = networks === "private" || new Set(networks).symmetricDifference(new Set(allowed)).size === 0;
+  const isSame = networks === "private" || isDeepStrictEqual(new Set(networks), new Set(allowed));
   return isSame ? undefined : "its networks differ from spec.allowInCrawls.networks";
 }
 

@@ -20,6 +20,8 @@ export const SITE_PATH = { pattern: "^/[!-~]+$", maxLength: 512 } as const;
 export const SITE_URL = { minLength: 1, maxLength: 2_048 } as const;
 
 const HOST = new RegExp(SITE_HOST.pattern);
+/** A path alone, or what spreadsheets have in place of an address. A URL parser reads `12` as `0.0.0.12`. */
+const NO_ADDRESS = /^(?:[-/.]|\d+(?:\.\d+){0,2}$|n\/a$)/i;
 /** Other last segments are folders, such as `/~j.doe` and `/v1.2`. */
 const PAGE = /\.(?:[sxp]?html?|php\d?|aspx?|jspx?|cfm|cgi|pdf|txt|xml|rss|atom|docx?|odt)$/;
 const FRONT_PAGE = /\/(?:index|default|home)\.(?:[sxp]?html?|php\d?|aspx?|jspx?|cfm|cgi)$/;
@@ -44,7 +46,7 @@ export type ParsedSite =
 export function parseSite(typed: string): ParsedSite {
   const text = typed.trim();
   const url = URL.parse(/^[a-z]+:\//i.test(text) ? text : `https://${text}`);
-  if (url === null || !/^https?:$/.test(url.protocol) || text.startsWith("/") || !HOST.test(hostOf(url)))
+  if (url === null || !/^https?:$/.test(url.protocol) || NO_ADDRESS.test(text) || !HOST.test(hostOf(url)))
     return { problem: "use a host or an http or https URL, such as example.org/club/" };
   if (url.username !== "" || url.password !== "")
     return { problem: "use a web address without a user name or a password" };

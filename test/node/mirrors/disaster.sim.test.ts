@@ -169,6 +169,10 @@ test("a lost owner is rebuilt from its key and one mirror", { tags: "full", time
     reason: "a complaint",
   });
   await owner.api.send("PUT", "/api/v1/collections/news/sites/town.example/note", { title: "Town hall" });
+  await owner.place.ask("site-record-change", {
+    collection: "news",
+    sites: [{ address: "town.example/choir/", creator: "Choir" }],
+  });
   const settings = await owner.place.ask("collection-list", {});
   await writeFile(join(safe.path, "passphrase"), "correct horse battery staple\n");
   await identity("export");
@@ -205,6 +209,10 @@ test("a lost owner is rebuilt from its key and one mirror", { tags: "full", time
   expect(await owner.place.ask("collection-list", {})).toEqual(settings);
   expect((await (await owner.user()).get("/tags?collection=news")).text).toContain("election");
   expect((await (await owner.user()).get("/_site/notes?collection=news")).text).toContain("Town hall");
+  expect(await owner.place.ask("site-record-list", { collection: "news" })).toMatchObject([
+    { title: "Town hall" },
+    { address: "town.example/choir/", creator: "Choir" },
+  ]);
   expect([await owner.shows("news", tagged), await owner.shows("news", withdrawn)]).toEqual([true, false]);
   await untilMapIsTrue(owner, true, [owner, ...survivors], "Enough");
 

@@ -3,8 +3,10 @@
  *
  * @module-tag system
  */
+import { readFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { SiteListing } from "../../../node/src/archive/services/site-list.ts";
+import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
 import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { pngImage } from "../../testkit/samples/png-image.ts";
@@ -101,6 +103,35 @@ test("a mirror lists sites with the owner's notes and rules, and a dark copy lis
   ])
     expect(await pageText(holder, path)).not.toMatch(/Choir|[bc]\.example|class="site-timeline/);
   expect((await holder.api.get("/api/v1/collections/their-town/sites")).status).toBeGreaterThanOrEqual(400);
+});
+
+test("a mirror gets prefixes but no private field, and both archives say which descriptions it lacks", async () => {
+  const collection = "clubs";
+  const stored = async () => JSON.stringify(await holder.place.ask("settings-list", {}));
+  const journal = () => readFile(dataFiles(holder.place.dataDir).journal, "utf8");
+  await owner.declare({ name: collection });
+  const addresses = Array.from({ length: 300 }, (_, at) => `town.example/club${at + 100}/`);
+  const fields = {
+    creator: "Chess club",
+    description: "a".repeat(2_000),
+    privateNote: "call Ada",
+    exclude: ["/diary"],
+  };
+  const sites = addresses.map((address) => ({ address, ...fields }));
+  const { notForMirrors } = await owner.place.ask("site-record-change", { collection, sites });
+  await holder.addMirror(collection, owner);
+  const lacking = `the descriptions of ${notForMirrors} sites, because`;
+  for (const one of [owner, holder])
+    await one.until("the notice", async () => (await pageText(one, "/copies?collection=clubs")).includes(lacking));
+  await holder.until("the notes", async () => (await stored()).split("Chess club").length - 1 === 300 - notForMirrors);
+  expect(await journal()).toContain("Chess club");
+  expect(await journal()).not.toMatch(/call Ada|\/diary/);
+  await expect(holder.place.ask("site-record-change", { collection, sites })).rejects.toThrow("mirror");
+
+  await owner.place.ask("site-record-remove", { collection, addresses: addresses.slice(0, -1) });
+  await holder.until("the last site", async () => (await stored()).includes("/club399/"));
+  expect(await stored()).not.toContain("/club100/");
+  expect(await pageText(holder, "/copies?collection=clubs")).not.toContain("the descriptions of");
 });
 
 test("a withdrawn file is hidden at once, and deleted only with consent to exactly that deletion", async () => {

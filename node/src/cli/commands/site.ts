@@ -7,6 +7,7 @@ import type { Commands } from "../declaration.ts";
 import { given, oneOf } from "../option-values.ts";
 import { printable } from "../printable.ts";
 import { tableOf } from "../table.ts";
+import { SITE_RECORD_COMMANDS } from "./site-records.ts";
 
 const COLLECTION = { "--collection NAME": "Default: `default`." } as const;
 
@@ -38,8 +39,10 @@ export const COMMANDS: Commands = {
       return show(listing, `${table}${listing.sites.length} of ${listing.total} sites${note}`);
     },
   }),
+  ...SITE_RECORD_COMMANDS,
   "site set": archiveCommand({
-    description: "Describes or features a site. What is not given stays as it is. Needs a running node.",
+    description:
+      "Describes or features a whole host. For prefixes and crawls, use `site save`. What is not given stays as it is. Needs a running node.",
     operands: ["HOST"],
     options: {
       ...COLLECTION,
@@ -62,7 +65,7 @@ export const COMMANDS: Commands = {
   }),
   "site reset": archiveCommand({
     hasPreview: true,
-    description: "Removes what was set for a site. Needs a running node.",
+    description: "Removes the public description of a host. Needs a running node.",
     operands: ["HOST"],
     options: COLLECTION,
     run: async ({ collection = "default", host }, { call, say }) => {

@@ -11,6 +11,7 @@ import { sendPage } from "../../web/responses/send-page.ts";
 import { copiesPath } from "../../web/ui/paths.ts";
 import { call } from "../calls.ts";
 import type { Routes } from "../feature.ts";
+import { lackingDescriptions } from "../site-records/mirror-notice.ts";
 import { fetchFile } from "./api.ts";
 import { COPY_TEXTS } from "./map-items.ts";
 import { found, OVERSIGHT, overseenSummaries } from "./oversight.ts";
@@ -51,7 +52,9 @@ export const copyPageRoutes: Routes = async (app, options) => {
     const query = { onlyAtRisk: true, after, limit: FILES_ON_PAGE };
     const atRisk = found(collection, await copies.files(collection, query, requestSignal(request)));
     const shown = { map, atRisk, isFirst: after === undefined, skipped, formToken: request.formToken };
-    return sendPage(reply, (language) => copiesPage(shown, language));
+    return sendPage(reply, (language) =>
+      copiesPage({ ...shown, descriptions: lackingDescriptions(options, collection, language) }, language),
+    );
   });
 
   const fetchForm = formRoute(adminIn("body.collection"), {

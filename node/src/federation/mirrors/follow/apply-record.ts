@@ -104,6 +104,8 @@ export async function applyRecord(
   await moveOwnFiles(parts, name, signal);
   const hasOwnFiles = await reopenOwnFiles(parts, name, before, record, signal);
   if (before.version !== record.version) await describe(parts, name, refOf(before), record, signal);
+  // Also for a known version: an earlier release may have applied it without its prefixes.
+  await followSiteNotes(services.settings, name, record);
   const base = await undoTrash(parts, name, { ...before, beforeTrash }, stored, signal);
   const terms = termsInForce(base, wanted, accepted, nodeId());
   await updateState(services, name, {
@@ -270,7 +272,7 @@ async function applyTags({ tags }: Pick<ArchiveServices, "tags">, name: string, 
 
 /** The description of a deleted collection stays for as long as its files do. */
 async function describe(
-  { services: { collectionList, settings }, records }: ApplyParts,
+  { services: { collectionList }, records }: ApplyParts,
   name: string,
   ref: CollectionRef,
   record: CollectionRecord,
@@ -281,7 +283,6 @@ async function describe(
   if (!isDeepStrictEqual(description, collectionList.descriptionOf(name))) {
     await collectionList.describe(name, description, "");
   }
-  await followSiteNotes(settings, name, record);
   const { images } = collectionList;
   if (images.hashOf(name) === record.image) return;
   const image = record.image === undefined ? undefined : await records.image(ref, signal);

@@ -11,6 +11,8 @@ export async function followSiteNotes(
   name: string,
   record: CollectionRecord,
 ): Promise<void> {
+  // The notes of a deleted collection stay for as long as its files do.
+  if (record.deleted === true) return;
   const wanted = new Map(recordSiteNotes(record, name).map((note) => [siteEntryKey(name, note.host, note.path), note]));
   const dropped = settings
     .entries("sites")

@@ -97,6 +97,7 @@ export class MirrorViews implements FollowedMirrors {
       isCurrent: isApplied && watch?.confirmedMs !== undefined,
       getsFiles: stored === undefined || this.#getsFiles(stored),
       isIndexOnly: state.isIndexOnly === true,
+      omittedSites: stored?.record.omitted_sites,
       ...(shortage && { shortage }),
       ...(full && { full }),
       ...(placement && { placedAt: [owner, ...[...placement.holders, ...placement.substitutes].map(presentId)] }),

@@ -27,6 +27,8 @@ export interface FollowedMirror {
   readonly getsFiles: boolean;
   /** It keeps index files instead of the owner's files. Unlike `setting.indexOnly`, this never changes. */
   readonly isIndexOnly: boolean;
+  /** How many notes on sites the owner has left out of its record. */
+  readonly omittedSites?: number | undefined;
   /** Of a collection in a group: the owner, the holders and the substitutes. */
   readonly placedAt?: readonly string[];
   /** The holders of a divided collection in a group that have no room for their part. */

@@ -55,7 +55,7 @@ export interface CollectionState {
 const MAX_ADDRESSES = 8;
 
 export function recordContent(state: CollectionState, peers: OwnerPeers): RecordContent {
-  const { entry, image } = state;
+  const { entry, image, siteNotes = [] } = state;
   const { title, text, language, contact, licence = "", isSilent = false } = state.description;
   const present = (ids: readonly string[]) => [...new Set(ids.map(peers.current))];
   const custodians = present(entry.custodians ?? []).filter(peers.isTrusted);
@@ -78,7 +78,7 @@ export function recordContent(state: CollectionState, peers: OwnerPeers): Record
     },
     silent: isSilent,
     ...(image !== undefined && { image }),
-    ...wireSites(state.siteNotes ?? [], entry.name),
+    ...wireSites(siteNotes, entry.name),
     rules: wireRules(entry),
     ...(entry.networks && { networks: entry.networks }),
     custodians,

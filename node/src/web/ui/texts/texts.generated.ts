@@ -1124,6 +1124,11 @@ export interface Texts {
     };
     readonly title: (collection: string) => string;
     readonly allCollections: string;
+    readonly descriptions: {
+      readonly omitted: (count: number) => string;
+      readonly notHere: (count: number) => string;
+      readonly notInEarlier: (count: number) => string;
+    };
     readonly mirrorAt: (owner: string) => string;
     readonly mirrorOf: (collection: string, owner: string) => string;
     readonly reportAsHtml: string;

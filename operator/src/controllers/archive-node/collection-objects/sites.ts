@@ -37,12 +37,9 @@ export interface ObjectSites {
 const MAX_REFUSALS = 5;
 
 export function objectSites(node: EffectiveNode, collection: string, { spec }: DeclaredObject): ObjectSites {
-  const notes = new Map<string, SiteSetting>();
+  const notes = hostNotes(collection, spec);
   const care: SiteCareSetting[] = [];
   const refusals: CollectionRefusal[] = [];
-  for (const site of spec.sites ?? []) {
-    if (!notes.has(addressOfSite(site))) notes.set(addressOfSite(site), noteOf({ collection, host: site.host }, site));
-  }
   for (const [index, item] of (spec.siteRecords ?? []).entries()) {
     const { site, url, problem = "the site is listed twice" } = parseSite(item.address);
     if (site === undefined || notes.has(addressOfSite(site))) {
@@ -59,6 +56,14 @@ export function objectSites(node: EffectiveNode, collection: string, { spec }: D
   }
   const distinct = new Map(refusals.map((one) => [one.message, one]));
   return { notes: [...notes.values()], care, refusals: [...distinct.values()].slice(0, MAX_REFUSALS) };
+}
+
+function hostNotes(collection: string, spec: DeclaredObject["spec"]): Map<string, SiteSetting> {
+  const notes = new Map<string, SiteSetting>();
+  for (const site of spec.sites ?? []) {
+    if (!notes.has(addressOfSite(site))) notes.set(addressOfSite(site), noteOf({ collection, host: site.host }, site));
+  }
+  return notes;
 }
 
 const isNoteField = (field: string): boolean => PUBLIC_SITE_FIELDS.some((one) => one === field);

@@ -224,3 +224,41 @@ test("a site that is listed twice does not make the entries of the archive inval
   const { entries } = apply(ANY, [object("news", { sites: [{ host: "a.example" }, { host: "www.a.example" }] })]);
   expect(entries.sites).toEqual([{ collection: "news", host: "a.example" }]);
 });
+
+const CHOIR = { address: "http://town.example/Choir", title: "Choir", frequency: "Weekly" } as const;
+const CHOIR_ID = { collection: "news", host: "town.example", path: "/choir/" };
+const MAY_CRAWL = { allowInCollections: { names: ["*"], crawls: ["news"] } };
+
+test("sites are crawled within the archive's bounds, and released pods get no prefix among the hosts", () => {
+  const allowInCrawls = { networks: ["10.1.0.0/16"], maxBytes: "1Mi", minDelay: "5s", contact: "web@town.example" };
+  const siteRecords = [CHOIR, { address: "a.example", creator: "A" }, { address: "b.example", privateNetworks: true }];
+  const { entries, reasons } = apply({ ...MAY_CRAWL, allowInCrawls }, [object("news", { siteRecords })]);
+  expect(reasons("news")).toEqual([]);
+  expect(entries.sites).toMatchObject([{ host: "a.example", creator: "A" }, { host: "b.example" }]);
+  expect(entries.sitePrefixes).toEqual([{ ...CHOIR_ID, title: "Choir" }]);
+  const bounds = { limits: expect.objectContaining({ bytes: 2 ** 20 }), delayMs: 5_000, contact: "web@town.example" };
+  expect(entries.siteCare).toEqual([
+    { ...CHOIR_ID, url: CHOIR.address, frequency: "weekly", ...bounds },
+    expect.objectContaining({ host: "b.example", networks: ["10.1.0.0/16"] }),
+  ]);
+});
+
+test.each<[string, ArchiveNodeSpec, object]>([
+  ["allowInCollections.crawls", { ...ANY, allowInCrawls: { collections: ["news"] } }, {}],
+  ["capabilities", { ...MAY_CRAWL, capabilities: ["search"] }, {}],
+  ["allowInCrawls.networks", MAY_CRAWL, { privateNetworks: true }],
+  ["allowInCrawls.ignoreRobots", MAY_CRAWL, { ignoreRobots: true, frequency: "Never" }],
+  ["siteRecords[0].exclude[0]", MAY_CRAWL, { exclude: ["("] }],
+  ["siteRecords[0].url", MAY_CRAWL, { url: "http://other.example/" }],
+])("a site is described but not crawled, because of %s", (field, spec, more) => {
+  const { entries, node } = apply(spec, [object("news", { siteRecords: [{ ...CHOIR, ...more }] })]);
+  expect(node.objects?.decisions.get("news")?.refusals).toMatchObject([{ message: expect.stringContaining(field) }]);
+  expect([entries.sitePrefixes, entries.siteCare]).toEqual([[{ ...CHOIR_ID, title: "Choir" }], [CHOIR_ID]]);
+});
+
+test("a repeated or unreadable address is reported, and holds back no other site", () => {
+  const siteRecords = [{ address: "Town choir" }, CHOIR, { address: "www.town.example/choir/" }];
+  const { entries, reasons } = apply(MAY_CRAWL, [object("news", { siteRecords })]);
+  expect(reasons("news")).toEqual(["InvalidSpec", "InvalidSpec"]);
+  expect(entries.sitePrefixes).toEqual([{ ...CHOIR_ID, title: "Choir" }]);
+});

@@ -21,17 +21,9 @@ export function entriesOf(node: EffectiveNode, paths: EntryPaths) {
   // A node runs every crawl that it gets.
   const crawls = capabilities.includes("crawl") ? (spec.crawl ?? []) : [];
   const notifications = notificationsOf(spec, paths);
-  const inline = (spec.collections ?? []).flatMap(({ name, sites = [] }) =>
-    sites.map((site) => ({ collection: name, ...site })),
-  );
-  const { sites: ofObjects = [], siteCare = [] } = node.objects ?? {};
-  const sites = [...inline, ...ofObjects.filter(({ path }) => path === undefined)];
-  const sitePrefixes = ofObjects.filter(({ path }) => path !== undefined);
   return {
     collections: [...collections],
-    ...(sites.length > 0 && { sites }),
-    ...(sitePrefixes.length > 0 && { sitePrefixes }),
-    ...(siteCare.length > 0 && { siteCare: [...siteCare] }),
+    ...siteEntries(node),
     crawls: crawls.map((crawl) => crawlOf(crawl, defaultCollection(node, "crawls", crawl.name), paths)),
     sources: (spec.ingest ?? []).flatMap(
       (source) => sourceOf(source, defaultCollection(node, "sources", source.name), paths) ?? [],
@@ -41,6 +33,20 @@ export function entriesOf(node: EffectiveNode, paths: EntryPaths) {
     roles: [...(spec.login?.roles ?? [])],
     ...(spec.relay && { relay: [relayOf(spec.relay)] }),
     ...(spec.appearance && { appearance: [...appearanceOf(spec.appearance)] }),
+  };
+}
+
+function siteEntries({ spec, objects }: EffectiveNode) {
+  const inline = (spec.collections ?? []).flatMap(({ name, sites = [] }) =>
+    sites.map((site) => ({ collection: name, ...site })),
+  );
+  const { sites: ofObjects = [], siteCare = [] } = objects ?? {};
+  const sites = [...inline, ...ofObjects.filter(({ path }) => path === undefined)];
+  const sitePrefixes = ofObjects.filter(({ path }) => path !== undefined);
+  return {
+    ...(sites.length > 0 && { sites }),
+    ...(sitePrefixes.length > 0 && { sitePrefixes }),
+    ...(siteCare.length > 0 && { siteCare: [...siteCare] }),
   };
 }
 

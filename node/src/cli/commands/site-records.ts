@@ -1,0 +1,116 @@
+/** The commands of `archive-node site` that read and change the records of sites. */
+import { SITE_FREQUENCIES } from "../../contract/settings/site-care.ts";
+import { parseSite } from "../../contract/site-address.ts";
+import { badUsage } from "../../platform/config/errors.ts";
+import { archiveCommand } from "../archive-command.ts";
+import type { Commands, Input } from "../declaration.ts";
+import { given, oneOf } from "../option-values.ts";
+import { printable } from "../printable.ts";
+import { crawlOptionsOf } from "./crawl-options.ts";
+
+const COLLECTION = { "--collection NAME": "Default: `default`." } as const;
+const FIELDS = {
+  "--title TEXT": "Replaces the title of its front page.",
+  "--description TEXT": "Shown on its card and its page.",
+  "--creator TEXT": "Who publishes the site.",
+  "--subject TEXT...": "A topic. Replaces the earlier ones.",
+  "--language CODE": "Such as `de`.",
+  "--rights TEXT": "A statement of rights, or a licence.",
+  "--show HOW": "`featured` lists it first, `unlisted` not at all, `listed` like any other site.",
+  "--private-note TEXT": "Only for the staff.",
+  "--frequency WORD": "`never` (default), `once`, `daily`, `weekly`, `monthly`, `quarterly` or `yearly`.",
+  "--url URL": "The page of the site at which crawls start. Default: the address with which it was added.",
+  "--browser BOOLEAN": "Open pages in Chromium.",
+  "--depth N": "Follow at most this many links.",
+  "--linked-pages BOOLEAN": "Also capture the pages one link outside the site.",
+  "--exclude PATTERN...": "Skip the URLs that match this regular expression. Replaces the earlier ones.",
+  "--max-pages N": "For one crawl, such as `20k`.",
+  "--max-size SIZE": "For one crawl, such as `2GB`.",
+  "--max-time TIME": "For one crawl, such as `2h`.",
+  "--step STEP...": "As for `crawl start`. Only for administrators.",
+  "--ignore-robots BOOLEAN": "Ignore the `robots.txt` of its host. Only for administrators.",
+  "--private-networks BOOLEAN": "The site may be in a private network. Only for administrators.",
+} as const;
+type Typed = Input<{ options: typeof FIELDS }>;
+
+/** @returns the value if its option was typed, also as an empty text */
+function ifTyped<T>(text: string | readonly string[] | undefined, value: T): T | undefined {
+  return text === undefined || (typeof text === "object" && text.length === 0) ? undefined : value;
+}
+
+function descriptionOf({ title, description, creator, subject, language, rights, privateNote, show }: Typed) {
+  const how = oneOf("--show", ["featured", "listed", "unlisted"], show || "listed");
+  const subjects = ifTyped(subject, subject.filter(Boolean));
+  return {
+    ...given({ title, description, creator, subjects, language, rights, privateNote }),
+    ...ifTyped(show, { featured: how === "featured", unlisted: how === "unlisted" }),
+  };
+}
+
+function crawlingOf(typed: Typed, address: string) {
+  const { browser, depth, linkedPages, exclude, maxPages, maxSize, maxTime, step, privateNetworks } = typed;
+  const parsed = parseSite(address);
+  if (parsed.problem !== undefined) throw badUsage(`SITE: ${parsed.problem}`);
+  const url = typed.url || parsed.url;
+  const texts = { browser, depth, linkedPages, exclude, maxPages, maxSize, maxTime, step, privateNetworks };
+  const options = crawlOptionsOf(texts, {}, [{ url }]);
+  const { pages = null, bytes = null, seconds = null } = options.limits ?? {};
+  return given({
+    url: ifTyped(typed.url, url),
+    frequency: ifTyped(typed.frequency, oneOf("--frequency", SITE_FREQUENCIES, typed.frequency || "never")),
+    browser: ifTyped(browser, options.browser === true),
+    depth: ifTyped(depth, options.depth ?? null),
+    linkedPages: ifTyped(linkedPages, options.linkedPages === true),
+    exclude: ifTyped(exclude, options.exclude ?? []),
+    limits: given({
+      pages: ifTyped(maxPages, pages),
+      bytes: ifTyped(maxSize, bytes),
+      seconds: ifTyped(maxTime, seconds),
+    }),
+    steps: ifTyped(step, options.steps ?? []),
+    ignoreRobots: ifTyped(typed.ignoreRobots, typed.ignoreRobots === "true"),
+    networks: ifTyped(privateNetworks, options.networks ?? ("public" as const)),
+  });
+}
+
+export const SITE_RECORD_COMMANDS: Commands = {
+  "site save": archiveCommand({
+    description:
+      "Adds sites to the list, or changes their records. A site is a host or a URL prefix. What is not given stays as it is, and an empty value restores the default. Needs a running node.",
+    operands: ["SITE..."],
+    options: { ...COLLECTION, ...FIELDS },
+    run: async (input, { call, show }) => {
+      const sites = input.site.map((address) => ({ address, ...descriptionOf(input), ...crawlingOf(input, address) }));
+      const counts = await call("site-record-change", { collection: input.collection ?? "default", sites });
+      const { added, changed, unchanged, notForMirrors } = counts;
+      const note = notForMirrors === 0 ? "" : `; descriptions that exceed the limit for mirrors: ${notForMirrors}`;
+      return show(counts, `${added} added, ${changed} changed, ${unchanged} unchanged${note}`);
+    },
+  }),
+  "site show": archiveCommand({
+    description: "Shows the record of a site. Needs a running node.",
+    operands: ["SITE"],
+    options: COLLECTION,
+    run: async ({ collection = "default", site }, { call, show }) => {
+      const [record] = await call("site-record-list", { collection, address: site });
+      if (record === undefined)
+        throw badUsage(`${collection} has no record of ${printable(site)}: add it with site save`);
+      const lines = Object.entries(record).map(
+        ([field, value]) =>
+          `${field.padEnd(14)}${printable(typeof value === "string" ? value : JSON.stringify(value))}`,
+      );
+      return show(record, lines.join("\n"));
+    },
+  }),
+  "site remove": archiveCommand({
+    hasPreview: true,
+    description:
+      "Removes the records of sites. They are no longer crawled, and their captures stay. Needs a running node.",
+    operands: ["SITE..."],
+    options: COLLECTION,
+    run: async ({ collection = "default", site: addresses }, { call, show }) => {
+      const result = await call("site-record-remove", { collection, addresses });
+      return show(result, `${result.removed} of ${addresses.length} removed`);
+    },
+  }),
+};
