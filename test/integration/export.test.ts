@@ -76,10 +76,12 @@ describe.skipIf(!canMount())("with real nodes (needs root)", { timeout: TEST_MS 
     }));
     collections.sort((one, other) => one.name.localeCompare(other.name));
     const files = collections.map(({ name }) => library.call("file-list", { collection: name }));
+    const own = collections.filter(({ mirror }) => mirror === undefined);
     const groups = await library.call("group-list", {});
     return {
       collections,
       files: await Promise.all(files),
+      sites: await Promise.all(own.map(({ name }) => library.call("site-record-list", { collection: name }))),
       crawls: (await library.call("crawl-list", {})).map(({ round, pages }) => `${round} ${pages}`).sort(),
       groups: groups.map(({ id, state, members }) => [id, state, members.map((one) => [one.nodeId, one.isApproved])]),
       fetches: { pages: site.asked.filter((path) => path === "/").length, downloads },
@@ -154,6 +156,8 @@ describe.skipIf(!canMount())("with real nodes (needs root)", { timeout: TEST_MS 
     });
     await library.call("collection-describe", { name, title: "yes", text: HOSTILE, language: "de", isSilent: true });
     await library.call("site-save", { collection, host: "example.org", title: "1e3", featured: true });
+    const club = { address: `${site.url}/Club`, subjects: ["no"], privateNote: "asked", networks: ["127.0.0.1/32"] };
+    await library.call("site-record-change", { collection, sites: [{ ...club, depth: 0, exclude: ["/diary"] }] });
     await library.call("source-add", { name: "old", collection, from: { urls: [`${site.url}/old.warc.gz`] } });
     await library.call("source-add", {
       name: "signed",
@@ -243,6 +247,7 @@ describe.skipIf(!canMount())("with real nodes (needs root)", { timeout: TEST_MS 
     expect((await objects()).find(({ kind }) => kind === "ArchiveCollection")?.spec).toMatchObject({
       description: { title: "yes", text: HOSTILE, silent: true },
       sites: [{ title: "1e3" }],
+      siteRecords: [{ subjects: ["no"], privateNetworks: true }],
     });
   });
 

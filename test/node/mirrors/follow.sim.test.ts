@@ -107,9 +107,19 @@ test("a mirror lists sites with the owner's notes and rules, and a dark copy lis
 
 test("a mirror gets prefixes but no private field, and both archives say which descriptions it lacks", async () => {
   const collection = "clubs";
-  const stored = async () => JSON.stringify(await holder.place.ask("settings-list", {}));
+  const untilListed = (expected: string) =>
+    holder.until(`the sites ${expected}`, async () => {
+      const { sites } = (await holder.api.get("/api/v1/collections/clubs/sites")).json as Partial<SiteListing>;
+      return sites?.flatMap(({ path, creator }) => (path ? `${path} ${creator}` : [])).join() === expected;
+    });
+  const page = (club: number) =>
+    warcRecord({
+      uri: `http://town.example/club${club}/`,
+      block: httpResponse({ body: "<title>Club</title><p>News" }),
+    });
   const journal = () => readFile(dataFiles(holder.place.dataDir).journal, "utf8");
   await owner.declare({ name: collection });
+  await owner.api.upload(Buffer.concat([100, 399].map(page)), collection);
   const addresses = Array.from({ length: 300 }, (_, at) => `town.example/club${at + 100}/`);
   const fields = {
     creator: "Chess club",
@@ -123,14 +133,13 @@ test("a mirror gets prefixes but no private field, and both archives say which d
   const lacking = `the descriptions of ${notForMirrors} sites, because`;
   for (const one of [owner, holder])
     await one.until("the notice", async () => (await pageText(one, "/copies?collection=clubs")).includes(lacking));
-  await holder.until("the notes", async () => (await stored()).split("Chess club").length - 1 === 300 - notForMirrors);
+  await untilListed("/club100/ Chess club");
   expect(await journal()).toContain("Chess club");
   expect(await journal()).not.toMatch(/call Ada|\/diary/);
   await expect(holder.place.ask("site-record-change", { collection, sites })).rejects.toThrow("mirror");
 
   await owner.place.ask("site-record-remove", { collection, addresses: addresses.slice(0, -1) });
-  await holder.until("the last site", async () => (await stored()).includes("/club399/"));
-  expect(await stored()).not.toContain("/club100/");
+  await untilListed("/club399/ Chess club");
   expect(await pageText(holder, "/copies?collection=clubs")).not.toContain("the descriptions of");
 });
 

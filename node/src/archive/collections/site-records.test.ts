@@ -74,7 +74,7 @@ test.each<[SitePatch, string]>([
   expect(records.list("town")).toEqual([]);
 });
 
-test("the records of a collection are limited in size", () => {
+test("the records of a collection are limited in size", { tags: ["system"] }, () => {
   const set = { exclude: Array.from({ length: 120 }, (_, at) => String(at).padEnd(500, "a")) };
   const changes = Array.from({ length: 560 }, (_, at) => ({ site: { host: `s${at}.example` }, set }));
   const planned = open().records.plan("town", changes, CURATOR.caller);
