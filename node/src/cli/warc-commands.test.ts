@@ -52,6 +52,7 @@ test.each([
   ["a tar", TAR, "tar -xf"],
   ["a gzipped tar", gzipSync(TAR), "tar -xf"],
   ["a HAR file", Buffer.from('\ufeff{\r\n  "log": {"version": "1.2", "entries": []}}'), "har2warc FILE.har"],
+  ["a zipped site", Buffer.from(`PK\x03\x04${"\0".repeat(26)}choir/index.html`), "pip install warcit"],
   ["a gzipped HAR file", gzipSync('{"log":{"entries":[]}}'), "har2warc FILE.har"],
   ["bzip2", Buffer.from("BZh91AY&SY"), "bunzip2"],
   ["xz", Buffer.from([0xfd, 0x37, 0x7a, 0x58, 0x5a, 0, 0, 4]), "unxz"],

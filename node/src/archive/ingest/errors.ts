@@ -26,8 +26,10 @@ export const IngestError = errorKind("IngestError", {
   NOT_AN_ARCHIVE: ({ size, advice = "check what was sent" }: { size: number; advice?: string | undefined }) =>
     `no WARC or ARC record in these ${size} bytes: ${advice}`,
   /** The upload is not a valid WACZ file. */
-  NOT_A_WACZ: ({ reason }: { reason: string }) =>
-    `not a readable WACZ file: ${reason}. Send the WACZ file again, or the WARC files that are in it`,
+  NOT_A_WACZ: ({ reason, isPlainZip }: { reason: string; isPlainZip?: boolean }) =>
+    isPlainZip
+      ? reason
+      : `not a readable WACZ file: ${reason}. Send the WACZ file again, or the WARC files that are in it`,
   /** The description of a WACZ file lists an archive file that is not in it. */
   MISSING_IN_WACZ: ({ path }: { path: string }) =>
     `datapackage.json lists ${path}, but the package lacks it: ask for a complete package`,

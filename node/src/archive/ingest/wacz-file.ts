@@ -13,7 +13,7 @@ import { messageOf } from "../../contract/coded-error.ts";
 import type { ZipSource } from "../../platform/files/zip-file.ts";
 import { checkPackage, type PackageSignature } from "../../protocol/package-signature.ts";
 import { type StorageError, storageErrorOf } from "../storage/errors.ts";
-import { CONVERT_HAR } from "../warc/index.ts";
+import { CONVERT_HAR, CONVERT_SITE } from "../warc/index.ts";
 import { IngestError } from "./errors.ts";
 import { differenceFromList, type ListedResource } from "./wacz-contents.ts";
 
@@ -83,9 +83,7 @@ export async function openWacz(from: string | ZipSource): Promise<WaczFile> {
     const listed = new Map(stated.listed.map((resource) => [resource.path, resource]));
     const lists = entries.filter(({ fileName }) => PAGES.test(fileName));
     const files = archiveFiles(entries);
-    const har = found.others.some(({ fileName }) => /\.har$/i.test(fileName));
-    if (files.length === 0)
-      throw notWacz(`it has no WARC files in it${har ? `, but a HAR file: unpack it, and ${CONVERT_HAR}` : ""}`);
+    if (files.length === 0) throw withoutArchives(found);
     return {
       files: files.map((entry) => packedFile(zip, entry, listed.get(entry.fileName))),
       omitted: omittedFiles(entries, files, stated.listed),
@@ -300,6 +298,17 @@ async function orNoWacz<T>(work: () => Promise<T>): Promise<T> {
 export function toReadError(error: unknown): IngestError | StorageError {
   if (error instanceof IngestError) return error;
   return storageErrorOf(error, "a WACZ file") ?? notWacz(messageOf(error), error);
+}
+
+/** A ZIP file that was never meant as a WACZ file is not broken, so sending it again would not help. */
+function withoutArchives({ relevant, others }: Entries): IngestError {
+  const has = (name: RegExp) => others.some(({ fileName }) => name.test(fileName));
+  const plain = (advice: string) =>
+    new IngestError("NOT_A_WACZ", { reason: `this ZIP file has no WARC files in it${advice}`, isPlainZip: true });
+  if (has(/\.har$/i)) return plain(`, but a HAR file: unpack it, and ${CONVERT_HAR}`);
+  if (has(/\.[sx]?html?$/i)) return plain(`, but a folder of web pages: unpack it, and ${CONVERT_SITE}`);
+  if (relevant.length > 0) return notWacz("it has no WARC files in it");
+  return plain(`. If it is the folder of a site, unpack it, and ${CONVERT_SITE}`);
 }
 
 function notWacz(reason: string, cause?: unknown): IngestError {

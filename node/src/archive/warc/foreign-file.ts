@@ -8,6 +8,8 @@ const TAR_MAGIC_AT = 257;
 const UNPACK_TAR = "unpack it and give the WARC files in it: tar -xf FILE";
 
 export const CONVERT_HAR = "convert it to WARC first: pip install har2warc; har2warc FILE.har FILE.warc.gz";
+export const CONVERT_SITE =
+  "convert it to WARC first, with the site's own address: pip install warcit; warcit https://example.org/ FOLDER";
 
 interface Kind {
   readonly advice: string;
@@ -32,6 +34,10 @@ const KINDS: readonly Kind[] = [
   {
     is: (bytes) => isZip(bytes) && /(?:archive|indexes|pages)\/|datapackage/.test(bytes.toString("latin1")),
     advice: "this is a WACZ file: nodes take it as an upload; here, give the WARC files in it: unzip FILE 'archive/*'",
+  },
+  {
+    is: (bytes) => isZip(bytes) && /^(?!.*\.w?arc).*\.htm/is.test(bytes.toString("latin1")),
+    advice: `this is a zipped folder with web pages: unpack it, and ${CONVERT_SITE}`,
   },
   { is: isZip, advice: "this is a ZIP file: if it is a WACZ, unpack it and give the WARC files in it: unzip FILE" },
   { is: isTar, advice: `this is a tar file: ${UNPACK_TAR}` },

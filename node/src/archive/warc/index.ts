@@ -21,7 +21,7 @@ export {
   reusedChunks,
   SourceWindow,
 } from "./byte-source.ts";
-export { CONVERT_HAR, describeFileType, isZip } from "./foreign-file.ts";
+export { CONVERT_HAR, CONVERT_SITE, describeFileType, isZip } from "./foreign-file.ts";
 export { headerText, NO_VERSION, parseLength } from "./headers.ts";
 export { inspectRecord } from "./inspect-record.ts";
 export type { WantedRange } from "./member-records.ts";
