@@ -1,6 +1,7 @@
+import { parseArgs } from "node:util";
 import { expect, test } from "vitest";
 import type { KubeObject } from "./cluster.ts";
-import { type CrawlOptions, crawlManifest } from "./crawl-manifest.ts";
+import { CRAWL_OPTIONS, type CrawlOptions, crawlManifest } from "./crawl-manifest.ts";
 
 const archive = (name: string, ...collections: string[]): KubeObject => ({
   kind: "ArchiveNode",
@@ -41,7 +42,24 @@ test.each<[string, CrawlOptions, string]>([
   ["example.org", { collection: "films" }, "lists films in spec.allowInCrawls.collections"],
   ["ftp://example.org/", {}, "not an HTTP or HTTPS URL"],
   ["example.org", { archive: ["city"], scope: "site" }, "expected page, prefix"],
+  ["example.org", { "private-networks": true }, "spec.allowInCrawls.networks"],
   ["example.org", { depth: "-1" }, "--depth -1: expected a number"],
 ])("%s with %o is refused", (url, options, message) => {
   expect(() => crawlManifest([url], options, ARCHIVES)).toThrow(message);
+});
+
+test("the plugin reads options as the archive's own command does", () => {
+  const args =
+    "--title Clubs --max-pages 20k --max-size 2GiB --max-time 1.5h --max-host-size 500MB --delay 1500ms --ignore-robots A.example --exclude a --exclude b --browser --skip-controls";
+  const { values } = parseArgs({ args: [...args.split(" "), "--step", "click #more"], options: CRAWL_OPTIONS });
+  expect(crawlManifest(["a.example"], values).spec).toMatchObject({
+    title: "Clubs",
+    limits: { pages: 20_000, bytes: "2Gi", duration: "1h30m" },
+    hostLimits: { bytes: "500M" },
+    politeness: { delay: "1s500ms" },
+    ignoreRobots: ["a.example"],
+    exclude: ["a", "b"],
+    interact: false,
+    steps: [{ url: "https://a.example/", do: [{ click: "#more" }] }],
+  });
 });

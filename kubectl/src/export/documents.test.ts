@@ -115,6 +115,7 @@ test.each<[string, UserSetting, RegExp]>([
   ["a source of a declared collection", source("a", { urls: ["https://example.org/a"] }), /declared already/],
   ["a single crawl", setting("crawls", "a", { ...CRAWL, schedule: undefined as never }), /without a schedule/],
   ["a signed seed", setting("crawls", "a", { ...CRAWL, seeds: ["https://a.example/?X-Amz-Signature=1"] }), /secret/],
+  ["an ignored robots.txt", setting("crawls", "a", { ...CRAWL, ignoreRobots: ["*"] }), /allowInCrawls.ignoreRobots/],
   ["a proxy", setting("crawls", "a", { ...CRAWL, proxy: { url: "http://proxy:1" } }), /proxy/],
   ["all private networks", setting("crawls", "a", { ...CRAWL, networks: "private" }), /allowInCrawls.networks/],
   ["a signed watch", setting("watches", "a", { name: "a", url: "https://a.example/?token=1" }), /secret/],

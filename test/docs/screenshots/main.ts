@@ -28,9 +28,9 @@ const VISITED = [
 
 /** Forms for staff, as a new archive shows them. */
 const FORMS = [
-  { name: "first-steps", heightPx: 720, path: "/manage" },
+  { name: "first-steps", heightPx: 800, path: "/manage" },
   { name: "upload", heightPx: 600, path: "/upload" },
-  { name: "new-crawl", heightPx: 755, path: "/crawls/new" },
+  { name: "new-crawl", heightPx: 1150, path: "/crawls/new" },
   { name: "withdraw-page", heightPx: 640, path: "/withdraw-page?collection=default" },
   { name: "invitations", heightPx: 725, path: "/invitations" },
   { name: "tokens", heightPx: 810, path: "/tokens" },

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { runOnStoppedNode } from "../../../node/src/cli/stopped/stopped-parts.ts";
 import type { CrawlStatus } from "../../../node/src/collect/crawl/crawl-service.ts";
 import { type LoggedIn, logIn } from "../../testkit/clients/logged-in.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import type { TestNode } from "../../testkit/nodes/test-node.ts";
@@ -174,4 +175,45 @@ test("operations of campaigns and checks apply the roles of their pages", async 
   const review = { url: site.url, timestamp: page.timestamp, verdict: "bad" };
   expect((await asContributor("PUT collections/books/review", review)).status).toBe(204);
   expect(await auditLog()).toContain(`"token (ada)","review-capture","books","${site.url}: bad"`);
+});
+
+test("the command and the preview ignore robots.txt when told to, and an edit without a title keeps it", async () => {
+  await using closed = await startWebsite({
+    "/robots.txt": "User-agent: *\nDisallow: /",
+    "/": '<title>Choir</title><p>We sing.</p><a href="/dates">dates</a> <a href="/print">print</a>',
+    "/dates": "<title>Dates</title><p>On Mondays.</p>",
+    "/print": "<title>Print</title><p>For paper.</p>",
+  });
+  const host = new URL(closed.url).hostname;
+  const crawl = async (...args: string[]) => {
+    const { stdout } = await runCommandInProcess(
+      "crawl",
+      closed.url,
+      "--scope",
+      "host",
+      "--json",
+      "--data",
+      node.dataDir,
+      ...args,
+    );
+    return JSON.parse(stdout) as CrawlStatus;
+  };
+  expect(await crawl()).toMatchObject({ pages: 0 });
+  const { id, pages } = await crawl("--ignore-robots", host, "--exclude", "/print", "--title", "Choir");
+  expect(pages).toBe(2);
+  expect(await auditLog()).toContain("ignoring robots.txt");
+
+  const form = /name="form" value="([^"]+)"/.exec((await user.get("/crawls/new")).text)?.[1] ?? "";
+  const fields = { form, seeds: closed.url, scope: "Host", collection: "books", private: "on", preview: "on" };
+  const preview = await fetch(`${node.webUrl}/crawls/new`, {
+    method: "POST",
+    headers: { cookie: user.cookie, "sec-fetch-site": "same-origin" },
+    body: new URLSearchParams({ ...fields, ignoreRobots: host }),
+  });
+  expect(await preview.text()).toContain(`${closed.url}/dates`);
+
+  const wanted = { seed: closed.url, schedule };
+  expect((await asContributor("POST crawls", { ...wanted, ignoreRobots: [host] })).status).toBe(403);
+  const { settings } = (await asAdministrator(`PUT crawls/${id}`, wanted)).body;
+  expect([settings.title, settings.ignoreRobots]).toEqual(["Choir", undefined]);
 });

@@ -223,7 +223,7 @@ describe.skipIf(!hasBrowser())("in a browser", () => {
     expect(await page.locator(".hits img").count()).toBe(0);
     await hit.click();
     expect(await page.getByRole("textbox", { name: "Address" }).inputValue()).toBe(EVIL);
-    await page.getByRole("link", { name: "1 January 2020" }).click();
+    await page.getByRole("link", { name: "Archived on 1 January 2020" }).click();
     expect(await page.locator("h1 .url").textContent()).toBe(EVIL);
     await page.goto("/_files?collection=books");
     await expect.poll(() => page.getByRole("link", { name: 'a "named" <file>.warc.gz' }).count()).toBe(1);

@@ -19,6 +19,7 @@ async function administratorOf({ loginLink = "", webUrl = "" }: TestNode, browse
   const follow = (name: string) => page.getByRole("link", { name, exact: true }).first().click();
   const open = async (card: string) => {
     await page.goto("/manage");
+    await page.getByText("All pages", { exact: true }).click();
     await follow(card);
   };
   const fill = (label: string, text: string) => page.getByLabel(label, { exact: true }).fill(text);

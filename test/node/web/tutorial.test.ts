@@ -150,12 +150,14 @@ describe.runIf(hasBrowser())("the tutorial for archivists", () => {
 
   test("invite a partner, where the citation opens without the archive", async () => {
     await use(page, "link", "Overview");
+    await page.getByText(named("All pages").name).click();
     await use(page, "link", "Invitations");
     await page.getByRole("group", named("Ask it to mirror")).getByRole("checkbox", { name: /town/ }).check();
     await use(page, "button", "Create invitation");
     const invitation = (await page.locator("#invitation-text").textContent()) ?? "";
 
     const partner = await logIn(browser, resources.use(await startArchiveNode({ web: true })));
+    await partner.getByText("All pages").click();
     await use(partner, "link", "Invitations");
     await partner.getByLabel("Invitation", { exact: true }).fill(invitation);
     await use(partner, "button", "Continue");

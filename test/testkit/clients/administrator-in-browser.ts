@@ -105,6 +105,7 @@ export class AdministratorInBrowser {
 
   async #open(card: string): Promise<void> {
     await this.page.goto("/manage");
+    await this.page.getByText("All pages", { exact: true }).click();
     await this.page.getByRole("link", { name: card, exact: true }).first().click();
   }
 

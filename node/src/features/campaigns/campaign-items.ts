@@ -5,7 +5,7 @@ import { isBlockedByLimit } from "../../contract/campaign-view.ts";
 import type { CampaignTerms } from "../../protocol/campaign.ts";
 import type { CampaignStatus, Offer } from "../../protocol/campaign-status.ts";
 import { catalog } from "../../web/ui/catalog.ts";
-import { joined } from "../../web/ui/elements.ts";
+import { joined, type MarkLevel } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
@@ -48,6 +48,15 @@ export function stateText({ ended, progress }: CampaignStatus, language: Languag
     incomplete && t.lacks.incomplete(incomplete),
   ].filter(Boolean);
   return state === "complete" && lacks.length > 0 ? t.endedWith(lacks.join("; ")) : t.states[state];
+}
+
+export function stateLevel({ ended, progress }: CampaignStatus): MarkLevel {
+  if (ended !== undefined || progress === undefined) return "waiting";
+  const { state, result, sitesWithoutPage, sitesCutOff, totals } = progress;
+  if (result === "nothing-captured") return "attention";
+  if (state === "blocked") return "partial";
+  if (state !== "complete") return state === "running" ? "active" : "waiting";
+  return sitesWithoutPage || sitesCutOff || totals.problems["incomplete"] ? "partial" : "good";
 }
 
 /** Whether it is about to change without an action here. */

@@ -29,6 +29,7 @@ import {
   isActive,
   omissionsLink,
   partPath,
+  stateLevel,
   stateText,
   termNames,
   termRows,
@@ -58,7 +59,7 @@ export function campaignPage(given: CampaignPage, language: Language): string {
   // The approval is outside of what updates itself, so that its digest stays that of the changes which the user has read.
   // The number of children of `live` is constant, so that the filter keeps what is being typed.
   const main = html`<h1>${t.campaign} <span class="url">${name}</span></h1>${refusalNotice(page.refusal, language)}
-<p><b role="status" id="status">${stateText(status, language)}</b></p>${approval(page, language)}
+<p><b class="mark ${stateLevel(status)}" role="status" id="status">${stateText(status, language)}</b></p>${approval(page, language)}
 <div id="live"><div${isActive(status) ? html` data-running` : undefined}>${errorNotice(problem && inEnglish(problem))}${progress && overview(status, progress, language)}</div>
 <div>${controls(page, language)}</div>
 <p class="crawl-actions">${settings}<a href="${CAMPAIGN_PATHS.list}">${t.page.all}</a><noscript><a href="">${CRAWL_TEXTS[language].crawl.refresh}</a></noscript></p>

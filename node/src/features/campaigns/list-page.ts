@@ -3,7 +3,7 @@
 import { nameIn } from "../../contract/campaign-names.ts";
 import { isBlockedByLimit } from "../../contract/campaign-view.ts";
 import type { CampaignStatus, Offers } from "../../protocol/campaign-status.ts";
-import { joined, pageHeading } from "../../web/ui/elements.ts";
+import { joined, pageHeading, stateMark } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
@@ -11,7 +11,7 @@ import { pageOf } from "../../web/ui/layout.ts";
 import { CAMPAIGN_PATHS, campaignPath } from "../../web/ui/paths.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import { type StateItem, stepAt } from "../status/archive-state.ts";
-import { CAMPAIGN_TEXTS, invitationPath, isActive, stateText } from "./campaign-items.ts";
+import { CAMPAIGN_TEXTS, invitationPath, isActive, stateLevel, stateText } from "./campaign-items.ts";
 import type { CampaignList } from "./listed.ts";
 
 export function campaignsPage({ campaigns, invitations }: CampaignList, language: Language): string {
@@ -38,14 +38,14 @@ export function campaignsSection({ campaigns, invitations }: CampaignList, langu
   return html`<h2>${CAMPAIGN_TEXTS[language].title}</h2><ul class="transfers">${items}</ul>`;
 }
 
-function campaignItems(campaigns: readonly CampaignStatus[], language: Language): readonly Html[] {
+export function campaignItems(campaigns: readonly CampaignStatus[], language: Language): readonly Html[] {
   const { approval } = CAMPAIGN_TEXTS[language];
   return campaigns.map(
     (
       one,
     ) => html`<li${isActive(one) ? html` data-running` : undefined}><b><a href="${campaignPath(one.name)}">${one.name}</a></b>
 ${one.pending && html`<span class="mark attention">${approval.title}</span>`}
-<p class="facts">${joined([stateText(one, language), ...factsOf(one, language)])}</p>
+<p class="facts">${joined([stateMark(stateLevel(one), stateText(one, language)), ...factsOf(one, language)])}</p>
 ${one.problem === undefined ? undefined : html`<p>${inEnglish(one.problem)}</p>`}</li>`,
   );
 }

@@ -25,6 +25,7 @@ import {
   times,
 } from "./pages.ts";
 import { type CrawlSettingsPart, crawlSettings } from "./settings-page.ts";
+import { crawlLevel } from "./state-level.ts";
 
 const MAX_OPEN_NAMES = 10;
 
@@ -47,10 +48,11 @@ export function crawlPage(page: CrawlPage, language: Language): string {
   const t = CRAWL_TEXTS[language].crawl;
   const { crawl, isOneList } = page;
   const title = crawlTitle(crawl, language);
+  const heading = crawl.settings.title || html`${t.title} <span class="url">${title}</span>`;
   const facts = dotted([...figures(crawl, language), ...times(crawl, language)]);
   const causes = page.lists.flatMap((list) => list.causes ?? []);
-  const main = html`<h1>${t.title} <span class="url">${title}</span></h1>${refusalNotice(page.refusal, language)}
-<p><b role="status" id="status">${resultText(crawl, language)}</b></p>
+  const main = html`<h1 class="crawl-seed">${heading}</h1>${refusalNotice(page.refusal, language)}
+<p><b class="mark ${crawlLevel(crawl)}" role="status" id="status">${resultText(crawl, language)}</b></p>
 <div id="live"${nextPlace(page)}><p${runningMark(crawl)}>${facts}</p>${controls(page, language)}${links(page, language)}
 <div>${isOneList ? undefined : missedSeeds(crawl, language)}${isOneList ? undefined : summary(crawl, causes, language)}${isOneList ? undefined : causesBySite(causes, language)}${retries(page, language)}</div>
 <div class="crawl-columns">${urlLists(page, language)}</div></div>

@@ -120,12 +120,9 @@ function hasChosen(values: FormValues, names: readonly string[]): boolean {
 
 function limitFields({ values, isAdministrator }: CrawlForm, language: Language): Html {
   const t = CRAWL_TEXTS[language].form;
-  const limit = (name: keyof typeof FORM_LIMITS, least: number) =>
-    inputField(
-      { name, label: t[name], attributes: html`type="number" required min="${least}" step="${least || "any"}"` },
-      values,
-    );
-  const fields = html`${limit("pages", 1)}${limit("gigabytes", 0)}${limit("hours", 0)}
+  const amount = (name: "gigabytes" | "hours") =>
+    inputField({ name, label: t[name], attributes: html`type="number" required min="0" step="any"` }, values);
+  const fields = html`${inputField({ name: "pages", label: t.pages, isRequired: true }, values)}${amount("gigabytes")}${amount("hours")}
 ${inputField({ name: "depth", label: t.depth, hint: t.depthHint, attributes: html`type="number" min="0"` }, values)}
 ${exclusionsField(values, language)}
 ${isAdministrator ? linesField({ name: "ignoreRobots", label: t.ignoreRobots, hint: t.ignoreRobotsHint }, values) : undefined}`;

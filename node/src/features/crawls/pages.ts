@@ -3,15 +3,18 @@
 import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { beyondHostLimit, crawlName, cutOffBy, retriedCount } from "../../contract/crawl-requests.ts";
 import { catalog } from "../../web/ui/catalog.ts";
-import { pageHeading } from "../../web/ui/elements.ts";
+import { pageHeading, stateMark } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { Html, html, type Part } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../web/ui/layout.ts";
 import { collectionPath } from "../../web/ui/paths.ts";
 import { shownName } from "../../web/ui/slots.ts";
+import { crawlLevel } from "./state-level.ts";
 
 export const CRAWL_TEXTS = catalog("crawls");
+/** Seeds that stand for a crawl without a title. */
+const NAMED_SEEDS = 2;
 
 export function crawlPath(id: string, more: Readonly<Record<string, string>> = {}): string {
   return `/crawl?${new URLSearchParams({ id, ...more }).toString()}`;
@@ -44,7 +47,7 @@ export function crawlsPage({ all, maySaveLogins, campaigns }: CrawlsPage, langua
   const section = (heading: string, crawls: readonly CrawlStatus[]) =>
     crawls.length === 0
       ? undefined
-      : html`<h2>${heading}</h2><ul class="transfers">${crawls.map((crawl) => item(crawl, language))}</ul>`;
+      : html`<h2>${heading}</h2><ul class="transfers">${crawls.map((crawl) => crawlItem(crawl, language))}</ul>`;
   const isEmpty = all.length === 0 && campaigns.section === undefined;
   const main = html`${pageHeading(t.list.title, { path: "/crawls/new", label: t.create.title })}
 <p class="crawl-actions"><a class="button minor" href="/save">${t.save.title}</a> ${maySaveLogins ? html`<a class="button minor" href="/crawls/sessions">${t.list.sessions}</a>` : undefined}</p>
@@ -54,12 +57,12 @@ ${LIVE_SCRIPT}`;
   return pageOf({ language, title: t.list.title, main, query: "" });
 }
 
-function item(crawl: CrawlStatus, language: Language): Html {
+export function crawlItem(crawl: CrawlStatus, language: Language): Html {
   const t = CRAWL_TEXTS[language];
   const { name, collection, scope } = crawl.settings;
   const place = html`<a href="${collectionPath(collection)}">${shownName(collection)}</a>`;
   return html`<li${runningMark(crawl)}><b><a href="${crawlPath(name)}">${crawlTitle(crawl, language)}</a></b>
-<p class="facts">${dotted([stateText(crawl, language), ...figures(crawl, language)])}</p>
+<p class="facts">${dotted([stateMark(crawlLevel(crawl), stateText(crawl, language)), ...figures(crawl, language)])}</p>
 <p class="facts">${dotted([t.scopes[scope], place, ...times(crawl, language)])}</p></li>`;
 }
 
@@ -80,8 +83,11 @@ export function runningMark(crawl: CrawlStatus): Html | undefined {
 
 export function crawlTitle(crawl: CrawlStatus, language: Language): string {
   if (crawl.settings.title || crawl.owner !== "user") return crawlName(crawl);
-  const more = crawl.settings.seeds.length - 1;
-  return more === 0 ? crawl.seed : `${crawl.seed} ${CRAWL_TEXTS[language].moreSeeds(more)}`;
+  const { seeds } = crawl.settings;
+  if (seeds.length <= 1) return crawl.seed;
+  const named = seeds.slice(0, NAMED_SEEDS).map((seed) => seed.replace(/^(?:https?:\/\/)?(?:www\.)?|\/$/g, ""));
+  const more = seeds.length - named.length;
+  return more === 0 ? named.join(", ") : `${named.join(", ")} ${CRAWL_TEXTS[language].moreSeeds(more)}`;
 }
 
 export function stateText(crawl: CrawlStatus, language: Language): string {

@@ -17,6 +17,7 @@ export const crawlProblems: ProblemSource<{ readonly crawls: CrawlLifecycle }> =
     return {
       sharedText: `${t.crawl(crawl.id)} (${[t.crawlFailed, ...kinds].join(", ")})`,
       name: t.crawl(crawlName(crawl)),
+      path: crawlPath(crawl.id),
       state: t.crawlFailed,
       level: isUnattended(crawl) ? "crawl-failed" : "single-crawl-failed",
       reason: cause === "" ? undefined : inEnglish(cause),
@@ -34,6 +35,7 @@ export const crawlProblems: ProblemSource<{ readonly crawls: CrawlLifecycle }> =
       {
         sharedText: `${t.crawl(crawl.id)} (${state})`,
         name: t.crawl(crawlName(crawl)),
+        path: crawlPath(crawl.id),
         state,
         level: "crawl-seeds-missed",
         reason: inEnglish(namedSeeds(seeds)),

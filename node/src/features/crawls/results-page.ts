@@ -3,12 +3,14 @@ import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import type { SeedResult } from "../../collect/crawl/frontier/seed-results.ts";
 import type { RunSummary } from "../../collect/crawl/lifecycle/run-summary.ts";
 import { KEPT_RUNS } from "../../contract/crawl-requests.ts";
+import { stateMark } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { stackedTable } from "../copies/map-items.ts";
 import { CRAWL_TEXTS, crawlPath, crawlTitle, dotted, resultsPath, runStateText } from "./pages.ts";
+import { runLevel } from "./state-level.ts";
 
 export interface SeedsPage {
   readonly crawl: CrawlStatus;
@@ -94,7 +96,10 @@ export function runsPage(crawl: CrawlStatus, runs: readonly RunSummary[], langua
   const rows = runs.map(({ begunMs, endedMs, state, pages, bytes, ...run }) => [
     html`<a href="${resultsPath("seeds", crawl.id, { run: String(begunMs) })}">${timeOf(begunMs, language)}</a>`,
     endedMs === undefined ? t.replaced : timeOf(endedMs, language),
-    runStateText({ state, pages }, run.problems["host-limit"] ?? 0, language),
+    stateMark(
+      runLevel({ state, pages }, run.failed + (run.incomplete ?? 0) > 0 || "host-limit" in run.problems),
+      runStateText({ state, pages }, run.problems["host-limit"] ?? 0, language),
+    ),
     number(pages),
     size(bytes),
     problemsCell(run, undefined, language),

@@ -320,3 +320,75 @@ test("only an administrator of the whole archive sets steps, or runs a crawl tha
   await post(`/crawls/edit?id=${id}`, plain);
   expect(await stepsOf()).toBeUndefined();
 });
+
+test("a crawl is named and renamed without a new run", async () => {
+  await using pages = await setUp();
+  const { app, crawls, post } = pages;
+  const form = { seeds: "https://www.a.example/\nb.example\nc.example", scope: "Host", collection: "books" };
+  const shown = String((await post("/crawls/new", { ...form, title: " <Clubs>\nand choirs" })).headers.location);
+  const edit = shown.replace("/crawl", "/crawls/edit");
+  await crawls.work();
+  for (const path of ["/crawls", shown, edit])
+    expect((await app.inject(path)).body).toContain("&lt;Clubs&gt; and choirs");
+  await post(edit, { ...form, title: "" });
+  expect((await app.inject("/crawls")).body).toContain(">a.example, b.example and 1 more<");
+  expect((await crawls.work()).tasks).toMatchObject([{ round: 1 }]);
+});
+
+test("the form takes units, and unfolds the fields that are set", async () => {
+  await using pages = await setUp();
+  const { app, crawls, post } = pages;
+  const unfolded = (body: string) =>
+    [...body.matchAll(/"crawl-options" open><summary>(.*?)</g)].map(([, name]) => name);
+  const form = { seeds: "a.example", scope: "Host", collection: "books", pages: "20k", gigabytes: "1.1", hours: "0.1" };
+  expect(unfolded((await app.inject("/crawls/new")).body)).toEqual([]);
+  for (const wrong of [{ pages: "many" }, { pages: "2000M" }, { hours: "-1" }, { delay: "0" }]) {
+    const { statusCode, body } = await post("/crawls/new", { ...form, ...wrong });
+    expect([statusCode, unfolded(body)]).toEqual([400, ["Limits and exclusions"]]);
+  }
+  await post("/crawls/new", form);
+  expect((await crawls.work()).tasks).toMatchObject([{ limits: { pages: 20_000, bytes: 1.1e9, seconds: 360 } }]);
+});
+
+test("only an administrator can make a crawl ignore robots.txt, or preview or edit one that does", async () => {
+  await using pages = await setUp();
+  const { app, crawls, person, post } = pages;
+  const form = { seeds: "a.example", scope: "Host", collection: "books", ignoreRobots: "A.example" };
+  person.grants = grantsOf("administrator", undefined);
+  const edit = String((await post("/crawls/new", form)).headers.location).replace("/crawl", "/crawls/edit");
+  expect((await app.inject(edit)).body).toMatch(/name="ignoreRobots"[^>]*>a.example</);
+  person.grants = grantsOf("contributor", undefined);
+  expect((await app.inject("/crawls/new")).body).not.toContain("ignoreRobots");
+  for (const [path, more] of [
+    ["/crawls/new", {}],
+    ["/crawls/new", { preview: "on" }],
+    ["/save", { url: "a.example" }],
+    [edit, { ignoreRobots: "" }],
+  ] as const) {
+    expect((await post(path, { ...form, ...more })).body).toContain("administrator");
+  }
+  expect((await crawls.work()).tasks).toMatchObject([{ ignoreRobots: ["a.example"] }]);
+  person.grants = grantsOf("administrator", undefined);
+  await post(edit, { ...form, ignoreRobots: "" });
+  expect((await crawls.work()).tasks[0]).not.toHaveProperty("ignoreRobots");
+});
+
+test("the colour of a state tells success, gaps and failure apart", async () => {
+  await using setting = await setUp();
+  const { app, crawls } = setting;
+  for (const [state, pages, failed, level] of [
+    ["finished", 3, 0, "good"],
+    ["finished", 3, 1, "partial"],
+    ["page-limit", 3, 0, "partial"],
+    ["finished", 0, 0, "attention"],
+    ["unreachable", 0, 1, "attention"],
+    ["stopped", 3, 0, "waiting"],
+    ["running", 0, 1, "active"],
+  ] as const) {
+    const name = await crawls.start({ seed: "a.example", scope: "Host" });
+    const report = { captured: pages, failed, excluded: 0, problems: [], traps: [] };
+    await crawls.applyProgress([{ name, state, pages, failed, begunMs: 0, bytes: 1, excluded: 0, report }]);
+    expect(new RegExp(`${name}.*?class="mark (\\w+)`, "s").exec((await app.inject("/crawls")).body)?.[1]).toBe(level);
+    expect((await app.inject(`/crawl?id=${name}`)).body).toContain(`class="mark ${level}" role="status"`);
+  }
+});

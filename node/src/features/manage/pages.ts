@@ -1,4 +1,4 @@
-/** The start page for staff: first steps, key figures, the pages by task, and the account. Pure. */
+/** The start page for staff: what needs attention, what runs, first steps, key figures, all pages, and the account. Pure. */
 import { catalog, type Texts } from "../../web/ui/catalog.ts";
 import { formTokenField, joined, pageHeading } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
@@ -6,11 +6,17 @@ import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { icon, NAVIGATION_TEXTS, type SectionPages, type StaffPage, sectionsOf } from "../../web/ui/navigation.ts";
+import { banner } from "../copies/map-items.ts";
 import type { DecisionList } from "../decisions/decision-list.ts";
-import { firstDecisions } from "../decisions/pages.ts";
+import { DECISION_TEXTS, firstDecisions } from "../decisions/pages.ts";
+import { STATE_TEXTS } from "../status/archive-state.ts";
+import type { Cause } from "../status/cause-items.ts";
+import { itemSummary } from "../status/pages.ts";
+import { type Activity, currentCrawls, otherCrawls } from "./activity-items.ts";
 import type { FirstStep } from "./first-steps.ts";
 
 const TEXTS = catalog("manage");
+const SHOWN_PROBLEMS = 4;
 
 /** Where each step is carried out; `texts.steps` has one label for each path. */
 const STEP_PATHS: Readonly<Record<FirstStep["name"], readonly string[]>> = {
@@ -33,8 +39,10 @@ export interface ManagePage {
   readonly hasToken: boolean;
   /** When that token expires, if that is soon. RFC 3339. */
   readonly tokenExpiresAt?: string | undefined;
-  /** Number of items on the status page that need attention. */
-  readonly attentionItems: number;
+  /** What needs attention, apart from decisions. Absent unless the user is an administrator and the state is known. */
+  readonly causes: readonly Cause[] | undefined;
+  /** Absent unless the user may crawl, and the crawls are known. */
+  readonly activity: Activity | undefined;
   readonly waiting?: DecisionList | undefined;
   /** Empty unless the user is an administrator and the state is known. */
   readonly steps: readonly FirstStep[];
@@ -43,15 +51,45 @@ export interface ManagePage {
 
 export function managePage(page: ManagePage, language: Language): string {
   const t = TEXTS[language];
-  const { attentionItems } = page;
+  const { activity } = page;
+  // An archive that has never crawled begins with its first steps.
+  const hasCrawls =
+    activity !== undefined && (page.steps.length === 0 || activity.crawls.length + activity.campaigns.length > 0);
   const create = page.isAdministrator ? { path: "/collection", label: t.newCollection } : undefined;
   const main = html`${pageHeading(t.heading, create)}
-${attentionItems === 0 ? undefined : html`<p class="notice"><a href="/state">${t.attention(attentionItems)}</a></p>`}
+${page.isAdministrator ? finding(page, language) : undefined}
 ${page.tokenExpiresAt && html`<p class="notice">${t.tokenExpires(FORMATS[language].day(page.tokenExpiresAt))}</p>`}
-${page.waiting && firstDecisions(page.waiting, page.formToken, language)}${stepList(page.steps, language)}${figureList(page, language)}
-<div class="tasks">${sectionsOf(page.pages).map((section) => task(section, language))}</div>
+${page.waiting && firstDecisions(page.waiting, page.formToken, language)}
+${hasCrawls ? currentCrawls(activity, language) : undefined}
+${stepList(page.steps, language)}${figureList(page, language)}
+${activity && otherCrawls(activity, page.causes === undefined, language)}
+${allPages(page, language)}
 ${account(page, language)}`;
   return pageOf({ language, title: t.title, main, query: "" });
+}
+
+function finding({ causes, waiting }: ManagePage, language: Language): Html {
+  const t = TEXTS[language];
+  if (causes?.length) {
+    const rows = causes
+      .slice(0, SHOWN_PROBLEMS)
+      .map(
+        ({ lead }) =>
+          html`<li>${itemSummary({ ...lead, name: lead.subject, level: lead.code, path: lead.path ?? "/state" })}</li>`,
+      );
+    return html`${banner("attention", t.attention(causes.length), html`<a href="/state">${t.toStatus}</a>`)}<ul class="plain changes">${rows}</ul>`;
+  }
+  if (waiting?.decisions.length)
+    return banner("waiting", DECISION_TEXTS[language].waiting(waiting.decisions.length), undefined);
+  const isKnown = causes !== undefined && waiting?.failures.length === 0;
+  return isKnown ? banner("good", STATE_TEXTS[language].allWell, undefined) : banner("waiting", t.unknown, undefined);
+}
+
+/** The navigation has the same links, so the list is open only on a page that has little else. */
+function allPages({ pages, activity }: ManagePage, language: Language): Html | undefined {
+  if (pages.length === 0) return undefined;
+  return html`<details class="group-more"${activity === undefined ? html` open` : undefined}><summary>${TEXTS[language].allPages}</summary>
+<div class="tasks">${sectionsOf(pages).map((section) => task(section, language))}</div></details>`;
 }
 
 /** Collapsed once the required steps and an optional one are done, and absent when all are. */

@@ -9,7 +9,9 @@ import { languageOf } from "../../web/requests/language.ts";
 import { pageRoute } from "../../web/requests/page-routes.ts";
 import { viewerOf } from "../../web/requests/viewer.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
+import { visibleCampaigns } from "../campaigns/listed.ts";
 import { trustedPeers } from "../collection-settings/trusted-peers.ts";
+import { visibleCrawls } from "../crawls/permissions.ts";
 import { otherProblems } from "../decisions/decision-list.ts";
 import { readDecisions } from "../decisions/sources.ts";
 import type { FeatureOptions } from "../options.ts";
@@ -30,15 +32,19 @@ export const managePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, 
     // Users must be able to log out even when a part of the node fails.
     const hasOverview = isAdministrator && isPrimary;
     const overview = hasOverview ? await readOverview(request, options).catch(() => undefined) : undefined;
+    const pages = viewer.kind === "user" ? viewer.pages : [];
+    const hasCrawls = isPrimary && pages.some(({ path }) => path === "/crawls");
+    const activity = hasCrawls ? await readActivity(request, options).catch(() => undefined) : undefined;
     return sendPage(reply, (language) => {
       const page = {
         name,
         formToken: request.formToken,
-        pages: viewer.kind === "user" ? viewer.pages : [],
+        pages,
         isAdministrator,
         hasToken: tokenId !== undefined,
         tokenExpiresAt: token && expiresSoon(token, Date.now()) ? token.expiresAt : undefined,
-        attentionItems: byCause(overview?.problems ?? []).length,
+        causes: overview && byCause(overview.problems),
+        activity,
         waiting: overview?.waiting,
         steps: overview?.steps ?? [],
         figures: overview?.figures,
@@ -47,6 +53,11 @@ export const managePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, 
     });
   });
 };
+
+async function readActivity(request: FastifyRequest, { callerOf, crawls, campaigns }: FeatureOptions) {
+  const caller = callerOf(request);
+  return { crawls: await visibleCrawls(crawls, caller), campaigns: visibleCampaigns(campaigns, caller) };
+}
 
 async function readOverview(request: FastifyRequest, options: FeatureOptions) {
   const { collectionList, collections } = options.services;

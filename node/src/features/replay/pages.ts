@@ -153,6 +153,6 @@ function steps({ collection, url, timestamp, neighbours }: ReplayPage, language:
   };
   const isLast = neighbours !== undefined && neighbours.next === undefined;
   return html`<nav aria-label="${t.captures}">${step("previous", "‹")}
-<a class="date" href="${calendarPath(collection, url, timestamp.slice(0, 4))}" title="${t.allCaptures}"><span>${day(timestamp)}</span> <span class="clock">${clockOf(timestamp)} UTC</span></a>
+<a class="date" href="${calendarPath(collection, url, timestamp.slice(0, 4))}" title="${t.allCaptures}"><small>${t.archived}</small> <span>${day(timestamp)}</span> <span class="clock">${clockOf(timestamp)} UTC</span></a>
 ${step("next", "›")}${isLast ? undefined : html`<a href="${stepPath(collection, timestamp, url, "change")}" rel="nofollow">${t.change}</a>`}</nav>`;
 }

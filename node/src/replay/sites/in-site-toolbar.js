@@ -16,7 +16,8 @@ const STYLE = `
   .head > * { padding-block: 6px; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
   .name { max-width: 45%; font-weight: 650; }
   .address { flex: 1; width: 0; user-select: all; }
-  .date { padding-inline: 2px; font-weight: 600; }
+  .date { padding: 2px; font-weight: 600; line-height: 16px; }
+  .archived { display: block; font-size: 13px; }
   .step { width: 36px; padding-inline: 0; font-size: 22px; text-align: center; }
   .toggle { margin-left: auto; }
   .menu { display: none; border-top: 1px solid #8884; }
@@ -107,7 +108,9 @@ const addCaptureLinks = (row, link, lang) => {
   });
   const day = Number.isNaN(moment) ? exact.slice(0, 10) : days.format(moment);
   link(row, "previous", { className: "step", ...signed("\u2039", texts.previous) });
-  const date = link(row, "calendar", { className: "date", textContent: day, title: texts.allCaptures });
+  const date = link(row, "calendar", { className: "date", title: texts.allCaptures });
+  addPart(date, "span", { className: "archived", textContent: `${texts.archived} ` });
+  date.append(day);
   addPart(date, "span", { className: "clock", textContent: `, ${exact.slice(11, 19)} UTC` });
   link(row, "next", { className: "step", ...signed("\u203a", texts.next) });
   link(row, "change", { textContent: texts.change });

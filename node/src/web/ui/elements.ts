@@ -22,6 +22,14 @@ export function minorButtonClass(action: string): string {
   return DANGEROUS_ACTIONS.has(action) ? "minor danger" : "minor";
 }
 
+/** Green, amber, red, the accent colour, and neutral. */
+export type MarkLevel = "good" | "partial" | "attention" | "active" | "waiting";
+
+/** The text must say the same as the colour. */
+export function stateMark(level: MarkLevel, text: Part): Html {
+  return html`<span class="mark ${level}">${text}</span>`;
+}
+
 /** A URL or hash, which may break anywhere. */
 export function urlText(url: string | Html): Html {
   return html`<span class="url">${url}</span>`;

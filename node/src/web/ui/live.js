@@ -31,7 +31,8 @@
     update(live(), current);
     // Screen readers announce changes to it.
     const status = /** @type {HTMLElement} */ (document.getElementById("status"));
-    const { textContent } = /** @type {HTMLElement} */ (page.getElementById("status"));
+    const { textContent, className } = /** @type {HTMLElement} */ (page.getElementById("status"));
+    status.className = className;
     if (status.textContent !== textContent) status.textContent = textContent;
   }
   const { next = "" } = live().dataset;

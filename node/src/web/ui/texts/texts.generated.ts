@@ -2487,6 +2487,12 @@ export interface Texts {
     readonly heading: string;
     readonly tokenExpires: (day: string) => string;
     readonly attention: (items: number) => string;
+    readonly unknown: string;
+    readonly toStatus: string;
+    readonly running: string;
+    readonly ended: string;
+    readonly planned: string;
+    readonly allPages: string;
     readonly newCollection: string;
     readonly firstSteps: string;
     readonly stepsDone: (done: number, all: number) => string;
@@ -3318,6 +3324,7 @@ export interface Texts {
   readonly replay: {
     readonly title: (url: string, day: string) => string;
     readonly frame: string;
+    readonly archived: string;
     readonly address: string;
     readonly go: string;
     readonly captures: string;
@@ -4077,6 +4084,7 @@ export interface Texts {
   };
   readonly toolbar: {
     readonly label: string;
+    readonly archived: string;
     readonly previous: string;
     readonly next: string;
     readonly allCaptures: string;

@@ -69,3 +69,8 @@ test("the archives of a Crawl accept its own steps, but not those of a campaign 
   expect(accepts({ steps: [{ url: "https://example.org/", do: [{ click: "a" }] }] })).toBe(true);
   expect(accepts({ join: { peerRef: { name: "b" }, campaign: "c", acceptChanges: true } })).toBeUndefined();
 });
+
+test("the archive gets the title of a Crawl", () => {
+  const { crawl, placement, owner } = place({ title: "Clubs" }, {});
+  expect(ownerEntry(crawl, placement, owner).title).toBe("Clubs");
+});

@@ -1,0 +1,54 @@
+/** The crawls and campaigns on the start page for staff. Pure. */
+import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
+import type { CampaignStatus } from "../../protocol/campaign-status.ts";
+import { catalog } from "../../web/ui/catalog.ts";
+import { type Html, html } from "../../web/ui/html.ts";
+import type { Language } from "../../web/ui/language.ts";
+import { isActive } from "../campaigns/campaign-items.ts";
+import { campaignItems } from "../campaigns/list-page.ts";
+import { CRAWL_TEXTS, crawlItem } from "../crawls/pages.ts";
+import { crawlLevel } from "../crawls/state-level.ts";
+
+const TEXTS = catalog("manage");
+const SHOWN = { current: 6, others: 3 } as const;
+
+/** Only what the user may see. */
+export interface Activity {
+  readonly crawls: readonly CrawlStatus[];
+  readonly campaigns: readonly CampaignStatus[];
+}
+
+const firstIf = (isFirst: (crawl: CrawlStatus) => boolean) => (one: CrawlStatus, other: CrawlStatus) =>
+  Number(isFirst(other)) - Number(isFirst(one));
+
+export function currentCrawls({ crawls, campaigns }: Activity, language: Language): Html {
+  const t = CRAWL_TEXTS[language];
+  const open = crawls.filter(({ isOver }) => !isOver).toSorted(firstIf(({ state }) => state === "running"));
+  const active = campaigns.filter(isActive);
+  const items = [
+    ...open.slice(0, SHOWN.current).map((crawl) => crawlItem(crawl, language)),
+    ...campaignItems(active.slice(0, SHOWN.current), language),
+  ];
+  const more = open.length + active.length - items.length;
+  return html`<section id="running"><h2>${TEXTS[language].running}</h2>
+${items.length === 0 ? html`<p class="facts">${t.list.running(0)}</p>` : html`<ul class="transfers">${items}</ul>`}
+${more === 0 ? undefined : html`<p class="facts">${t.moreSeeds(more)}</p>`}
+<p class="crawl-actions"><a class="button minor" href="/crawls/new">${t.create.title}</a> <a href="/crawls">${t.crawl.all}</a></p></section>`;
+}
+
+/** @param failedFirst - for users who are not shown the archive's problems */
+export function otherCrawls({ crawls }: Activity, failedFirst: boolean, language: Language): Html {
+  const t = TEXTS[language];
+  const ended = crawls
+    .filter(({ isOver, endedMs }) => isOver && endedMs !== undefined)
+    .toSorted((one, other) => (other.endedMs ?? 0) - (one.endedMs ?? 0))
+    .toSorted(firstIf((crawl) => failedFirst && crawlLevel(crawl) === "attention"));
+  const planned = crawls
+    .filter(({ isOver, nextMs }) => isOver && nextMs !== undefined)
+    .toSorted((one, other) => (one.nextMs ?? 0) - (other.nextMs ?? 0));
+  const section = (id: "ended" | "planned", all: readonly CrawlStatus[]) =>
+    all.length === 0
+      ? undefined
+      : html`<section id="${id}"><h2>${t[id]}</h2><ul class="transfers">${all.slice(0, SHOWN.others).map((crawl) => crawlItem(crawl, language))}</ul></section>`;
+  return html`<div class="crawl-columns">${section("ended", ended)}${section("planned", planned)}</div>`;
+}
