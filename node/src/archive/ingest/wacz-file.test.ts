@@ -34,5 +34,8 @@ test.each([
   zip.end();
   const path = join(folder.path, "site.zip");
   await writeFile(path, await buffer(zip.outputStream));
-  await expect(openWacz(path)).rejects.toMatchObject({ code: "NOT_A_WACZ", message: expect.stringMatching(advice) });
+  await expect(openWacz(path)).rejects.toMatchObject({
+    code: "NOT_A_WACZ",
+    message: expect.stringMatching(advice) as string,
+  });
 });

@@ -50,5 +50,5 @@ test.each<CrawlFields>([
   { maxPages: "999999999999999M" },
   { step: "click #a" },
 ])("%j is refused", (fields) => {
-  expect(withCrawlFields({}, fields)).toEqual({ field: Object.keys(fields)[0], problem: expect.any(String) });
+  expect(withCrawlFields({}, fields)).toEqual({ field: Object.keys(fields)[0], problem: expect.any(String) as string });
 });

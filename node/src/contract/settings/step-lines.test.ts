@@ -13,9 +13,11 @@ test("steps survive being written as lines", () => {
 
 test("steps without a prefix apply to the only seed", () => {
   expect(readSteps(["", " Click #a\r"], [SEED])).toEqual([{ ...SEED, do: [{ click: "#a" }] }]);
-  expect(readSteps(["click #a"], [SEED, SEED])).toEqual({ problem: expect.stringContaining("several start URLs") });
+  expect(readSteps(["click #a"], [SEED, SEED])).toEqual({
+    problem: expect.stringContaining("several start URLs") as string,
+  });
 });
 
 test.each(["click", "press #a", "type ferns into #q", 'type "\\x" into #q', "on"])("%s is refused", (line) => {
-  expect(readSteps(["", line], [SEED])).toEqual({ problem: expect.stringContaining("line 2 of the steps") });
+  expect(readSteps(["", line], [SEED])).toEqual({ problem: expect.stringContaining("line 2 of the steps") as string });
 });
