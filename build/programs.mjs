@@ -26,7 +26,7 @@ const PROGRAMS = {
       // These need no schemas, which take longer to load than such a command takes to run.
       commands: {
         importedBy:
-          /src\/cli\/commands\/(?:call|check|cite|files|peer|relay|serve|session|site|source|status|token|translation|trash|watch|withdrawals)\.ts$/,
+          /src\/cli\/commands\/(?:call|check|cite|files|peer|relay|serve|session|source|status|token|translation|trash|watch|withdrawals)\.ts$/,
       },
       schemas: { importedBy: /src\/cli\/commands\/(?:appearance|backup|crawl|export|search|upload)\.ts$/ },
       // A command that shares one module with a later part would load that part, and the server's parts before it.
