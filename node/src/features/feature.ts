@@ -13,6 +13,7 @@ import type { SecretStore } from "../archive/secrets/secret-store.ts";
 import type { Withheld } from "../archive/withdrawals/withheld.ts";
 import type { BrowserLimit } from "../collect/browser/browser-limit.ts";
 import type { CrawlLifecycle } from "../collect/crawl/lifecycle/crawl-lifecycle.ts";
+import type { SiteRuns } from "../collect/site-care/site-runs.ts";
 import type { NodeConfig } from "../contract/config-schema.ts";
 import type { PresentNodeId } from "../contract/present-id.ts";
 import type { GossipComponents } from "../federation/create-gossip.ts";
@@ -75,4 +76,5 @@ export interface Core {
   readonly browsers: BrowserLimit;
   /** Not for `create` itself, because the crawler is created after the features that it calls. */
   readonly allCrawls: CrawlLifecycle["all"];
+  readonly activeSites: SiteRuns["active"];
 }

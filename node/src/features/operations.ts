@@ -36,6 +36,7 @@ import { RELAY_OPERATIONS } from "./relay/operations.ts";
 import { REPLICA_OPERATIONS } from "./replicas/operations.ts";
 import { RESTORE_OPERATIONS } from "./restore/operations.ts";
 import { SEARCH_OPERATIONS } from "./search/operations.ts";
+import { SITE_CARE_OPERATIONS } from "./site-care/operations.ts";
 import { SITE_OPERATIONS } from "./site-list/operations.ts";
 import { SITE_RECORD_OPERATIONS } from "./site-records/operations.ts";
 import { SOURCE_OPERATIONS } from "./sources/operations.ts";
@@ -84,6 +85,7 @@ export const OPERATIONS = {
   ...REPLICA_OPERATIONS,
   ...RESTORE_OPERATIONS,
   ...SEARCH_OPERATIONS,
+  ...SITE_CARE_OPERATIONS,
   ...SITE_OPERATIONS,
   ...SITE_RECORD_OPERATIONS,
   ...SOURCE_OPERATIONS,

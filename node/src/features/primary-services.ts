@@ -14,6 +14,7 @@ import type { Restores } from "../buckets/backup/restores.ts";
 import type { ConfiguredFolders } from "../buckets/configured-folders.ts";
 import type { UnknownFiles } from "../buckets/offload/restore/unknown-files.ts";
 import type { CrawlLifecycle } from "../collect/crawl/lifecycle/crawl-lifecycle.ts";
+import type { SiteRuns } from "../collect/site-care/site-runs.ts";
 import type { PeerChecks } from "../federation/diagnosis/peer-checks.ts";
 import type { IdentityExports } from "../federation/identity/identity-exports.ts";
 import type { Invitations } from "../federation/invitations/invitations.ts";
@@ -132,6 +133,7 @@ export const ON_REPLICA = {
   unknownFiles: service<Pick<UnknownFiles, "list" | "importInto" | "dismiss">>(),
   restores: service<Pick<Restores, "begin" | "cancel" | "manual" | "requested" | "atStart">>(),
   reviews: service<Reviews>(),
+  siteRuns: service<Pick<SiteRuns, "active" | "sites" | "crawlsInto" | "checkBrowser">>(),
   sources: service<SourceService>(),
   staffWatches: service<Watches>(),
   thumbnails: service<Pick<Thumbnails, "of">>(),

@@ -7,6 +7,7 @@ import type { Commands } from "../declaration.ts";
 import { given, oneOf } from "../option-values.ts";
 import { printable } from "../printable.ts";
 import { tableOf } from "../table.ts";
+import { SITE_CARE_COMMANDS } from "./site-care.ts";
 import { SITE_RECORD_COMMANDS } from "./site-records.ts";
 
 const COLLECTION = { "--collection NAME": "Default: `default`." } as const;
@@ -73,4 +74,5 @@ export const COMMANDS: Commands = {
       return say(wasSet ? `${printable(host)} reset` : `nothing was set for ${printable(host)}`);
     },
   }),
+  ...SITE_CARE_COMMANDS,
 };

@@ -55,6 +55,7 @@ export async function startLocally(dataDir: string, request: CrawlRequest | stri
     originals,
     edits,
     settings,
+    services: archive.services,
     browsers: new BrowserLimit(),
     sharing: NO_SHARING,
     metrics,

@@ -13,6 +13,7 @@ import { Scheduler } from "../../platform/scheduling/scheduler.ts";
 import type { BrowserLimit } from "../browser/browser-limit.ts";
 import { SavedSecrets } from "../sessions/saved-secrets.ts";
 import { SavedSessions } from "../sessions/saved-sessions.ts";
+import { SiteRuns, type SiteServices } from "../site-care/site-runs.ts";
 import { CrawlUrls } from "./frontier/crawl-urls.ts";
 import { reachesQuota } from "./lifecycle/crawl-files.ts";
 import { CrawlLifecycle } from "./lifecycle/crawl-lifecycle.ts";
@@ -35,6 +36,7 @@ export interface CrawlsParts
   readonly secrets: SecretStore;
   /** Hands sites to crawls that have no entry. */
   readonly sites?: SiteSource;
+  readonly services: SiteServices;
   /** Of the ArchiveNode. */
   readonly archiveUid?: () => string | undefined;
 }
@@ -44,10 +46,11 @@ const RETRY_MS = 30_000;
 
 export interface Crawls extends Component {
   readonly service: CrawlLifecycle;
+  readonly siteRuns: SiteRuns;
 }
 
 export function createCrawls(parts: CrawlsParts): Crawls {
-  const { config, settings, logger, browsers, sites: source, keepsUnknown = false } = parts;
+  const { config, settings, logger, browsers, services, sites: source, keepsUnknown = false } = parts;
   const { reserveBytes } = config.limits;
   const files = dataFiles(config.dataDir);
   const note = parts.state.reporter("crawl-cannot-run");
@@ -68,11 +71,13 @@ export function createCrawls(parts: CrawlsParts): Crawls {
     isAnyFull ||= isReached;
     return isReached;
   };
+  const ownCollections = () =>
+    settings.list("collections").flatMap(({ name, mirror }) => (mirror === undefined ? name : []));
   const crawls: CrawlLifecycle = new CrawlLifecycle({
     isFull,
     settings,
     store: new CrawlStore(parts.edits, settings),
-    collections: () => settings.list("collections").flatMap(({ name, mirror }) => (mirror === undefined ? name : [])),
+    collections: ownCollections,
     sessions,
     passwords,
     browsers,
@@ -86,13 +91,30 @@ export function createCrawls(parts: CrawlsParts): Crawls {
   });
   const collections = () => settings.list("collections").map(({ name }) => name);
   const siteCrawls = source && new SiteCrawls({ source, collections, isFull, sessions, passwords, browsers, nowMs });
-  const poller = new CrawlPoller({ ...parts, folder: files.crawls, reserveBytes, crawls, siteCrawls, retention });
+  const siteRuns = new SiteRuns({
+    ...{ services, isFull, sessions, passwords, browsers, nowMs },
+    // A command on the folder of a stopped node leaves the sites to that node.
+    collections: keepsUnknown ? () => [] : ownCollections,
+  });
+  const sitesChanged = (): void => {
+    siteRuns.changed();
+    scheduler.runNow();
+  };
+  const poller = new CrawlPoller({
+    ...parts,
+    folder: files.crawls,
+    reserveBytes,
+    crawls,
+    siteCrawls,
+    siteRuns,
+    retention,
+  });
   const scheduler = new Scheduler({
     schedule: {},
     run: async (signal) => {
       isAnyFull = false;
       const againInMs = await poller.poll(signal);
-      note(crawls.problems);
+      note([...crawls.problems, ...siteRuns.problems]);
       return isAnyFull ? Math.min(againInMs ?? RETRY_MS, RETRY_MS) : againInMs;
     },
     onError: (error) => {
@@ -106,10 +128,14 @@ export function createCrawls(parts: CrawlsParts): Crawls {
   settings.onChange("crawls", changed);
   settings.onChange("collections", changed);
   if (source !== undefined) settings.onChange("mirrors", () => (isAnyFull ? changed() : undefined));
+  settings.onChange("collections", sitesChanged);
+  services.siteRecords.onChange(sitesChanged);
+  services.siteHistories.onChange(sitesChanged);
   parts.browsers.onChange(changed);
   return {
     name: "crawls",
     service: crawls,
+    siteRuns,
     start: async () => {
       scheduler.runNow();
       scheduler.start();

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { pageSketch, seemsReplaced } from "./page-likeness.ts";
+import { seemsReplaced } from "./page-likeness.ts";
+import { pageSketch } from "./page-sketch.ts";
 
 const URL = "https://www.alder-choir.example/";
 const page = (title: string, text: string, paths: readonly string[] = []) =>

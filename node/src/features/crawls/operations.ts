@@ -19,13 +19,15 @@ import { OperationError } from "../../operations/errors.ts";
 import { type Call, type Fields, operationsWith, unchanged } from "../../operations/operation.ts";
 import { entryRemoved } from "../../operations/preview.ts";
 import type { FeatureOptions } from "../options.ts";
+import { type BrowserNeeds, browserSeeds, rememberBrowser } from "../site-care/remembered-browser.ts";
 import { INCOMPLETE_PAGES, incompletePages } from "./incomplete-pages.ts";
 import { authorizedRequest, changeableCrawl, OF_CONTRIBUTORS, visibleCrawl, visibleCrawls } from "./permissions.ts";
 import { CrawlId, CrawlStatusSchema, SHOWN_SETTINGS } from "./schemas.ts";
 
-export type CrawlNeeds = Pick<FeatureOptions, "access" | "crawls" | "webUrl"> & {
-  readonly settings: Pick<FeatureOptions["settings"], "get">;
-};
+export type CrawlNeeds = Pick<FeatureOptions, "access" | "crawls" | "webUrl"> &
+  BrowserNeeds & {
+    readonly settings: Pick<FeatureOptions["settings"], "get">;
+  };
 const operation = operationsWith<CrawlNeeds>();
 
 const PATH = "/api/v1/crawls";
@@ -71,7 +73,9 @@ async function change(needs: CrawlNeeds, id: string, wanted: CrawlChange, call: 
   const before = await changeableCrawl(needs, id, wanted.action, call.caller, call.isLocal);
   const allowed =
     wanted.action === "edit" ? { ...wanted, request: edited(needs, before, wanted.request, call) } : wanted;
+  const patched = wanted.action === "retry-in-browser" && (await browserSeeds(needs, before, call.signal)).lacking;
   if (!(await needs.crawls.change(id, allowed, call.author))) throw new OperationError("CRAWL_UNKNOWN", { id });
+  if (patched) await rememberBrowser(needs, before.collection, patched, call);
   const after = shown((await needs.crawls.status(id)) ?? before, call);
   return hadNoEffect(wanted, before, after) ? unchanged(after) : after;
 }

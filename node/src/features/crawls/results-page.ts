@@ -32,6 +32,8 @@ export function problemsOf(problems: Readonly<Partial<Record<string, number>>>, 
     ...t.problems,
     incomplete: t.crawl.lists.incomplete,
     "host-limit": t.results.beyondHostLimit,
+    "resource-error": t.results.resourceError,
+    "other-host": t.results.otherHost,
     "cut-short": t.results.cutShort,
     "queue-full": t.omissions["queue-full"],
   };

@@ -6,6 +6,7 @@ import { crawlLifecycle } from "../../../../test/testkit/components/crawl-lifecy
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { AccessPolicy } from "../../archive/access.ts";
 import { grantsOf } from "../../archive/caller.ts";
+import { SiteRecords } from "../../archive/collections/site-records.ts";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../contract/settings/crawls.ts";
 import { enforceRoles } from "../../web/requests/enforce-roles.ts";
 import { trackClient } from "../../web/requests/request-signal.ts";
@@ -50,6 +51,7 @@ async function setUp() {
     ...guards,
     crawls,
     settings,
+    siteRecords: new SiteRecords(settings, () => new Date()),
     webUrl: () => "",
     campaigns: { all: () => [], invitations: async () => undefined },
     owner: { kind: "kubernetes", archive: "library" },

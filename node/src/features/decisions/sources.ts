@@ -1,4 +1,5 @@
 /** The sources of the list of decisions, the urgent ones first. */
+
 import type { FastifyRequest } from "fastify";
 import { campaignDecisions } from "../campaigns/decisions.ts";
 import { inheritedRuleDecisions } from "../collection-settings/decisions.ts";
@@ -8,6 +9,7 @@ import { mirrorDecisions } from "../mirrors/decisions.ts";
 import type { FeatureOptions } from "../options.ts";
 import { peerDecisions } from "../peers/decisions.ts";
 import { reopeningDecisions } from "../restore/decisions.ts";
+import { siteDecisions } from "../site-care/attention.ts";
 import { warningDecisions } from "../status/decisions.ts";
 import { trashDecisions } from "../trash/decisions.ts";
 import { unknownFileDecisions } from "../unknown-files/decisions.ts";
@@ -24,6 +26,7 @@ const SOURCES: Readonly<Record<string, DecisionSource<FeatureOptions>>> = {
   campaigns: campaignDecisions,
   restores: reopeningDecisions,
   collections: inheritedRuleDecisions,
+  sites: siteDecisions,
   trash: trashDecisions,
   "unknown-files": unknownFileDecisions,
   peers: peerDecisions,

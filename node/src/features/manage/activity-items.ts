@@ -1,5 +1,7 @@
 /** The crawls and campaigns on the start page for staff. Pure. */
+
 import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
+import type { ActiveSite } from "../../collect/site-care/site-runs.ts";
 import type { CampaignStatus } from "../../protocol/campaign-status.ts";
 import { catalog } from "../../web/ui/catalog.ts";
 import { type Html, html } from "../../web/ui/html.ts";
@@ -8,6 +10,8 @@ import { isActive } from "../campaigns/campaign-items.ts";
 import { campaignItems } from "../campaigns/list-page.ts";
 import { CRAWL_TEXTS, crawlItem } from "../crawls/pages.ts";
 import { crawlLevel } from "../crawls/state-level.ts";
+import { SITE_CARE_TEXTS } from "../site-care/evidence.ts";
+import { notesPath } from "../site-list/paths.ts";
 
 const TEXTS = catalog("manage");
 const SHOWN = { current: 6, others: 3 } as const;
@@ -16,12 +20,13 @@ const SHOWN = { current: 6, others: 3 } as const;
 export interface Activity {
   readonly crawls: readonly CrawlStatus[];
   readonly campaigns: readonly CampaignStatus[];
+  readonly sites: readonly ActiveSite[];
 }
 
 const firstIf = (isFirst: (crawl: CrawlStatus) => boolean) => (one: CrawlStatus, other: CrawlStatus) =>
   Number(isFirst(other)) - Number(isFirst(one));
 
-export function currentCrawls({ crawls, campaigns }: Activity, language: Language): Html {
+export function currentCrawls({ crawls, campaigns, sites }: Activity, language: Language): Html {
   const t = CRAWL_TEXTS[language];
   const open = crawls.filter(({ isOver }) => !isOver).toSorted(firstIf(({ state }) => state === "running"));
   const active = campaigns.filter(isActive);
@@ -30,10 +35,20 @@ export function currentCrawls({ crawls, campaigns }: Activity, language: Languag
     ...campaignItems(active.slice(0, SHOWN.current), language),
   ];
   const more = open.length + active.length - items.length;
+  items.push(...siteItems(sites, language));
   return html`<section id="running"><h2>${TEXTS[language].running}</h2>
 ${items.length === 0 ? html`<p class="facts">${t.list.running(0)}</p>` : html`<ul class="transfers">${items}</ul>`}
 ${more === 0 ? undefined : html`<p class="facts">${t.moreSeeds(more)}</p>`}
 <p class="crawl-actions"><a class="button minor" href="/crawls/new">${t.create.title}</a> <a href="/crawls">${t.crawl.all}</a></p></section>`;
+}
+
+/** One item for each collection. */
+function siteItems(sites: readonly ActiveSite[], language: Language): readonly Html[] {
+  return [...Map.groupBy(sites, ({ collection }) => collection)].map(([collection, own]) => {
+    const named = own.slice(0, SHOWN.others).map(({ address }) => address);
+    return html`<li><b><a href="${notesPath(collection)}">${SITE_CARE_TEXTS[language].crawling(own.length)}</a></b>
+<p class="facts">${[...named, ...(own.length > named.length ? ["…"] : [])].join(", ")}</p></li>`;
+  });
 }
 
 /** @param failedFirst - for users who are not shown the archive's problems */

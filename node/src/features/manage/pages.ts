@@ -54,7 +54,8 @@ export function managePage(page: ManagePage, language: Language): string {
   const { activity } = page;
   // An archive that has never crawled begins with its first steps.
   const hasCrawls =
-    activity !== undefined && (page.steps.length === 0 || activity.crawls.length + activity.campaigns.length > 0);
+    activity !== undefined &&
+    (page.steps.length === 0 || activity.crawls.length + activity.campaigns.length + activity.sites.length > 0);
   const create = page.isAdministrator ? { path: "/collection", label: t.newCollection } : undefined;
   const main = html`${pageHeading(t.heading, create)}
 ${page.isAdministrator ? finding(page, language) : undefined}

@@ -54,9 +54,10 @@ export const managePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, 
   });
 };
 
-async function readActivity(request: FastifyRequest, { callerOf, crawls, campaigns }: FeatureOptions) {
+async function readActivity(request: FastifyRequest, { callerOf, crawls, campaigns, siteRuns }: FeatureOptions) {
   const caller = callerOf(request);
-  return { crawls: await visibleCrawls(crawls, caller), campaigns: visibleCampaigns(campaigns, caller) };
+  const sites = siteRuns.active().filter((site) => !site.obstacle && hasRole(caller, "contributor", site.collection));
+  return { sites, crawls: await visibleCrawls(crawls, caller), campaigns: visibleCampaigns(campaigns, caller) };
 }
 
 async function readOverview(request: FastifyRequest, options: FeatureOptions) {

@@ -126,6 +126,7 @@ function savedSecret({ value }: Destination, { secrets }: ChannelParts): string 
 /** The page with the details, if the archive knows its public address. */
 function linkTo({ event, path }: SentNotice, { config: { publicUrl } }: ChannelParts): string | undefined {
   if (path !== undefined) return publicUrl && publicUrl + path;
+  if (event === "sites-need-attention") return publicUrl && `${publicUrl}/_decisions`;
   if (event.startsWith("copies-")) return publicUrl && `${publicUrl}/copies`;
   return publicUrl && `${publicUrl}${event.startsWith("crawl-") ? "/crawls" : "/state"}`;
 }

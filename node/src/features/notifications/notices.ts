@@ -18,6 +18,7 @@ export interface Notice {
     | "backup-failed"
     | "peer-unreachable"
     | "consent-needed"
+    | "sites-need-attention"
     | "page-changed"
     | "search-matched"
     | "copies-removed"
@@ -44,6 +45,7 @@ export interface Watched {
   readonly problems: readonly Problem[];
   /** The last notice about the copies of each collection. */
   readonly copies?: readonly Notice[];
+  readonly sites?: readonly Notice[];
 }
 
 /** Problems that mean that a site blocked the crawler. */
@@ -56,13 +58,16 @@ const BLOCKING: ReadonlySet<ProblemKind> = new Set([
 ]);
 
 /** All notices that currently apply. @param sinceMs - crawls that ended earlier are left out */
-export function noticesOf({ crawls, problems, copies = [], campaigns }: Watched, sinceMs: number): readonly Notice[] {
+export function noticesOf(
+  { crawls, problems, copies = [], sites = [], campaigns }: Watched,
+  sinceMs: number,
+): readonly Notice[] {
   const isNew = ({ endedMs }: Pick<CrawlStatus, "endedMs">) => endedMs !== undefined && endedMs >= sinceMs;
   const ended = crawls
     .filter(isNew)
     .map((crawl) => crawlNotice(crawl, { key: `${crawl.id} ${crawl.begunMs}`, name: crawlName(crawl) }));
   const ofCampaigns = [...(campaigns ?? [])].flatMap(([name, progress]) => campaignNotices(name, progress, isNew));
-  return [...ended, ...ofCampaigns, ...problemNotices(problems), ...copies];
+  return [...ended, ...ofCampaigns, ...problemNotices(problems), ...copies, ...sites];
 }
 
 function crawlNotice(

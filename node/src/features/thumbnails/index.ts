@@ -3,12 +3,12 @@ import type { Core, Feature } from "../feature.ts";
 import { FrontPageThumbnails } from "./front-page-thumbnails.ts";
 import { Thumbnails, type ThumbnailsParts } from "./thumbnails.ts";
 
-type Needs = Pick<Core, "config" | "services" | "browsers" | "allCrawls" | "registry" | "logger">;
+type Needs = Pick<Core, "config" | "services" | "browsers" | "allCrawls" | "activeSites" | "registry" | "logger">;
 
 export const THUMBNAILS = {
   pages: async () => [(await import("./routes.ts")).thumbnailRoutes],
   create(
-    { config, services, browsers, allCrawls, registry, logger }: Needs,
+    { config, services, browsers, allCrawls, activeSites, registry, logger }: Needs,
     openReplay: ThumbnailsParts["openReplay"],
   ) {
     const mayRender = async () => {
@@ -16,7 +16,8 @@ export const THUMBNAILS = {
       const isAllowed = mode === "Always" || (mode === "Automatic" && browsers.isIsolated);
       return isAllowed && (await browsers.canGetBrowser());
     };
-    const isBrowserWanted = async () => (await allCrawls()).some(({ obstacle }) => obstacle?.kind === "browser");
+    const isBrowserWanted = async () =>
+      [...(await allCrawls()), ...activeSites()].some(({ obstacle }) => obstacle?.kind === "browser");
     const parts = { services, browsers, mayRender, logger };
     const thumbnails = new Thumbnails({ ...parts, config, registry, openReplay, isBrowserWanted });
     return { services: { thumbnails }, components: [thumbnails, new FrontPageThumbnails({ ...parts, thumbnails })] };

@@ -14,6 +14,7 @@ import type { Core } from "../../features/feature.ts";
 import { GROUPS } from "../../features/groups/index.ts";
 import { NOTIFICATIONS } from "../../features/notifications/index.ts";
 import { problemSources } from "../../features/problems.ts";
+import { siteNotices } from "../../features/site-care/attention.ts";
 import { SOURCES } from "../../features/sources/index.ts";
 import { createProblemMetrics } from "../../features/status/metrics.ts";
 import { ProblemList } from "../../features/status/problem-list.ts";
@@ -37,7 +38,16 @@ export function addFeatures(node: WithCopies, routes: () => Omit<PublicAppOption
   const browsers = createBrowsers(delivered, config.files.keys);
   const { intake } = node.owned;
   const allCrawls: CrawlLifecycle["all"] = () => crawls.service.all();
-  const core: Core = { ...node, access: admitted.access, mirrors: node.mirrors.service, intake, browsers, allCrawls };
+  const activeSites: Core["activeSites"] = () => crawls.siteRuns.active();
+  const core: Core = {
+    ...node,
+    access: admitted.access,
+    mirrors: node.mirrors.service,
+    intake,
+    browsers,
+    allCrawls,
+    activeSites,
+  };
 
   const campaigns = CAMPAIGNS.create(core, () => (delivered?.missingSeedLists.length ?? 0) === 0);
   const openReplay = () => openReplaySource(routes(), (isPublic) => modeOfReaders(loaded, isPublic));
@@ -50,7 +60,7 @@ export function addFeatures(node: WithCopies, routes: () => Omit<PublicAppOption
     monotonicMs: () => performance.now(),
   });
   const crawls = createCrawls({
-    ...{ config, settings, edits, state, logger, archiveUid, browsers, sharing, secrets },
+    ...{ config, services, settings, edits, state, logger, archiveUid, browsers, sharing, secrets },
     sites: campaigns.sites,
     originals: services.originals,
     intake: checks.services.comparisons.watching(intake),
@@ -70,6 +80,7 @@ export function addFeatures(node: WithCopies, routes: () => Omit<PublicAppOption
     // The problems include this failure.
     crawls: await allCrawls().catch(() => []),
     campaigns: campaigns.all(),
+    sites: siteNotices({ siteRuns: crawls.siteRuns, siteHistories: services.siteHistories }, Date.now()),
     copies: [...(await copies.alerts.check()), ...(await node.droppedCopies.notices())],
   }));
   const features = {

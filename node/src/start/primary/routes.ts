@@ -83,6 +83,7 @@ export async function createListeners(node: WithFeatures, recovery: ReturnType<t
       copies: copies.service,
       copyRemovals: copies.removals,
       crawls: node.crawls.service,
+      siteRuns: node.crawls.siteRuns,
       federation: node.federation,
       free: sync.keeping.free.bind(sync.keeping),
       freeableBytes: sync.keeping.freeableBytes.bind(sync.keeping),

@@ -21,6 +21,7 @@ import { RunClock } from "./run-clock.ts";
 import type { SeedList } from "./seed-list.ts";
 import { keepSeedResults } from "./seed-results.ts";
 import { seedsWithoutPage } from "./seeds-without-page.ts";
+import { keepSketch, type SiteFindings, siteFindings } from "./site-findings.ts";
 import { StoredControls } from "./stored-controls.ts";
 import {
   type FetchResult,
@@ -331,6 +332,15 @@ export class Frontier {
     const counts = { captured, failed: this.count("failed"), excluded: this.count("excluded") };
     const missed = (hasEnded(state) || state === "paused") && seeds > 1 ? seedsWithoutPage(this.#database) : undefined;
     return { ...this.#findings.report(counts, hasEnded(state)), ...(missed && { seedsWithoutPage: missed }) };
+  }
+
+  siteFindings(): SiteFindings {
+    return siteFindings(this.#database, hasEnded(this.run?.state ?? "waiting"));
+  }
+
+  /** @param sketch - of the page at which the redirects of the only seed end */
+  keepSketch(sketch: string): void {
+    keepSketch(this.#database, sketch);
   }
 
   take(host: string, stages: readonly Stage[] = STAGES): QueuedTarget | undefined {

@@ -1,10 +1,13 @@
 /** The result of each seed, of the current run and of earlier ones, in the database of a crawl. */
+
 import { existsSync } from "node:fs";
 import type { DatabaseSync } from "node:sqlite";
 import { openForReading, prepared } from "../../../archive/storage/database.ts";
 import { KEPT_RUNS } from "../../../contract/crawl-requests.ts";
+import { plainHost } from "../../../contract/site-address.ts";
 import { SEED_RESULTS_VERSION } from "./frontier-schema.ts";
 import { countIncomplete, hasPageOmissions } from "./page-omissions.ts";
+import { countResourceErrors, startPageOf } from "./site-findings.ts";
 import { type UrlTotals, urlTotals } from "./url-totals.ts";
 
 /** Limit for the results of all earlier runs together. Those of the last one are always kept. */
@@ -16,6 +19,10 @@ export interface SeedResult extends UrlTotals {
   readonly url: string;
   /** URLs of which something was left out; absent if there are none. */
   readonly incomplete?: number;
+  /** `resource-error`: resources with an error status. `other-host`: the seed redirects to another host. */
+  readonly problems: UrlTotals["problems"] & { readonly "resource-error"?: number; readonly "other-host"?: number };
+  /** A retry has opened some of its pages in a browser. */
+  readonly usedBrowser?: boolean;
 }
 
 export interface SeedQuery {
@@ -72,8 +79,24 @@ function* currentResults(database: DatabaseSync, after: number): Generator<SeedR
   for (let row = next.get(after); row !== undefined; row = next.get(Number(row["id"]))) {
     const id = Number(row["id"]);
     const incomplete = hasOmissions ? countIncomplete(database, "seed", id) : 0;
-    yield { id, url: String(row["url"]), ...urlTotals(database, "seed", id), ...(incomplete > 0 && { incomplete }) };
+    yield { ...resultOf(database, id, String(row["url"])), ...(incomplete > 0 && { incomplete }) };
   }
+}
+
+function resultOf(database: DatabaseSync, id: number, url: string): SeedResult {
+  const totals = urlTotals(database, "seed", id);
+  const errors = countResourceErrors(database, id);
+  const end = startPageOf(database, id)?.url ?? url;
+  const isElsewhere = plainHost(new URL(end).hostname) !== plainHost(new URL(url).hostname);
+  const usedBrowser = prepared(database, "SELECT 1 FROM urls WHERE seed = ? AND browser = 1").get(id) !== undefined;
+  return {
+    ...{ id, url, ...(isElsewhere && { detail: end }), ...totals, ...(usedBrowser && { usedBrowser }) },
+    problems: {
+      ...totals.problems,
+      ...(errors > 0 && { "resource-error": errors }),
+      ...(isElsewhere && { "other-host": 1 }),
+    },
+  };
 }
 
 function* pastResults(database: DatabaseSync, begunMs: number, after: number): Generator<SeedResult, undefined> {

@@ -1,4 +1,5 @@
 /** Polls the crawl thread, which exists only while a crawl needs it, and adds finished files to the archive. */
+
 import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
@@ -8,6 +9,7 @@ import type { OriginalService } from "../../../archive/services/revisit-service.
 import type { SettingsView } from "../../../archive/settings/settings.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { WorkerCalls } from "../../../platform/threads/worker-calls.ts";
+import type { SiteRuns } from "../../site-care/site-runs.ts";
 import type { CrawlStatus } from "../crawl-service.ts";
 import type { CrawlCalls, CrawlPollResult, CrawlProgress, CrawlTask, RetiredCrawl } from "../run/crawl-calls.ts";
 import { HEADROOM_BYTES } from "../run/free-space.ts";
@@ -27,6 +29,7 @@ export interface CrawlPollerParts {
   readonly settings: SettingsView;
   readonly crawls: CrawlLifecycle;
   readonly siteCrawls: SiteCrawls | undefined;
+  readonly siteRuns: SiteRuns;
   readonly retention: CrawlRetention;
   readonly intake: IntakeService;
   readonly originals: OriginalService;
@@ -58,6 +61,8 @@ export class CrawlPoller {
   #lingersUntilMs = 0;
   /** The folders of campaigns. */
   #campaigns: ReadonlySet<string> = new Set();
+  /** The folders of the sites that are being crawled. */
+  #sites: ReadonlySet<string> = new Set();
   /** The last progress of shared crawls whose files are all in the archive. */
   #shared: readonly CrawlProgress[] = [];
 
@@ -73,11 +78,12 @@ export class CrawlPoller {
   async poll(signal: AbortSignal): Promise<number | undefined> {
     const { crawls, sharing } = this.#parts;
     const ofCampaigns = await this.#campaignTasks(signal);
+    const ofSites = await this.#siteTasks(signal);
     const isChanged = this.#takeChange();
     await sharing.pollPeers(signal);
     const work = await crawls.work(sharing.shares());
-    const tasks = [...work.tasks, ...ofCampaigns];
-    const isPending = work.isPending || ofCampaigns.length > 0;
+    const tasks = [...work.tasks, ...ofCampaigns, ...ofSites];
+    const isPending = work.isPending || ofCampaigns.length + ofSites.length > 0;
     const retired = isChanged ? await this.#retired(ofCampaigns) : [];
     const hasNews = isChanged && tasks.length + retired.length > 0;
     if (isPending || hasNews || this.#thread !== undefined) {
@@ -112,6 +118,14 @@ export class CrawlPoller {
     return tasks;
   }
 
+  async #siteTasks(signal: AbortSignal): Promise<readonly CrawlTask[]> {
+    const { siteRuns } = this.#parts;
+    const tasks = await siteRuns.tasks((page) => this.#openThread().call("sketch", page, signal), signal);
+    if (!isDeepStrictEqual(siteRuns.names, this.#sites)) this.#isChanged = true;
+    this.#sites = siteRuns.names;
+    return tasks;
+  }
+
   /** The run with this definition that the volume holds. */
   async storedRun(task: CrawlTask): Promise<CrawlProgress | undefined> {
     if (!existsSync(join(this.#parts.folder, task.name))) return undefined;
@@ -129,15 +143,17 @@ export class CrawlPoller {
     retired: readonly RetiredCrawl[],
     signal: AbortSignal,
   ): Promise<number | undefined> {
-    const { intake, sharing, siteCrawls } = this.#parts;
+    const { intake, sharing, siteCrawls, siteRuns } = this.#parts;
     const polled = await this.#openThread().call("poll", { crawls: tasks, retired }, signal);
     await this.#noteLogins(polled, tasks);
+    await siteRuns.noteDoubts(polled.crawls);
     // Nobody learns of progress, neither users nor peers, before its files are in the archive.
     if (!(await this.#store(polled))) return 0;
     this.#shared = polled.crawls.filter(({ sites }) => sites !== undefined);
     sharing.applyProgress(polled.crawls);
     const isAwaited = await this.#publish(polled.crawls);
     await siteCrawls?.report(polled.campaigns);
+    await siteRuns.applyProgress(polled.crawls);
     if (isAwaited || polled.campaigns.length > 0) this.#lingersUntilMs = Date.now() + LINGER_MS;
     if (
       ![...polled.crawls, ...polled.campaigns].some(({ state }) => state === "running") &&
@@ -158,11 +174,11 @@ export class CrawlPoller {
 
   /** The folders of crawls that have no definition, and those of idle campaigns. They may hold files for the archive. */
   async #retired(ofCampaigns: readonly CrawlTask[]): Promise<readonly RetiredCrawl[]> {
-    const { folder, retention, keepsUnknown } = this.#parts;
+    const { folder, retention, siteRuns, keepsUnknown } = this.#parts;
     const found = keepsUnknown === true || !existsSync(folder) ? [] : await readdir(folder, { withFileTypes: true });
     const retired = found
       .filter((one) => one.isDirectory() && !one.name.startsWith(".") && !this.#isDefined(one.name))
-      .map(({ name }) => ({ name, isRetained: retention.isRetained(name) }));
+      .map(({ name }) => ({ name, isRetained: retention.isRetained(name) && !siteRuns.hasEnded(name) }));
     const ends = retired.flatMap(({ name, isRetained }) => (isRetained ? retention.endMs(name) : []));
     this.#removalMs = Math.min(...ends);
     for (const name of [...this.#campaigns].filter((one) => !ofCampaigns.some((task) => task.name === one))) {
@@ -172,7 +188,9 @@ export class CrawlPoller {
   }
 
   #isDefined(name: string): boolean {
-    return this.#campaigns.has(name) || isOrdinaryCrawl(this.#parts.settings.get("crawls", name));
+    return (
+      this.#campaigns.has(name) || this.#sites.has(name) || isOrdinaryCrawl(this.#parts.settings.get("crawls", name))
+    );
   }
 
   /** @returns false if a file was rejected, which takes back some of the progress */
@@ -233,10 +251,10 @@ export class CrawlPoller {
   }
 
   #pauseMs(): number | undefined {
-    const { sharing, crawls, settings } = this.#parts;
+    const { sharing, crawls, siteRuns, settings } = this.#parts;
     const hasSeedFiles = settings.entries("crawls").some((entry) => entry.value.seedsFile && isOrdinaryCrawl(entry));
     const pauseMs = Math.min(
-      Math.min(crawls.nextMs, this.#removalMs) - Date.now(),
+      Math.min(crawls.nextMs, siteRuns.nextMs, this.#removalMs) - Date.now(),
       sharing.pauseMs ?? Number.POSITIVE_INFINITY,
       hasSeedFiles ? POLL_MS.usual : Number.POSITIVE_INFINITY,
     );

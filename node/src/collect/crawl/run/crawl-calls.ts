@@ -3,9 +3,11 @@
 import type { RetryKind } from "../../../contract/crawl-requests.ts";
 import type { FileOrigin } from "../../../contract/file-origin.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
+import type { Site } from "../../../contract/site-address.ts";
 import type { BrowserPod } from "../../../platform/config/env.ts";
 import type { SharedCrawl } from "../../../protocol/shared-crawl.ts";
 import type { SavedCookie, SessionState } from "../../sessions/session-state.ts";
+import type { SiteFindings } from "../frontier/site-findings.ts";
 import type { CrawlReport } from "../report/crawl-report.ts";
 import type { SiteProgress, SiteTask } from "../sites/site-orders.ts";
 
@@ -66,6 +68,8 @@ export interface CrawlProgress {
   readonly sites?: Omit<SharedCrawl, "round">;
   /** Sites of a shared crawl that no node has stored yet; absent if there are none. */
   readonly sitesLeft?: number;
+  /** Present if the task has a `site`. */
+  readonly findings?: SiteFindings;
 }
 
 export interface Retry {
@@ -77,6 +81,8 @@ export interface Retry {
 export interface CrawlTask extends Omit<CrawlConfig, "campaign"> {
   /** Present for the run of a campaign, which fetches only the sites in `orders`. */
   readonly campaign?: { readonly id: string; readonly name: string; readonly run: string };
+  /** Present for the run of a site's record. The site replaces `scope`, so no redirect widens the crawl. */
+  readonly site?: Site;
   /** In a shared crawl, the sites to start now. In a campaign, all that it works on. */
   readonly orders?: readonly SiteTask[];
   /** The last one that was requested for this run. */
@@ -141,6 +147,13 @@ export interface RetiredCrawl {
   readonly isRetained: boolean;
 }
 
+export interface PageBody {
+  readonly url: string;
+  readonly contentType: string;
+  /** Without a content encoding. */
+  readonly body: Uint8Array;
+}
+
 // A type, not an interface: it must fit the index signature of the calls.
 export type CrawlCalls = {
   /** Starts, continues or halts the given crawls, and reports on them. All others are paused. */
@@ -150,4 +163,6 @@ export type CrawlCalls = {
   }) => Promise<CrawlPollResult>;
   /** The progress of the run with this definition, if the volume has one. Nothing is started. */
   readonly storedRun: (task: CrawlTask) => Promise<CrawlProgress | undefined>;
+  /** See `bodySketch`. */
+  readonly sketch: (page: PageBody) => Promise<string>;
 };

@@ -11,6 +11,7 @@ import type { PoolsInUse } from "../../browser/tab-pool.ts";
 import { mayRequest, UNSAFE_REQUEST } from "../../safety/request-rule.ts";
 import { CrawlError } from "../errors.ts";
 import { ownProxyOf } from "../fetch/crawl-proxy.ts";
+import type { FetchedPage } from "../fetch/fetched-page.ts";
 import type { HostThrottle, Politeness } from "../fetch/host-throttle.ts";
 import { PageFetcher } from "../fetch/page-fetcher.ts";
 import { browserAgentOf, crawlHeadersWithLogin, hasSecrets, robotNameOf } from "../fetch/request-headers.ts";
@@ -18,7 +19,7 @@ import { MAX_ROBOTS_BYTES, type RobotsText, SiteRules } from "../fetch/robots.ts
 import { withSecondTry } from "../fetch/second-try.ts";
 import type { Problem } from "../frontier/findings.ts";
 import { STAGES, type Stage } from "../frontier/queue-order.ts";
-import { seedListOf } from "../frontier/seed-list.ts";
+import { firstSeedUrls, seedListOf } from "../frontier/seed-list.ts";
 import { causeOf, type QueuedTarget } from "../frontier/targets.ts";
 import { decodedBody, redirection } from "../links/page-links.ts";
 import type { PageReader } from "../links/page-reader.ts";
@@ -436,10 +437,12 @@ export class CrawlRun {
     let at = url;
     for (let redirects = 0; redirects <= MAX_ROBOTS_REDIRECTS; redirects += 1) {
       const get = () => this.#fetcher.get(at, MAX_ROBOTS_BYTES, this.#signal, { userAgent });
-      await using page = await withSecondTry(get, this.#config.delayMs, this.#signal);
-      if (page.status >= 500 || page.status === 429) throw busy(page);
-      const isPart = page.isCut && page.body.size < MAX_ROBOTS_BYTES && page.isAllThereIs !== true;
-      if (isPart && page.status < 300) throw new CrawlError("ROBOTS_TRUNCATED", { url: at });
+      await using page = await withSecondTry(get, this.#config.delayMs, this.#signal).catch((error: unknown) => {
+        if (this.#config.site === undefined || redirects === 0 || !failureOf(error).isRefused) throw error;
+        return undefined;
+      });
+      if (page === undefined) return { url, status: 200, text: onlyStartPage(this.#config) };
+      checkRobotsResponse(page);
       await this.#records.record(page);
       const moved = redirection(page);
       const { status } = page;
@@ -451,6 +454,21 @@ export class CrawlRun {
     }
     return { url: at, status: 404, text: "" };
   }
+}
+
+function checkRobotsResponse(page: FetchedPage): void {
+  if (page.status >= 500 || page.status === 429) throw busy(page);
+  const isPart = page.isCut && page.body.size < MAX_ROBOTS_BYTES && page.isAllThereIs !== true;
+  if (isPart && page.status < 300) throw new CrawlError("ROBOTS_TRUNCATED", { url: page.url });
+}
+
+/**
+ * The rules for a site whose robots.txt redirects to an address that the crawl may not reach. The site has probably moved
+ * within a private network, and only its start page can say where to.
+ */
+function onlyStartPage(config: CrawlTask): string {
+  const allowed = firstSeedUrls(config).map((seed) => `Allow: ${seed.slice(new URL(seed).origin.length)}$`);
+  return ["User-agent: *", ...allowed, "Disallow: /"].join("\n");
 }
 
 interface Turn {

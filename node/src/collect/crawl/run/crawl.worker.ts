@@ -2,11 +2,13 @@
  * The crawl thread, which keeps page parsing and crawl databases from blocking the node. It runs only while there is a
  * crawl.
  */
+
 import type { OriginalService } from "../../../archive/services/revisit-service.ts";
 import { storageErrorOf } from "../../../archive/storage/errors.ts";
 import { useTemporaryFolder } from "../../../platform/config/env.ts";
 import { threadMain } from "../../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../../platform/threads/worker-calls.ts";
+import { bodySketch } from "../../site-care/page-sketch.ts";
 import type { CrawlCalls } from "./crawl-calls.ts";
 import { Crawler, type CrawlerParts } from "./crawler.ts";
 
@@ -23,7 +25,7 @@ export const main = await threadMain((options: Omit<CrawlerParts, "nowMs" | "arc
       useTemporaryFolder(crawler.temporaryFolder);
     }
     const { poll, storedRun } = crawler;
-    return { poll, storedRun };
+    return { poll, storedRun, sketch: async (page) => bodySketch(page) };
   }
 
   const callNode = handleCalls<CrawlCalls, OriginalService>(open, {

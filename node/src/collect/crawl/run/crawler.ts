@@ -303,6 +303,7 @@ export class Crawler {
         ...(run.seeds === undefined ? {} : { seeds: run.seeds }),
         ...(trouble === undefined ? {} : { trouble }),
         ...(config.share === undefined ? {} : { sites: sharedSites(config, frontier, state) }),
+        ...(config.site && { findings: frontier.siteFindings() }),
       },
     ];
   }

@@ -8,6 +8,7 @@ import { stepsFor } from "../../browser/page-steps.ts";
 import { MAX_TABS, type PoolsInUse, TabPool } from "../../browser/tab-pool.ts";
 import { type ControlCounts, TriedControls } from "../../browser/tried-controls.ts";
 import { SessionWatch } from "../../sessions/session-watch.ts";
+import { bodySketch } from "../../site-care/page-sketch.ts";
 import { CrawlError } from "../errors.ts";
 import { type FetchedPage, payloadKey } from "../fetch/fetched-page.ts";
 import type { HostThrottle } from "../fetch/host-throttle.ts";
@@ -27,6 +28,7 @@ import {
   type Target,
 } from "../frontier/targets.ts";
 import {
+  decodedBody,
   type FollowRules,
   NO_PAGES,
   type PageAnalysis,
@@ -41,7 +43,7 @@ import { type Omission, unread } from "../report/omissions.ts";
 import { renderedIdentity } from "../report/page-identity.ts";
 import { isLogin, isLoginUrl } from "../report/page-problems.ts";
 import { seedsAfter } from "../scope/moved-site.ts";
-import type { Scope } from "../scope/scope.ts";
+import type { LinkScope } from "../scope/scope.ts";
 import { renderedRecords } from "../warc/records.ts";
 import { gapsIn } from "./browser-gaps.ts";
 import type { CrawlTask } from "./crawl-calls.ts";
@@ -56,12 +58,12 @@ export interface PageCapturesParts {
   readonly nowMs: () => number;
   readonly reader: PageReader;
   readonly pools: PoolsInUse;
-  readonly frontier: Pick<Frontier, "controls" | "budgetOf" | "run">;
+  readonly frontier: Pick<Frontier, "controls" | "budgetOf" | "run" | "keepSketch">;
   readonly fetcher: PageFetcher;
   readonly records: RunRecords;
   readonly rules: SiteRules;
   readonly turns: HostThrottle;
-  readonly scopeOf: (target: Target) => Scope;
+  readonly scopeOf: (target: Target) => LinkScope;
   /** Hosts with queued URLs. Those of new links are added. */
   readonly hosts: Pick<HostRotation, "add">;
   readonly headersFor: FetcherParts["headersFor"];
@@ -88,7 +90,7 @@ export class PageCaptures {
   /** `undefined`: this crawl uses no saved session. */
   readonly #session: SessionWatch | undefined;
   readonly #tried: TriedControls;
-  readonly #scopes = new WeakMap<Target, Scope>();
+  readonly #scopes = new WeakMap<Target, LinkScope>();
   /** Hosts whose sitemaps were already tried. */
   readonly #sitemapHosts = new Set<string>();
 
@@ -172,6 +174,7 @@ export class PageCaptures {
       this.#parts.records.settle(target, "absent", { bytes: page.body.size, omissions: missingList(target) });
       return;
     }
+    await this.#sketchStartPage(page, target, found);
     const isInterstitial = this.#isInterstitial(page, target, found);
     const settings = this.isInBrowser(target) ? this.#settings : undefined;
     const files = isInterstitial ? [] : await this.#parts.records.record(page, settings);
@@ -179,6 +182,14 @@ export class PageCaptures {
     this.#parts.records.addSiteFiles(target, files);
     this.#recordResult(page, target, await this.#render(page, target, found, signal), recordedIn);
     await this.#parts.records.finishFileIfDue();
+  }
+
+  /** The source is sketched also in a browser, so that switching the browser on does not look like a takeover. */
+  async #sketchStartPage(page: FetchedPage, { depth, level, origin }: Target, found: PageAnalysis): Promise<void> {
+    const isStart = depth === 0 && level === 0 && origin === undefined && found.redirect === undefined;
+    if (this.#config.site === undefined || !isStart || page.status >= 300) return;
+    const contentType = fieldOf(page.headers, "content-type") ?? "";
+    this.#parts.frontier.keepSketch(bodySketch({ url: page.url, contentType, body: await decodedBody(page) }));
   }
 
   isInBrowser({ isInBrowser }: Target): boolean {

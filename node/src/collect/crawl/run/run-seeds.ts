@@ -6,11 +6,11 @@ import type { Frontier } from "../frontier/frontier.ts";
 import type { SiteSeed } from "../frontier/ordered-sites.ts";
 import { seedListOf } from "../frontier/seed-list.ts";
 import type { Target } from "../frontier/targets.ts";
-import { Scope, siteOf } from "../scope/scope.ts";
+import { type LinkScope, Scope, scopeOfSite, siteOf } from "../scope/scope.ts";
 import type { CrawlTask } from "./crawl-calls.ts";
 
 interface SeedRules {
-  readonly scope: Scope;
+  readonly scope: LinkScope;
   /** `host:port`. */
   readonly named: Pick<PackedSet, "has">;
   /** Seeds, with `https`, that are also tried with `http`. */
@@ -68,7 +68,7 @@ export class RunSeeds {
     const named = new PackedSet();
     for (const seed of seeds) for (const site of configuredSites(new URL(seed))) named.add(site);
     return {
-      scope: new Scope(this.#config.scope, inScope),
+      scope: this.#config.site ? scopeOfSite(this.#config.site) : new Scope(this.#config.scope, inScope),
       named,
       withoutScheme,
       headersFor: crawlHeaders(this.#config, seeds),

@@ -1,6 +1,7 @@
 /** Decides which links a crawl follows. Pure except for the list of public suffixes. */
 
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
+import { type Site, siteFinder } from "../../../contract/site-address.ts";
 import { PackedSet } from "../../../platform/limits/packed-set.ts";
 import { publicSuffixes } from "../../../protocol/public-suffixes.ts";
 
@@ -46,6 +47,14 @@ export function isEndless(path: string): boolean {
   const counts = new Map<string, number>();
   for (const segment of segments) counts.set(segment, (counts.get(segment) ?? 0) + 1);
   return Math.max(0, ...counts.values()) > MAX_REPETITIONS;
+}
+
+export type LinkScope = Pick<Scope, "includes" | "add">;
+
+/** The scope of a site's record, which no redirect widens. */
+export function scopeOfSite(site: Site): LinkScope {
+  const find = siteFinder([site]);
+  return { includes: (link) => find(link) !== undefined, add: () => {} };
 }
 
 /** Which links a crawl follows: those near its seeds, of which there may be hundreds of thousands. */

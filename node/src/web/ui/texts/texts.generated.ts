@@ -280,6 +280,10 @@ export interface Texts {
       readonly "save-session": string;
       readonly "remove-session": string;
       readonly "save-source": string;
+      readonly "crawl-site": string;
+      readonly "stop-site": string;
+      readonly "accept-site": string;
+      readonly "crawl-to-sites": string;
       readonly "remove-site": string;
       readonly "describe-site": string;
       readonly "reset-site": string;
@@ -1662,6 +1666,8 @@ export interface Texts {
         readonly interrupted: string;
       };
       readonly noTurn: string;
+      readonly resourceError: string;
+      readonly otherHost: string;
       readonly cutShort: string;
       readonly continue: string;
       readonly continuesPages: (pages: number) => string;
@@ -3521,6 +3527,51 @@ export interface Texts {
       readonly from: (date: string) => string;
       readonly to: (date: string) => string;
     };
+  };
+  readonly siteCare: {
+    readonly states: {
+      readonly new: string;
+      readonly fine: string;
+      readonly incomplete: string;
+      readonly unreachable: string;
+      readonly blocked: string;
+      readonly moved: string;
+      readonly replaced: string;
+    };
+    readonly remedies: {
+      readonly follow: string;
+      readonly browser: string;
+      readonly stop: string;
+      readonly accept: string;
+      readonly hide: string;
+    };
+    readonly fine: (pages: number) => string;
+    readonly causes: {
+      readonly "no-response": (code: string) => string;
+      readonly privateAddress: string;
+      readonly error: (status: string) => string;
+      readonly "redirect-loop": string;
+      readonly robots: string;
+      readonly excluded: string;
+      readonly refused: (status: string) => string;
+      readonly login: string;
+      readonly "bot-check": string;
+      readonly consent: string;
+      readonly redirect: (url: string) => string;
+      readonly "redirect-to-other-content": (url: string) => string;
+      readonly "other-content": string;
+      readonly "needs-browser": string;
+      readonly "browser-failed": string;
+      readonly "failed-resources": (failed: number, all: number) => string;
+      readonly "failed-pages": (failed: number, all: number) => string;
+      readonly limit: (pages: number) => string;
+    };
+    readonly decision: {
+      readonly subject: string;
+      readonly happened: (sites: number) => string;
+      readonly follows: string;
+    };
+    readonly crawling: (sites: number) => string;
   };
   readonly siteList: {
     readonly sites: string;

@@ -1,0 +1,53 @@
+/** The commands of `archive-node site` that respond to the state of sites. */
+import { SITE_FREQUENCIES } from "../../contract/settings/site-care.ts";
+import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import { archiveCommand } from "../archive-command.ts";
+import type { Commands } from "../declaration.ts";
+import { oneOf } from "../option-values.ts";
+
+type SiteOperation = `site-${"crawl" | "use-browser" | "follow" | "stop" | "accept"}`;
+
+function onSites(operation: SiteOperation, description: string, done: string) {
+  return archiveCommand({
+    description: `${description} Needs a running node.`,
+    operands: ["SITE..."],
+    options: { "--collection NAME": "Default: `default`." },
+    run: async ({ collection = "default", site: sites }, { call, show }) => {
+      const result = await call(operation, { collection, sites });
+      return show(result, result.sites.map((address) => `${address}: ${done}`).join("\n") || "nothing changed");
+    },
+  });
+}
+
+export const SITE_CARE_COMMANDS: Commands = {
+  "site state": archiveCommand({
+    description: "Shows what the last crawl of a site has found. Needs a running node.",
+    operands: ["SITE"],
+    options: { "--collection NAME": "Default: `default`." },
+    run: async ({ collection = "default", site: address }, { call, show }) => {
+      const status = await call("site-state", { collection, address });
+      const { state, needsPerson, evidence, sinceMs, lastGoodMs, nextCrawlMs } = status;
+      const times = Object.entries({ since: sinceMs, "last good": lastGoodMs, "next crawl": nextCrawlMs });
+      const lines = times.flatMap(([name, ms]) => (ms === undefined ? [] : `${name}: ${wholeSeconds(new Date(ms))}`));
+      return show(
+        status,
+        [needsPerson ? `${state}, needs a person` : state, evidence, ...lines].filter(Boolean).join("\n"),
+      );
+    },
+  }),
+  "site crawl": onSites("site-crawl", "Crawls sites now, in the background.", "crawl requested"),
+  "site use-browser": onSites("site-use-browser", "Crawls sites with a browser, now and later.", "crawl requested"),
+  "site follow": onSites("site-follow", "Adds the new addresses of moved sites, and stops the old ones.", "saved"),
+  "site stop": onSites("site-stop", "Stops crawling sites. Their records and captures stay.", "no longer crawled"),
+  "site accept": onSites("site-accept", "Accepts what the last crawl of sites has found.", "accepted"),
+  "site from-crawl": archiveCommand({
+    description: "Turns the seeds of a crawl into sites, and removes its schedule. Needs a running node.",
+    operands: ["ID"],
+    options: { "--frequency WORD": "Such as `weekly`. Default: the nearest to the crawl's schedule, or `never`." },
+    run: async ({ id, frequency: typed }, { call, show }) => {
+      const frequency = typed === undefined ? undefined : oneOf("--frequency", SITE_FREQUENCIES, typed);
+      const result = await call("crawl-to-sites", { id, ...(frequency && { frequency }) });
+      return show(result, result.sites.join("\n"));
+    },
+  }),
+};

@@ -1,0 +1,71 @@
+/** Turns the record of a site into the settings of a crawl, and what that crawl found into a run of the site. Pure. */
+import { hash } from "node:crypto";
+import { isLimit } from "../../contract/crawl-requests.ts";
+import { DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../contract/settings/crawls.ts";
+import { isInSite, plainHost, SITE_URL, type Site } from "../../contract/site-address.ts";
+import type { SiteRun } from "../../contract/site-history.ts";
+import { type SiteRecord, startUrlOf } from "../../contract/site-record.ts";
+import type { CrawlSettings } from "../crawl/crawl-service.ts";
+import type { StartPage } from "../crawl/frontier/site-findings.ts";
+import type { CrawlProgress } from "../crawl/run/crawl-calls.ts";
+
+/** The same for all runs, which is how a run finds the content that earlier ones stored. No entry's name has a dot. */
+const siteCrawlName = ({ collection, address }: SiteRecord): string =>
+  `site.${address.replace(/[^a-z0-9]+/g, "_").slice(0, 40)}.${hash("sha256", `${collection}/${address}`).slice(0, 16)}`;
+
+const BY_CRAWL = new WeakMap<readonly SiteRecord[], ReadonlyMap<string, SiteRecord>>();
+
+/** The site whose runs have this name. */
+export function siteOfCrawl(sites: readonly SiteRecord[], name: string): SiteRecord | undefined {
+  const byName = BY_CRAWL.get(sites) ?? new Map(sites.map((site) => [siteCrawlName(site), site]));
+  BY_CRAWL.set(sites, byName);
+  return byName.get(name);
+}
+
+export function siteCrawlSettings(record: SiteRecord): CrawlSettings {
+  const { collection, host, path = "/", url, browser = false, networks = "public", exclude = [] } = record;
+  const { depth, linkedPages, steps, delayMs = 0, contact } = record;
+  const { hostname } = new URL(startUrlOf(record));
+  return {
+    ...{ name: siteCrawlName(record), collection, browser, networks, exclude },
+    // Without a scheme, HTTP is tried after HTTPS.
+    seeds: [url ?? `${host}${path}`],
+    scope: "Prefix",
+    limits: { ...DEFAULT_CRAWL_LIMITS, ...record.limits },
+    perHost: DEFAULT_POLITENESS.perHost,
+    delayMs: Math.max(DEFAULT_POLITENESS.delayMs, delayMs),
+    ...(depth !== undefined && { depth }),
+    ...(linkedPages && { linkedPages }),
+    ...(browser && steps && { steps }),
+    ...(contact && { contact }),
+    ...(record.ignoreRobots && { ignoreRobots: [hostname, plainHost(hostname), `www.${plainHost(hostname)}`] }),
+  };
+}
+
+const NO_COUNTS = { pages: 0, failedPages: 0, scriptPages: 0, resources: 0, failedResources: 0, missingResources: 0 };
+
+export function siteRunOf(site: Site, { begunMs, endedMs, state, findings }: CrawlProgress, differs: boolean): SiteRun {
+  const withoutStart = { problem: isLimit(state) ? "unreachable" : "redirect-loop" };
+  return {
+    begunMs,
+    endedMs: endedMs ?? begunMs,
+    ...(findings?.start === undefined ? withoutStart : startFacts(site, findings.start)),
+    ...(differs && { differs }),
+    ...(isLimit(state) && { limit: state }),
+    ...(findings?.counts ?? NO_COUNTS),
+  };
+}
+
+/** Of the detail, only codes are kept, because the rest can quote the site. */
+function startFacts(site: Site, { url, problem, detail = "", ...page }: StartPage): Partial<SiteRun> {
+  // A site that is down as a whole already fails at its robots.txt.
+  const status = page.status ?? Number(/ responded with status (\d{3});/.exec(detail)?.[1]);
+  const connection = problem === "unreachable" ? /^([a-z-]{1,40}): /.exec(detail)?.[1] : undefined;
+  const answered = status === 429 ? "rate-limited" : "error";
+  return {
+    ...(problem && { problem: problem === "unreachable" && status > 0 ? answered : problem }),
+    ...(status > 0 && { status }),
+    ...(connection && { connection }),
+    ...(!isInSite(site, url) && { movedTo: url.slice(0, SITE_URL.maxLength) }),
+  };
+}

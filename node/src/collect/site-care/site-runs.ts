@@ -1,0 +1,236 @@
+/**
+ * Crawls the sites that are due. Each gets an ordinary run with its own settings, but no entry and no record: its result
+ * goes into the site's history. A site stays due until then, so a restart or a failover continues its run.
+ */
+import type { ArchiveServices } from "../../archive/archive.ts";
+import { plainHost } from "../../contract/site-address.ts";
+import { findingOf, isLost, type SiteHistory, withRun } from "../../contract/site-history.ts";
+import type { SiteRecord } from "../../contract/site-record.ts";
+import { nextCrawlMs } from "../../contract/site-status.ts";
+import type { CrawlObstacle } from "../crawl/crawl-service.ts";
+import { type CrawlDefinition, readDefinition } from "../crawl/lifecycle/crawl-definitions.ts";
+import { newRecord } from "../crawl/lifecycle/crawl-record.ts";
+import { CrawlTasks, type CrawlTasksParts } from "../crawl/lifecycle/crawl-tasks.ts";
+import { type CrawlCalls, type CrawlProgress, type CrawlTask, hasEnded } from "../crawl/run/crawl-calls.ts";
+import { earlierPage } from "./earlier-page.ts";
+import { seemsReplaced } from "./page-likeness.ts";
+import { siteCrawlSettings, siteRunOf } from "./site-crawl.ts";
+
+/** Sites that are crawled at the same time. One of the node's browsers stays free for other crawls. */
+const AT_ONCE = { sites: 16, inBrowser: 2 };
+/** The picture of a page is taken up to this long after the page. */
+const SCREENSHOT_DELAY_MS = 10 * 60_000;
+
+export type SiteServices = Pick<ArchiveServices, "siteRecords" | "siteHistories" | "captures">;
+
+export interface SiteRunsParts extends CrawlTasksParts {
+  readonly services: SiteServices;
+  readonly nowMs: () => number;
+}
+
+export interface ActiveSite extends Pick<SiteRecord, "collection" | "address"> {
+  readonly pages: number;
+  readonly obstacle: CrawlObstacle | undefined;
+}
+
+interface Run {
+  /** As it was when the run began. */
+  readonly site: SiteRecord;
+  readonly definition: CrawlDefinition;
+  readonly round: number;
+  /** The request of a curator that the run fulfils. A later one gets another run. */
+  readonly requestedMs: number | undefined;
+  progress?: CrawlProgress | undefined;
+  obstacle?: CrawlObstacle | undefined;
+}
+
+interface PlannedRun {
+  readonly site: SiteRecord;
+  readonly dueMs: number;
+}
+
+export class SiteRuns {
+  readonly #parts: SiteRunsParts;
+  readonly #tasks: CrawlTasks;
+  /** By the name of the crawl. */
+  readonly #runs = new Map<string, Run>();
+  readonly #ended = new Set<string>();
+  /** Requested runs first, and then the earliest. */
+  #plan: readonly PlannedRun[] | undefined;
+  #plannedMs = 0;
+  /** Collections whose sites wait for their quota. */
+  #full: ReadonlySet<string> = new Set();
+
+  constructor(parts: SiteRunsParts) {
+    this.#parts = parts;
+    this.#tasks = new CrawlTasks(parts, "sites");
+  }
+
+  /** A record, a history or a collection has changed. */
+  changed(): void {
+    this.#plan = undefined;
+  }
+
+  /** The names of the crawls, and of their folders. */
+  get names(): ReadonlySet<string> {
+    return new Set(this.#runs.keys());
+  }
+
+  /** Whether the folder with this name belongs to a run that will not continue. */
+  hasEnded(name: string): boolean {
+    return this.#ended.has(name);
+  }
+
+  /** When the next site becomes due, epoch milliseconds. Those that are due already wait for a run to end. */
+  get nextMs(): number {
+    return this.#plan?.find(({ dueMs }) => dueMs > this.#plannedMs)?.dueMs ?? Number.POSITIVE_INFINITY;
+  }
+
+  get problems(): readonly string[] {
+    return [...this.#full].map(
+      (name) => `sites are waiting: the collection "${name}" has reached its quota; raise it, or withdraw files`,
+    );
+  }
+
+  active(): readonly ActiveSite[] {
+    return [...this.#runs.values()].map(({ site: { collection, address }, progress, obstacle }) => {
+      return { collection, address, pages: progress?.pages ?? 0, obstacle };
+    });
+  }
+
+  /** @throws {CrawlError} `BROWSER_MISSING` */
+  checkBrowser(): Promise<void> {
+    return this.#parts.browsers.check();
+  }
+
+  crawlsInto(collection: string): boolean {
+    return this.#parts.collections().includes(collection);
+  }
+
+  /** The sites of all collections that this archive can crawl into. */
+  sites(): readonly SiteRecord[] {
+    return this.#parts.collections().flatMap((collection) => this.#parts.services.siteRecords.list(collection));
+  }
+
+  /** Begins the runs that are due. @returns the tasks that need the crawl thread now */
+  async tasks(sketch: CrawlCalls["sketch"], signal: AbortSignal): Promise<readonly CrawlTask[]> {
+    for (const [name, { site }] of this.#runs) if (!this.#isWanted(site)) this.#end(name);
+    const due = this.#dueSites();
+    this.#full = await this.#fullCollections(due);
+    for (const site of this.#toBegin(due)) {
+      await this.#learnEarlierPage(site, sketch, signal);
+      const value = siteCrawlSettings(site);
+      const definition = await readDefinition({ key: value.name, value, owner: "file" }, undefined);
+      const { round, requestedMs } = this.#parts.services.siteHistories.of(site);
+      this.#runs.set(value.name, { site, definition, round: round + 1, requestedMs });
+    }
+    const crawls = [...this.#runs.values()].map(({ definition, round, progress }) => ({
+      definition,
+      record: { ...newRecord(0), round, isOver: false, progress },
+    }));
+    const { tasks, obstacles } = await this.#tasks.of(crawls, new Map());
+    for (const [name, run] of this.#runs) run.obstacle = obstacles.get(name);
+    return tasks.flatMap((task) => {
+      const site = this.#runs.get(task.name)?.site;
+      return site === undefined ? [] : { ...task, site: { host: site.host, ...(site.path && { path: site.path }) } };
+    });
+  }
+
+  /** To be called before the files of these runs are stored, so that no card ever shows a doubtful page. */
+  async noteDoubts(polled: readonly CrawlProgress[]): Promise<void> {
+    const known = this.#reported(polled).filter(({ progress }) => progress.findings?.start !== undefined);
+    await this.#parts.services.siteHistories.update(known, (history, site) => {
+      const { state } = findingOf(siteRunOf(site, site.progress, differs(history, site.progress)));
+      return isLost(state) && history.doubtedMs === undefined
+        ? { ...history, doubtedMs: site.progress.begunMs }
+        : history;
+    });
+  }
+
+  /** @param polled - the thread's response to the last `tasks`, once the files that it named are in the archive */
+  async applyProgress(polled: readonly CrawlProgress[]): Promise<void> {
+    const reported = this.#reported(polled);
+    for (const { run, progress } of reported) run.progress = progress;
+    const ended = reported.filter(({ progress }) => hasEnded(progress.state));
+    await this.#parts.services.siteHistories.update(ended, (history, { run, progress }) => {
+      const found = siteRunOf(run.site, progress, differs(history, progress));
+      const next = withRun(history, found, progress.findings?.start?.sketch, run.site.frequency ?? "never");
+      return history.requestedMs === run.requestedMs ? { ...next, requestedMs: undefined } : next;
+    });
+    for (const { progress } of ended) this.#end(progress.name);
+  }
+
+  #reported(polled: readonly CrawlProgress[]) {
+    return polled.flatMap((progress) => {
+      const run = this.#runs.get(progress.name);
+      return run === undefined ? [] : { ...run.site, run, progress };
+    });
+  }
+
+  #end(name: string): void {
+    this.#runs.delete(name);
+    this.#ended.add(name);
+  }
+
+  /** Other edits wait for the next run, but a site that is stopped or removed is left alone at once. */
+  #isWanted(site: SiteRecord): boolean {
+    const { services, nowMs } = this.#parts;
+    const record = this.crawlsInto(site.collection) && services.siteRecords.get(site.collection, site);
+    return !!record && nextCrawlMs(record, services.siteHistories.of(site), nowMs()) !== undefined;
+  }
+
+  #dueSites(): readonly SiteRecord[] {
+    const nowMs = this.#parts.nowMs();
+    if (nowMs < this.#plannedMs) this.changed();
+    this.#plannedMs = nowMs;
+    this.#plan ??= this.sites()
+      .flatMap((site) => {
+        const history = this.#parts.services.siteHistories.of(site);
+        const dueMs = history.requestedMs === undefined ? nextCrawlMs(site, history, nowMs) : 0;
+        return dueMs === undefined ? [] : { site, dueMs };
+      })
+      .sort((one, other) => one.dueMs - other.dueMs);
+    return this.#plan.filter(({ dueMs }) => dueMs <= nowMs).map(({ site }) => site);
+  }
+
+  async #fullCollections(due: readonly SiteRecord[]): Promise<ReadonlySet<string>> {
+    const full = new Set<string>();
+    for (const collection of new Set(due.map((site) => site.collection))) {
+      const names = [...this.#runs].flatMap(([name, { site }]) => (site.collection === collection ? name : []));
+      if (await this.#parts.isFull?.(collection, names)) full.add(collection);
+    }
+    return full;
+  }
+
+  /** The sites of one host take turns, because they share its delay and would only hold up the other sites. */
+  #toBegin(due: readonly SiteRecord[]): readonly SiteRecord[] {
+    const hasRoom = ({ collection }: SiteRecord) => !this.#full.has(collection);
+    const busy = [...this.#runs.values()].map(({ site }) => site).filter(hasRoom);
+    const hosts = new Set(busy.map(({ host }) => plainHost(host)));
+    const running = busy.length;
+    for (const site of due.filter(hasRoom)) {
+      if (busy.length >= AT_ONCE.sites) break;
+      const lacksBrowser = site.browser === true && busy.filter(({ browser }) => browser).length >= AT_ONCE.inBrowser;
+      if (lacksBrowser || hosts.has(plainHost(site.host))) continue;
+      hosts.add(plainHost(site.host));
+      busy.push(site);
+    }
+    return busy.slice(running);
+  }
+
+  async #learnEarlierPage(site: SiteRecord, sketch: CrawlCalls["sketch"], signal: AbortSignal): Promise<void> {
+    const { siteHistories, captures } = this.#parts.services;
+    const { round, goodSketch: known } = siteHistories.of(site);
+    if (round > 0 || known !== undefined) return;
+    const page = await earlierPage(captures, site, this.#parts.nowMs(), signal);
+    const goodSketch = page && (await sketch(page));
+    if (page === undefined || goodSketch === undefined) return;
+    const lastGood = { begunMs: page.capturedMs, endedMs: page.capturedMs + SCREENSHOT_DELAY_MS };
+    await siteHistories.update([site], (history) => ({ ...history, goodSketch, lastGood }));
+  }
+}
+
+function differs({ goodSketch }: SiteHistory, { findings }: CrawlProgress): boolean {
+  const sketch = findings?.start?.sketch;
+  return goodSketch !== undefined && sketch !== undefined && seemsReplaced(goodSketch, sketch);
+}
