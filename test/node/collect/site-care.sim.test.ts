@@ -110,7 +110,7 @@ test("a run continues after a restart, and ends when its site is stopped", SYSTE
   await add(url);
   await world.pass("8s");
   expect(asked.length).toBeLessThanOrEqual(9);
-  expect(await (await archive.user()).page("/manage")).toContain("1 site is being crawled");
+  expect((await (await archive.user()).get("/manage")).text).toContain("1 site is being crawled");
   await archive.restart();
   await world.pass("15s");
   expect(await crawled(url)).toMatchObject({ state: "fine", lastRun: { pages: 26 } });
