@@ -33,7 +33,7 @@ export function exportSites(draft: Draft, core: { readonly collectionName: strin
   let room = Math.min(MAX_BYTES.object, MAX_BYTES.archive - sizeOf(others.map(({ spec }) => spec))) - sizeOf(core);
   const own = all.filter(({ value }) => value.collection === core.collectionName);
   for (const parts of Map.groupBy(own, ({ key }) => key).values()) {
-    const record: SiteCareSetting = Object.assign({}, ...parts.map(({ value }) => value));
+    const record = Object.assign({}, ...parts.map(({ value }) => value)) as SiteCareSetting;
     const { list, item } = placeOf(record, lists.sites.length);
     const isFull = lists[list].length >= MAX_ITEMS[list] || sizeOf(item) > room;
     const problem = isFull ? "the list of sites is too long" : itemProblem(list, item, record);

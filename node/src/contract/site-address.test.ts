@@ -26,7 +26,7 @@ test.each([
   ...["https://ada:secret@town.example", "a.example/; https://b.example", "a.example\nb.example"],
   `town.example/${"a".repeat(600)}`,
 ])("%j is refused", (typed) => {
-  expect(parseSite(typed)).toEqual({ problem: expect.not.stringContaining("secret") });
+  expect(parseSite(typed)).toEqual({ problem: expect.not.stringContaining("secret") as unknown });
 });
 
 test("the start URL keeps what a server may depend on", () => {

@@ -115,6 +115,8 @@ test("a collection goes to another member with its restrictions, and back", asyn
 test("a mirror of an administrator follows too, and a former owner that deletes its copy deletes no other", async () => {
   const { first, second, holder } = archives;
   const file = await place("maps", "Public", "1");
+  const sites = [{ address: "town.example/maps/", title: "Maps" }];
+  await first.place.ask("site-record-change", { collection: "maps", sites });
   await holder.addMirror("maps", first);
   await holder.untilShown("maps", file.urls[0]);
   await offer(first, "maps", second);
@@ -123,6 +125,7 @@ test("a mirror of an administrator follows too, and a former owner that deletes 
   await expect(second.place.ask("group-accept", { ...acceptance, as: "default" })).rejects.toThrow("in use");
   await second.place.ask("group-accept", { ...acceptance, as: "town-maps" });
   const change = await holder.untilPending("maps", { kind: "handover", collection: "town-maps" });
+  expect(await second.place.ask("site-record-list", { collection: "town-maps" })).toMatchObject(sites);
   await holder.place.ask("mirror-decline", { name: "maps", id: change.id });
   await first.untilMirror("maps", { peer: second.id, state: "Following" });
   await expect(first.place.ask("group-cancel-handover", { name: GROUP, collection: "maps" })).rejects.toThrow("signed");

@@ -120,6 +120,28 @@ test.each([true, false])("a recovery hides what was withdrawn elsewhere meanwhil
   await owner.place.command("collection", "recover", "news", "--file", first.sha256);
 });
 
+test("an erasure removes the records of sites, and a recovery brings their public fields back", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
+  await mirrored(owner, [holder], first);
+  const sites = ["town.example", "town.example/choir/"].map((address) => ({ address, creator: address }));
+  await owner.place.ask("site-record-change", {
+    collection: "news",
+    sites: sites.map((site) => ({ ...site, privateNote: "asked" })),
+  });
+  await owner.upload("news", second);
+  await holder.untilShown("news", second.urls[0]);
+  await owner.place.ask("collection-remove", { name: "news" });
+  await owner.until(
+    "the erasure",
+    async () => !(await owner.place.ask("settings-list", {})).some(({ kind }) => kind.startsWith("site")),
+  );
+
+  await owner.until("the recovery", () => owner.place.ask("collection-recover", { name: "news" }));
+  await owner.untilShown("news", first.urls[0]);
+  expect(await owner.place.ask("site-record-list", { collection: "news" })).toMatchObject(sites);
+});
+
 test("a consent in advance does not erase a collection whose undone deletion is signed again with a new key", async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");

@@ -50,7 +50,7 @@ test("commands add, change, show and remove sites", async () => {
     subjects: ["Music", "Youth"],
     frequency: "never",
     limits: { pages: 20_000 },
-    addedAt: expect.stringMatching(/^20/),
+    addedAt: expect.stringMatching(/^20/) as unknown,
   });
   expect((await command("save town.example --frequency hourly")).stderr).toContain("quarterly");
   expect((await command("remove town.example/choir --dry-run")).stdout).toContain("town.example/choir/");
@@ -84,7 +84,7 @@ test.each([
   [{ address: "b.example", frequncy: "daily" }, "frequncy"],
   [{ address: "b.example", delayMs: 0 }, "delayMs"],
 ])("%j is refused, and no site is added", async (site, message) => {
-  const refusal = { status: 400, json: { detail: expect.stringContaining(message) } };
+  const refusal = { status: 400, json: { detail: expect.stringContaining(message) as unknown } };
   expect(await change([{ address: "new.example" }, site])).toMatchObject(refusal);
   expect(await recordOf("new.example")).toBeUndefined();
 });

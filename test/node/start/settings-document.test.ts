@@ -447,6 +447,15 @@ test("the report of a failed crawl names it and the cause, but not its address",
   expect(problems.find(isFailed)?.message).toMatch(/^Crawl moved \([\w ]+, [\w-]+\)$/);
 });
 
+test("the note on a prefix and its private part become one record", async () => {
+  const site = { collection: "news", host: "town.example", path: "/choir/" };
+  const entries = { sitePrefixes: [{ ...site, title: "Choir" }], siteCare: [{ ...site, privateNote: "asked" }] };
+  expect(await put(primary, ADMIN_PATHS.settings, documentOf(33, entries, { uid: "third" }))).toBe(200);
+  expect(await primary.place.ask("site-record-list", { collection: "news" })).toMatchObject([
+    { address: "town.example/choir/", title: "Choir", privateNote: "asked" },
+  ]);
+});
+
 test("commands list the peers of a stopped node, but do not change them", async () => {
   await primary.place.kill();
   const run = (...args: readonly string[]) => runCommandInProcess("peer", ...args, "--data", primary.place.dataDir);

@@ -27,7 +27,7 @@ const FIELDS = {
   "--max-pages N": "For one crawl, such as `20k`.",
   "--max-size SIZE": "For one crawl, such as `2GB`.",
   "--max-time TIME": "For one crawl, such as `2h`.",
-  "--step STEP...": "As for `crawl start`. Only for administrators.",
+  "--step STEP...": "As for `crawl`. Only for administrators.",
   "--ignore-robots BOOLEAN": "Ignore the `robots.txt` of its host. Only for administrators.",
   "--private-networks BOOLEAN": "The site may be in a private network. Only for administrators.",
 } as const;

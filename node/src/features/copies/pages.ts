@@ -67,7 +67,7 @@ ${banner(levelOf(summary), `${safetyLabel(safetyIn(summary), language)}: ${findi
 <form class="actions" method="post" action="/copies">${formTokenField(formToken)}<input type="hidden" name="collection" value="${collection}">
 <button>${t.verify.button}</button><a href="${report}html" download>${t.reportAsHtml}</a><a href="${report}csv" download>${t.reportAsCsv}</a></form>
 <div>${levelChart(map, language)}${verificationTable(holders, language)}${errorNotice(skipped === 0 ? undefined : t.verify.skipped(skipped))}
-${transferList(map, language)}${holderTable(map, language)}${summary.isMirror ? undefined : holdersLink(collection, language)}${page.descriptions}${indexTable(map, language)}</div>
+${transferList(map, language)}${holderTable(map, language)}${summary.isMirror ? undefined : holdersLink(collection, language)}${holders.length > 1 ? page.descriptions : undefined}${indexTable(map, language)}</div>
 ${atRiskSection(page, language)}</div>${LIVE_SCRIPT}`;
   return pageOf({ language, title: naming(t.title, collection), main, query: "" });
 }

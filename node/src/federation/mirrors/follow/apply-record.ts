@@ -184,6 +184,7 @@ export async function applyContent(
 ): Promise<void> {
   await applyChanges(parts, name, ref, record, signal);
   await describe(parts, name, ref, record, signal);
+  await followSiteNotes(parts.services.settings, name, record);
 }
 
 /** The owner's new identity supersedes the former one, whose key may have signed a version in the future. */

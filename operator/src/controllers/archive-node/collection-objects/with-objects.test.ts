@@ -236,7 +236,11 @@ test("sites are crawled within the archive's bounds, and released pods get no pr
   expect(reasons("news")).toEqual([]);
   expect(entries.sites).toMatchObject([{ host: "a.example", creator: "A" }, { host: "b.example" }]);
   expect(entries.sitePrefixes).toEqual([{ ...CHOIR_ID, title: "Choir" }]);
-  const bounds = { limits: expect.objectContaining({ bytes: 2 ** 20 }), delayMs: 5_000, contact: "web@town.example" };
+  const bounds = {
+    limits: expect.objectContaining({ bytes: 2 ** 20 }) as unknown,
+    delayMs: 5_000,
+    contact: "web@town.example",
+  };
   expect(entries.siteCare).toEqual([
     { ...CHOIR_ID, url: CHOIR.address, frequency: "weekly", ...bounds },
     expect.objectContaining({ host: "b.example", networks: ["10.1.0.0/16"] }),
@@ -252,7 +256,9 @@ test.each<[string, ArchiveNodeSpec, object]>([
   ["siteRecords[0].url", MAY_CRAWL, { url: "http://other.example/" }],
 ])("a site is described but not crawled, because of %s", (field, spec, more) => {
   const { entries, node } = apply(spec, [object("news", { siteRecords: [{ ...CHOIR, ...more }] })]);
-  expect(node.objects?.decisions.get("news")?.refusals).toMatchObject([{ message: expect.stringContaining(field) }]);
+  expect(node.objects?.decisions.get("news")?.refusals).toMatchObject([
+    { message: expect.stringContaining(field) as unknown },
+  ]);
   expect([entries.sitePrefixes, entries.siteCare]).toEqual([[{ ...CHOIR_ID, title: "Choir" }], [CHOIR_ID]]);
 });
 
