@@ -40,7 +40,7 @@ export function nodeMetrics(): Registry {
   createVolumeMetrics(registry, "/", 0);
   createCollectionMetrics(registry, async () => []);
   createIngestMetrics(registry);
-  createFullTextMetrics(registry, none);
+  createFullTextMetrics(registry, none, () => false);
   addBacklogEstimate(registry, () => undefined);
   createCrawlMetrics(registry);
   createCampaignMetrics(registry, () => new Map());

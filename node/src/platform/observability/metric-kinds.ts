@@ -22,17 +22,19 @@ export function addCounter<Label extends string = never>(
   return counter;
 }
 
-/** A gauge that is read for each scrape. */
+/** A gauge that is read for each scrape. It has no sample while its value is `undefined`. */
 export function addReading(
   registry: Registry,
-  { name, help, read }: Described & { readonly read: () => number },
+  { name, help, read }: Described & { readonly read: () => number | undefined },
 ): void {
   new Gauge({
     name,
     help,
     registers: [registry],
     collect() {
-      this.set(read());
+      const value = read();
+      if (value === undefined) this.remove();
+      else this.set(value);
     },
   });
 }

@@ -21,8 +21,11 @@ export interface FullTextMetrics {
 export function addBacklogEstimate(registry: Registry, backlog: () => TextBacklog | undefined): void {
   addReading(registry, {
     name: "archivestream_index_remaining_seconds",
-    help: "Estimated time until the files that wait for the indexer are searchable; 0 if none waits, or while it is unknown",
-    read: () => backlog()?.remainingSeconds ?? 0,
+    help: "Estimated time until the files that wait for the indexer are searchable; 0 if none waits, and absent while it is unknown",
+    read: () => {
+      const waiting = backlog();
+      return waiting === undefined ? 0 : waiting.remainingSeconds;
+    },
   });
 }
 
@@ -34,11 +37,7 @@ const MAX_PENDING = 100_000;
  *
  * @param nowMs - monotonic clock, milliseconds
  */
-export function createFullTextMetrics(
-  registry: Registry,
-  nowMs: () => number,
-  isOff: IsOff = () => false,
-): FullTextMetrics {
+export function createFullTextMetrics(registry: Registry, nowMs: () => number, isOff: IsOff): FullTextMetrics {
   const registers = [registry];
   const lag = new Histogram({
     name: "archivestream_index_lag_seconds",
