@@ -52,6 +52,7 @@ function openIndex(folder: string, readers = READER_VERSIONS) {
     add: (blob: number, ...entries: BatchEntry[]) => writer.commit(blobOf(blob), entries),
     withdraw: (blob: number) => {
       while (!writer.remove({ sequence: blob, blob }));
+      while (writer.purgeWithdrawn() === undefined);
     },
     months: (q: string, more: Partial<IndexQuery> = {}) => match(q, more).hits.map((hit) => monthOf(hit.timestamp)),
     documents: () => database.prepare("SELECT count(*) AS n FROM docs").get()?.["n"],

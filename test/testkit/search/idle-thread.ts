@@ -7,6 +7,7 @@ const readDocument = () => Promise.reject(new Error("no document was expected"))
 export const IDLE_THREAD = {
   program: "1.0",
   lastEnd: undefined,
+  isOff: () => false,
   pause: async () => {},
   cpuMs: () => 0,
   pages: new PagePool({

@@ -12,13 +12,14 @@ import { openIndexInProcess } from "../../../../test/testkit/search/index-in-pro
 import type { ListedCapture } from "../../../../test/testkit/search/listed-captures.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { isWaiting } from "./backlog-state.ts";
-import { CommitSchedule, commit, removeWithdrawn } from "./commits.ts";
+import { CommitSchedule, commit } from "./commits.ts";
 import type { TextStore } from "./document-writer.ts";
 import { followBlobs } from "./follow-blobs.ts";
 import { resolveDueRevisits } from "./index-blob.ts";
 import { IndexWriter } from "./index-writer.ts";
 import type { IndexerEvent } from "./indexer.ts";
 import { embeddedContent } from "./packed-document.ts";
+import { removeWithdrawn } from "./remove-withdrawn.ts";
 import { openReader, openWriter } from "./schema.ts";
 
 const SEEDS = Array.from({ length: process.env["ARCHIVE_TEST_FULL"] === "1" ? 200 : 12 }, (_none, at) => at + 1);

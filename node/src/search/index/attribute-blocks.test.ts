@@ -55,6 +55,7 @@ function packedIndex(database: DatabaseSync, pages = 2) {
   writer.packAttributes();
   const withdraw = (blob: number): void => {
     while (!writer.remove({ sequence: blob, blob }));
+    while (writer.purgeWithdrawn() === undefined);
   };
   const stored = () =>
     database

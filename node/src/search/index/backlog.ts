@@ -76,8 +76,9 @@ export class Backlog {
   readonly #totals = new Map<string, Amount>();
   #bits = new Uint8Array();
   readonly #done: Amount = { files: 0, bytes: 0 };
-  /** The collections that were switched off in the last report; `undefined` after a change. */
-  #reportedOff: string | undefined;
+  /** The collections that were switched off in the last report. */
+  #reportedOff: readonly string[] = [];
+  #hasChanged = true;
 
   constructor(database: DatabaseSync) {
     this.#database = database;
@@ -138,7 +139,7 @@ export class Backlog {
   /** Records that all files up to this one were added. */
   noteListed(sequence: number): void {
     this.#sql.list.run(sequence);
-    this.#reportedOff = undefined;
+    this.#hasChanged = true;
   }
 
   /** Notes how many captures at the start of a file are in the open batch, or committed. */
@@ -149,7 +150,7 @@ export class Backlog {
   /** Call it before each commit. */
   storePositions(): void {
     for (const [sequence, ordinal] of this.#ordinals) {
-      if (this.#sql.advance.run(sequence, ordinal).changes > 0) this.#reportedOff = undefined;
+      if (this.#sql.advance.run(sequence, ordinal).changes > 0) this.#hasChanged = true;
     }
     this.#ordinals.clear();
   }
@@ -184,7 +185,7 @@ export class Backlog {
     this.#ordinals.clear();
     this.#totals.clear();
     this.#bits = new Uint8Array();
-    this.#reportedOff = undefined;
+    this.#hasChanged = true;
     for (const row of this.#sql.all.all()) {
       const sequences = JSON.parse(String(row["blobs"])) as readonly number[];
       this.#count(String(row["collection"]), sequences.length, Number(row["bytes"]));
@@ -194,11 +195,16 @@ export class Backlog {
 
   /** The state, if it has changed since the last call. No batch may be open. */
   takeReport(isOff: IsOff): (BacklogState & { readonly sequence: number }) | undefined {
-    const off = this.collections.filter(isOff).join();
-    if (off === this.#reportedOff) return undefined;
+    const off = this.collections.filter(isOff);
+    if (!this.#hasChanged && off.join() === this.#reportedOff.join()) return undefined;
+    this.#hasChanged = false;
     this.#reportedOff = off;
     const { state } = this;
     return { ...state, sequence: completeUpTo(state, isOff) };
+  }
+
+  wasReportedOff(collection: string): boolean {
+    return this.#reportedOff.includes(collection);
   }
 
   /** No batch may be open. */
@@ -225,7 +231,7 @@ export class Backlog {
     total.bytes += bytes;
     if (total.files === 0) this.#totals.delete(collection);
     else this.#totals.set(collection, total);
-    this.#reportedOff = undefined;
+    this.#hasChanged = true;
   }
 
   #mark(sequence: number, isWaiting: boolean): void {

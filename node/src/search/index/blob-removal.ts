@@ -6,7 +6,6 @@
 import type { DatabaseSync } from "node:sqlite";
 import type { BorrowedTexts } from "./borrowed-texts.ts";
 import { PASSAGE_IDS } from "./passages.ts";
-import type { SegmentWriter } from "./segments.ts";
 import type { DocumentPlace, Sightings, StoredSighting } from "./sightings.ts";
 
 /** Pages per transaction. */
@@ -43,7 +42,6 @@ const statements = (database: DatabaseSync) => ({
 });
 
 interface RemovalParts {
-  readonly segments: SegmentWriter;
   readonly borrowed: BorrowedTexts;
   readonly sightings: Sightings;
   /** Gives the number of the next change; readers use it to find what changed. */
@@ -52,23 +50,21 @@ interface RemovalParts {
 
 export class BlobRemoval {
   readonly #sql: ReturnType<typeof statements>;
-  readonly #segments: SegmentWriter;
   readonly #nextRev: () => number;
   readonly #borrowed: BorrowedTexts;
   readonly #sightings: Sightings;
 
-  constructor(database: DatabaseSync, { segments, borrowed, sightings, nextRev }: RemovalParts) {
+  constructor(database: DatabaseSync, { borrowed, sightings, nextRev }: RemovalParts) {
     this.#sightings = sightings;
     this.#borrowed = borrowed;
     this.#sql = statements(database);
-    this.#segments = segments;
     this.#nextRev = nextRev;
   }
 
   /**
-   * Removes some of the blob's pages; when they are done, the words of removed documents, one segment at a time.
+   * Removes some of the blob's pages. Their words stay in the segments until those are purged.
    *
-   * @returns whether nothing of the blob is left
+   * @returns whether no page is left
    */
   step(blob: number): boolean {
     const pages = this.#sql.pages.all({ blob, limit: PAGES_PER_STEP }).map((row) => Number(row["page"]));
@@ -76,7 +72,7 @@ export class BlobRemoval {
     if (pages.length === PAGES_PER_STEP) return false;
     const borrowers = this.#borrowed.borrowersOf(blob, PAGES_PER_STEP);
     for (const borrower of borrowers) this.dropBorrower(borrower);
-    if (borrowers.length === PAGES_PER_STEP || !this.#segments.purge()) return false;
+    if (borrowers.length === PAGES_PER_STEP) return false;
     this.#borrowed.forgetRevisitsOf(blob);
     this.#sql.dropWaiting.run(blob);
     this.#sql.dropFailure.run(blob);

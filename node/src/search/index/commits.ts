@@ -1,10 +1,9 @@
-/** Commits batches of added pages, removes what was withdrawn from the archive, and reports both. */
-import { setImmediate } from "node:timers/promises";
+/** Commits batches of added pages, and reports them. */
 import type { IsOff } from "./backlog-state.ts";
 import type { IndexWriter } from "./index-writer.ts";
 import type { IndexerEvent } from "./indexer.ts";
 import { MAX_SET_ASIDE } from "./set-aside-list.ts";
-import type { IndexSource, WithdrawnBlob } from "./source.ts";
+import type { IndexSource } from "./source.ts";
 
 /** Blobs fetched per listing. */
 export const BLOBS_PER_LISTING = 1_000;
@@ -13,12 +12,14 @@ export interface CommitDeps {
   readonly source: IndexSource;
   readonly writer: IndexWriter;
   readonly post: (event: IndexerEvent) => void;
-  /** Whether the full text of a collection is switched off. Absent: of none. */
-  readonly isOff?: IsOff;
+  /** Whether the full text of a collection is switched off. */
+  readonly isOff: IsOff;
+  /** Monotonic time. */
+  readonly nowMs: () => number;
 }
 
 /** Commits what was added, and reports the blobs that are searchable now, and those that still wait. */
-export function commit({ writer, post, isOff = () => false }: Omit<CommitDeps, "source">): void {
+export function commit({ writer, post, isOff }: Omit<CommitDeps, "source">): void {
   for (const blob of writer.flush()) post({ kind: "indexed", ...blob });
   const backlog = writer.backlog.takeReport(isOff);
   if (backlog !== undefined) post({ kind: "backlog", ...backlog });
@@ -28,31 +29,6 @@ export function commitIfDue(deps: Omit<CommitDeps, "source">, pace: CommitSchedu
   if (!pace.isDue(deps.writer.pendingBytes)) return;
   commit(deps);
   pace.next();
-}
-
-/** Removes the text of blobs that were withdrawn from the archive. */
-export async function removeWithdrawn(deps: CommitDeps, signal: AbortSignal): Promise<void> {
-  const { source, writer, post } = deps;
-  for (;;) {
-    const withdrawn = await source.withdrawnAfter(writer.withdrawn, BLOBS_PER_LISTING);
-    if (withdrawn.length === 0) return;
-    commit(deps);
-    for (const one of withdrawn) {
-      if (await removeBlob(writer, one, signal)) post({ kind: "withdrawn", ...one });
-      if (signal.aborted) return;
-    }
-    reportSetAside(deps);
-    commit(deps);
-  }
-}
-
-/** Yields to commands and the heartbeat after each step, also the last. @returns whether nothing is left */
-async function removeBlob(writer: IndexWriter, blob: WithdrawnBlob, signal: AbortSignal): Promise<boolean> {
-  for (;;) {
-    const isDone = writer.remove(blob);
-    await setImmediate();
-    if (isDone || signal.aborted) return isDone;
-  }
 }
 
 /** Reports all blobs that are set aside. */

@@ -4,11 +4,11 @@ import { IDLE_THREAD as THREAD } from "../../../../test/testkit/search/idle-thre
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
 import { completeUpTo } from "./backlog-state.ts";
-import { removeWithdrawn } from "./commits.ts";
 import { type FollowDeps, followBlobs } from "./follow-blobs.ts";
 import { IndexWriter } from "./index-writer.ts";
 import type { IndexerEvent } from "./indexer.ts";
 import { loadExtraction } from "./load-extraction.ts";
+import { removeWithdrawn } from "./remove-withdrawn.ts";
 import { openReader, openWriter } from "./schema.ts";
 import type { IndexSource, SourceCapture } from "./source.ts";
 
@@ -316,7 +316,7 @@ test("a withdrawal found after a restart removes the indexed part, and ends the 
   const writer = new IndexWriter(database);
   const withdrawn = async (sequence: number) => (sequence < 2 ? [{ sequence: 2, blob: BLOB.sequence }] : []);
   const source = { ...manyCaptures([], () => {}), blobsAfter: async () => [], withdrawnAfter: withdrawn };
-  await removeWithdrawn({ source, writer, post: () => {} }, new AbortController().signal);
+  await removeWithdrawn({ ...THREAD, source, writer, post: () => {}, nowMs: () => 0 }, new AbortController().signal);
   for (const table of ["docs", "postings", "passages", "sightings", "pages", "blob_stats"]) {
     expect(database.prepare(`SELECT count(*) AS n FROM ${table}`).get(), table).toEqual({ n: 0 });
   }
@@ -397,8 +397,8 @@ test("a command ends the removal of many blobs without documents", async () => {
   const source = { ...manyCaptures([], () => {}), withdrawnAfter: async (after: number) => withdrawn.slice(after) };
   const stop = new AbortController();
   setImmediate(() => stop.abort());
-  await removeWithdrawn({ source, writer, post: () => {} }, stop.signal);
-  expect(writer.withdrawn).toBe(1);
+  await removeWithdrawn({ ...THREAD, source, writer, post: () => {}, nowMs: () => 0 }, stop.signal);
+  expect(writer.removedUpTo).toBe(1);
 });
 
 test.each([["off web"], ["web off web"]])(

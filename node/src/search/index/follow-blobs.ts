@@ -11,15 +11,7 @@ import { setImmediate } from "node:timers/promises";
 import { messageOf } from "../../contract/coded-error.ts";
 import { isStall } from "../../platform/threads/errors.ts";
 import type { WaitingBlob } from "./backlog.ts";
-import {
-  BLOBS_PER_LISTING,
-  CommitSchedule,
-  commit,
-  commitIfDue,
-  removeWithdrawn,
-  reportFailure,
-  reportSetAside,
-} from "./commits.ts";
+import { BLOBS_PER_LISTING, CommitSchedule, commit, commitIfDue, reportFailure, reportSetAside } from "./commits.ts";
 import {
   ATTEMPTS,
   type AwaySources,
@@ -34,19 +26,15 @@ import {
 import { type BlobDeps, indexBlob, type Work } from "./index-blob.ts";
 import { loadExtraction } from "./load-extraction.ts";
 import { ReadAhead } from "./read-ahead.ts";
+import { purgeWithdrawn, removeWithdrawn } from "./remove-withdrawn.ts";
 import { isDatabaseError } from "./schema.ts";
 import { blobAt, blobsAt, type SourceBlob } from "./source.ts";
 import type { StoredWords } from "./stored-texts.ts";
+import { type Interruptible, SLICE_MS, TimeSlices } from "./time-slices.ts";
 import { SMALL_BYTES } from "./turns.ts";
 
-/** Work gives way after this time, and new blobs get as long. */
-const SLICE_MS = 2_000;
-/** The slice while little work waits, which is then usually done in its order. */
-const LONG_SLICE_MS = 10_000;
 /** Each interrupted blob holds the pages and documents that were read ahead in memory. */
 const MAX_INTERRUPTED = 3;
-/** A blob that is not small may interrupt one that is this many times larger. */
-const SIZE_RATIO = 8;
 /** After a crash, this many blobs are read and committed one by one, so that the next crash identifies its blob. */
 const CAREFUL_BLOBS = 1_000;
 
@@ -69,7 +57,7 @@ interface Pass {
 
 /** The ordinary work, or one interruption of it. */
 interface Lane {
-  readonly slices: Slices;
+  readonly slices: TimeSlices;
   readonly pace: CommitSchedule;
   readonly isUrgent: boolean;
 }
@@ -83,9 +71,9 @@ function beginPass(deps: FollowDeps, signal: AbortSignal): Pass {
  * those that could not be read. Returns early when aborted; what was read until then is committed.
  */
 export async function followBlobs(deps: FollowDeps, signal: AbortSignal): Promise<void> {
-  const { writer, source, isOff = () => false } = deps;
+  const { writer, source, isOff } = deps;
   const pass = beginPass(deps, signal);
-  const slices = new Slices(pass, 0);
+  const slices = slicesOf(pass, 0);
   const lane = { slices, pace: new CommitSchedule(deps.nowMs), isUrgent: false };
   for (let retried = 0; !signal.aborted; ) {
     await listNewBlobs(pass);
@@ -98,7 +86,9 @@ export async function followBlobs(deps: FollowDeps, signal: AbortSignal): Promis
     // The files of a collection that is complete need not wait for the batch of another to fill.
     if (turn.some(({ collection }) => !writer.backlog.has(collection))) commit(deps);
     retried = await retryNext(pass, retried, lane);
-    if (turn.length === 0 && retried === 0) break;
+    if (turn.length > 0 || retried > 0) continue;
+    if (writer.purges.next === undefined) break;
+    await purgeWithdrawn(deps, signal);
   }
   commit(deps);
 }
@@ -124,52 +114,21 @@ async function listNewBlobs({ deps, signal }: Pass): Promise<void> {
   if (!writer.hasBatch) commit(deps);
 }
 
-/** Work that can be interrupted. */
-export interface Interruptible {
-  /** Of the blob that is being read. */
-  readonly size?: number | undefined;
-  /** A crash during the interruption must not count against this work. */
-  readonly countAttempt?: (step: 1 | -1) => unknown;
-}
-
-/** Interrupts work for new blobs whenever its slice of time is over. */
-class Slices {
-  readonly #pass: Pass;
-  readonly #after: number;
-  #sinceMs: number;
-  #dueMs: number;
-  /** How much longer the interruptions have taken than the work itself. */
-  #owedMs = 0;
-
-  /** @param after - only blobs after this sequence number interrupt */
-  constructor(pass: Pass, after: number) {
-    this.#pass = pass;
-    this.#after = after;
-    this.#sinceMs = pass.deps.nowMs();
-    this.#dueMs = this.#sinceMs + SLICE_MS;
-  }
-
-  async giveWay({ size = 0, countAttempt }: Interruptible): Promise<void> {
-    const pass = this.#pass;
-    const beganMs = pass.deps.nowMs();
-    if (beganMs < this.#dueMs || pass.open.length > MAX_INTERRUPTED) return;
-    await listNewBlobs(pass);
-    const isLittle =
-      size <= SMALL_BYTES && pass.deps.writer.turns.allIfLittle(pass.deps.isOff ?? (() => false)) !== undefined;
-    this.#dueMs = beganMs + SLICE_MS;
-    if (isLittle && beganMs - this.#sinceMs < LONG_SLICE_MS) return;
-    this.#owedMs = Math.max(0, this.#owedMs - (beganMs - this.#sinceMs));
-    const maxSize = Math.max(SMALL_BYTES, this.#owedMs > 0 ? 0 : size / SIZE_RATIO);
-    await indexArrivals(pass, { after: this.#after, maxSize, countAttempt });
-    this.#sinceMs = pass.deps.nowMs();
-    this.#dueMs = this.#sinceMs + SLICE_MS;
-    this.#owedMs += this.#sinceMs - beganMs;
-  }
+/** @param after - only blobs after this sequence number interrupt */
+function slicesOf(pass: Pass, after: number): TimeSlices {
+  const { writer, nowMs, isOff } = pass.deps;
+  return new TimeSlices({
+    nowMs,
+    mayInterrupt: () => pass.open.length <= MAX_INTERRUPTED,
+    listNewBlobs: () => listNewBlobs(pass),
+    isBacklogShort: () => writer.turns.shortBacklog(isOff) !== undefined,
+    interrupt: (maxSize, { countAttempt }) => indexArrivals(pass, { after, maxSize, countAttempt }),
+  });
 }
 
 /** For long work outside of {@link followBlobs}. Call the result often. It may commit, and apply withdrawals. */
 export function givingWay(deps: FollowDeps, signal: AbortSignal, work: Interruptible = {}): () => Promise<void> {
-  const slices = new Slices(beginPass(deps, signal), 0);
+  const slices = slicesOf(beginPass(deps, signal), 0);
   return () => slices.giveWay(work);
 }
 
@@ -182,7 +141,7 @@ interface Interruption {
 /** Indexes and commits new blobs for one slice of time. */
 async function indexArrivals(pass: Pass, { countAttempt, ...filter }: Interruption): Promise<void> {
   const { deps, signal, open } = pass;
-  const { writer, source, nowMs, isOff = () => false } = deps;
+  const { writer, source, nowMs, isOff } = deps;
   const beganMs = nowMs();
   // The files of a source that is being loaded wait until that has ended.
   const withSources = source.isLoading?.() !== true;
@@ -196,7 +155,7 @@ async function indexArrivals(pass: Pass, { countAttempt, ...filter }: Interrupti
       countAttempt?.(-1);
       hasInterrupted = true;
     }
-    await indexTurn(pass, turn, { slices: new Slices(pass, writer.backlog.listed), pace, isUrgent: true });
+    await indexTurn(pass, turn, { slices: slicesOf(pass, writer.backlog.listed), pace, isUrgent: true });
     if (signal.aborted || nowMs() - beganMs >= SLICE_MS) break;
   }
   if (!hasInterrupted) return;
@@ -241,7 +200,7 @@ async function indexNext(pass: Pass, { blob, ahead }: Pick<Work, "blob" | "ahead
   const { slices, pace, isUrgent } = lane;
   // An interruption or a withdrawal may have ended its wait.
   const waiting = deps.writer.backlog.get(blob.sequence);
-  if (waiting === undefined || deps.isOff?.(waiting.collection)) return;
+  if (waiting === undefined || deps.isOff(waiting.collection)) return;
   const countAttempt = (step: 1 | -1): number => deps.writer.backlog.countAttempt(blob.sequence, step);
   const crashes = countAttempt(1) - 1;
   const refusal = crashReason(deps, crashes);
@@ -344,7 +303,7 @@ export async function readAgain(
 ): Promise<{ readonly error: unknown } | undefined> {
   let failure: { readonly error: unknown } | undefined;
   try {
-    if (deps.isOff?.(work.blob.collection)) deps.writer.putBack(work.blob);
+    if (deps.isOff(work.blob.collection)) deps.writer.putBack(work.blob);
     else await indexBlob(deps, work, { skip: 0, isRenewed: true }, signal);
   } catch (error) {
     if (isDatabaseError(error)) throw error;

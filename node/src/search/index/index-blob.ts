@@ -11,7 +11,7 @@ import { DOCUMENT_LIMITS, type DocumentReader } from "../documents/document-read
 import { type DocumentText, unreadText } from "../documents/document-text.ts";
 import { DocumentError, omissionOf } from "../documents/errors.ts";
 import type { OwnText } from "../text/rendered-text.ts";
-import { type CommitDeps, type CommitSchedule, commit, commitIfDue, removeWithdrawn } from "./commits.ts";
+import { type CommitDeps, type CommitSchedule, commit, commitIfDue } from "./commits.ts";
 import { compareRendered } from "./compare-rendered.ts";
 import type { BatchDeps, BegunEntry } from "./index-batch.ts";
 import type { BatchEntry, WritableEntry } from "./index-writer.ts";
@@ -19,6 +19,7 @@ import { loadExtraction } from "./load-extraction.ts";
 import type { PagePool } from "./page-pool.ts";
 import { type BlobReading, ReadAhead } from "./read-ahead.ts";
 import type { ReadCapture } from "./read-capture.ts";
+import { removeWithdrawn } from "./remove-withdrawn.ts";
 import { type RevisitWork, resolveRevisits } from "./resolve-revisits.ts";
 import {
   blobAt,
@@ -90,6 +91,8 @@ export async function indexBlob(deps: BlobDeps, work: Work, start: BlobStart, si
   }
   signal.throwIfAborted();
   if (run.stall !== undefined) throw run.stall;
+  // The last report passed over this blob. The exporter must learn that it waits, or a restart takes it for exported.
+  if (deps.writer.backlog.wasReportedOff(blob.collection)) commit(deps);
   deps.writer.finish(blob, run.ordinal);
 }
 
@@ -117,10 +120,10 @@ async function addCaptures(
 
 /** @returns a function that tells whether the blob is gone. It looks only after a withdrawal was applied. */
 function watchWithdrawal({ writer, source }: BlobDeps, { sequence }: SourceBlob): () => Promise<boolean> {
-  let applied = writer.withdrawn;
+  let applied = writer.removedUpTo;
   return async () => {
-    if (writer.withdrawn === applied) return false;
-    applied = writer.withdrawn;
+    if (writer.removedUpTo === applied) return false;
+    applied = writer.removedUpTo;
     return (await blobAt(source, sequence)) === undefined;
   };
 }

@@ -4,13 +4,13 @@ import type { FollowDeps } from "./follow-blobs.ts";
 import { IndexWriter } from "./index-writer.ts";
 import { openWriter } from "./schema.ts";
 
-export interface TargetParts extends Omit<CommitDeps, "writer"> {
+export interface TargetParts extends Pick<CommitDeps, "source" | "post"> {
   /** The database. */
   readonly file: string;
 }
 
 /** A target may slow down the source, and delay events until what they report is true. */
-export type IndexTarget = CommitDeps & Pick<FollowDeps, "exportedWords"> & AsyncDisposable;
+export type IndexTarget = Pick<FollowDeps, "source" | "writer" | "post" | "exportedWords"> & AsyncDisposable;
 
 export function openEmbeddedTarget({ file, source, post }: TargetParts): IndexTarget {
   using opened = new DisposableStack();

@@ -16,6 +16,7 @@ import { checksumOf, DocumentWriter, embeddedTexts, type TextStore } from "./doc
 import { KnownTexts } from "./known-texts.ts";
 import type { Omissions } from "./omissions.ts";
 import { type PackedDocument, packDocument } from "./packed-document.ts";
+import { PurgeQueue } from "./purge-queue.ts";
 import { newestVersion, READER_VERSIONS } from "./reader-versions.ts";
 import { type ComparedCapture, RenderedTexts } from "./rendered-texts.ts";
 import { BLOCK_DOCS, lastRevOf, RENDERED_TEXT } from "./schema.ts";
@@ -118,6 +119,7 @@ export class IndexWriter {
   readonly texts: KnownTexts;
   readonly backlog: Backlog;
   readonly turns: Turns;
+  readonly purges = new PurgeQueue();
   readonly stemOnly: StemOnlyDocuments;
   readonly #database: DatabaseSync;
   readonly #sql: ReturnType<typeof statements>;
@@ -160,12 +162,7 @@ export class IndexWriter {
       return this.#rev;
     };
     this.#borrowed = new BorrowedTexts(database, sightings);
-    this.#removal = new BlobRemoval(database, {
-      segments: this.#segments,
-      borrowed: this.#borrowed,
-      sightings,
-      nextRev,
-    });
+    this.#removal = new BlobRemoval(database, { borrowed: this.#borrowed, sightings, nextRev });
     this.#classes = new DocumentClasses(database, this.#removal, nextRev);
     this.#renewal = new DocumentRenewal(
       database,
@@ -180,15 +177,20 @@ export class IndexWriter {
     this.#isSearched = store === undefined;
   }
 
-  /** Sequence number of the last withdrawal that was applied. */
+  /** Sequence number of the last withdrawal that is complete. */
   get withdrawn(): number {
     return Number(this.#sql.withdrawn.get()?.["withdrawn"]);
   }
 
+  /** Sequence number of the last withdrawal whose pages are removed. */
+  get removedUpTo(): number {
+    return this.purges.last?.sequence ?? this.withdrawn;
+  }
+
   /**
-   * Removes a part of a withdrawn blob. When nothing is left, the withdrawal is recorded as done.
+   * Removes some pages of a withdrawn blob. After the last one, the withdrawal waits for {@link purgeWithdrawn}.
    *
-   * @returns whether nothing is left
+   * @returns whether no page is left
    */
   remove({ sequence, blob }: WithdrawnBlob): boolean {
     let isDone = false;
@@ -196,10 +198,26 @@ export class IndexWriter {
       isDone = this.#removal.step(blob);
       this.backlog.remove(blob);
       this.#rendered.forgetCapturesOf(blob);
-      if (isDone) this.#sql.moveWithdrawn.run(sequence);
     });
+    if (isDone) this.purges.add({ sequence, blob, rev: this.#rev });
     this.#mayWait = this.#sql.anyWaiting.get() !== undefined;
     return isDone;
+  }
+
+  /**
+   * Removes the words of the oldest incomplete withdrawal from one segment.
+   *
+   * @returns the withdrawal, if it is complete now
+   */
+  purgeWithdrawn(): WithdrawnBlob | undefined {
+    if (this.purges.next === undefined) return undefined;
+    const { rev, ...withdrawal } = this.purges.next;
+    this.#transaction(() => {
+      if (this.#segments.purge(rev)) this.#sql.moveWithdrawn.run(withdrawal.sequence);
+    });
+    if (this.withdrawn !== withdrawal.sequence) return undefined;
+    this.purges.finishNext();
+    return withdrawal;
   }
 
   /** Documents whose text an earlier version extracted. */

@@ -9,7 +9,7 @@ import { spareMemoryBytes } from "../../platform/limits/machine.ts";
 import { threadMain } from "../../platform/threads/this-thread.ts";
 import { createDocumentPool } from "../documents/document-pool.ts";
 import { completeUpTo } from "./backlog-state.ts";
-import { CommitSchedule, commit, removeWithdrawn, reportSetAside } from "./commits.ts";
+import { CommitSchedule, commit, reportSetAside } from "./commits.ts";
 import { FullTextError } from "./errors.ts";
 import { type FollowDeps, followBlobs, givingWay, measureBacklog } from "./follow-blobs.ts";
 import { resolveDueRevisits } from "./index-blob.ts";
@@ -24,6 +24,7 @@ import {
 } from "./indexer.ts";
 import { PagePool } from "./page-pool.ts";
 import type { StoreKind } from "./prepare-page.ts";
+import { completeWithdrawals, removeWithdrawn } from "./remove-withdrawn.ts";
 import { classifyDocuments, packAttributes, renewDocuments, retryOmissions } from "./renew-documents.ts";
 import { inodeOf, isDamage, setAside } from "./schema.ts";
 import type { OpenIndexSource } from "./source.ts";
@@ -111,7 +112,7 @@ export const main = await threadMain(async (options: IndexerThreadData, port) =>
     if (options.idleMs === undefined || performance.now() < lastCommandMs + options.idleMs) return false;
     if (writer.setAside(1).length > 0 || writer.revisits.nextDue(Number.MAX_SAFE_INTEGER) !== undefined) return false;
     if (writer.omissions.isWaiting || writer.rendered.nextDue(Number.MAX_SAFE_INTEGER) !== undefined) return false;
-    if (!writer.backlog.collections.every(isOff)) return false;
+    if (!writer.backlog.collections.every(isOff) || writer.purges.next !== undefined) return false;
     const waiting = await source.blobsAfter(writer.backlog.listed, 1);
     return waiting.length === 0;
   }
@@ -155,7 +156,7 @@ export const main = await threadMain(async (options: IndexerThreadData, port) =>
       isOff,
     };
     // Readers must not see withdrawn text, and a power cut may have undone the last removals.
-    await removeWithdrawn(deps, stop.signal);
+    await completeWithdrawals(deps, stop.signal);
     reportSetAside(deps);
     commit(deps);
     target.post({ kind: "ready", sequence: completeUpTo(writer.backlog.state, isOff), withdrawn: writer.withdrawn });

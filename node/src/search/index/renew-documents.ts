@@ -7,9 +7,10 @@ import { setImmediate } from "node:timers/promises";
 import { messageOf } from "../../contract/coded-error.ts";
 import { CommitSchedule, commit, reportFailure } from "./commits.ts";
 import { type AwaySources, crashReason, pauseAfter, retryMarker, unavailableSource } from "./failed-blobs.ts";
-import { afterBlob, type FollowDeps, followBlobs, givingWay, type Interruptible, readAgain } from "./follow-blobs.ts";
+import { afterBlob, type FollowDeps, followBlobs, givingWay, readAgain } from "./follow-blobs.ts";
 import { resolveDueRevisits } from "./index-blob.ts";
 import { blobAt } from "./source.ts";
+import type { Interruptible } from "./time-slices.ts";
 import { salvageDocuments, upgradeFromStoredTexts } from "./upgrade-documents.ts";
 
 /** Their new texts usually arrive in the transaction that removes the old ones. */

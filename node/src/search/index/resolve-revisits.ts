@@ -8,12 +8,13 @@ import { messageOf } from "../../contract/coded-error.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
 import { isStall } from "../../platform/threads/errors.ts";
 import type { DueRevisit, ResolvedRevisit } from "./borrowed-texts.ts";
-import { type CommitDeps, type CommitSchedule, commitIfDue, removeWithdrawn } from "./commits.ts";
+import { type CommitDeps, type CommitSchedule, commitIfDue } from "./commits.ts";
 import type { BatchDeps } from "./index-batch.ts";
 import type { WritableEntry } from "./index-writer.ts";
 import { loadExtraction } from "./load-extraction.ts";
 import type { PagePool } from "./page-pool.ts";
 import type { ReadCapture } from "./read-capture.ts";
+import { removeWithdrawn } from "./remove-withdrawn.ts";
 import { isDatabaseError } from "./schema.ts";
 import type { SourceBlob } from "./source.ts";
 

@@ -62,7 +62,8 @@ const statements = (database: DatabaseSync) => ({
   renumber: database.prepare("UPDATE term_blocks SET segment = :to WHERE segment = :from"),
   unpurged: database.prepare(
     `SELECT id, bytes, first, last FROM segments
-     WHERE EXISTS (SELECT 1 FROM removed_docs WHERE in_postings = 1 AND doc BETWEEN first AND last) ORDER BY id DESC LIMIT 1`,
+     WHERE EXISTS (SELECT 1 FROM removed_docs WHERE in_postings = 1 AND doc BETWEEN first AND last AND +rev <= ?)
+     ORDER BY id DESC LIMIT 1`,
   ),
   gone: database.prepare("SELECT doc FROM removed_docs WHERE in_postings = 1 AND doc BETWEEN :first AND :last"),
   purged: database.prepare("UPDATE removed_docs SET in_postings = 0 WHERE in_postings = 1 AND doc BETWEEN ? AND ?"),
@@ -124,10 +125,11 @@ export class SegmentWriter {
   /**
    * Removes the words of removed documents from one segment, inside the caller's transaction.
    *
+   * @param upToRev - a segment is not rewritten only for documents that were removed later
    * @returns true when no segment had any
    */
-  purge(): boolean {
-    const segment = this.#sql.unpurged.get() as Segment | undefined;
+  purge(upToRev = Number.MAX_SAFE_INTEGER): boolean {
+    const segment = this.#sql.unpurged.get(upToRev) as Segment | undefined;
     if (segment === undefined) return true;
     const { first, last } = segment;
     const removed = { first, flags: new Uint8Array(last - first + 1) };

@@ -8,6 +8,7 @@ import { isWaiting } from "./backlog-state.ts";
 import { type FollowDeps, followBlobs, measureBacklog } from "./follow-blobs.ts";
 import { IndexWriter } from "./index-writer.ts";
 import type { IndexerEvent } from "./indexer.ts";
+import { removeWithdrawn } from "./remove-withdrawn.ts";
 import { renewDocuments } from "./renew-documents.ts";
 import { openWriter } from "./schema.ts";
 
@@ -93,6 +94,41 @@ test("an upload waits neither for the renewal of a huge file, nor for its retry,
   await again(renewDocuments);
   first.deps.writer.fail({ ...HUGE, sequence }, "unreadable", "an earlier version");
   await again(followBlobs);
+});
+
+test("an upload waits for the removal of withdrawn pages, but not for the purging of their words", async () => {
+  using database = openWriter(":memory:");
+  const { archive, clock, events, deps } = indexing(database);
+  const count = (rows: string) => database.prepare(`SELECT count(*) AS n FROM ${rows}`).get()?.["n"];
+  for (const hash of ["a", "b", "c"]) {
+    const page = { url: `https://example.org/${hash}`, timestamp: "20200101000000", digest: hash, text: "pears" };
+    archive.add({ hash, collection: "web", captures: [page] });
+    await followBlobs(deps, NEVER);
+  }
+  database.function("rewrite", () => {
+    clock.ms += 30_000;
+    return null;
+  });
+  database.exec("CREATE TEMP TRIGGER slow AFTER DELETE ON segments BEGIN SELECT rewrite(); END");
+  for (const sequence of [1, 2, 3]) archive.withdraw(sequence);
+  archive.add(UPLOAD);
+  events.length = 0;
+  await removeWithdrawn(deps, NEVER);
+  expect([count("docs"), count("segments"), deps.writer.withdrawn]).toEqual([0, 2, 0]);
+  await followBlobs(deps, NEVER);
+  const reported = events.map(({ kind }) => kind).filter((kind) => kind === "indexed" || kind === "withdrawn");
+  expect(reported).toEqual(["indexed", "withdrawn", "withdrawn", "withdrawn"]);
+  expect([count("postings"), deps.writer.withdrawn]).toEqual([0, 6]);
+});
+
+test("a file whose full text is switched on during a batch is reported as waiting before it is done", async () => {
+  using database = openWriter(":memory:");
+  const { archive, clock, events, deps } = indexing(database);
+  archive.add(fileOf("skipped", "off", 1, MB));
+  for (const hash of ["a", "b"]) archive.add(fileOf(hash, "web", 1, 100 * MB));
+  await followBlobs({ ...deps, isOff: (name) => name === "off" && clock.ms === 0 }, NEVER);
+  const positions = events.flatMap((event) => (event.kind === "backlog" ? event.sequence : []));
+  expect(positions).toEqual([1, 0, 2, 3]);
 });
 
 test("an interrupted file is read only once, and waits until all of it is indexed", async () => {

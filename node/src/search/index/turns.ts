@@ -19,8 +19,8 @@ const RECENT_FILES = 16;
 const ARRIVAL_ORDERS = ["newest", "smallest", "lastCrawled"] as const;
 const ARRIVALS_PER_ORDER = 64;
 
-/** So little work is done in the order of its arrival. */
-const LITTLE = { files: 64, bytes: SMALL_BYTES };
+/** A backlog within these limits is indexed in the order of its arrival. */
+const SHORT_BACKLOG = { files: 64, bytes: SMALL_BYTES };
 
 const ANY = { after: 0, maxSize: Number.MAX_SAFE_INTEGER, withSources: true };
 
@@ -62,12 +62,12 @@ export class Turns {
     for (const blob of this.#backlog.last(RECENT_FILES).toReversed()) this.noteArrival(blob);
   }
 
-  /** All files that wait, unless that is much work. */
-  allIfLittle(isOff: IsOff): readonly WaitingBlob[] | undefined {
+  /** All files that wait, if they are few and small. */
+  shortBacklog(isOff: IsOff): readonly WaitingBlob[] | undefined {
     const blobs: WaitingBlob[] = [];
     for (const collection of this.#backlog.collections.filter((name) => !isOff(name))) {
-      blobs.push(...this.#backlog.select("oldest", { ...ANY, collection, limit: LITTLE.files + 1 }));
-      if (blobs.length > LITTLE.files || blobs.reduce((sum, { size }) => sum + size, 0) > LITTLE.bytes)
+      blobs.push(...this.#backlog.select("oldest", { ...ANY, collection, limit: SHORT_BACKLOG.files + 1 }));
+      if (blobs.length > SHORT_BACKLOG.files || blobs.reduce((sum, { size }) => sum + size, 0) > SHORT_BACKLOG.bytes)
         return undefined;
     }
     return blobs.sort(bySequence);
@@ -77,7 +77,7 @@ export class Turns {
   next(isOff: IsOff): readonly WaitingBlob[] {
     const begun = this.#backlog.begun().find(({ collection }) => !isOff(collection));
     if (begun !== undefined) return [begun];
-    const all = this.allIfLittle(isOff);
+    const all = this.shortBacklog(isOff);
     if (all !== undefined) return all;
     const waiting = new Set(this.#backlog.collections);
     for (const name of this.#last.keys()) if (!waiting.has(name)) this.#last.delete(name);

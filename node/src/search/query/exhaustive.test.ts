@@ -238,6 +238,7 @@ test("totals, facets and the first ten hits are those of an exhaustive search", 
   add(Array.from({ length: 700 }, (_none, at) => makeText(7 * at, 1)));
   matcher.refresh();
   while (!writer.remove(withdrawn));
+  while (writer.purgeWithdrawn() === undefined);
   files[withdrawn.blob - 1] = [];
   compare(SEED + 1);
 });

@@ -1,0 +1,58 @@
+/**
+ * Removes withdrawn blobs from the index. Their pages go before any other work, so that searches no longer find them.
+ * Purging their words rewrites whole segments, which can take minutes, so it takes turns with indexing. A withdrawal is
+ * reported after both.
+ */
+import { setImmediate } from "node:timers/promises";
+import { BLOBS_PER_LISTING, type CommitDeps, commit, reportSetAside } from "./commits.ts";
+
+/** Purging gives way after this time, and other work gets as long. */
+const PURGE_SLICE_MS = 5_000;
+
+/** Call it often. It may commit, and leave words for a later call. */
+export async function removeWithdrawn(deps: CommitDeps, signal: AbortSignal): Promise<void> {
+  if (deps.nowMs() < deps.writer.purges.restsUntilMs) await removePages(deps, signal);
+  else await purgeWithdrawn(deps, signal);
+}
+
+/** Completes all withdrawals without giving way. */
+export async function completeWithdrawals(deps: CommitDeps, signal: AbortSignal): Promise<void> {
+  do await purgeWithdrawn(deps, signal);
+  while (deps.writer.purges.next !== undefined && !signal.aborted);
+}
+
+/** Removes all withdrawn pages, and then purges words for one slice of time. */
+export async function purgeWithdrawn(deps: CommitDeps, signal: AbortSignal): Promise<void> {
+  const { writer, post, nowMs } = deps;
+  await removePages(deps, signal);
+  if (writer.purges.next === undefined) return;
+  commit(deps);
+  const endMs = nowMs() + PURGE_SLICE_MS;
+  while (!signal.aborted && nowMs() < endMs) {
+    const completed = writer.purgeWithdrawn();
+    if (completed !== undefined) post({ kind: "withdrawn", ...completed });
+    await setImmediate();
+    await removePages(deps, signal);
+    if (writer.purges.next === undefined) return;
+  }
+  writer.purges.restsUntilMs = nowMs() + PURGE_SLICE_MS;
+}
+
+/** Yields to commands and the heartbeat after each step. */
+async function removePages(deps: CommitDeps, signal: AbortSignal): Promise<void> {
+  const { source, writer } = deps;
+  for (;;) {
+    const withdrawn = await source.withdrawnAfter(writer.removedUpTo, BLOBS_PER_LISTING);
+    if (withdrawn.length === 0) return;
+    commit(deps);
+    for (const one of withdrawn) {
+      for (let isDone = false; !isDone; ) {
+        isDone = writer.remove(one);
+        await setImmediate();
+        if (signal.aborted) return;
+      }
+    }
+    reportSetAside(deps);
+    commit(deps);
+  }
+}
