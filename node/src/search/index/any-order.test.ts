@@ -35,6 +35,7 @@ const pick = <T>(random: Random, values: readonly T[]): T => values[Math.floor(r
 /** Few addresses and words, so that captures often share a payload or a text. */
 function randomCapture(random: Random, timestamp: string, originals: ListedCapture[], varies: boolean): ListedCapture {
   const [url, word, kind] = [pick(random, URLS), pick(random, WORDS), random()];
+  const spell = (one: string): string => (varies ? pick(random, [one, one.replace("https", "http")]) : one);
   if (kind < 0.3) {
     const text = `${word}\n${pick(random, ["", "daisy"])}`;
     return { url, timestamp, digest: `shown ${text}`, isShownText: true, contentType: "text/plain", text };
@@ -42,7 +43,7 @@ function randomCapture(random: Random, timestamp: string, originals: ListedCaptu
   if (kind < 0.6 && originals.length > 0) {
     const original = pick(random, originals);
     return {
-      url: pick(random, [url, original.url]),
+      url: spell(pick(random, [url, original.url])),
       timestamp,
       digest: original.digest,
       revisit: true,
@@ -50,16 +51,16 @@ function randomCapture(random: Random, timestamp: string, originals: ListedCaptu
     };
   }
   const text = `<title>On ${word}</title><!-- ${pick(random, [1, 2])} --><p>${word}`;
-  const page = { url, timestamp, digest: `${url} ${text}`, text };
+  const page = { url, timestamp, digest: varies ? text : `${url} ${text}`, text };
   originals.push(page);
   if (!varies) return page;
-  return { ...page, url: pick(random, [url, url.replace("https", "http")]), mime: pick(random, TYPES) };
+  return { ...page, url: spell(url), mime: pick(random, TYPES), status: pick(random, [200, 200, 404, 503]) };
 }
 
 /**
  * Their years are in no order, so a revisit can be dated before its original.
  *
- * @param varies - whether a payload is captured under several spellings of its URL, and with several types
+ * @param varies - whether a payload is captured under several URLs and spellings, and with several types and statuses
  */
 function randomFiles(random: Random, varies: boolean): readonly GrowingFile[] {
   const originals: ListedCapture[] = [];
@@ -159,13 +160,14 @@ async function indexInDisorder(
   await runThread(file, archive, CALM);
 }
 
-/** Each capture with its text, and the result of a search for each word. */
+/** Each capture with its text and the error page that it shares, and the result of a search for each word. */
 async function contentOf(file: string): Promise<readonly string[]> {
   using reader = openReader(file);
   const rows = reader
     .prepare(
       `SELECT collection, urlkey, timestamp, hash, text, title, length, text_hash, timestamp BETWEEN first AND last,
-         url, mime, (SELECT urlkey || ' ' || timestamp FROM borrowed WHERE doc = d.id)
+         url, mime, iif(text = 1 AND length(d.digest) > 20 AND typeof(d.digest) = 'blob', hex(d.digest), ''),
+         (SELECT urlkey || ' ' || timestamp FROM borrowed WHERE doc = d.id)
        FROM sightings s JOIN pages p ON p.id = s.page JOIN docs d ON d.id = doc JOIN blob_stats b ON b.blob = s.blob`,
     )
     .all();

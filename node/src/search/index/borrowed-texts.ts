@@ -42,8 +42,9 @@ const OF_TEXT = "collection = :collection AND urlkey = :urlkey AND digest = :dig
 const statements = (database: DatabaseSync) => ({
   any: database.prepare("SELECT 1 FROM revisit_targets LIMIT 1"),
   note: database.prepare(
-    `INSERT OR REPLACE INTO revisit_targets(collection, urlkey, digest, blob, target, url, due_ms)
-     VALUES (:collection, :urlkey, :digest, :blob, :target, :url, 0)`,
+    `INSERT INTO revisit_targets(collection, urlkey, digest, blob, target, url, due_ms)
+     VALUES (:collection, :urlkey, :digest, :blob, :target, :url, 0)
+     ON CONFLICT DO UPDATE SET url = min(url, excluded.url), due_ms = 0`,
   ),
   dueByTarget: database.prepare(
     `UPDATE revisit_targets INDEXED BY revisit_targets_by_target SET due_ms = 0
@@ -65,6 +66,14 @@ const statements = (database: DatabaseSync) => ({
     `SELECT timestamp, hash FROM waiting JOIN blob_stats USING (blob) WHERE ${OF_TEXT} AND blob = :blob
      ORDER BY timestamp DESC LIMIT 1`,
   ),
+  // The same for a revisit that has a borrowed text, with what that text was made of.
+  borrowing: database.prepare(
+    `SELECT s.timestamp, hash, b.timestamp AS original_time, b.urlkey AS target, d.url
+     FROM pages p CROSS JOIN docs d ON d.page = p.id CROSS JOIN borrowed b ON b.doc = d.id
+     CROSS JOIN sightings s INDEXED BY sightings_by_blob ON s.blob = :blob AND s.page = p.id AND s.doc = d.id
+     CROSS JOIN blob_stats f ON f.blob = :blob
+     WHERE p.collection = :collection AND p.urlkey = :urlkey AND d.digest = :digest ORDER BY s.timestamp DESC LIMIT 1`,
+  ),
   // The earliest. One of a later day may still be under an embargo that has ended for the revisit. Within one crawl,
   // the original can be dated a moment after its revisit.
   original: database.prepare(
@@ -73,7 +82,7 @@ const statements = (database: DatabaseSync) => ({
      ORDER BY timestamp LIMIT 1`,
   ),
   borrow: database.prepare(
-    `INSERT INTO borrowed(doc, collection, urlkey, timestamp, blob)
+    `INSERT OR REPLACE INTO borrowed(doc, collection, urlkey, timestamp, blob)
      SELECT d.id, :collection, :target, :timestamp, :blob FROM pages p JOIN docs d ON d.page = p.id WHERE ${OF_TEXT}`,
   ),
   redate: database.prepare(
@@ -157,18 +166,27 @@ export class BorrowedTexts {
     this.#sql.setDue.run({ collection, urlkey, digest, blob, target, dueMs: dueMs ?? null });
   }
 
-  /** `undefined` if the revisit has its text already, or its original is not indexed. */
-  resolve({ collection, urlkey, digest, target, blob }: DueRevisit): ResolvedRevisit | undefined {
+  /**
+   * The revisits of a payload share one document, but can differ in their original and in the spelling of their URL. The
+   * earliest original wins, and then the alphabetical order.
+   *
+   * @returns `undefined` if the revisit's original is not indexed, or the revisit has a text that stays
+   */
+  resolve({ collection, urlkey, digest, target, blob, url }: DueRevisit): ResolvedRevisit | undefined {
     const waiting = this.#sql.waiting.get({ collection, urlkey, digest, blob });
-    if (waiting === undefined) return undefined;
-    const timestamp = digitsOf(waiting["timestamp"]);
+    const revisit = waiting ?? this.#sql.borrowing.get({ collection, urlkey, digest, blob });
+    if (revisit === undefined) return undefined;
+    const timestamp = digitsOf(revisit["timestamp"]);
     const endOfDay = Number(`${timestamp.slice(0, 8)}235959`);
     const held = this.#sightings.find(this.#sightings.pageOf(collection, target), digest);
     const found = held && this.#sql.original.get({ ...held, endOfDay });
     if (found === undefined) return undefined;
+    const rank = rankOf(found["timestamp"], target, url);
+    if (waiting === undefined && rank >= rankOf(revisit["original_time"], revisit["target"], revisit["url"]))
+      return undefined;
     const holder = { sequence: Number(found["blob"]), hash: String(found["hash"]), collection };
     return {
-      blob: { sequence: blob, hash: String(waiting["hash"]), collection },
+      blob: { sequence: blob, hash: String(revisit["hash"]), collection },
       timestamp,
       original: { blob: holder, urlkey: target, timestamp: digitsOf(found["timestamp"]) },
     };
@@ -185,3 +203,4 @@ export class BorrowedTexts {
 }
 
 const digitsOf = (time: unknown): string => timestampText(Number(time));
+const rankOf = (time: unknown, target: unknown, url: unknown): string => [digitsOf(time), target, url].join(" ");

@@ -41,6 +41,7 @@ const statements = (database: DatabaseSync) => ({
   types: database.prepare(
     "SELECT DISTINCT mime, reader FROM sightings s CROSS JOIN docs d ON d.id = s.doc WHERE s.blob = ? AND text > 0",
   ),
+  unclassify: database.prepare("UPDATE docs SET status = NULL WHERE id = ?"),
   confirm: database.prepare("UPDATE docs SET reader = :version WHERE id = :doc"),
   borrowed: database.prepare(
     `SELECT d.id AS doc, page, p.collection, p.urlkey, digest, mime, reader, coalesce(arrival, d.id) AS arrival,
@@ -78,6 +79,8 @@ interface Reading {
   readonly document: PackedDocument;
   /** The version that extracted it, if that is not the newest. */
   readonly reader?: number;
+  /** The status of the capture that was read, if that is another capture than before. */
+  readonly status?: number;
 }
 
 const keyOf = ({ collection, urlkey, digest }: TextKey): string => JSON.stringify([collection, urlkey, digest]);
@@ -228,9 +231,11 @@ export class DocumentRenewal {
   }
 
   /** Gives a payload the document of an earlier capture, unless reading that has failed. @returns whether it did */
-  supersede(held: HeldPayload, digest: string, document: PackedDocument): boolean {
+  supersede(held: HeldPayload, reading: Reading): boolean {
+    const { document } = reading;
     if (hasFailed(document.omission) && !isBetter(document, this.#sql.former.get(held.doc) ?? {})) return false;
-    this.#move(held, { digest, document });
+    // The other captures of the payload may have a lower status.
+    this.#sql.unclassify.run(this.#move(held, reading));
     return true;
   }
 
@@ -244,8 +249,12 @@ export class DocumentRenewal {
     }
   }
 
-  /** The last payload to leave a document takes its arrival along, because no two documents may have the same. */
-  #move(held: HeldPayload, { digest, document, reader }: Reading): void {
+  /**
+   * The last payload to leave a document takes its arrival along, because no two documents may have the same.
+   *
+   * @returns the document that has the payload now
+   */
+  #move(held: HeldPayload, { digest, document, reader, status: readStatus }: Reading): number {
     const { documents, removal, sightings, nextRev } = this.#parts;
     const former = this.#sql.former.get(held.doc) ?? {};
     const original = this.#sql.original.get(held.doc);
@@ -254,12 +263,13 @@ export class DocumentRenewal {
     const holders = captures.filter(({ text }) => text > 0).map(({ blob }) => blob);
     const owner = Number(former["blob"]);
     const blob = holders.includes(owner) ? owner : (holders[0] ?? owner);
-    const status = former["status"] === null ? undefined : Number(former["status"]);
+    const status = readStatus ?? (former["status"] === null ? undefined : Number(former["status"]));
     const payload = { page: held.page, urlkey: String(former["urlkey"]), blob, digest, captures, status, reader };
     const { doc, length } = documents.add({ ...payload, retries: Number(former["retries"]), rev: nextRev() }, document);
     if (length !== undefined) removal.countIn(blob, length);
     if (!stays) this.#sql.keepArrival.run({ doc, arrival: Number(former["arrival"]) });
     if (original !== undefined) this.#sql.keepOriginal.run({ ...original, doc });
+    return doc;
   }
 
   /** Whether the original of a borrowed text still has the text that was borrowed. */

@@ -60,6 +60,13 @@ function sharedKeyOf({ captures, status = 200 }: NewPayload, document: PackedDoc
   return status === 200 ? key : Buffer.concat([key, Buffer.from(String(status))]);
 }
 
+/** The status that a value of the column `digest` stands for. An unshared document counts as 200. */
+export function statusInKey(key: unknown): number {
+  return key instanceof Uint8Array && key.length > KEY_BYTES
+    ? Number(Buffer.from(key.subarray(KEY_BYTES)).toString())
+    : 200;
+}
+
 function periodOf(captures: readonly StoredSighting[]): readonly [first: number, last: number] {
   let [first, last] = [Number.POSITIVE_INFINITY, 0];
   for (const { timestamp } of captures) [first, last] = [Math.min(first, timestamp), Math.max(last, timestamp)];

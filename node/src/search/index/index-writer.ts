@@ -336,13 +336,17 @@ export class IndexWriter {
     return this.#borrowed;
   }
 
-  /** Adds the document of such a revisit, which was made of the original's payload. */
+  /** Adds or replaces the document of such a revisit, which was made of the original's payload. */
   addBorrowed({ blob, original }: ResolvedRevisit, entry: WritableEntry): void {
-    if (entry.document === undefined) return;
+    const { urlkey, digest, document } = entry;
+    if (document === undefined) return;
+    const text = { collection: blob.collection, urlkey, digest };
+    const held = this.#sightings.find(this.#sightings.pageOf(blob.collection, urlkey), digest);
     this.#inBatch(() => {
-      this.#addEntry(blob, { ...entry, bringsText: false });
-      this.#borrowed.noteBorrowed({ ...entry, collection: blob.collection }, original);
-      this.#renewal.noteBorrowed({ ...entry, collection: blob.collection });
+      if (held === undefined) this.#addEntry(blob, { ...entry, bringsText: false });
+      else if (!this.#renewal.supersede(held, { digest, document: this.#packed(document) })) return;
+      this.#borrowed.noteBorrowed(text, original);
+      this.#renewal.noteBorrowed(text);
     });
   }
 
@@ -563,7 +567,8 @@ export class IndexWriter {
       isOriginal && document !== undefined && this.texts.supersedes(key.collection, { ...entry, ...document });
     if (entry.bringsText) this.#borrowed.notePayload(key, held.doc);
     this.#documents.addCaptures(held, { captures: [capture], rev: this.#rev, status: entry.status });
-    const isSuperseded = isEarliest && this.#renewal.supersede(held, key.digest, document);
+    const isSuperseded =
+      isEarliest && this.#renewal.supersede(held, { digest: key.digest, document, status: entry.status ?? 200 });
     if (document !== undefined && !isSuperseded) this.#renewal.offer(held, key.digest, document);
     if (isOriginal) this.#preferOriginal(key, capture, isSuperseded);
   }

@@ -3,6 +3,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { timestampText } from "../../contract/timestamp.ts";
 import type { OwnText } from "../text/rendered-text.ts";
 import type { Original } from "./borrowed-texts.ts";
+import { statusInKey } from "./document-writer.ts";
 import { unpackDigest } from "./packed-digest.ts";
 import { PASSAGE_IDS, PASSAGES_OF_DOCUMENT, type PackedPassage, unpackPassages } from "./passages.ts";
 import type { RenderedTexts } from "./rendered-texts.ts";
@@ -16,7 +17,7 @@ const statements = (database: DatabaseSync) => ({
   row: database.prepare(
     "SELECT title, shown_title, coalesce(main_words, length - title_words) AS main FROM docs WHERE id = ?",
   ),
-  labels: database.prepare("SELECT url, mime FROM docs WHERE id = ?"),
+  labels: database.prepare("SELECT url, mime, digest FROM docs WHERE id = ?"),
   passages: database.prepare(PASSAGES_OF_DOCUMENT),
   holder: database.prepare(
     `SELECT timestamp, s.blob, hash, coalesce(s.digest, d.digest) AS digest
@@ -29,6 +30,8 @@ export interface KnownText extends OwnText {
   /** Where to read the body, if the database does not keep it. */
   readonly holder: (Original & { readonly digest: string }) | undefined;
 }
+
+type LabelledCapture = Pick<SourceCapture, "urlkey" | "digest" | "timestamp" | "url" | "mime" | "status">;
 
 interface KnownTextsOptions {
   readonly sightings: Sightings;
@@ -59,18 +62,18 @@ export class KnownTexts {
 
   /**
    * Whether a capture has to be read although its payload is indexed. A payload can be captured under several spellings
-   * of a URL, or with several types. Its document is made of the earliest capture, whichever was indexed first.
+   * of a URL, or with several types or statuses. Its document is made of the earliest capture, whichever was indexed first.
    */
-  supersedes(
-    collection: string,
-    { urlkey, digest, timestamp, url, mime }: Pick<SourceCapture, "urlkey" | "digest" | "timestamp" | "url" | "mime">,
-  ): boolean {
+  supersedes(collection: string, { urlkey, digest, timestamp, url, mime, status = 200 }: LabelledCapture): boolean {
     const { sightings } = this.#options;
     const held = sightings.find(sightings.pageOf(collection, urlkey), digest);
     const indexed = held && this.#sql.labels.get(held.doc);
-    if (held === undefined || (indexed?.["url"] === url && indexed["mime"] === mime)) return false;
+    if (held === undefined || indexed === undefined) return false;
+    const labels = [url, status, mime].join(" ");
+    const indexedLabels = [indexed["url"], statusInKey(indexed["digest"]), indexed["mime"]].join(" ");
+    if (labels === indexedLabels) return false;
     const first = sightings.firstHeldAt(held);
-    return Number(timestamp) < first || (Number(timestamp) === first && url < String(indexed?.["url"]));
+    return Number(timestamp) < first || (Number(timestamp) === first && labels < indexedLabels);
   }
 
   /** The text of the last capture of a page up to this time, or else of its first one. */

@@ -125,7 +125,7 @@ async function addRevisit(
   await using _long = read?.long;
   if (signal.aborted) return;
   // An earlier revisit of the group may have brought the same text.
-  if (resolved === undefined || writer.texts.holds(revisit.collection, revisit.urlkey, revisit.digest)) {
+  if (resolved === undefined || writer.revisits.resolve(revisit) === undefined) {
     return writer.postponeRevisit(revisit, undefined);
   }
   let retryMs = RETRY_MS;
@@ -147,7 +147,8 @@ async function entryOf(
   signal: AbortSignal,
 ): Promise<WritableEntry | undefined> {
   const { beginReadEntry } = await loadExtraction();
-  const begun = await beginReadEntry(read, original.blob, extractionOf(original.blob), signal);
+  const asIfNew = { ...extractionOf(original.blob), holds: () => false };
+  const begun = await beginReadEntry(read, original.blob, asIfNew, signal);
   return begun.later ?? begun.entry;
 }
 
