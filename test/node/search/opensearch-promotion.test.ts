@@ -6,12 +6,18 @@
  */
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
-import { copyFile, open, readFile, stat, utimes, writeFile } from "node:fs/promises";
+import { copyFile, open, readFile, rename, stat, utimes, writeFile } from "node:fs/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import { MEMBER_PATHS } from "../../../node/src/contract/member-api.ts";
 import type { OpenSearchConfig } from "../../../node/src/contract/opensearch.ts";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { backlogAfter } from "../../../node/src/search/index/backlog-state.ts";
+import type { ExportOptions } from "../../../node/src/search/index/indexer.ts";
+import { readIdentity, sealLedger } from "../../../node/src/search/index/sealed-ledger.ts";
+import { OpenSearchEngine, type OpenSearchParts } from "../../../node/src/search/opensearch/engine.ts";
+import { forgetPrimary, rememberPrimary } from "../../../node/src/search/opensearch/handover/former-primary.ts";
+import { takeOverIndex } from "../../../node/src/search/opensearch/handover/take-over.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
 import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
@@ -99,6 +105,31 @@ async function plainArchive(openSearch: OpenSearchConfig, prepare = async (_plac
       await writeFile(members.configFile, JSON.stringify({ ...config, primary }));
     },
     [Symbol.asyncDispose]: () => cleanUp.disposeAsync(),
+  };
+}
+
+const nothing = async (): Promise<void> => {};
+
+/** Stops a primary that serves, and returns what a handover in its folder needs. No other member responds. */
+async function stoppedForHandover(place: SyncNode, config: OpenSearchConfig) {
+  const mapping = async () => JSON.stringify(await server.call("GET", `/${config.index}.search/_mapping`));
+  await expect.poll(mapping, SOON).toContain('"confirmed"');
+  const [dataDir, owner] = [place.dataDir, place.node.nodeId];
+  await place.end();
+  const { openSearch, catalog } = dataFiles(dataDir);
+  const { epoch } = sealLedger({ file: openSearch, catalog });
+  const former = { url: "gone", isMember: false, request: () => expect.unreachable(), [Symbol.asyncDispose]: nothing };
+  const observers = { onOffer: () => {}, onWaiting: () => {}, onFault: () => {} };
+  return {
+    dataDir,
+    config,
+    owner,
+    epoch,
+    former,
+    captures: 3,
+    checkRoom: nothing,
+    whenWritable: nothing,
+    ...observers,
   };
 }
 
@@ -255,6 +286,79 @@ describe.skipIf(!(await hasOpenSearch(2)))("promotions with OpenSearch", () => {
       await ledger.write(Buffer.alloc(4_096), 0, 4_096, pageOfUrls);
     }
     await expectRebuild(zero, one, "it is damaged");
+  });
+
+  test("a running replica deletes a ledger that nobody released, once its index is replaced", LONG, async () => {
+    await using archive = await plainArchive(newIndex("Keep"));
+    const { zero, one, start } = archive;
+    const hasLedger = () => existsSync(dataFiles(zero.dataDir).openSearch);
+    await archive.swapRoles();
+    // As after a failover, the new primary does not ask for the ledger.
+    await forgetPrimary(one.dataDir);
+    const limitShards = (limit: number | null) =>
+      server.call("PUT", "/_cluster/settings", { transient: { "cluster.max_shards_per_node": limit } });
+    await limitShards(1);
+    try {
+      await start(one);
+      const atZero = await start(zero);
+      await expect.poll(() => resultOf(atZero, old), SOON).toMatchObject({ hits: { length: 3 } });
+      expect(hasLedger()).toBe(true);
+    } finally {
+      await limitShards(null);
+    }
+    await expect.poll(hasLedger, SOON).toBe(false);
+  });
+
+  test("an interrupted translation is repeated, also between catalogs of one epoch", LONG, async () => {
+    const openSearch = newIndex("Keep");
+    await using archive = await plainArchive(openSearch);
+    const parts = await stoppedForHandover(archive.zero, openSearch);
+    const { openSearch: own, ledgerHandover } = dataFiles(parts.dataDir);
+    const [sent, received] = [`${parts.dataDir}.sent`, `${ledgerHandover}/received.db`];
+    const before = readIdentity(own);
+    await rememberPrimary(parts.dataDir, parts.former.url);
+    await rename(own, sent);
+    await copyFile(sent, received);
+    const crash = new AbortController();
+    let hasAsked = false;
+    const whenWritable = async (): Promise<void> => {
+      hasAsked = true;
+    };
+    // The comparison with the index is the last step before the translation.
+    const onFault = (): void => void (hasAsked && crash.abort());
+    await expect(takeOverIndex({ ...parts, whenWritable, onFault }, crash.signal)).rejects.toThrow();
+    expect(existsSync(received)).toBe(false);
+
+    await copyFile(sent, received);
+    expect(await takeOverIndex(parts, new AbortController().signal)).toEqual({ servingGeneration: before.generation });
+    expect(readIdentity(own).writer).not.toBe(before.writer);
+  });
+
+  test("only the first thread after a handover takes the index as verified", LONG, async () => {
+    const config = newIndex("Delete");
+    await using archive = await plainArchive(config);
+    const parts = await stoppedForHandover(archive.zero, config);
+    const files = dataFiles(parts.dataDir);
+    const started: unknown[] = [];
+    let startThread = nothing;
+    const openExporter = (options: ExportOptions) => {
+      startThread = async () => void started.push(options.servingGeneration);
+      return { start: startThread, stop: nothing, withdrew: nothing, backlog: () => backlogAfter(0) };
+    };
+    const reads: Record<string, object> = { changes: { epoch: parts.epoch, lastSequence: 1 }, count: { captures: 3 } };
+    const openSearch = new OpenSearchEngine({
+      ...{ config, openExporter, owner: () => parts.owner, noteFault: nothing, noteCopying: nothing },
+      catalog: { read: async (name: string) => reads[name] ?? [] },
+      embedded: { file: files.fullText },
+      remote: { close: nothing },
+      logger: { info: nothing, warn: nothing, error: nothing },
+      handover: { ...parts, connect: () => parts.former },
+    } as unknown as OpenSearchParts);
+    await using _running = { [Symbol.asyncDispose]: () => openSearch.engine.stop() };
+    await openSearch.engine.start(new AbortController().signal);
+    await expect.poll(() => openSearch.isAwaitingLedger, SOON).toBe(false);
+    await startThread();
+    expect(started).toEqual([readIdentity(files.openSearch).generation, undefined]);
   });
 
   test("the last release neither hands its ledger over nor takes one", { ...LONG, tags: "full" }, async () => {

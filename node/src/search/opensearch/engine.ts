@@ -207,6 +207,8 @@ export class OpenSearchEngine {
     else logger.warn({ reason: result.refusal }, "cannot continue the index in OpenSearch; filling a new one");
     signal.throwIfAborted();
     await this.#exporter?.start(signal);
+    // Later threads verify the index themselves, because it may have changed by then.
+    this.#handover = { ...result, servingGeneration: undefined };
     this.#awaited = undefined;
   }
 

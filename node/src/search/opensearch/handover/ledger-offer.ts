@@ -1,16 +1,18 @@
 /** The former primary's side of a handover: as a replica, it keeps its ledger ready until the new primary has taken it. */
 import { createReadStream, existsSync } from "node:fs";
 import type { Readable } from "node:stream";
-import type { OfferedLedger } from "../../../contract/member-api.ts";
+import type { LedgerIdentity, OfferedLedger } from "../../../contract/member-api.ts";
 import type { OpenSearchConfig } from "../../../contract/opensearch.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
+import { background } from "../../../platform/scheduling/background.ts";
 import { removeDatabase } from "../../index/schema.ts";
 import { LedgerThread } from "./ledger-thread.ts";
 
 /** A new primary asks again within this time, unless it does not want the ledger. */
 const INTEREST_MS = 10_000;
+const CHECK_EVERY_MS = 10_000;
 const CHUNK_BYTES = 1024 ** 2;
 
 interface OfferParts {
@@ -46,8 +48,7 @@ export class LedgerOffer implements Component {
       this.#parts.logger.warn({ err }, "cannot offer the ledger of OpenSearch to the new primary");
       return undefined;
     });
-    // If OpenSearch does not respond, the ledger stays until the next start.
-    this.#checking = this.#discardIfSpent().catch(() => undefined);
+    this.#checking = this.#discardOnceSpent();
   }
 
   async stop(): Promise<void> {
@@ -79,24 +80,45 @@ export class LedgerOffer implements Component {
 
   /** The ledger has titles and texts of pages, which later withdrawals would not remove from it. */
   async discard(id: string): Promise<void> {
-    if ((await this.#sealed)?.id !== id) return;
+    if ((await this.#sealed)?.id === id) this.#delete();
+  }
+
+  #delete(): void {
     this.#sealed = Promise.resolve(undefined);
     this.#wantedUntilMs = Number.NEGATIVE_INFINITY;
     removeDatabase(this.#file);
   }
 
-  /** This member may have been away when the new primary took over or replaced the index. */
-  async #discardIfSpent(): Promise<void> {
-    const offered = await this.#sealed;
-    if (offered === undefined || this.#stop.signal.aborted) return;
+  /** The new primary releases the ledger only once, and not at all after a failover. */
+  async #discardOnceSpent(): Promise<void> {
+    const { signal } = this.#stop;
+    let ledger: LedgerIdentity | undefined = await this.#sealed;
+    while (!signal.aborted && existsSync(this.#file)) {
+      try {
+        ledger ??= await this.#identity();
+        if (ledger === undefined || !(await this.#mayWrite(ledger))) return this.#delete();
+      } catch {
+        // The node's status already reports that OpenSearch or the volume fails.
+      }
+      await background.pause(CHECK_EVERY_MS, { signal }).catch(() => undefined);
+    }
+  }
+
+  /** For a ledger that could not be sealed. `undefined` if it is unreadable. */
+  async #identity(): Promise<LedgerIdentity | undefined> {
+    await using thread = new LedgerThread();
+    return await thread.run("identity", this.#file).catch(() => undefined);
+  }
+
+  async #mayWrite(ledger: LedgerIdentity): Promise<boolean> {
     const { config, owner } = this.#parts;
     const [{ OpenSearchClient }, { RemoteIndex }] = await Promise.all([
       import("../client.ts"),
       import("../remote-index.ts"),
     ]);
     await using client = new OpenSearchClient(config);
-    const index = new RemoteIndex(client, { ...offered, config, owner: owner() }, this.#stop.signal);
-    if ((await index.isWritable()) !== true) await this.discard(offered.id);
+    const index = new RemoteIndex(client, { ...ledger, config, owner: owner() }, this.#stop.signal);
+    return (await index.isWritable()) === true;
   }
 
   async #seal(): Promise<OfferedLedger> {

@@ -82,6 +82,9 @@ class TakeOver implements AsyncDisposable {
     const { dataDir, config, captures } = this.#parts;
     const { openSearch: own, ledgerHandover: folder, catalog } = dataFiles(dataDir);
     const [received, adopted] = [join(folder, "received.db"), join(folder, "adopted.db")];
+    // A ledger whose translation was interrupted can look intact, so only its name tells.
+    const translating = join(folder, "translating.db");
+    removeDatabase(translating);
     // After a crash, or if no other member has taken the index since this one was the primary.
     const kept = (await this.#continued(own)) ?? (await this.#continued(adopted));
     if (kept !== undefined) return kept;
@@ -110,8 +113,9 @@ class TakeOver implements AsyncDisposable {
     });
 
     const writer = randomBytes(6).toString("hex");
-    await rename(received, adopted);
-    await this.#thread.run("adopt", { file: adopted, catalog, source: this.#source, writer }, this.#signal);
+    await rename(received, translating);
+    await this.#thread.run("adopt", { file: translating, catalog, source: this.#source, writer }, this.#signal);
+    await rename(translating, adopted);
     await syncFolder(folder);
     await this.#patiently(async () => {
       // The response to an earlier attempt may have been lost.
@@ -122,7 +126,7 @@ class TakeOver implements AsyncDisposable {
     return result;
   }
 
-  /** A former primary that misses this deletes its ledger at its next start. */
+  /** A former primary that misses this deletes its ledger once the index is taken over or replaced. */
   async release(): Promise<void> {
     if (this.#offered === undefined) return;
     const limit = anySignal([this.#signal, AbortSignal.timeout(RELEASE_MS)]);
