@@ -19,6 +19,10 @@ const CODES: ReadonlySet<string> = new Set([
 /** A violation of a schema begins with its place. Other `bad-query` problems are about what a user searched for. */
 const SCHEMA_VIOLATION = /^(?:body|querystring|params|headers)\b/;
 
+/** A proxy that forwards plain HTTP causes this refusal, and not the sender. */
+export const HANDSHAKE_NEEDS_TLS = "handshakes need TLS";
+
 export function isMalformed({ code, detail }: { readonly code: string; readonly detail: string }): boolean {
+  if (detail === HANDSHAKE_NEEDS_TLS) return false;
   return CODES.has(code) || (code === "bad-query" && SCHEMA_VIOLATION.test(detail));
 }

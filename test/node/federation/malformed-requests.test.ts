@@ -1,6 +1,9 @@
 /** A node logs that a peer refused its request as malformed, and that fails a test unless the test expects it. */
+import { once } from "node:events";
+import { createServer } from "node:https";
+import type { AddressInfo } from "node:net";
 import { afterEach, expect, test } from "vitest";
-import { MALFORMED_LOG } from "../../../node/src/protocol/malformed-requests.ts";
+import { HANDSHAKE_NEEDS_TLS, MALFORMED_LOG } from "../../../node/src/protocol/malformed-requests.ts";
 import { scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
 import { startSyncNode, stopNodes } from "../../testkit/federation/sync-nodes.ts";
 import { checkNoMalformedRequests, takeMalformedRequests, watchLog } from "../../testkit/nodes/malformed-requests.ts";
@@ -21,6 +24,25 @@ test("a refused request is logged with the peer's reason, and the peer is not bl
   await here.ask("policy-add", { name: "copies", intervalSeconds: 3_600 });
   await expect.poll(here.node.log).toContain("the peer refused this node's request as malformed (400)");
   expect(takeMalformedRequests(/GET \/collections/)).toEqual([expect.stringContaining("limit must be <= 10")]);
+});
+
+test("a refused handshake is logged too, unless a proxy has caused the refusal", async () => {
+  await using peer = await scriptedPeer();
+  let detail = HANDSHAKE_NEEDS_TLS;
+  await using server = createServer(peer.keys.tls, (_request, response) => {
+    const problem = JSON.stringify({ code: "bad-request", detail });
+    response
+      .writeHead(400, { "content-type": "application/problem+json", "content-length": problem.length })
+      .end(problem);
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const here = await startSyncNode();
+  const add = () => here.ask("peer-add", { endpoint: `https://127.0.0.1:${(server.address() as AddressInfo).port}` });
+  await expect(add()).rejects.toThrow();
+  detail = "body/nonce must be string";
+  await expect(add()).rejects.toThrow();
+  await expect.poll(here.node.log).toContain(MALFORMED_LOG.sent);
+  expect(takeMalformedRequests(/POST \/handshake/)).toEqual([expect.stringContaining(detail)]);
 });
 
 test("a refusal that the test has not taken fails it", () => {

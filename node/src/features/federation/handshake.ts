@@ -9,6 +9,7 @@ import Type from "typebox";
 import { FEDERATION_PATH } from "../../contract/federation-url.ts";
 import { CHANNEL, DocumentHandshakeSchema, HANDSHAKE_PATH } from "../../protocol/handshake.ts";
 import { ASFP_LIMITS } from "../../protocol/limits.ts";
+import { HANDSHAKE_NEEDS_TLS } from "../../protocol/malformed-requests.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { ProblemReplies } from "../../web/responses/schemas.ts";
 
@@ -65,6 +66,6 @@ export function handshakeCallOf(request: FastifyRequest): Parameters<HandshakeRe
 
 function channelOf(request: FastifyRequest): Uint8Array {
   const socket = request.raw.socket as Partial<TLSSocket>;
-  if (socket.exportKeyingMaterial === undefined) throw new HttpProblem("bad-request", "handshakes need TLS");
+  if (socket.exportKeyingMaterial === undefined) throw new HttpProblem("bad-request", HANDSHAKE_NEEDS_TLS);
   return socket.exportKeyingMaterial(CHANNEL.bytes, CHANNEL.label, Buffer.alloc(0));
 }

@@ -3,7 +3,7 @@ import { type KeyObject, randomBytes } from "node:crypto";
 import type { TSchema } from "typebox";
 import Value from "typebox/value";
 import { requestedWaitMs } from "../../contract/retry-after.ts";
-import type { Channel } from "../../platform/outgoing/channel.ts";
+import type { Channel, OutgoingResponse } from "../../platform/outgoing/channel.ts";
 import { PeerError, peerText } from "../../platform/outgoing/errors.ts";
 import { parseJsonBody, readUpTo } from "../../platform/outgoing/read-body.ts";
 import type { DialTarget, TlsDetails } from "../../platform/outgoing/tls-dialler.ts";
@@ -33,6 +33,7 @@ import {
 } from "../../protocol/limits.ts";
 import { checkPeerRecord, type SignedPeerRecord } from "../../protocol/peer-record.ts";
 import type { OwnRecord } from "./own-record.ts";
+import type { RefusedRequests } from "./refused-requests.ts";
 
 /** Characters available in a body for the peer record and a certificate, after ids, lists, challenge and proof. */
 const ROOM_CHARS = ASFP_LIMITS.handshakeBodyBytes - 1_800;
@@ -46,6 +47,7 @@ export interface HandshakeClientParts {
   /** Called when a different node than the expected one is found at an endpoint. */
   readonly onOtherNode: (found: SignedPeerRecord, at: DialTarget) => void;
   readonly nowMs: () => number;
+  readonly refused?: Pick<RefusedRequests, "inspect">;
 }
 
 /** The result of a handshake: the verified peer, and whether it admits this node. */
@@ -82,7 +84,7 @@ export async function handshake(
   channel.accept(checkKey);
   try {
     const { second, features: _features, ...server } = await proveServer(parts, { channel, target }, expected, signal);
-    return { ...server, admission: await admissionOf(channel, second, signal) };
+    return { ...server, admission: await admissionOf(parts, channel, second, signal) };
   } catch (error) {
     await channel.destroy();
     throw error;
@@ -121,10 +123,7 @@ export async function proveServer(
     record,
     ...(certificate === undefined ? {} : { certificate }),
   };
-  const response = checkedResponse<FirstResponse>(
-    FirstResponseSchema,
-    await post(channel, HANDSHAKE_PATH, first, signal),
-  );
+  const response = checkedResponse<FirstResponse>(FirstResponseSchema, await postRound(parts, channel, first, signal));
   const answeredMs = parts.nowMs();
   if (response.node_id === first.node_id) throw new PeerError("OWN_NODE", { endpoint });
   const connection = channel.onlyConnection;
@@ -191,17 +190,35 @@ function provenContext(
 }
 
 async function admissionOf(
+  parts: HandshakeClientParts,
   channel: Channel,
   second: object,
   signal: AbortSignal,
 ): Promise<HandshakeResult["admission"]> {
   try {
-    const accepted = checkedResponse<Accepted>(AcceptedSchema, await post(channel, HANDSHAKE_PATH, second, signal));
+    const accepted = checkedResponse<Accepted>(AcceptedSchema, await postRound(parts, channel, second, signal));
     return { session: accepted.session };
   } catch (error) {
     if (error instanceof PeerError && error.code === "NOT_ADMITTED") return { refusal: error };
     throw error;
   }
+}
+
+const MAX_RESPONSE_BYTES = 2 * ASFP_LIMITS.handshakeBodyBytes;
+
+const jsonRequest = (path: string, body: object) =>
+  ({ method: "POST", path, headers: { "content-type": "application/json" }, body: JSON.stringify(body) }) as const;
+
+async function postRound(
+  { refused }: HandshakeClientParts,
+  channel: Channel,
+  round: object,
+  signal: AbortSignal,
+): Promise<unknown> {
+  const request = jsonRequest(HANDSHAKE_PATH, round);
+  const response = await channel.request(request, signal);
+  const inspected = await refused?.inspect(channel.endpoint, request, response, signal);
+  return acceptedBody(channel, inspected ?? response, signal, MAX_RESPONSE_BYTES);
 }
 
 /** @returns the body of a response with status 200 */
@@ -210,11 +227,17 @@ export async function post(
   path: string,
   body: object,
   signal: AbortSignal,
-  maxBytes = 2 * ASFP_LIMITS.handshakeBodyBytes,
+  maxBytes = MAX_RESPONSE_BYTES,
 ): Promise<unknown> {
-  const headers = { "content-type": "application/json" };
-  const request = { method: "POST", path, headers, body: JSON.stringify(body) } as const;
-  const response = await channel.request(request, signal);
+  return acceptedBody(channel, await channel.request(jsonRequest(path, body), signal), signal, maxBytes);
+}
+
+async function acceptedBody(
+  channel: Channel,
+  response: OutgoingResponse,
+  signal: AbortSignal,
+  maxBytes: number,
+): Promise<unknown> {
   let parsed: unknown;
   try {
     parsed = parseJsonBody(await readUpTo(response.body, maxBytes));

@@ -21,7 +21,6 @@ import type { DialBack, DialBacks } from "./dial-backs.ts";
 import { type HandshakeClientParts, type HandshakeResult, handshake } from "./handshake-client.ts";
 import { OutgoingSession } from "./outgoing-session.ts";
 import type { PeerTable } from "./peer-table.ts";
-import type { RefusedRequests } from "./refused-requests.ts";
 import { handshakeResultOf, reportedError, significantFailures } from "./route-failures.ts";
 import { firstWorkingRoute, type RaceResult, type RouteProgress } from "./route-race.ts";
 import { betterThan, type Route, rememberedFirst, routesTo, targetOf } from "./routes.ts";
@@ -68,7 +67,6 @@ export interface PeerLinkParts extends HandshakeClientParts, CertificateCallsPar
   /** The routes in the reverse direction and through relays, as they are now. */
   readonly indirect?: ((nodeId: string) => readonly Route[]) | undefined;
   readonly handshakeEnded: (result: string) => void;
-  readonly refused?: Pick<RefusedRequests, "inspect">;
   /** See `Moves`. */
   readonly successorOf: (nodeId: string) => string | undefined;
   /** Called when a peer responds whose calls were paused after failures. */

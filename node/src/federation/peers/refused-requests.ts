@@ -25,7 +25,7 @@ export class RefusedRequests {
   /** @returns the response, with a body that can still be read @throws {PeerError} @throws the signal's reason */
   async inspect(
     peer: string,
-    { method, path, isFromRoot }: PeerCall,
+    { method, path, isFromRoot }: Pick<PeerCall, "method" | "path" | "isFromRoot">,
     response: OutgoingResponse,
     signal: AbortSignal,
   ): Promise<OutgoingResponse> {
