@@ -40,6 +40,7 @@ export function dividedCollections(parts: DividedParts): DividedOf {
       audience: collection.access === "Public" ? "public" : "member",
       period: periodOf(currentScope(parts, collection), limit),
       hasSites: limit.sites !== undefined,
+      isLimited: (limit.sites ?? limit.from ?? limit.to) !== undefined,
       shown: (captures, signal) => shownIn(parts, { name, kind, limit }, captures, signal),
     };
   };

@@ -3,6 +3,7 @@
  *
  * @module-tag system
  */
+import { rm } from "node:fs/promises";
 import { DatabaseSync } from "node:sqlite";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
@@ -12,6 +13,7 @@ import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
 import { formGroup, GROUP } from "../../testkit/federation/group-archives.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { simulatedBucket } from "../../testkit/simulation/bucket.ts";
 import { world } from "../../testkit/simulation/world.ts";
 
 const SLOW = { timeout: 600_000 };
@@ -126,10 +128,13 @@ test("a mirror without full text replays, leaves searches to others, and says wh
   await untilResult(holder, file, "&scope=local", { total: 0, unindexed: [{ local: "news" }] });
 });
 
-test("neither a holder of a part nor an owner that does not know the name hides the notice", SLOW, async () => {
+test.each([
+  ["a site", { sites: ["early.example.org"] }],
+  ["a period", { to: "2010" }],
+])("neither a holder of %s nor an owner that does not know the name hides the notice", SLOW, async (_part, limit) => {
   await using stack = new AsyncDisposableStack();
   const { origin, keeper, partial } = await MirrorArchive.startAll(stack, "origin", "keeper", "partial");
-  const [file, later] = [sample("early"), sample("later")];
+  const [file, later] = [sampleFile({ name: "early", pages: 2, date: "2005-01-01T00:00:00Z" }), sample("later")];
   await origin.upload("default", file);
   await keeper.addMirror("kept", origin, { collection: "default", fullText: false });
   await keeper.untilShown("kept", file.urls[0]);
@@ -141,7 +146,7 @@ test("neither a holder of a part nor an owner that does not know the name hides 
     collections: ["kept"],
   });
 
-  await partial.addMirror("part", origin, { collection: "default", sites: [new URL(file.urls[0] ?? "").hostname] });
+  await partial.addMirror("part", origin, { collection: "default", ...limit });
   await untilResult(partial, file, "&scope=local", { total: 2 });
   await origin.upload("default", later);
   await keeper.untilShown("kept", later.urls[0]);
@@ -151,6 +156,30 @@ test("neither a holder of a part nor an owner that does not know the name hides 
   await search(keeper, file);
   await world.pass("1m");
   for (const at of [keeper, partial]) await untilResult(at, file, "", { total: 2, ...missing });
+});
+
+test("a restored mirror stays without full text, until that is switched on", SLOW, async () => {
+  await using stack = new AsyncDisposableStack();
+  const destination = stack.use(await simulatedBucket()).secrets.all;
+  const { origin, keeper } = await MirrorArchive.startAll(stack, "origin", "keeper");
+  const [copied, own] = [sample("copied"), sample("own")];
+  await origin.upload("default", copied);
+  await keeper.addMirror("kept", origin, { collection: "default", fullText: false });
+  await keeper.untilShown("kept", copied.urls[0]);
+  await keeper.upload("default", own);
+  await keeper.restart(() => keeper.configure({ backup: { destination, schedule: "0 0 1 7 *", copies: 1 } }));
+  await keeper.place.command("backup");
+  await keeper.restart(async () => {
+    await rm(keeper.place.dataDir, { recursive: true });
+    await keeper.configure({ backup: undefined, restoreFrom: destination });
+  });
+  await untilResult(keeper, own, "&scope=local", { total: 2 });
+  await world.pass("30s");
+  expect([await keeper.stores(copied), documentsAt(keeper)]).toEqual([true, 2]);
+  expect(await keeper.mirror("kept")).toMatchObject({ fullText: "Off" });
+  await untilResult(keeper, copied, "&scope=local", { total: 0, unindexed: [{ local: "kept" }] });
+  await keeper.place.command("mirror", "set", "kept", "--full-text", "on");
+  await untilResult(keeper, copied, "&scope=local", { total: 2 });
 });
 
 test("a group's setting applies to its copies, until one is divided", SLOW, async () => {

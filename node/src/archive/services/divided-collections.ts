@@ -32,6 +32,8 @@ export interface DividedCollection {
   readonly period: { readonly from: string | undefined; readonly to: string | undefined };
   /** Whether only captures of some sites are shown. */
   readonly hasSites: boolean;
+  /** Whether the mirror copies only some sites or a period. An embargo, which `period` includes, is no such limit. */
+  readonly isLimited: boolean;
   /** Those that this collection's rules, withdrawals and limits allow now. */
   readonly shown: <C extends HolderCapture>(captures: readonly C[], signal: AbortSignal) => Promise<readonly C[]>;
 }

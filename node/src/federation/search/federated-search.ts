@@ -131,17 +131,16 @@ async function search(
   const peers = claimsOf(deps, request, response, leaves);
   if (originsOf === undefined || (withoutFullText.length === 0 && peers.every((one) => one.unindexed.length === 0)))
     return response;
-  const local = originsOf(withoutFullText).filter(({ owner }) => owner !== self);
   const held = originsOf(allCollections?.() ?? []);
   // Only a mirror of a part, which the reader has searched, depends on the indexes of other holders.
   const isDecidedHere = ({ owner, collection }: OriginMessage, peer: string): boolean => {
-    if (owner === self) return true;
     const copy = held.find((one) => one.owner === owner && one.collection === collection);
     if (copy === undefined) return false;
     const mirror = request.collections.includes(copy.name) ? dividedOf?.(copy.name) : undefined;
-    return mirror === undefined || peer === owner || (mirror.holders.length === 0 && !mirror.hasSites);
+    return mirror === undefined || peer === owner || (mirror.holders.length === 0 && !mirror.isLimited);
   };
-  return withMissingCollections(response, missingCollections({ local, peers, isDecidedHere }));
+  const withoutText = originsOf(withoutFullText);
+  return withMissingCollections(response, missingCollections({ self, withoutText, peers, isDecidedHere }));
 }
 
 /** With any other status, the summary of the response already says that the archive is missing. */

@@ -146,8 +146,8 @@ export function createReplicaSearch(
     search: async (request, signal) => {
       const notice = request.scope === "local" ? undefined : NOTICES.primaryUnavailable;
       const found = await searchLocalOnly(deps, request, { signal, notice });
-      const local = deps.originsOf(request.withoutFullText ?? []).filter(({ owner }) => owner !== deps.self);
-      const missing = missingCollections({ local, peers: [], isDecidedHere: () => true });
+      const withoutText = deps.originsOf(request.withoutFullText ?? []);
+      const missing = missingCollections({ self: deps.self, withoutText, peers: [], isDecidedHere: () => true });
       const response = withMissingCollections(found, missing);
       return request.collapse === "similar" ? { ...response, hits: collapseSimilar(response.hits) } : response;
     },

@@ -15,18 +15,23 @@ const stranger = { ...holder, isTrusted: false };
 const ownerOff = peer("owner", { unindexed: [AT_OWNER] });
 
 test.each<[string, Partial<SearchedCopies>, boolean]>([
-  ["the owner answered", { local: [NEWS], peers: [holder, peer("owner")] }, false],
-  ["nobody was asked", { local: [NEWS] }, true],
+  ["the owner answered", { withoutText: [NEWS], peers: [holder, peer("owner")] }, false],
+  ["this archive is the owner", { self: "owner", withoutText: [AT_OWNER], peers: [holder] }, false],
+  ["nobody was asked", { withoutText: [NEWS] }, true],
   ["the owner is away", { peers: [holder, peer("owner", { hasAnswered: false })] }, true],
   ["the owner has no index either", { peers: [holder, ownerOff] }, true],
   ["a holder of all files answered", { peers: [holder, peer("other", { copies: [NEWS] })] }, false],
   ["a holder of a part answered", { peers: [holder, peer("other")] }, true],
-  ["a holder was asked for another name", { local: [NEWS], peers: [peer("other", { copies: [NEWS], ...MAPS })] }, true],
+  [
+    "a holder was asked for another name",
+    { withoutText: [NEWS], peers: [peer("other", { copies: [NEWS], ...MAPS })] },
+    true,
+  ],
   ["a stranger claims a copy", { peers: [holder, peer("other", { copies: [NEWS], isTrusted: false })] }, true],
   ["the holder's summary is out of date", { peers: [{ ...holder, copies: [NEWS] }] }, true],
-  ["this archive and a peer have no index", { local: [NEWS], peers: [holder] }, true],
+  ["this archive and a peer have no index", { withoutText: [NEWS], peers: [holder] }, true],
   ["the owner does not know the name", { peers: [{ ...holder, ...THEIRS }, peer("owner", THEIRS)] }, true],
-  ["the owner was asked for its name", { local: [NEWS], peers: [peer("owner", { filter: ["news"] })] }, false],
+  ["the owner was asked for its name", { withoutText: [NEWS], peers: [peer("owner", { filter: ["news"] })] }, false],
   ["this archive hides or has the collection", { peers: [holder], isDecidedHere: () => true }, false],
   ["only a stranger says so", { peers: [stranger] }, false],
   ["a stranger says so about a named collection", { peers: [{ ...stranger, ...THEIRS }] }, true],
@@ -34,7 +39,13 @@ test.each<[string, Partial<SearchedCopies>, boolean]>([
   ["only its owner has no index", { peers: [ownerOff] }, false],
   ["it is named, and its owner has no index", { peers: [{ ...ownerOff, filter: ["news"] }] }, true],
 ])("whether a collection is missing if %s", (_case, searched, isMissing) => {
-  const missing = missingCollections({ local: [], peers: [], isDecidedHere: () => false, ...searched });
+  const missing = missingCollections({
+    self: "self",
+    withoutText: [],
+    peers: [],
+    isDecidedHere: () => false,
+    ...searched,
+  });
   expect(missing).toMatchObject(isMissing ? [{ title: "News", owner: "owner" }] : []);
 });
 

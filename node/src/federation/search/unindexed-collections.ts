@@ -23,8 +23,10 @@ export interface PeerClaims {
 }
 
 export interface SearchedCopies {
-  /** The searched mirrors of this archive that have no full text. */
-  readonly local: readonly OriginMessage[];
+  /** This node's id. The archive's own collections are reported elsewhere. */
+  readonly self: string;
+  /** The searched collections of this archive that have no full text. */
+  readonly withoutText: readonly OriginMessage[];
   readonly peers: readonly PeerClaims[];
   /** Whether this archive's own rules and index decide about a collection, whatever this peer says about it. */
   readonly isDecidedHere: (origin: OriginMessage, peer: string) => boolean;
@@ -47,13 +49,14 @@ export function unindexedAt(
   return [...(leaf.unindexed ?? []), ...summarized.filter((one) => !passes(leaf.collections, one))];
 }
 
-export function missingCollections({ local, peers, isDecidedHere }: SearchedCopies): FoundCollection[] {
+export function missingCollections({ self, withoutText, peers, isDecidedHere }: SearchedCopies): FoundCollection[] {
+  const local = withoutText.filter(({ owner }) => owner !== self);
   const isAnswered = answeredBy(peers);
   // A stranger must not put a notice on every search. An owner without full text is mentioned only when asked for.
   const claimed = peers.flatMap(({ nodeId, isTrusted, filter, unindexed }) =>
     unindexed
       .filter((one) => (filter === undefined ? isTrusted && one.owner !== nodeId : passes(filter, one)))
-      .filter((one) => !isDecidedHere(one, nodeId)),
+      .filter((one) => one.owner !== self && !isDecidedHere(one, nodeId)),
   );
   const localKeys = new Set(local.map(originKey));
   const ofPeers = [...new Map(claimed.map((one) => [originKey(one), one])).values()]
