@@ -35,7 +35,7 @@ test("the overview shows running, failed and planned crawls to those who may see
   await expect.poll(() => named("running"), { timeout: 60_000 }).toEqual(["Choirs", "Clubs"]);
   expect(await named("planned")).toEqual(["Leap day"]);
   await expect
-    .poll(overview, { timeout: 60_000 })
+    .poll(() => overview(), { timeout: 60_000 })
     .toMatch(/1 item needs attention.*Gone.*id="running".*"group-more"><summary>All pages/s);
 
   const userWith = async (role: "contributor" | "reader") => {
