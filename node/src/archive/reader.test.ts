@@ -19,6 +19,7 @@ test.each<[string, (name: string) => unknown]>([
   ["local", (name) => reader.local(name)],
   ["export", (name) => reader.export(name, "texts", signal)],
   ["sites", (name) => reader.sites(name, { limit: 1 }, signal)],
+  ["describedSites", (name) => reader.describedSites(name, signal)],
   ["site", (name) => reader.site(name, "example.org", signal)],
   ["shownOf", (name) => reader.shownOf(name, [], signal)],
 ])("%s refuses a collection that the caller may not read", (_method, read) => {

@@ -142,6 +142,10 @@ export class Reader {
     return this.#sources.services.siteList.list(this.#readable(collection), query, signal);
   }
 
+  describedSites(collection: string, signal: AbortSignal) {
+    return this.#sources.services.siteList.described(this.#readable(collection), signal);
+  }
+
   site(collection: string, address: string, signal: AbortSignal) {
     return this.#sources.services.siteList.find(this.#readable(collection), address, signal);
   }

@@ -378,6 +378,8 @@ export type Operations = {
   "site-accept": { input: { collection: string; sites: ReadonlyArray<string> }; result: { sites: ReadonlyArray<string> } };
   /** Crawl sites now. */
   "site-crawl": { input: { collection: string; sites: ReadonlyArray<string> }; result: { sites: ReadonlyArray<string> } };
+  /** Start an export of the descriptions of the listed sites as Dublin Core XML. */
+  "site-dublin-core": { input: { collection: string }; result: string };
   /** Follow sites that have moved. */
   "site-follow": { input: { collection: string; sites: ReadonlyArray<string> }; result: { sites: ReadonlyArray<string> } };
   /** The sites of a collection. */
@@ -390,6 +392,10 @@ export type Operations = {
   "site-record-remove": { input: { collection: string; addresses: ReadonlyArray<string> }; result: { removed: number } };
   /** Remove the note about a site. */
   "site-remove": { input: { collection: string; host: string }; result: boolean };
+  /** A report for a period: sites added and gone, captures, new bytes by site, and copies. */
+  "site-report": { input: { collection: string; from?: string; to?: string }; result: { collection: string; from: string; to: string; created: string; added: number; gone: number; total: { captures: number; bytes: number }; sites: ReadonlyArray<{ address: string; title: string; captures: number; bytes: number; state: "new" | "fine" | "incomplete" | "unreachable" | "blocked" | "moved" | "replaced"; addedOn?: string; goneSince?: string }>; other: { captures: number; bytes: number }; isUpdating: boolean; copies?: { summary: { collection: string; safety?: { state: "damaged" | "orphaned" | "at-risk" | "unknown" | "copying" | "single-copy" | "safe"; cause?: "takedown-unconfirmed" | "unreachable" | "holder-lost" | "audits-failed" | "no-approval" | "no-space" | "too-few-holders" | "no-verified-copy" | "stalled" | "adoption-pending" | "deleted" | "backup"; actor?: { nodeId: string; name: string } }; state: "Unknown" | "NoMinimum" | "Enough" | "Unverified" | "TooFew" | "Unattainable"; isMirror: boolean; isUnconfirmed?: boolean; minCopies?: number; targetCopies?: number; holders?: number; files?: number; bytes?: number; fewestCopies?: number; filesAtRisk?: number; bytesAtRisk?: number; filesNotAtOwner?: number; filesDamaged?: number; filesUnavailable?: number; absentHolders?: ReadonlyArray<{ nodeId: string; state: "unreachable" | "unproven" }> }; holders: ReadonlyArray<{ name: string; isSelf: boolean; files: number; bytes: number }> } } };
+  /** Start the report about the sites of a collection as CSV. */
+  "site-report-csv": { input: { collection: string; from?: string; to?: string }; result: string };
   /** Remove the note about the site of a host or a URL. */
   "site-reset": { input: { collection: string; host: string }; result: boolean };
   /** Describe or feature a site. */

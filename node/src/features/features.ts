@@ -51,6 +51,8 @@ import { resultsFilesRoutes } from "./search/download-routes.ts";
 import { resultsRoutes } from "./search/routes.ts";
 import { siteListRoutes } from "./site-list/api.ts";
 import { siteListPageRoutes } from "./site-list/routes.ts";
+import { siteReportRoutes } from "./site-report/api.ts";
+import { siteReportPageRoutes } from "./site-report/routes.ts";
 import { statePageRoutes } from "./status/routes.ts";
 import { tagPageRoutes } from "./tags/routes.ts";
 import { tokenPageRoutes } from "./tokens/routes.ts";
@@ -108,6 +110,7 @@ const pageRoutes = async (): Promise<readonly Routes[]> => [
   languageRoutes,
   homeRoutes,
   collectionPageRoutes,
+  siteReportPageRoutes,
   siteListPageRoutes,
   tagPageRoutes,
   resultsRoutes,
@@ -126,6 +129,7 @@ const apiRoutes = async (): Promise<readonly Routes[]> => [
   partialUploadRoutes,
   copyRoutes,
   urlListRoutes,
+  siteReportRoutes,
   siteListRoutes,
   searchRoutes,
   cdxRoutes,

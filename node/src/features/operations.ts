@@ -39,6 +39,7 @@ import { SEARCH_OPERATIONS } from "./search/operations.ts";
 import { SITE_CARE_OPERATIONS } from "./site-care/operations.ts";
 import { SITE_OPERATIONS } from "./site-list/operations.ts";
 import { SITE_RECORD_OPERATIONS } from "./site-records/operations.ts";
+import { SITE_REPORT_OPERATIONS } from "./site-report/operations.ts";
 import { SOURCE_OPERATIONS } from "./sources/operations.ts";
 import { STATUS_OPERATIONS } from "./status/operations.ts";
 import { TAG_OPERATIONS } from "./tags/operations.ts";
@@ -86,6 +87,7 @@ export const OPERATIONS = {
   ...RESTORE_OPERATIONS,
   ...SEARCH_OPERATIONS,
   ...SITE_CARE_OPERATIONS,
+  ...SITE_REPORT_OPERATIONS,
   ...SITE_OPERATIONS,
   ...SITE_RECORD_OPERATIONS,
   ...SOURCE_OPERATIONS,

@@ -33,6 +33,8 @@ const COMMANDS: Readonly<Record<string, string>> = {
   "search?q=wordkept&scope=local": "search wordkept --local",
   "collections/*/sites": "site list --collection *",
   "collections/*/copies/files": "copies * --at-risk",
+  "collections/*/sites.xml": "site dublin-core --collection *",
+  "collections/*/site-report.csv": "site report --collection *",
   "collections/*/copies/report?format=csv": "copies report * --format csv",
   "campaigns/*/sites": "campaign sites *",
   "campaigns/*/sites.csv": "campaign sites *",

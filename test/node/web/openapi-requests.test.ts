@@ -94,6 +94,9 @@ async function settings(node: ArchiveNodeProcess): Promise<string> {
     "GET /api/v1/campaign-offers",
     "GET /api/v1/campaign-offers/{owner}/{campaign}/seeds",
     "POST /api/v1/campaign-offers/{owner}/{campaign}/acceptance",
+    // The dates of a period.
+    "GET /api/v1/collections/{collection}/site-report",
+    "GET /api/v1/collections/{collection}/site-report.csv",
   ];
   const lenient = refusing.map(
     (name) => `[[operations]]\ninclude-name = "${name}"\nchecks.positive_data_acceptance.enabled = false\n`,
@@ -113,6 +116,8 @@ async function settings(node: ArchiveNodeProcess): Promise<string> {
     '[[operations]]\ninclude-name = "GET /api/v1/search"\nparameters = { "query.scope" = "federation" }\n',
     // There is no report until the copies have been counted.
     `[[operations]]\ninclude-name = "GET /api/v1/collections/{collection}/copies/report"\nchecks.not_a_server_error.expected-statuses = ["2xx", "3xx", "4xx", "503"]\n`,
+    // There is no export until the sites have been counted.
+    `[[operations]]\ninclude-name = "GET /api/v1/collections/{collection}/sites.xml"\nchecks.not_a_server_error.expected-statuses = ["2xx", "3xx", "4xx", "503"]\n`,
     // No schema can describe a valid date. The other operations with dates get generated ones: see `refusing`.
     '[[operations]]\ninclude-name = "GET /api/v1/collections/{collection}/check"\nparameters = { "query.timestamp" = "2014-05-31" }\n',
     '[[operations]]\ninclude-name = "GET /api/v1/collections/{collection}/missing"\nparameters = { "query.timestamp" = "2014-05-31" }\n',

@@ -39,6 +39,8 @@ export const SAMPLE_PAGES: readonly string[] = [
   "/town/",
   "/town/?q=zebra&sort=title",
   "/_files?collection=town",
+  "/_site/report?collection=town",
+  "/search?q=minutes+since",
   "/_site?collection=town&host=town.example.org",
   "/_site?collection=town&host=unknown.example.org",
   "/_site/notes?collection=town",

@@ -118,6 +118,10 @@ export interface SiteListService {
     limit: number,
     signal: AbortSignal,
   ): Promise<readonly MatchingSite[]>;
+  /** The listed sites that have a record. `undefined` if some may be missing because the list is being updated. */
+  described(collection: string, signal: AbortSignal): Promise<readonly ListedSite[] | undefined>;
+  /** Waits a few seconds at most for the list to be up to date. */
+  settled(collection: string, signal: AbortSignal): Promise<void>;
   /** For the staff: captures of any type, also hidden ones. @param days - on which their files arrived */
   usage(collection: string, days: Days | undefined, signal: AbortSignal): Promise<SiteUsage>;
   /** For background work: the front pages of the first sites, once the list is up to date. */

@@ -1,7 +1,7 @@
 /** `archive-node copies`: the copy map, what can be requested there, and signed reports about it. */
 
 import { createHash } from "node:crypto";
-import { open, rename, rm, writeFile } from "node:fs/promises";
+import { open } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { messageOf } from "../../contract/coded-error.ts";
 import { type CopyHolder, isVerifying, type VerificationProgress } from "../../contract/copy-map.ts";
@@ -11,8 +11,9 @@ import { OperationError } from "../../operations/errors.ts";
 import { badUsage, StartError } from "../../platform/config/errors.ts";
 import { type CheckedReport, checkReport, SIGNATURE_LINE_BYTES } from "../../protocol/report-signature.ts";
 import { type ArchiveIo, archiveCommand, partsOf, showing } from "../archive-command.ts";
-import { jsonLine, print, printData, warn } from "../command-io.ts";
+import { jsonLine, print, warn } from "../command-io.ts";
 import { type Commands, command, JSON_OUTPUT } from "../declaration.ts";
+import { sendOutput } from "../output-file.ts";
 import { AT_RISK_HEADING, atRiskLine, holderName, mapText, overviewText, verificationText } from "./copy-tables.ts";
 
 const POLL_MS = 500;
@@ -83,12 +84,11 @@ export const COMMANDS: Commands = {
     },
     isInterruptible: true,
     run: async ({ collection, output, format = output?.toLowerCase().endsWith(".csv") ? "csv" : "html" }, io) => {
-      const { call, show, json, stdout } = io;
+      const { call, show, json } = io;
       if (format !== "html" && format !== "csv") throw badUsage("--format is html or csv");
       if (json && output === undefined) throw badUsage("--json needs --output FILE, because the report is not JSON");
       const parts = partsOf(io, "copies-report-read", await call("copies-report", { collection, format }));
-      if (output === undefined) for await (const part of parts) await printData(stdout, part);
-      else await writeWhole(output, parts);
+      await sendOutput(io, output, parts);
       return show({ file: output, format });
     },
   }),
@@ -140,17 +140,6 @@ function progressText({ state, checked, total, startsAt }: VerificationProgress)
   if (state === "waiting" && startsAt !== undefined) return `waiting until ${startsAt}`;
   if (total.bytes === 0) return state;
   return `${state}, ${Math.floor((checked.bytes / total.bytes) * 20) * 5} % of ${filesText(total.files)}`;
-}
-
-/** A failed export leaves an earlier report of the same name in place. */
-async function writeWhole(file: string, parts: AsyncIterable<string>): Promise<void> {
-  const partial = `${file}.${process.pid}.partial`;
-  try {
-    await writeFile(partial, parts, { flush: true });
-    await rename(partial, file);
-  } finally {
-    await rm(partial, { force: true });
-  }
 }
 
 function resultText(checked: CheckedReport): string {

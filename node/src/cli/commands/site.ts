@@ -9,6 +9,7 @@ import { printable } from "../printable.ts";
 import { tableOf } from "../table.ts";
 import { SITE_CARE_COMMANDS } from "./site-care.ts";
 import { SITE_RECORD_COMMANDS } from "./site-records.ts";
+import { SITE_REPORT_COMMANDS } from "./site-report.ts";
 
 const COLLECTION = { "--collection NAME": "Default: `default`." } as const;
 
@@ -41,6 +42,7 @@ export const COMMANDS: Commands = {
     },
   }),
   ...SITE_RECORD_COMMANDS,
+  ...SITE_REPORT_COMMANDS,
   "site set": archiveCommand({
     description:
       "Describes or features a whole host. For prefixes and crawls, use `site save`. What is not given stays as it is. Needs a running node.",

@@ -4,11 +4,15 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { SITE_PATH } from "../../contract/site-address.ts";
 import { COSTLY } from "../../web/limits/limit-untrusted.ts";
+import { originOf } from "../../web/links.ts";
 import { PUBLIC } from "../../web/requests/declarations.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
-import { CollectionName, ProblemReplies } from "../../web/responses/schemas.ts";
+import { whileAllowed } from "../../web/responses/running-permission.ts";
+import { CollectionName, ProblemReplies, textReply } from "../../web/responses/schemas.ts";
+import { sendStream } from "../../web/responses/stream-reply.ts";
 import type { FeatureOptions } from "../options.ts";
+import { openDublinCore } from "./downloads.ts";
 import { Details, LISTING_FIELDS, SITES_PATH, SiteParams, SiteQuery, Updating } from "./schemas.ts";
 
 const Listing = Type.Object({ ...LISTING_FIELDS, updating: Updating });
@@ -19,7 +23,7 @@ const Prefix = Type.Object({
 });
 
 export const siteListRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { callerOf, readerFor, deadlineMs } = options;
+  const { access, callerOf, readerFor, deadlineMs } = options;
 
   app.get(
     SITES_PATH,
@@ -41,6 +45,32 @@ export const siteListRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (
       );
       reply.header("cache-control", "private, no-cache");
       return { sites: [...listing.sites], total: listing.total, updating: listing.isUpdating };
+    },
+  );
+
+  app.get(
+    `${SITES_PATH}.xml`,
+    {
+      config: { ...PUBLIC, ...COSTLY },
+      exposeHeadRoute: false,
+      schema: {
+        summary: "The descriptions of the listed sites as Dublin Core",
+        params: Type.Object({ collection: CollectionName }),
+        response: { 200: textReply("An OAI-PMH list of `oai_dc` records", "application/xml"), ...ProblemReplies },
+      },
+    },
+    async (request, reply) => {
+      const caller = callerOf(request);
+      const { name } = access.readable(caller, request.params.collection);
+      whileAllowed(request, { access, callerOf, collections: [name] });
+      const signal = deadlineSignal(request, deadlineMs);
+      const { fileName, parts } = await openDublinCore(readerFor(caller), name, originOf(request), signal);
+      reply.headers({
+        "content-type": "application/xml; charset=utf-8",
+        "content-disposition": `attachment; filename="${fileName}"`,
+        "cache-control": "private, no-cache",
+      });
+      return sendStream(reply, parts);
     },
   );
 

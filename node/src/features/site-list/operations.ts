@@ -9,6 +9,8 @@ import { contributorOf } from "../../operations/operation.ts";
 import { entryRemoved } from "../../operations/preview.ts";
 import { TypedName } from "../collection-settings/schemas.ts";
 import { operation } from "../declare.ts";
+import { download } from "../downloads.ts";
+import { openDublinCore } from "./downloads.ts";
 import { LISTING_FIELDS, Note, SITES_PATH, SiteParams, SiteQuery, Updating } from "./schemas.ts";
 
 const NOTE_PATH = `${SITES_PATH}/:host/note`;
@@ -57,6 +59,15 @@ export const SITE_OPERATIONS = {
         throw new OperationError("REFUSED", { message: `"${collection}" is a dark copy, which nobody may read` });
       return readerFor(caller).sites(collection, query, signal);
     },
+  }),
+  "site-dublin-core": download({
+    summary: "Start an export of the descriptions of the listed sites as Dublin Core XML",
+    description: "`export-read` returns its parts.",
+    input: Type.Object({ collection: TypedName }),
+    role: "reader",
+    in: "any-collection",
+    open: (needs, { collection }, { caller, signal, webUrl }) =>
+      openDublinCore(needs.readerFor(caller), collection, webUrl ?? needs.webUrl(), signal),
   }),
   "site-set": operation({
     summary: "Change some fields of the note about a site",

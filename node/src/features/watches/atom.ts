@@ -1,8 +1,10 @@
 /** Writes findings as an Atom feed (RFC 4287). The same findings give the same bytes. Pure. */
+
 import { hash } from "node:crypto";
 import type { Finding, Findings } from "../../archive/services/watch-service.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import { type Language, tagOf } from "../../web/ui/language.ts";
+import { xmlText } from "../../web/ui/xml.ts";
 import { findingBody, findingTitle, limitsOf } from "./finding-items.ts";
 import { capturePathOf, comparePathOf, feedPath, type Subject, subjectQuery, watchPath } from "./paths.ts";
 import { feedOf, TEXTS } from "./watch-items.ts";
@@ -17,14 +19,12 @@ export interface Feed extends Omit<Findings, "isPending"> {
 }
 
 const NEVER = "1970-01-01T00:00:00Z";
-/** Archived pages may contain characters that XML does not allow, not even as references. */
-const NOT_XML = /[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu;
 
 export function atomFeed(feed: Feed, language: Language): string {
   const { subject, findings, archiveName, origin } = feed;
   const { path, title } = feedOf(subject, language);
   const updated = findings.map(({ availableAt }) => availableAt).sort();
-  return html`<?xml version="1.0" encoding="utf-8"?>
+  return xmlText(html`<?xml version="1.0" encoding="utf-8"?>
 <feed xmlns="http://www.w3.org/2005/Atom" xml:lang="${tagOf(language)}">
 <id>${idOf([origin, feedPath(subject, "en")])}</id>
 <title>${title}</title>
@@ -34,7 +34,7 @@ export function atomFeed(feed: Feed, language: Language): string {
 <link rel="self" type="application/atom+xml" href="${origin + path}"/>
 <link rel="alternate" type="text/html" href="${origin + watchPath(subject)}"/>
 ${findings.map((finding) => entry(feed, finding, language))}</feed>
-`.text.replace(NOT_XML, "");
+`);
 }
 
 /** `updated` is when the capture became available: readers would hide or skip an entry that is dated years ago. */

@@ -9,6 +9,7 @@ import type {
   Days,
   FoundSite,
   FrontPages,
+  ListedSite,
   MatchingSite,
   SiteListing,
   SiteListService,
@@ -47,6 +48,7 @@ export type SiteListCalls = {
     readonly wanted: readonly Site[];
     readonly limit: number;
   }) => Promise<readonly PickedSite[]>;
+  readonly described: (view: ViewInput) => Promise<readonly ListedSite[] | undefined>;
   readonly usage: (input: { readonly view: ViewInput; readonly days: Days | undefined }) => Promise<SiteUsage>;
   readonly update: (views: readonly ViewInput[]) => void;
   readonly isRunning: (input: undefined) => boolean;
@@ -70,6 +72,7 @@ const READER_IDLE_MS = 10 * 60_000;
 const PENDING_MS = 1_000;
 /** A busy list must not hold up a search for longer. */
 const MATCH_MS = 2_000;
+const SETTLE_MS = 3_000;
 const NO_SITES = { sites: [], total: 0, period: undefined, isUpdating: false };
 
 export class SiteList implements SiteListService {
@@ -141,6 +144,18 @@ export class SiteList implements SiteListService {
   async #pick(collection: string, sites: readonly Site[], limit: number, signal: AbortSignal) {
     const wanted = sites.map(({ host, path }) => ({ host, ...(path && { path }) }));
     return (await this.#read(collection, (view) => this.#thread.call("pick", { view, wanted, limit }, signal))) ?? [];
+  }
+
+  async described(collection: string, signal: AbortSignal): Promise<readonly ListedSite[] | undefined> {
+    await this.settled(collection, signal);
+    return this.#read(collection, (view) => this.#thread.call("described", view, signal));
+  }
+
+  async settled(collection: string, signal: AbortSignal): Promise<void> {
+    for (let waitedMs = 0; waitedMs < SETTLE_MS; waitedMs += POLL_MS) {
+      if (!(await this.list(collection, { limit: 1 }, signal)).isUpdating) return;
+      await background.pause(POLL_MS, { signal });
+    }
   }
 
   async usage(collection: string, days: Days | undefined, signal: AbortSignal): Promise<SiteUsage> {

@@ -11,7 +11,7 @@ import { openSiteDatabase } from "./schema.ts";
 import { SiteBuilder } from "./site-builder.ts";
 import { rowKeyOf } from "./site-layout.ts";
 import type { SiteListCalls, SiteListFiles } from "./site-list.ts";
-import { listedSummary, listSites } from "./site-queries.ts";
+import { listedSummary, listSites, pickSites } from "./site-queries.ts";
 import { listedSite } from "./site-rows.ts";
 import { usageIn } from "./site-usage.ts";
 import { SiteView, type ViewInput } from "./site-view.ts";
@@ -64,15 +64,14 @@ export const main = await threadMain((paths: SiteListFiles) => {
       },
       pick: async ({ view, wanted, limit }) => {
         const { notes, isClearing } = await current(view);
-        if (isClearing) return [];
-        const picked = [];
-        for (const [at, one] of wanted.entries()) {
-          const site = rowKeyOf(one);
-          const summary = listedSummary(database, { collection: view.collection, site });
-          if (summary !== undefined) picked.push({ at, site: listedSite(summary, notes.get(site)) });
-          if (picked.length === limit) break;
-        }
-        return picked;
+        return isClearing ? [] : pickSites(database, view.collection, { wanted, limit }, notes);
+      },
+      described: async (view) => {
+        const { notes, layout, isClearing } = await current(view);
+        if (isClearing) return undefined;
+        const wanted = [...layout.values()].flat();
+        const sites = pickSites(database, view.collection, { wanted }, notes).map(({ site }) => site);
+        return sites.length < wanted.length && builder.hasWork(view.collection) ? undefined : sites;
       },
       usage: async ({ view, days }) => {
         await current(view);

@@ -3,7 +3,10 @@ import type { DatabaseSync } from "node:sqlite";
 import type { SiteListing, SiteQuery } from "../../archive/services/site-list.ts";
 import { prepared } from "../../archive/storage/database.ts";
 import { plainHost, type SiteNote } from "../../contract/settings/sites.ts";
+import type { Site } from "../../contract/site-address.ts";
 import type { SiteOrder } from "../../contract/site-orders.ts";
+import type { PickedSite } from "./best-sites.ts";
+import { rowKeyOf } from "./site-layout.ts";
 import { folded, listedSite, type SiteId, type StoredSummary, summaryOf } from "./site-rows.ts";
 
 const ORDERS: Readonly<Record<SiteOrder, string>> = {
@@ -101,6 +104,23 @@ function periodOf(database: DatabaseSync, collection: string): SiteListing["peri
   };
   const from = yearOf("first", "oldest");
   return from === undefined ? undefined : { from: Number(from), to: Number(yearOf("last", "newest")) };
+}
+
+/** The first of the wanted sites that are listed. */
+export function pickSites(
+  database: DatabaseSync,
+  collection: string,
+  { wanted, limit }: { readonly wanted: readonly Site[]; readonly limit?: number },
+  notes: ReadonlyMap<string, SiteNote>,
+): readonly PickedSite[] {
+  const picked: PickedSite[] = [];
+  for (const [at, one] of wanted.entries()) {
+    const site = rowKeyOf(one);
+    const summary = listedSummary(database, { collection, site });
+    if (summary !== undefined) picked.push({ at, site: listedSite(summary, notes.get(site)) });
+    if (picked.length === limit) break;
+  }
+  return picked;
 }
 
 export function listedSummary(database: DatabaseSync, id: SiteId): StoredSummary | undefined {

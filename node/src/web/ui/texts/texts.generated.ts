@@ -3573,6 +3573,34 @@ export interface Texts {
     };
     readonly crawling: (sites: number) => string;
   };
+  readonly siteReport: {
+    readonly title: string;
+    readonly period: (from: string, to: string) => string;
+    readonly from: string;
+    readonly to: string;
+    readonly show: string;
+    readonly lastYear: string;
+    readonly csv: string;
+    readonly updating: string;
+    readonly sites: string;
+    readonly added: string;
+    readonly gone: string;
+    readonly captures: string;
+    readonly bytes: string;
+    readonly site: string;
+    readonly state: string;
+    readonly since: string;
+    readonly addedOn: string;
+    readonly bySite: string;
+    readonly other: string;
+    readonly method: string;
+    readonly copies: (day: string) => string;
+    readonly forAdministrators: string;
+    readonly holder: string;
+    readonly self: string;
+    readonly verified: string;
+    readonly size: string;
+  };
   readonly siteList: {
     readonly sites: string;
     readonly total: (sites: number) => string;

@@ -1,0 +1,18 @@
+/** `/_site/report`: the printable report about the sites of a collection. */
+import { contributorIn } from "../../web/requests/declarations.ts";
+import { pageRoute } from "../../web/requests/page-routes.ts";
+import { sendPage } from "../../web/responses/send-page.ts";
+import { call } from "../calls.ts";
+import type { Routes } from "../feature.ts";
+import { SITE_REPORT_PATH } from "../site-list/paths.ts";
+import { siteReportPage } from "./pages.ts";
+import { ReportQuery } from "./schemas.ts";
+
+export const siteReportPageRoutes: Routes = async (app, options) => {
+  const route = pageRoute(contributorIn("query.collection"), { querystring: ReportQuery });
+  app.get(SITE_REPORT_PATH, route, async (request, reply) => {
+    const { collection, from = "", to = "" } = request.query;
+    const report = await call(options, request, "site-report", { collection, from, to });
+    return sendPage(reply, (language) => siteReportPage(report, language));
+  });
+};
