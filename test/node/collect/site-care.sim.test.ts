@@ -1,5 +1,7 @@
 /** The archive crawls the sites of its list, and a curator responds to what it finds. */
+import { readdir } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { Club } from "../../testkit/servers/club-sites.ts";
@@ -59,6 +61,8 @@ test("a prefix is crawled with its own settings, and again without storing it tw
   const lines = await archive.api.cdx(`${url}/club/a`);
   expect(lines.map((line) => line.includes("warc/revisit"))).toEqual([false, true]);
   expect(await archive.place.ask("crawl-list", {})).toEqual([]);
+  await world.pass("3s");
+  expect(await readdir(dataFiles(archive.place.dataDir).crawls)).toEqual([".browsers"]);
 });
 
 test("a site that has moved is captured at its new address only after the curator follows it", SYSTEM, async () => {
@@ -161,7 +165,7 @@ test("sites wait for the quota of their collection, without holding up others", 
   await archive.saveCollection("small", { quota: "1Mi" });
   for (const { url } of [first, second]) expect(await crawled(url, "small")).toMatchObject({ state: "fine" });
 
-  await run("collection remove small --yes");
+  await run("collection remove small --trash --yes");
   expect(await archive.collections()).not.toContain("small");
   await world.skip("8d");
   await crawled(other.url);

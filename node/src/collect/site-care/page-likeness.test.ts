@@ -47,3 +47,12 @@ test("the sketch of a huge page is short", () => {
   const words = Array.from({ length: 5_000 }, (_none, at) => `secret${at}`);
   expect(pageSketch(page(words.join(" "), words.join(" "), words), URL)).toHaveLength(199);
 });
+
+test("pages without a name in their titles are compared by their first words", () => {
+  const home = (text: string) => pageSketch(`<title>Home</title><p>${text}</p>`, "https://club.example/");
+  const before = home("Bexley Gardeners: annual meeting, treasurer elected, summer outing cancelled");
+  expect(seemsReplaced(before, home("Bexley Gardeners: jubilee dinner tickets, raffle winners, council grant"))).toBe(
+    false,
+  );
+  expect(seemsReplaced(before, home("Claim free spins, jackpots and roulette with instant payouts"))).toBe(true);
+});

@@ -31,7 +31,9 @@ export function seemsReplaced(lastGood: string, current: string): boolean {
 }
 
 /** How much of one page's title is in the title or the opening of the other. */
-function shareOfName({ name }: Traits, other: Traits): number {
+function shareOfName(one: Traits, other: Traits): number {
+  // Two pages that are titled "Home" have their names only in their openings.
+  const name = one.name.size + other.name.size === 0 ? one.opening : one.name;
   const found = [...name].filter((word) => other.name.has(word) || other.opening.has(word)).length;
   // A long title is a name and a slogan or headline, of which only the name stays.
   return found / Math.max(1, Math.min(name.size, 3));
