@@ -27,6 +27,18 @@ export function isPrefix(address: string): boolean {
   return address.endsWith("*") || /^(?:https?:\/\/)?\*\./i.test(address);
 }
 
+/**
+ * The address that withdraws one site: `/club/`, but not `/club2`, which the usual prefix `/club/*` covers too. Released
+ * replicas and mirrors ignore the scheme and read it as that usual prefix, so they never hide less.
+ *
+ * @param site - see `addressOfSite`
+ */
+export const siteWithdrawalAddress = (site: string): string =>
+  `site://${site.replaceAll("*", "%2a")}${site.includes("/") ? "" : "/"}*`;
+
+/** The site of a `siteWithdrawalAddress`; `undefined` for any other address. */
+export const withdrawnSite = (address: string): string | undefined => /^site:\/\/(.+)\*$/.exec(address)?.[1];
+
 /** 14 digits. */
 export function firstMoment(digits: string): string {
   return digits.padEnd(14, "0");

@@ -53,6 +53,9 @@ import { siteListRoutes } from "./site-list/api.ts";
 import { siteListPageRoutes } from "./site-list/routes.ts";
 import { siteReportRoutes } from "./site-report/api.ts";
 import { siteReportPageRoutes } from "./site-report/routes.ts";
+import { siteExportRoutes } from "./site-table/api.ts";
+import { siteImportRoutes } from "./site-table/import-routes.ts";
+import { siteTableRoutes } from "./site-table/routes.ts";
 import { statePageRoutes } from "./status/routes.ts";
 import { tagPageRoutes } from "./tags/routes.ts";
 import { tokenPageRoutes } from "./tokens/routes.ts";
@@ -111,6 +114,8 @@ const pageRoutes = async (): Promise<readonly Routes[]> => [
   homeRoutes,
   collectionPageRoutes,
   siteReportPageRoutes,
+  siteTableRoutes,
+  siteImportRoutes,
   siteListPageRoutes,
   tagPageRoutes,
   resultsRoutes,
@@ -130,6 +135,7 @@ const apiRoutes = async (): Promise<readonly Routes[]> => [
   copyRoutes,
   urlListRoutes,
   siteReportRoutes,
+  siteExportRoutes,
   siteListRoutes,
   searchRoutes,
   cdxRoutes,

@@ -40,6 +40,7 @@ import { SITE_CARE_OPERATIONS } from "./site-care/operations.ts";
 import { SITE_OPERATIONS } from "./site-list/operations.ts";
 import { SITE_RECORD_OPERATIONS } from "./site-records/operations.ts";
 import { SITE_REPORT_OPERATIONS } from "./site-report/operations.ts";
+import { SITE_TABLE_OPERATIONS } from "./site-table/operations.ts";
 import { SOURCE_OPERATIONS } from "./sources/operations.ts";
 import { STATUS_OPERATIONS } from "./status/operations.ts";
 import { TAG_OPERATIONS } from "./tags/operations.ts";
@@ -88,6 +89,7 @@ export const OPERATIONS = {
   ...SEARCH_OPERATIONS,
   ...SITE_CARE_OPERATIONS,
   ...SITE_REPORT_OPERATIONS,
+  ...SITE_TABLE_OPERATIONS,
   ...SITE_OPERATIONS,
   ...SITE_RECORD_OPERATIONS,
   ...SOURCE_OPERATIONS,

@@ -1,10 +1,17 @@
 /** Determines which captures of a collection are hidden because their URL was withdrawn. Pure. */
 
-import { type AddressInTime, firstMoment, hiddenPeriod, isPrefix, lastMoment } from "../../contract/address-in-time.ts";
+import {
+  type AddressInTime,
+  firstMoment,
+  hiddenPeriod,
+  isPrefix,
+  lastMoment,
+  withdrawnSite,
+} from "../../contract/address-in-time.ts";
 import { readingsOf } from "../../contract/typed-address.ts";
 import { surt } from "../captures/surt.ts";
 import { excludedPrefixes } from "../catalog/exclusion.ts";
-import { KeyRanges, keysBeginning, keysOfPage } from "../catalog/key-ranges.ts";
+import { type KeyRange, KeyRanges, keysBeginning, keysOfPage } from "../catalog/key-ranges.ts";
 
 /** Captures in a range of keys and times. */
 export interface HiddenCaptures {
@@ -33,8 +40,18 @@ export function hiddenCaptures(withdrawn: AddressInTime): readonly HiddenCapture
   const readings = readingsOf(address);
   const prefixes = new Set(readings.filter(isPrefix).flatMap(excludedPrefixes));
   const pages = new Set(readings.filter((one) => !isPrefix(one)).map((one) => surt(one)));
-  const ranges = [...[...prefixes].map(keysBeginning), ...[...pages].flatMap((key) => keysOfPage(key))];
+  const keysBelow = (prefix: string) =>
+    withdrawnSite(address) === undefined ? keysBeginning(prefix) : keysOfSite(prefix);
+  const ranges = [...[...prefixes].flatMap(keysBelow), ...[...pages].flatMap((key) => keysOfPage(key))];
   return ranges.map((keys) => ({ ...keys, timeFrom: firstMoment(from), timeTo: lastMoment(to) }));
+}
+
+function keysOfSite(key: string): readonly KeyRange[] {
+  const hasQuery = key.includes("?");
+  if (!hasQuery && key.endsWith("/")) return [keysBeginning(key)];
+  const separators = hasQuery ? ["&"] : ["/", "?"];
+  // The further keys of a page have a query, and would be counted twice.
+  return [...keysOfPage(key).slice(0, 1), ...separators.map((separator) => keysBeginning(key + separator))];
 }
 
 /** @param ranges - from `hiddenCaptures` */

@@ -10,6 +10,7 @@ import { tableOf } from "../table.ts";
 import { SITE_CARE_COMMANDS } from "./site-care.ts";
 import { SITE_RECORD_COMMANDS } from "./site-records.ts";
 import { SITE_REPORT_COMMANDS } from "./site-report.ts";
+import { SITE_TABLE_COMMANDS } from "./site-table.ts";
 
 const COLLECTION = { "--collection NAME": "Default: `default`." } as const;
 
@@ -41,6 +42,7 @@ export const COMMANDS: Commands = {
       return show(listing, `${table}${listing.sites.length} of ${listing.total} sites${note}`);
     },
   }),
+  ...SITE_TABLE_COMMANDS,
   ...SITE_RECORD_COMMANDS,
   ...SITE_REPORT_COMMANDS,
   "site set": archiveCommand({

@@ -12,6 +12,7 @@ import { Html, html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { shownName } from "../../web/ui/slots.ts";
+import { TABLE_TEXTS } from "../site-table/state-items.ts";
 import { exclusionsField, FORM_LIMITS, foldedFields, proxyFields, refusalNotice, scheduleFields } from "./forms.ts";
 import { CRAWL_TEXTS, crawlPath, dotted, editCrawlPath } from "./pages.ts";
 
@@ -62,7 +63,8 @@ export function newCrawlPage(form: CrawlForm, preview: ScopePreview | undefined,
   const { values, list, edited } = form;
   const t = edited === undefined ? create : edit;
   const hasChoice = list !== undefined && list.problems > 0 && list.urls.length > 0;
-  const seeds = { label: labels.seeds, hint: labels.seedsHint(REQUEST_LIMITS.seeds), attributes: html`required` };
+  const hint = html`${labels.seedsHint(REQUEST_LIMITS.seeds)} ${TABLE_TEXTS[language].onlyAddresses}`;
+  const seeds = { label: labels.seeds, hint, attributes: html`required` };
   const title = { label: labels.title, hint: labels.titleHint, attributes: html`maxlength="${CRAWL_TITLE_CHARS}"` };
   const fields = html`<form class="fields" method="post" action="${edited === undefined ? "/crawls/new" : editCrawlPath(edited.id)}">${formTokenField(form.formToken)}
 ${linesField({ name: "seeds", ...seeds }, values)}

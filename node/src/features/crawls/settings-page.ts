@@ -13,6 +13,7 @@ import { collectionPath } from "../../web/ui/paths.ts";
 import { shownName } from "../../web/ui/slots.ts";
 import type { CollectionOwner } from "../collection-settings/pages.ts";
 import { REVIEW } from "../previews/pages.ts";
+import { seedsToSitesForm } from "../site-table/crawl-form.ts";
 import { exclusionsField, scheduleFields, scheduleValues } from "./forms.ts";
 import { CRAWL_TEXTS, crawlPath, editCrawlPath } from "./pages.ts";
 
@@ -80,6 +81,7 @@ function forms(crawl: CrawlStatus, { formToken, entered }: CrawlSettingsPart, la
   return html`<p><a href="${editCrawlPath(crawl.id)}">${CRAWL_TEXTS[language].edit.title}</a></p>
 <div class="crawl-columns">${form("exclude", exclusionsField(values, language), t.saveExclusions, t.exclusionsHint)}
 ${form("schedule", scheduleFields(values, language), t.saveSchedule)}
+${seedsToSitesForm(crawl, formToken, language)}
 ${crawl.isOver ? form("delete", undefined, t.delete, t.deleteHint) : undefined}</div>`;
 }
 

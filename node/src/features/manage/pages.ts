@@ -22,7 +22,7 @@ const SHOWN_PROBLEMS = 4;
 const STEP_PATHS: Readonly<Record<FirstStep["name"], readonly string[]>> = {
   name: ["/_appearance"],
   collection: ["/collection"],
-  content: ["/crawls/new", "/upload"],
+  content: ["/crawls/new", "/upload", "/_site/import"],
   partner: ["/_groups", "/invitations"],
   backup: ["/state"],
   key: ["/identity"],

@@ -20,7 +20,7 @@ export const siteReportPath = (collection: string): string => `${SITE_REPORT_PAT
 
 export const dublinCorePath = (collection: string): string => `/api/v1/collections/${collection}/sites.xml`;
 
-/** @param host - the form for this site; absent: the list of notes */
+/** @param host - the form for this site; absent: the table of all sites */
 export function notesPath(collection: string, host?: string): string {
   return `${NOTES_PATH}?${new URLSearchParams({ collection, ...(host !== undefined && { host }) }).toString()}`;
 }

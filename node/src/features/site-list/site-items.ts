@@ -81,7 +81,7 @@ function results(collection: string, link: SitesLink, listing: SiteListing, lang
   const count = total > sites.length ? t.range(before + 1, before + sites.length, total) : t.total(total);
   return html`<p class="facts actions"><span>${count}</span>${q === "" && year === undefined ? undefined : all}${inText}</p>
 <ul class="site-cards">${sites.map((site) => card(collection, site, language))}</ul>
-${paging(collection, link, Math.ceil(total / SITES_PER_PAGE), language)}`;
+${pageLinks(page, Math.ceil(total / SITES_PER_PAGE), (to) => sitesPath(collection, { ...link, page: to }), language)}`;
 }
 
 function card(collection: string, site: ListedSite, language: Language): Html {
@@ -98,11 +98,14 @@ ${description === "" ? undefined : html`<p class="site-description" dir="auto">$
 <p class="site-figures"><span>${period}</span> <span>${t.pageCaptures(captures)}</span></p></div></li>`;
 }
 
-function paging(collection: string, link: SitesLink, pages: number, language: Language): Html | undefined {
+export function pageLinks(
+  page: number,
+  pages: number,
+  pathOf: (page: number) => string,
+  language: Language,
+): Html | undefined {
   if (pages <= 1) return undefined;
   const t = SITE_TEXTS[language].paging;
-  const { page } = link;
-  const pathOf = (to: number): string => sitesPath(collection, { ...link, page: to });
   const near = [...new Set([1, page - 1, page, page + 1, pages])].filter((one) => one >= 1 && one <= pages);
   const numbers = near.map((one, at) => {
     const gap = one - (near[at - 1] ?? 0) > 1 ? html`<span aria-hidden="true">…</span>` : undefined;

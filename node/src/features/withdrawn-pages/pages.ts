@@ -32,6 +32,8 @@ export interface WithdrawnPagesPage {
   readonly typed: TypedAddress;
   /** Absent until an address was given that can be withdrawn. */
   readonly preview: ShownEffects | undefined;
+  /** If the address is that of a site: the other sites of the list that lie inside it. */
+  readonly innerSites?: readonly string[];
   readonly refusal: "url" | BoundsProblem | undefined;
   /** The captures of the withdrawal that was just made. */
   readonly hidden: HiddenPreview | undefined;
@@ -85,7 +87,9 @@ function withdrawForm(page: WithdrawnPagesPage, preview: ShownEffects, language:
   const period = parseBounds(typed);
   // Shows what the button withdraws, which differs from the fields above once they are edited again.
   const understood = "cause" in period ? undefined : t.understood(typed.address, periodOf(period, language));
-  return html`<section>${effectsSection(preview, language)}
+  const { innerSites: inner = [] } = page;
+  const warning = inner[0] && html`<p class="notice">${t.innerSites(inner.length, inner[0])}</p>`;
+  return html`<section>${effectsSection(preview, language)}${warning}
 <p class="facts">${understood}</p>
 <form class="fields" method="post" action="${WITHDRAWN_PAGES_PATH}">${formTokenField(formToken)}
 <input type="hidden" name="collection" value="${collection}"><input type="hidden" name="address" value="${typed.address}"><input type="hidden" name="from" value="${typed.from}"><input type="hidden" name="to" value="${typed.to}">

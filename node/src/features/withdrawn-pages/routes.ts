@@ -2,8 +2,10 @@
 
 import Type from "typebox";
 import { hasRole } from "../../archive/caller.ts";
-import { type AddressInTime, addressProblem } from "../../contract/address-in-time.ts";
+import { type AddressInTime, addressProblem, withdrawnSite } from "../../contract/address-in-time.ts";
 import { MAX_DATE_CHARS, parseBounds } from "../../contract/date-input.ts";
+import { addressOfSite, parseSite, siteFinder } from "../../contract/site-address.ts";
+import { type SiteRecord, startUrlOf } from "../../contract/site-record.ts";
 import { adminIn } from "../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
@@ -72,6 +74,7 @@ export const withdrawnPagesRoutes: Routes = async (app, options) => {
         collection,
         typed,
         preview,
+        innerSites: sitesInside(typed.address, options.siteRecords.list(collection)),
         refusal,
         hidden,
         stillIn,
@@ -117,6 +120,13 @@ export const withdrawnPagesRoutes: Routes = async (app, options) => {
     },
   );
 };
+
+function sitesInside(address: string, records: readonly SiteRecord[]): readonly string[] {
+  const { site } = parseSite(withdrawnSite(address.trim()) ?? "");
+  if (site === undefined) return [];
+  const find = siteFinder([site]);
+  return records.flatMap((one) => (one.address !== addressOfSite(site) && find(startUrlOf(one)) ? one.address : []));
+}
 
 /** Neither is set until an address is typed. */
 function readTyped(typed: TypedAddress): { refusal?: WithdrawnPagesPage["refusal"]; asked?: AddressInTime } {

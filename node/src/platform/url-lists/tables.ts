@@ -41,8 +41,13 @@ export const isWrittenAsUrl = (cell: string): boolean => /https?:|www\./i.test(c
  * Rows without empty ones and comments. A quoted cell may reach into the next piece, but not beyond it.
  *
  * @param pieces - of the text, with `\n` as line end
+ * @param hasComments - false if a row may begin with a name such as `#MeToo`
  */
-export function* rowsOf(pieces: Iterable<string>, delimiter: string | undefined): Generator<Row, void> {
+export function* rowsOf(
+  pieces: Iterable<string>,
+  delimiter: string | undefined,
+  hasComments = true,
+): Generator<Row, void> {
   const following = pieces[Symbol.iterator]();
   let [text, at, line] = ["", 0, 1];
   for (let isLast = false; !isLast; ) {
@@ -51,7 +56,7 @@ export function* rowsOf(pieces: Iterable<string>, delimiter: string | undefined)
     isLast = next.done === true;
     [text, at] = [isLast ? rest : [rest, next.value].join(""), 0];
     while (at < rest.length) {
-      const { cells, end } = cellsOfRow(text, at, delimiter);
+      const { cells, end } = cellsOfRow(text, at, delimiter, hasComments);
       const row = text.slice(at, end);
       if (cells.some((cell) => cell !== "")) yield { line, text: row.trim(), cells };
       line += row.includes("\n") ? row.split("\n").length : 1;
@@ -61,12 +66,17 @@ export function* rowsOf(pieces: Iterable<string>, delimiter: string | undefined)
 }
 
 /** A comment has no cells. */
-function cellsOfRow(text: string, from: number, delimiter: string | undefined): { cells: string[]; end: number } {
+function cellsOfRow(
+  text: string,
+  from: number,
+  delimiter: string | undefined,
+  hasComments: boolean,
+): { cells: string[]; end: number } {
   const end = lineEnd(text, from);
   const whole = text.slice(from, end);
   const first = whole.trim();
   // A column may be named `#`.
-  const isComment = first[0] === "#" && (delimiter === undefined || first[1] !== delimiter);
+  const isComment = hasComments && first[0] === "#" && (delimiter === undefined || first[1] !== delimiter);
   if (isComment || (first[0] === "`" && CODE_FENCE.test(first))) return { cells: [], end };
   if (delimiter === undefined) return { cells: [first], end };
   const isSimple = whole.length < MAX_CELLS && !whole.includes('"');

@@ -73,9 +73,16 @@ export function entriesOfFile(bytes: Uint8Array, maxBytes = MAX_FILE_BYTES): Ite
   if (sheets !== undefined) return inSheets(sheets);
   const pieces = () => decodeSavedPieces(content, PIECE_BYTES);
   const [start = ""] = pieces();
-  const isBinary = isZip(content) || start.startsWith("%PDF-") || start.slice(0, 1_024).split("\0").length > 3;
-  return isBinary ? [{ text: "", reason: "binary" }] : entriesOf(tidied(start), () => mapped(pieces(), tidied));
+  return isBinary(content, start)
+    ? [{ text: "", reason: "binary" }]
+    : entriesOf(tidied(start), () => mapped(pieces(), tidied));
 }
+
+export const isBinary = (content: Uint8Array, start: string): boolean =>
+  isZip(content) || start.startsWith("%PDF-") || start.slice(0, 1_024).split("\0").length > 3;
+
+/** Excel's hint at the delimiter is not a row. */
+export const withoutDelimiterHint = (text: string): string => text.replace(/^"?sep=."?(?=\n)/i, "");
 
 /** The last four bytes have the size, so that the result need not be joined from chunks. */
 function gunzipped(bytes: Uint8Array, maxOutputLength: number): Uint8Array {
@@ -96,7 +103,8 @@ function* mapped<From, To>(items: Iterable<From>, convert: (item: From, at: numb
   for (const item of items) yield convert(item, at++);
 }
 
-const tidied = (text: string): string => text.replace(INVISIBLE, "").replace(/\r\n?|[\u0085\u2028\u2029\f]/g, "\n");
+export const tidied = (text: string): string =>
+  text.replace(INVISIBLE, "").replace(/\r\n?|[\u0085\u2028\u2029\f]/g, "\n");
 
 /**
  * Reads fields that are meant to hold one URL each, such as the items of `seeds`. Spaces and punctuation then belong to
@@ -188,8 +196,7 @@ function inBookmark({ address, ...place }: Bookmark): ListEntry {
 }
 
 function inRows(start: string, pieces: Iterable<string>): Iterable<ListEntry> {
-  // Excel's hint at the delimiter is not a row.
-  const first = start.replace(/^"?sep=."?(?=\n)/i, "");
+  const first = withoutDelimiterHint(start);
   const layout = layoutOf(first);
   const table = mapped(pieces, (piece, at) => (at === 0 ? first : piece));
   return inTable(rowsOf(table, layout.delimiter), layout);
@@ -215,7 +222,7 @@ function* inSheets(sheets: readonly Sheet[]): Generator<ListEntry, void> {
  *
  * @param columns - if one of these has an address, the links in others are left out
  */
-function withLinks({ line, cells: shown, links }: SheetRow, columns: readonly number[]): Row {
+export function withLinks({ line, cells: shown, links }: SheetRow, columns: readonly number[]): Row {
   const texts = shown.map((cell) => tidied(cell).trim());
   const linked = texts.map((text, at) => {
     const link = links[at] ?? "";

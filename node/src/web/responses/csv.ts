@@ -12,6 +12,10 @@ export function csvLine(cells: readonly string[]): string {
   return `${written.join(",")}\r\n`;
 }
 
+/** Removes the apostrophe with which `csvLine` escapes a formula. */
+export const unescapedCell = (cell: string): string =>
+  cell[0] === "'" && FORMULA.test(cell.slice(1)) ? cell.slice(1) : cell;
+
 /**
  * What precedes the first line. Excel needs a byte order mark to read UTF-8, but many programs take it for a part of the
  * first column's name, so only browser navigations get one.

@@ -1,0 +1,8 @@
+/** The choices and limits of the staff's table of sites, for its operations, pages and commands. */
+import { SITE_STATES } from "./site-history.ts";
+
+export const SITE_TABLE_ORDERS = ["state", "title", "frequency", "last-good", "next-crawl", "bytes"] as const;
+export const SITE_TABLE_FILTERS = ["attention", ...SITE_STATES] as const;
+
+export const MAX_IMPORT_BYTES = 16 * 1024 ** 2;
+export const IMPORT_TOO_LARGE = `the file is larger than ${MAX_IMPORT_BYTES / 1024 ** 2} MiB: import it in parts`;

@@ -1,0 +1,278 @@
+/** `/_site/notes`: the staff's table of sites and the form of one site, with the targets of their buttons. */
+import type { FastifyReply, FastifyRequest } from "fastify";
+import Type, { type Static } from "typebox";
+import { hasRole } from "../../archive/caller.ts";
+import { firstMoment, siteWithdrawalAddress } from "../../contract/address-in-time.ts";
+import { SITE_FREQUENCIES } from "../../contract/settings/site-care.ts";
+import { siteEntryKey } from "../../contract/settings/sites.ts";
+import { addressOfSite, parseSite } from "../../contract/site-address.ts";
+import { MAX_SITES, type SiteRecord, startUrlOf } from "../../contract/site-record.ts";
+import { SITE_TABLE_FILTERS } from "../../contract/site-table.ts";
+import { timestampOf } from "../../contract/timestamp.ts";
+import { typedHost } from "../../contract/typed-host.ts";
+import { contributorIn } from "../../web/requests/declarations.ts";
+import { invalidField, refusalOf } from "../../web/requests/entry-forms.ts";
+import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
+import { CollectionName } from "../../web/responses/schemas.ts";
+import { sendPage } from "../../web/responses/send-page.ts";
+import { call, previewCall } from "../calls.ts";
+import type { Routes } from "../feature.ts";
+import type { FeatureOptions } from "../options.ts";
+import { REVIEW } from "../previews/pages.ts";
+import { sendReview } from "../previews/send-review.ts";
+import { NOTES_PATH, notesPath } from "../site-list/paths.ts";
+import { type Cells, COLUMNS, cellsOf, patchOf, SHOWN, siteUrlOf } from "./cells.ts";
+import { CHANGE_PATH, FROM_CRAWL_PATH, LISTS_PATH, REMOVE_PATH, tablePath } from "./paths.ts";
+import { type TableRow, type TableView, TableViewSchema } from "./schemas.ts";
+import { siteFormPage } from "./site-form.ts";
+import { type StaffPlace, TABLE_TEXTS } from "./state-items.ts";
+import { listsPage, ROWS_PER_PAGE, type TableNotices, TICKED, tablePage } from "./table-page.ts";
+
+const Address = Type.String({ minLength: 1, maxLength: 2048 });
+const View = Type.Object({
+  collection: CollectionName,
+  ...TableViewSchema.properties,
+  state: Type.Optional(Type.Enum(["", ...SITE_TABLE_FILTERS])),
+  frequency: Type.Optional(Type.Enum(["", ...SITE_FREQUENCIES])),
+  page: Type.Optional(Type.Integer({ minimum: 1, maximum: MAX_SITES })),
+});
+const Query = Type.Object({
+  ...View.properties,
+  host: Type.Optional(Address),
+  done: Type.Optional(Type.Integer({ minimum: 0 })),
+});
+/** Also has a field for each ticked row. */
+const Selection = Type.Object({
+  ...View.properties,
+  /** Addresses, separated by spaces. */
+  sites: Type.Optional(Type.String()),
+  all: Type.Optional(Type.Boolean()),
+});
+const Action = Type.Enum(["crawl", "browser", "follow", "accept", "stop", ...SITE_FREQUENCIES, ...SHOWN]);
+const Change = Type.Object({ ...Selection.properties, do: Action });
+/** The operation checks the lengths, so that the form can be shown again. */
+const Form = Type.Object({
+  ...Object.fromEntries([...COLUMNS, "step"].map((name) => [name, Type.Optional(Type.String())])),
+  collection: CollectionName,
+  host: Address,
+  path: Type.Optional(Address),
+  do: Type.Optional(Type.Enum(["save", "reset"])),
+});
+const OfCrawl = Type.Object({ id: Type.String({ maxLength: 63 }), frequency: View.properties.frequency });
+
+const WRITING = contributorIn("body.collection");
+const ANYWHERE = contributorIn("any-collection");
+/** A confirmed removal names each site. */
+const REMOVAL_BYTES = 16 * 1024 ** 2;
+
+function viewOf({ q, state, frequency, sort, reverse }: Static<typeof View>): TableView {
+  return {
+    ...(q && { q }),
+    ...(state && { state }),
+    ...(frequency && { frequency }),
+    ...(sort && { sort }),
+    ...(reverse && { reverse }),
+  };
+}
+
+const backTo = (form: Static<typeof View>, done?: number) =>
+  tablePath(form.collection, { ...viewOf(form), page: form.page, done });
+
+/** The form always shows where crawls start. */
+const formValuesOf = (record: SiteRecord): Cells => ({ ...cellsOf(record), startPage: startUrlOf(record) });
+
+export const siteTableRoutes: Routes = async (app, options) => {
+  const { access, callerOf } = options;
+
+  const card = { texts: TABLE_TEXTS, section: "crawl" } as const;
+  app.get(LISTS_PATH, pageRoute({ ...ANYWHERE, card }), async (request, reply) => {
+    const lists = access.allWritable(callerOf(request)).map(({ name: collection }) => {
+      const records = options.siteRecords.list(collection);
+      const waiting = records.filter((record) => options.siteHistories.statusOf(record).needsPerson);
+      return { collection, all: records.length, needPerson: waiting.length };
+    });
+    return sendPage(reply, (language) => listsPage(lists, language));
+  });
+
+  app.get(
+    NOTES_PATH,
+    pageRoute(contributorIn("query.collection"), { querystring: Query }),
+    async ({ query }, reply) => {
+      if (query.host === undefined) return sendTable(options, reply, query, { done: query.done });
+      const record = recordAt(options, query.collection, query.host);
+      return typeof record === "string"
+        ? sendTable(options, reply.code(400), query, { refusal: record })
+        : sendForm(options, reply, record);
+    },
+  );
+
+  app.post(`${NOTES_PATH}${REVIEW}`, formRoute(WRITING, { body: Form }), async (request, reply) => {
+    const { collection, host } = request.body;
+    const effects = await previewCall(options, request, "site-reset", { collection, host });
+    return sendReview(reply, { effects, question: "change", subject: host, back: notesPath(collection) });
+  });
+
+  app.post(NOTES_PATH, formRoute(WRITING, { body: Form }), async (request, reply) => {
+    const { collection, host, path = "", do: action, ...typed } = request.body;
+    const record = recordAt(options, collection, typedHost(host) + path);
+    if (typeof record === "string") throw invalidField("sites", "/host", record);
+    const refusal = await refusalOf(request, async () => {
+      if (action === "reset") return call(options, request, "site-reset", { collection, host });
+      const patch = patchOf(typed, formValuesOf(record), siteUrlOf(record));
+      if (typeof patch === "string") throw invalidField("sites", "", patch);
+      return call(options, request, "site-record-change", {
+        collection,
+        sites: [{ address: record.host + path, ...patch }],
+      });
+    });
+    if (refusal !== undefined) return sendForm(options, reply.code(400), record, typed, refusal);
+    return reply.redirect(tablePath(collection, { done: 1 }), 303);
+  });
+
+  app.post(CHANGE_PATH, formRoute(WRITING, { body: Change }), async (request, reply) => {
+    const { body } = request;
+    const sites = await selectedSites(options, request, body);
+    if (sites.length === 0) return sendTable(options, reply.code(400), body, { lacksChoice: true });
+    let done = 0;
+    const refusal = await refusalOf(request, async () => {
+      done = await changeSites(options, request, body.do, { collection: body.collection, sites });
+    });
+    return refusal === undefined
+      ? reply.redirect(backTo(body, done), 303)
+      : sendTable(options, reply.code(400), body, { refusal });
+  });
+
+  app.post(`${REMOVE_PATH}${REVIEW}`, formRoute(WRITING, { body: Selection }), async (request, reply) => {
+    const { body } = request;
+    const addresses = await selectedSites(options, request, body);
+    if (addresses.length === 0) return sendTable(options, reply.code(400), body, { lacksChoice: true });
+    const effects = await previewCall(options, request, "site-record-remove", {
+      collection: body.collection,
+      addresses,
+    });
+    const subject = addresses.slice(0, 3).join(", ") + (addresses.length > 3 ? ` (+${addresses.length - 3})` : "");
+    // The filter may match other sites by the time of the confirmation.
+    return sendReview(
+      reply,
+      { effects, question: "remove", subject, back: backTo(body) },
+      { sites: addresses.join(" ") },
+    );
+  });
+
+  const removal = {
+    ...formRoute({ ...ANYWHERE, isCheckedFirst: true }, { body: Selection }),
+    bodyLimit: REMOVAL_BYTES,
+  };
+  app.post(REMOVE_PATH, removal, async (request, reply) => {
+    const { collection, sites = "" } = request.body;
+    const { removed } = await call(options, request, "site-record-remove", { collection, addresses: sites.split(" ") });
+    return reply.redirect(backTo(request.body, removed), 303);
+  });
+
+  app.post(FROM_CRAWL_PATH, formRoute(ANYWHERE, { body: OfCrawl }), async (request, reply) => {
+    const { id, frequency } = request.body;
+    const { collection, sites } = await call(options, request, "crawl-to-sites", {
+      id,
+      ...(frequency && { frequency }),
+    });
+    return reply.redirect(tablePath(collection, { done: sites.length }), 303);
+  });
+};
+
+/** @returns an empty record for a site that is not in the list, or why the text names no site */
+function recordAt({ siteRecords }: FeatureOptions, collection: string, typed: string): SiteRecord | string {
+  const { site, url, problem } = parseSite(typed);
+  if (site === undefined) return problem;
+  return siteRecords.get(collection, site) ?? { ...site, collection, address: addressOfSite(site), url };
+}
+
+async function selectedSites(
+  options: FeatureOptions,
+  request: FastifyRequest,
+  form: Static<typeof Selection>,
+): Promise<string[]> {
+  if (form.sites !== undefined) return form.sites.split(" ");
+  if (form.all !== true)
+    return Object.keys(form).flatMap((name) => (name.startsWith(TICKED) ? name.slice(TICKED.length) : []));
+  const { sites } = await call(options, request, "site-table", { collection: form.collection, ...viewOf(form) });
+  return sites.map(({ address }) => address);
+}
+
+/** @returns how many sites were changed */
+async function changeSites(
+  options: FeatureOptions,
+  request: FastifyRequest,
+  action: Static<typeof Action>,
+  selection: { readonly collection: string; readonly sites: readonly string[] },
+): Promise<number> {
+  if (action === "crawl") return (await call(options, request, "site-crawl", selection)).sites.length;
+  if (action === "browser") return (await call(options, request, "site-use-browser", selection)).sites.length;
+  if (action === "follow") return (await call(options, request, "site-follow", selection)).sites.length;
+  if (action === "accept") return (await call(options, request, "site-accept", selection)).sites.length;
+  if (action === "stop") return (await call(options, request, "site-stop", selection)).sites.length;
+  const { collection } = selection;
+  const frequency = SITE_FREQUENCIES.find((one) => one === action);
+  const set = frequency ? { frequency } : { featured: action === "featured", unlisted: action === "unlisted" };
+  // A change would add a site again that a colleague has just removed.
+  const listed = new Set(options.siteRecords.list(collection).map(({ address }) => address));
+  const sites = selection.sites.flatMap((address) => (listed.has(address) ? { address, ...set } : []));
+  return sites.length === 0 ? 0 : (await call(options, request, "site-record-change", { collection, sites })).changed;
+}
+
+function placeOf(
+  { access, callerOf, withdrawnPages }: FeatureOptions,
+  request: FastifyRequest,
+  collection: string,
+  sites: readonly Pick<TableRow, "address" | "status">[],
+): Omit<StaffPlace, "view"> {
+  const mayHide = access.isManageable(callerOf(request), collection);
+  const withdrawn = Map.groupBy(mayHide ? withdrawnPages.of(collection) : [], ({ address }) => address);
+  const hidden = sites.filter(({ address, status: { sinceMs = 0 } }) =>
+    withdrawn
+      .get(siteWithdrawalAddress(address))
+      ?.some(({ from = "", to }) => to === undefined && firstMoment(from) <= timestampOf(new Date(sinceMs))),
+  );
+  return { collection, formToken: request.formToken, mayHide, hidden: new Set(hidden.map(({ address }) => address)) };
+}
+
+async function sendTable(
+  options: FeatureOptions,
+  reply: FastifyReply,
+  asked: Static<typeof View>,
+  notices: TableNotices,
+): Promise<FastifyReply> {
+  const { request } = reply;
+  const [{ collection }, view] = [asked, viewOf(asked)];
+  const { sites: all, ...counts } = await call(options, request, "site-table", { collection, ...view });
+  const page = Math.min(asked.page ?? 1, Math.ceil(all.length / ROWS_PER_PAGE) || 1);
+  const sites = all.slice((page - 1) * ROWS_PER_PAGE, page * ROWS_PER_PAGE);
+  const shown = {
+    ...placeOf(options, request, collection, sites),
+    ...notices,
+    view: { ...view, page },
+    table: { ...counts, sites },
+    nowMs: Date.now(),
+  };
+  return sendPage(reply, (language) => tablePage(shown, language));
+}
+
+function sendForm(
+  options: FeatureOptions,
+  reply: FastifyReply,
+  record: SiteRecord,
+  typed: Cells = {},
+  refusal?: string,
+): FastifyReply {
+  const { settings, siteHistories, callerOf } = options;
+  const { collection, host, path, address } = record;
+  const key = siteEntryKey(collection, host, path);
+  const owners = { sites: settings.get("sites", key)?.owner, siteCare: settings.get("siteCare", key)?.owner };
+  const status = (owners.sites ?? owners.siteCare) && siteHistories.statusOf(record);
+  const page = {
+    ...placeOf(options, reply.request, collection, status ? [{ address, status }] : []),
+    ...{ record, status, owners, refusal, view: {} },
+    values: { ...formValuesOf(record), ...typed },
+    isAdministrator: hasRole(callerOf(reply.request), "administrator"),
+  };
+  return sendPage(reply, (language) => siteFormPage(page, language));
+}

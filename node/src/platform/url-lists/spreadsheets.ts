@@ -1,0 +1,82 @@
+/** Reads a list of URLs together with its other columns, from CSV, pasted cells or a workbook. Pure. */
+import { decodeSavedText } from "../../contract/saved-text.ts";
+import { type Layout, layoutOf, layoutOfRows, type Row, rowsOf } from "./tables.ts";
+import { isBinary, tidied, withLinks, withoutDelimiterHint } from "./url-list.ts";
+import { isUrl, urlsIn } from "./urls-in-text.ts";
+import { type Sheet, sheetsOf } from "./workbooks.ts";
+import { isZip } from "./zip-in-memory.ts";
+
+export interface UrlTable {
+  /** Empty for a text file. */
+  readonly sheet: string;
+  /** Empty if there is no header. */
+  readonly headings: readonly string[];
+  /** `undefined` for a sheet that is hidden, or has no addresses. */
+  readonly urlColumn: number | undefined;
+  /** Commas or semicolons separate the cells, so a cell that lacks its quotes moves the following ones. */
+  readonly needsQuotes: boolean;
+  /** The rows below the header, without comments and repeated headers. */
+  readonly rows: readonly Row[];
+}
+
+export interface TableLimits {
+  readonly unpackedBytes: number;
+  readonly rows: number;
+}
+
+const SAMPLE = { rows: 200, columns: 256 };
+/** For titles, headers and comments. */
+const SPARE_ROWS = 1_000;
+
+/** @throws an error that says what to do, if the file is of another kind, damaged or too large */
+export function urlTablesOf(bytes: Uint8Array, limits: TableLimits): readonly UrlTable[] {
+  const most = limits.rows + SPARE_ROWS;
+  const checkLength = (rows: number): void => {
+    if (rows > most) throw new Error(`the list has more than ${limits.rows.toLocaleString("en")} rows`);
+  };
+  const sheets = isZip(bytes) ? sheetsOf(bytes, limits.unpackedBytes) : undefined;
+  if (sheets !== undefined) {
+    checkLength(sheets.reduce((sum, { rows = [] }) => sum + rows.length, 0));
+    return sheets.filter(({ rows }) => rows?.length !== 0).map(tableOfSheet);
+  }
+  const text = withoutDelimiterHint(tidied(decodeSavedText(bytes)));
+  if (isBinary(bytes, text)) throw new Error("this is neither CSV nor XLSX: save it in one of these formats");
+  const layout = layoutOf(text);
+  const rows: Row[] = [];
+  for (const row of rowsOf([text], layout.delimiter, false)) checkLength(rows.push(row));
+  return [tableOf("", rows, layout)];
+}
+
+function tableOfSheet({ name, rows = [] }: Sheet): UrlTable {
+  const linked = rows.map((row) => withLinks(row, []));
+  const table = tableOf(name, linked, layoutOfRows(linked));
+  // A linked title stays a title.
+  const shown = new Map(rows.map(({ line, cells }) => [line, cells]));
+  const withLabels = (row: Row): Row => ({
+    ...row,
+    cells: row.cells.map((cell, at) =>
+      at === table.urlColumn ? cell : tidied(shown.get(row.line)?.[at] ?? "").trim(),
+    ),
+  });
+  return { ...table, rows: table.rows.map(withLabels) };
+}
+
+function tableOf(sheet: string, all: readonly Row[], { header, columns, delimiter = "\t" }: Layout): UrlTable {
+  const below = all.filter(({ line, text }) => line > (header?.line ?? 0) && text !== "" && text !== header?.text);
+  const urlColumn = columns[0] ?? columnWithMostUrls(below.slice(0, SAMPLE.rows));
+  const isComment = ({ text, cells }: Row) => text.startsWith("#") && (urlColumn === 0 || !cells[urlColumn ?? 0]);
+  const rows = below.filter((row) => !isComment(row));
+  return { sheet, headings: header?.cells ?? [], urlColumn, needsQuotes: delimiter !== "\t", rows };
+}
+
+function columnWithMostUrls(rows: readonly Row[]): number | undefined {
+  const width = Math.min(SAMPLE.columns, Math.max(0, ...rows.map(({ cells }) => cells.length)));
+  const [strict = [], lenient = []] = [false, true].map((expectsUrl) =>
+    Array.from(
+      { length: width },
+      (_none, at) => rows.filter(({ cells }) => urlsIn(cells[at] ?? "", expectsUrl).some(isUrl)).length,
+    ),
+  );
+  const counts = strict.map((count, at) => count + (lenient[at] ?? 0));
+  return counts.some(Boolean) ? counts.indexOf(Math.max(...counts)) : undefined;
+}
