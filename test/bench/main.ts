@@ -51,6 +51,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   "copy-map": () => import("./federation/copy-map.ts"),
   group: () => import("./group.ts"),
   coverage: () => import("./federation/coverage.ts"),
+  "site-table": () => import("./site-table.ts"),
   sites: () => import("./sites.ts"),
   scrapers: () => import("./scrapers.ts"),
   node: () => import("./node.ts"),

@@ -50,7 +50,7 @@ describe.runIf(hasBrowser())("the tutorial for archivists", () => {
   let site: Website;
   let page: Page;
   let notice = SENTENCE;
-  let [crawlUrl, siteUrl, calendarUrl, citation] = ["", "", "", ""];
+  let [siteUrl, calendarUrl, citation] = ["", "", ""];
 
   beforeAll(async () => {
     const front = () => `<title>Town hall</title><h1>Town hall</h1><p>${notice}</p><a href="/council">Council</a>`;
@@ -87,16 +87,19 @@ describe.runIf(hasBrowser())("the tutorial for archivists", () => {
     expect(await textOf(page)).toContain("Your changes were saved.");
   });
 
-  test("capture a site", async () => {
+  test("add your sites", async () => {
     await use(page, "link", "Overview");
-    await use(page, "link", "Start a crawl");
-    await field(page, "Start URLs").fill(site.url);
-    await field(page, "Scope").selectOption({ label: named("Pages on the same host").name });
+    await use(page, "link", "Import sites");
     await field(page, "Collection").selectOption("town");
+    const buffer = Buffer.from(`URL,Title\r\n${site.url},Town hall\r\n`);
+    await field(page, "Spreadsheet").setInputFiles({ name: "sites.csv", mimeType: "text/csv", buffer });
+    await field(page, "Frequency").selectOption({ label: named("Monthly").name });
     await page.getByLabel("Allow the archive's private network").check();
-    await use(page, "button", "Create crawl");
-    crawlUrl = page.url();
-    await page.getByRole("link", named("Open archived page")).click();
+    await use(page, "button", "Preview");
+    await use(page, "button", "Import");
+    await expect.poll(() => page.reload().then(() => page.getByRole("cell", named("Fine")).count()), SOON).toBe(1);
+    await page.getByRole("link", { name: "Town hall" }).click();
+    await page.getByRole("link", { name: `${named("Last good capture").name}:` }).click();
     await page.getByRole("link", { name: "Council" }).click();
     await page.getByText("The council meets on Mondays.").waitFor();
     expect(page.url()).not.toContain(site.url);
@@ -120,8 +123,10 @@ describe.runIf(hasBrowser())("the tutorial for archivists", () => {
 
   test("find out what changed", async () => {
     notice = "Closed for repairs.";
-    await page.goto(crawlUrl);
-    await use(page, "button", "Run again");
+    await use(page, "link", "Manage sites");
+    await page.getByRole("link", { name: "Town hall" }).click();
+    await page.waitForURL(/host=/);
+    await use(page, "button", "Crawl now");
     await page.goto(siteUrl);
     await use(page, "link", "All dates");
     calendarUrl = page.url();

@@ -43,6 +43,8 @@ export const SAMPLE_PAGES: readonly string[] = [
   "/search?q=minutes+since",
   "/_site?collection=town&host=town.example.org",
   "/_site?collection=town&host=unknown.example.org",
+  "/_site/lists",
+  "/_site/import",
   "/_site/notes?collection=town",
   "/_site/notes?collection=town&host=town.example.org",
   "/charts?collection=town",

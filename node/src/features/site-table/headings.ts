@@ -37,13 +37,14 @@ export function columnsOf({ headings, urlColumn, rows }: UrlTable): readonly Rea
     const places = names.flatMap((name) => words.flatMap((word, at) => (word === name ? at : [])));
     for (const at of column === "subjects" ? places : places.slice(0, 1)) fields.set(at, column);
   }
-  const used = new Set<number>();
-  for (const { cells } of [{ cells: headings }, ...rows])
-    for (const [at, cell] of cells.entries()) if (cell !== "") used.add(at);
-  return [...used]
-    .sort((one, other) => one - other)
-    .map((at) => {
-      const field = fields.get(at);
-      return { at, name: headings[at]?.slice(0, 100) || `#${at + 1}`, ...(field && { field }) };
-    });
+  return filledColumns([headings, ...rows.map(({ cells }) => cells)]).map((at) => {
+    const field = fields.get(at);
+    return { at, name: headings[at]?.slice(0, 100) || `#${at + 1}`, ...(field && { field }) };
+  });
+}
+
+function filledColumns(rows: readonly (readonly string[])[]): readonly number[] {
+  const filled = new Set<number>();
+  for (const cells of rows) for (const [at, cell] of cells.entries()) if (cell !== "") filled.add(at);
+  return [...filled].sort((one, other) => one - other);
 }

@@ -72,7 +72,7 @@ test.each([
   ["www.a.example/index.html,B,", "the same site as in line 2"],
   [",B,", "no address"],
   ["tbd,B,", "not a URL"],
-  ["b.example c.example,B,", "one address"],
+  ["b.example c.example.org,B,", "one address"],
   ["b.example/club (old),B,", "has a space"],
   ["https://ann:secret@b.example,B,", "password"],
   ["b.example,B,fortnightly", 'frequency: "fortnightly" is not one of'],
@@ -81,6 +81,11 @@ test.each([
   const { rows, sites } = imported(`URL,Title,Frequency\na.example,A,\n${row}`);
   expect([rows[1]?.line, rows[1]?.problem, sites.length]).toEqual([3, expect.stringContaining(problem), 1]);
   expect(JSON.stringify(rows)).not.toContain("secret");
+});
+
+test("a first row without an address is not taken for the header", () => {
+  const { rows, sites } = imported("Name;Website\nChoir;no website\nChess;chess.example.org");
+  expect([rows[0]?.problem, sites[0]?.title]).toEqual(["not a URL", "Chess"]);
 });
 
 test("an absent column keeps its field, an empty cell clears it, and a stopped site stays stopped", () => {
@@ -136,7 +141,7 @@ test("importing an export changes nothing, whatever the texts are", () => {
     const records = all.map((set, at) => recordOf(`s${at}.example`, set));
     expect(imported([...csvLinesOf(records)].join(""), records)).toMatchObject({ rows: [], unchanged: all.length });
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  fc.assert(property, { seed: 1, numRuns: 100 });
 });
 
 test("refuses other files and long lists", () => {

@@ -1,6 +1,6 @@
 /** Reads a list of URLs together with its other columns, from CSV, pasted cells or a workbook. Pure. */
 import { decodeSavedText } from "../../contract/saved-text.ts";
-import { type Layout, layoutOf, layoutOfRows, type Row, rowsOf } from "./tables.ts";
+import { type Layout, layoutOf, layoutOfRows, type Row, rowsOf, URL_COLUMN } from "./tables.ts";
 import { isBinary, tidied, withLinks, withoutDelimiterHint } from "./url-list.ts";
 import { isUrl, urlsIn } from "./urls-in-text.ts";
 import { type Sheet, sheetsOf } from "./workbooks.ts";
@@ -61,7 +61,21 @@ function tableOfSheet({ name, rows = [] }: Sheet): UrlTable {
   return { ...table, rows: table.rows.map(withLabels) };
 }
 
-function tableOf(sheet: string, all: readonly Row[], { header, columns, delimiter = "\t" }: Layout): UrlTable {
+/** A layout takes the last plausible header above the first address, which may be the row of a club with "no website". */
+function headerOf(all: readonly Row[], { header, columns: [urlColumn] }: Layout): Row | undefined {
+  if (header === undefined) return undefined;
+  if (urlColumn === undefined) return header.cells.some((cell) => urlsIn(cell, true).some(isUrl)) ? undefined : header;
+  const filled = ({ cells }: Row) => cells.filter(Boolean).length;
+  const isHeading = (cell = "") => URL_COLUMN.exec(cell)?.[0] === cell;
+  if (isHeading(header.cells[urlColumn])) return header;
+  return (
+    all.find((row) => row.line < header.line && isHeading(row.cells[urlColumn]) && filled(row) >= filled(header)) ??
+    header
+  );
+}
+
+function tableOf(sheet: string, all: readonly Row[], layout: Layout): UrlTable {
+  const [header, { columns, delimiter = "\t" }] = [headerOf(all, layout), layout];
   const below = all.filter(({ line, text }) => line > (header?.line ?? 0) && text !== "" && text !== header?.text);
   const urlColumn = columns[0] ?? columnWithMostUrls(below.slice(0, SAMPLE.rows));
   const isComment = ({ text, cells }: Row) => text.startsWith("#") && (urlColumn === 0 || !cells[urlColumn ?? 0]);

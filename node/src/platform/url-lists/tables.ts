@@ -27,7 +27,7 @@ const SAMPLE = { chars: 256 * 1024, rows: 200, columns: 256 };
 const MAX_CELLS = 16_384;
 /** Surrounds a list that was copied from Markdown or a chat. */
 const CODE_FENCE = /^```\w*$/;
-const URL_COLUMN =
+export const URL_COLUMN =
   /(?<!\p{L})(?:ur[li]|link|seed|(?:web ?)?site|webseite|homepage|(?:web|internet)?add?resse?|domain|host)(?:s|n|es)?(?!\p{L})/iu;
 
 /** Unlike `Site` or `Address`, these are never used for something else. */

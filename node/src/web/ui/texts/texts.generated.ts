@@ -2517,7 +2517,7 @@ export interface Texts {
       readonly content: {
         readonly title: string;
         readonly text: string;
-        readonly actions: readonly [string, string];
+        readonly actions: readonly [string, string, string];
       };
       readonly partner: {
         readonly title: string;
@@ -3668,12 +3668,8 @@ export interface Texts {
       readonly notListed: string;
     };
     readonly notes: {
-      readonly title: string;
-      readonly introduction: string;
       readonly host: string;
       readonly next: string;
-      readonly none: string;
-      readonly edit: string;
       readonly heading: (host: string) => string;
       readonly siteTitle: string;
       readonly titleHint: string;
@@ -3687,6 +3683,131 @@ export interface Texts {
       readonly showHint: string;
       readonly save: string;
       readonly reset: string;
+    };
+  };
+  readonly siteTable: {
+    readonly card: {
+      readonly title: string;
+      readonly text: string;
+    };
+    readonly count: (count: number) => string;
+    readonly none: string;
+    readonly done: (count: number) => string;
+    readonly add: string;
+    readonly export: string;
+    readonly dublinCore: string;
+    readonly report: string;
+    readonly crawlNow: string;
+    readonly remove: string;
+    readonly onlyAddresses: Html;
+    readonly columns: {
+      readonly title: string;
+      readonly state: string;
+      readonly "last-good": string;
+      readonly frequency: string;
+      readonly "next-crawl": string;
+      readonly bytes: string;
+    };
+    readonly frequencies: {
+      readonly never: string;
+      readonly once: string;
+      readonly daily: string;
+      readonly weekly: string;
+      readonly monthly: string;
+      readonly quarterly: string;
+      readonly yearly: string;
+    };
+    readonly filter: {
+      readonly words: string;
+      readonly any: string;
+      readonly attention: string;
+      readonly apply: string;
+      readonly noMatch: string;
+    };
+    readonly state: {
+      readonly since: (day: Part) => Html;
+      readonly accepted: string;
+      readonly unconfirmed: string;
+      readonly hidden: string;
+      readonly waiting: string;
+      readonly running: string;
+    };
+    readonly bulk: {
+      readonly tick: (site: string) => string;
+      readonly all: (count: number) => string;
+      readonly label: string;
+      readonly choose: string;
+      readonly apply: string;
+      readonly lacksChoice: string;
+    };
+    readonly fields: {
+      readonly url: string;
+      readonly title: string;
+      readonly description: string;
+      readonly creator: string;
+      readonly subjects: string;
+      readonly language: string;
+      readonly rights: string;
+      readonly privateNote: string;
+      readonly frequency: string;
+      readonly show: string;
+      readonly startPage: string;
+      readonly browser: string;
+      readonly linkedPages: string;
+      readonly depth: string;
+      readonly exclude: string;
+      readonly maxPages: string;
+      readonly maxSize: string;
+      readonly maxTime: string;
+      readonly ignoreRobots: string;
+      readonly privateNetworks: string;
+    };
+    readonly form: {
+      readonly public: string;
+      readonly private: string;
+      readonly lastCapture: string;
+      readonly allDates: string;
+      readonly live: string;
+      readonly subjectsHint: string;
+      readonly languageHint: string;
+      readonly limitHint: (example: string) => string;
+      readonly frequencyHint: string;
+    };
+    readonly fromCrawl: {
+      readonly frequency: string;
+      readonly same: string;
+      readonly submit: string;
+      readonly hint: string;
+    };
+    readonly import: {
+      readonly title: string;
+      readonly introduction: string;
+      readonly newCollection: Html;
+      readonly file: string;
+      readonly fileHint: string;
+      readonly cells: string;
+      readonly frequencyHint: string;
+      readonly preview: string;
+      readonly previewTitle: string;
+      readonly counts: (added: number, changed: number, unchanged: number) => string;
+      readonly effect: string;
+      readonly columns: string;
+      readonly ignored: string;
+      readonly ignoredHint: string;
+      readonly ignoredSheets: string;
+      readonly results: {
+        readonly added: (count: number) => string;
+        readonly changed: (count: number) => string;
+        readonly invalid: (count: number) => string;
+      };
+      readonly line: string;
+      readonly problem: string;
+      readonly values: string;
+      readonly cleared: string;
+      readonly nothing: string;
+      readonly confirm: string;
+      readonly confirmValid: string;
+      readonly back: string;
     };
   };
   readonly sites: {
@@ -4488,6 +4609,7 @@ export interface Texts {
       readonly from: string;
       readonly to: string;
       readonly timeHint: string;
+      readonly innerSites: (count: number, example: string) => string;
       readonly preview: string;
       readonly understood: (url: string, period: string) => Html;
       readonly stillIn: (collections: Part) => Html;

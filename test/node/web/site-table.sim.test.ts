@@ -1,0 +1,146 @@
+/** A curator imports a spreadsheet of sites, and works with their table. */
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { Administrator } from "../../testkit/federation/group-administrator.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { Club } from "../../testkit/servers/club-sites.ts";
+import { startWebsite } from "../../testkit/servers/website.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
+
+const SYSTEM = { tags: "system" };
+const TABLE = "/_site/notes?collection=default";
+const collection = "default";
+const cleanUp = new AsyncDisposableStack();
+let archive: MirrorArchive;
+let user: Administrator;
+beforeAll(async () => {
+  ({ archive } = await MirrorArchive.startAll(cleanUp, "archive"));
+  user = new Administrator(archive);
+});
+afterAll(() => cleanUp.disposeAsync());
+
+const recordOf = async (address: string) => (await archive.place.ask("site-record-list", { collection, address }))[0];
+const shownRows = () => Array.from(user.page.matchAll(/name="site:([^"]+)"/g), ([, address]) => address);
+const crawled = () =>
+  archive.until("the due crawls", async () => {
+    const { sites } = await archive.place.ask("site-table", { collection });
+    return sites.every(({ status: { nextCrawlMs = Infinity } }) => nextCrawlMs > Date.now());
+  });
+
+async function preview(cells: string, choices = {}, status = 200): Promise<string> {
+  await user.open("/_site/import");
+  return user.press("Preview", { collection, frequency: "never", cells, ...choices }, status);
+}
+
+test("a spreadsheet is imported after its preview, and the table sorts, filters and changes its sites", async () => {
+  const rows = Array.from(
+    { length: 150 },
+    (_none, at) => `town.example/c${at};<i>Club ${at};${at % 2 ? "Chöre" : "Sport"};1`,
+  );
+  const page = await preview(["URL;Title;Subjects;Phone", ...rows, `long.example;${"x".repeat(201)};;`].join("\n"));
+  expect(page).toMatch(/150 new.*Ignored:<\/b> Phone.*1 row cannot be imported.*152.*title: /s);
+  expect(await recordOf("town.example/c0")).toBeUndefined();
+  expect(page + (await user.press("Import the other rows"))).not.toContain("<i>Club");
+  expect(shownRows()).toHaveLength(50);
+
+  await user.open(`${TABLE}&q=chore&state=&frequency=&sort=title&reverse=true&page=9`);
+  expect([shownRows().length, shownRows().at(-2)]).toEqual([25, "town.example/c3/"]);
+  expect(await user.press("Apply", { do: "unlisted" }, 400)).toContain("Select at least one site");
+  expect(await user.press("Apply", { do: "unlisted", all: "true" })).toContain("affects 75 sites");
+  await user.press("Apply", { do: "featured", "site:town.example/c3/": "on" });
+  expect(await recordOf("town.example/c3")).toMatchObject({ featured: true, subjects: ["Chöre"] });
+  expect(await recordOf("town.example/c2")).not.toHaveProperty("unlisted");
+
+  await user.press("Remove from the list", { all: "true" });
+  await archive.place.ask("site-record-change", { collection, sites: [{ address: "later.example", title: "Chöre" }] });
+  expect(await user.press("Confirm")).toContain("affects 75 sites");
+  expect(shownRows()).toEqual(["later.example"]);
+  expect(await preview("only words", {}, 400)).toContain("no web addresses");
+});
+
+test("the form of a site saves its fields, and shows a refused form again", async () => {
+  await user.open(`${TABLE}&host=http://www.form.example/Choir`);
+  expect(await user.press("Save", { title: "Singers", maxPages: "many" }, 400)).toContain("max_pages: expected");
+  await user.press("Save", { maxPages: "2k", privateNote: "asked", browser: "yes" });
+  const saved = await recordOf("form.example/choir");
+  expect(saved).toMatchObject({
+    title: "Singers",
+    url: "http://www.form.example/Choir",
+    browser: true,
+    limits: { pages: 2_000 },
+  });
+  await user.open(`${TABLE}&host=form.example/choir/`);
+  await user.press("Save", { browser: "" });
+  expect(await recordOf("form.example/choir")).toEqual({ ...saved, browser: undefined });
+});
+
+test("commands import all rows or none, and an imported export writes nothing", async () => {
+  await using folder = await tempDir("site-import");
+  const file = join(folder.path, "sites.csv");
+  const run = (...args: string[]) => runCommandInProcess("site", ...args, "--data", archive.place.dataDir);
+  await writeFile(file, "url,title,notes\ncommand.example,=Sum,secret\nnone,B,\n");
+  expect((await run("import", file, "--dry-run")).stdout).toContain('title: "=Sum"');
+  expect((await run("import", file)).stderr).toContain("line 3: not a URL");
+  expect((await run("import", file, "--skip-invalid")).stdout).toContain("1 added");
+  expect((await run("table", "--filter", "secret")).stdout).toMatch(/command\.example +new .*=Sum\n1 of/);
+  const before = await archive.place.ask("audit-list", { limit: 1 });
+  await run("export", "--output", file);
+  expect((await run("import", file)).stdout).toMatch(/^0 added, 0 changed, [1-9]\d* unchanged, 0 invalid/);
+  expect(await archive.place.ask("audit-list", { limit: 1 })).toEqual(before);
+  expect(await user.open("/api/v1/collections/default/site-records.csv")).toContain(`"'=Sum"`);
+});
+
+test("readers get no list, and a contributor cannot import what needs an administrator", async () => {
+  const as = async (role: "reader" | "contributor") => ({
+    authorization: `Bearer ${await archive.place.ask("token-create", { name: role, role, days: 1 })}`,
+    "content-type": "application/json",
+  });
+  const [reader, headers, api] = [
+    await as("reader"),
+    await as("contributor"),
+    `${archive.node.webUrl}/api/v1/collections/default`,
+  ];
+  for (const path of ["site-records.csv", "site-table"])
+    expect((await fetch(`${api}/${path}`, { headers: reader })).status).toBe(403);
+  const body = JSON.stringify({ file: btoa("url,ignore_robots\nrights.example,yes") });
+  const refused = await fetch(`${api}/site-records/import`, { method: "POST", headers, body });
+  expect([refused.status, await refused.text()]).toEqual([400, expect.stringContaining("needs an administrator")]);
+});
+
+test("the button of a replaced site hides its new captures, and not those of its neighbour", SYSTEM, async () => {
+  const clubs = { club: new Club(0), club2: new Club(11) };
+  await using host = await startWebsite((path) => {
+    const [, name, file = ""] = path.split("/");
+    return name === "club" || name === "club2" ? clubs[name].page(file) : undefined;
+  });
+  await preview(`${host.url}/club/\n${host.url}/club2/`, { frequency: "weekly", privateNetworks: "true" });
+  await user.press("Import");
+  await crawled();
+  clubs.club.fate = "casino";
+  for (const expected of ["The archive will check again", "1 site needs attention"]) {
+    await user.open(`${TABLE}&frequency=weekly`);
+    await user.press("Apply", { do: "crawl", all: "true" });
+    await crawled();
+    expect(await user.open(TABLE)).toContain(expected);
+  }
+  await archive.place.ask("site-record-change", { collection, sites: [{ address: `${host.url}/club/youth/` }] });
+  const hide = /href="([^"]+)"[^>]*>Hide captures/.exec(user.page)?.[1]?.replaceAll("&amp;", "&") ?? "";
+  expect(await user.open(hide)).toContain("This also hides 1 other site");
+  await user.press("Withdraw", { reason: "taken over" });
+  expect(await archive.api.cdx(`${host.url}/club/`)).toHaveLength(1);
+  expect(await archive.api.cdx(`${host.url}/club2/`)).toHaveLength(3);
+  expect(await user.open(`${TABLE}&state=attention`)).toContain("The captures since then are hidden");
+  expect(await user.press("Stop crawling")).toContain("No site matches");
+});
+
+test("a button turns the seeds of a crawl into sites", SYSTEM, async () => {
+  await using host = await startWebsite({ "/seed/": "<title>Seed</title><p>Minutes</p>" });
+  const id = await archive.place.ask("crawl-start", { seed: `${host.url}/seed/`, scope: "Prefix" });
+  await archive.until("the end of the crawl", async () =>
+    (await user.open(`/crawl?id=${id}`)).includes("Delete crawl"),
+  );
+  await user.press("Add to the list of sites", { frequency: "yearly" });
+  expect(await recordOf(`${host.url}/seed/`)).toMatchObject({ frequency: "yearly" });
+});
