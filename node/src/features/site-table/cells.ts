@@ -43,6 +43,7 @@ const FREQUENCY_WORDS: Readonly<Record<SiteFrequency, RegExp>> = {
   quarterly: /^(?:quarterly|(?:every|oncea)quarter|every3months|vierteljae?hrlich|quartalsweise)$/,
   yearly: /^(?:yearly|annual(?:ly)?|(?:every|oncea)year|jae?hrlich)$/,
 };
+const CONTROLS = /(?![\n\t])\p{Cc}/gu;
 const YES = /^(?:yes|y|true|on|x|1|ja|wahr|oui|vrai)$/i;
 const NO = /^(?:no|n|false|off|0|nein|falsch|non|faux|-|)$/i;
 
@@ -107,7 +108,7 @@ export function patchOf(cells: Cells, shown: Cells, url: string): TypedPatch | s
   for (const field of [...COLUMNS, "step"] as const) {
     const text = cells[field];
     if (text === undefined || comparable(text) === comparable(shown[field] ?? "")) continue;
-    const part = readCell(field, text.replaceAll("\r\n", "\n").trim(), url);
+    const part = readCell(field, text.replace(CONTROLS, "").trim(), url);
     if (typeof part === "string") return `${headingOf(field)}: ${part}`;
     Object.assign(patch, part, part.limits && { limits: { ...patch.limits, ...part.limits } });
   }
@@ -119,7 +120,8 @@ function readCell(field: Field, text: string, url: string): TypedPatch | string 
   const flag = (read: (isOn: boolean) => TypedPatch) =>
     YES.test(text) || NO.test(text) ? read(YES.test(text)) : unknown(["yes", "no"]);
   const option = (read: (options: CrawlOptions) => TypedPatch) => {
-    const options = withCrawlFields({}, { [field]: text }, [{ url }]);
+    // Programs write whole numbers as `500.0` in a column with empty cells.
+    const options = withCrawlFields({}, { [field]: field === "exclude" ? text : text.replace(/^(\d+)\.0$/, "$1") }, [{ url }]);
     return "problem" in options ? options.problem : read(options);
   };
   switch (field) {

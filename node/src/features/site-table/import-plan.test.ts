@@ -71,6 +71,7 @@ test("names the ignored columns, joins subjects, and keeps remarks private", () 
 test.each([
   ["www.a.example/index.html,B,", "the same site as in line 2"],
   [",B,", "no address"],
+  ["#REF!,B,", "not a URL"],
   ["tbd,B,", "not a URL"],
   ["b.example c.example.org,B,", "one address"],
   ["b.example/club (old),B,", "has a space"],
@@ -86,6 +87,10 @@ test.each([
 test("a first row without an address is not taken for the header", () => {
   const { rows, sites } = imported("Name;Website\nChoir;no website\nChess;chess.example.org");
   expect([rows[0]?.problem, sites[0]?.title]).toEqual(["not a URL", "Chess"]);
+});
+
+test("drops control characters, and reads whole numbers with a point", () => {
+  expect(imported("url,title,depth\na.example,A\0,2.0").sites).toMatchObject([{ title: "A", depth: 2 }]);
 });
 
 test("an absent column keeps its field, an empty cell clears it, and a stopped site stays stopped", () => {

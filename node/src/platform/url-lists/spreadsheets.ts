@@ -25,6 +25,8 @@ export interface TableLimits {
 }
 
 const SAMPLE = { rows: 200, columns: 256 };
+/** The error of a formula, such as `#REF!`, is no comment. */
+const COMMENT = /^#(?!N\/?[AV]\b|[A-Z]+[!?])/;
 /** For titles, headers and comments. */
 const SPARE_ROWS = 1_000;
 
@@ -78,7 +80,7 @@ function tableOf(sheet: string, all: readonly Row[], layout: Layout): UrlTable {
   const [header, { columns, delimiter = "\t" }] = [headerOf(all, layout), layout];
   const below = all.filter(({ line, text }) => line > (header?.line ?? 0) && text !== "" && text !== header?.text);
   const urlColumn = columns[0] ?? columnWithMostUrls(below.slice(0, SAMPLE.rows));
-  const isComment = ({ text, cells }: Row) => text.startsWith("#") && (urlColumn === 0 || !cells[urlColumn ?? 0]);
+  const isComment = ({ text, cells }: Row) => COMMENT.test(text) && (urlColumn === 0 || !cells[urlColumn ?? 0]);
   const rows = below.filter((row) => !isComment(row));
   return { sheet, headings: header?.cells ?? [], urlColumn, needsQuotes: delimiter !== "\t", rows };
 }
