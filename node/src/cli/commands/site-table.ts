@@ -64,7 +64,9 @@ export const SITE_TABLE_COMMANDS: Commands = {
         "LAST GOOD": ({ status }) => dayOf(status.lastGoodMs),
         FREQUENCY: "frequency",
         "NEXT CRAWL": ({ status, run }) =>
-          run === undefined ? dayOf(status.nextCrawlMs) : printable(run.obstacle ?? "running"),
+          run === undefined
+            ? dayOf(status.nextCrawlMs)
+            : printable(run.obstacle ? `waiting (${run.obstacle.kind})` : "running"),
         BYTES: ({ bytes }) => String(bytes ?? "-"),
         TITLE: ({ title }) => printable(title),
       });

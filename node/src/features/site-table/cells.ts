@@ -121,7 +121,9 @@ function readCell(field: Field, text: string, url: string): TypedPatch | string 
     YES.test(text) || NO.test(text) ? read(YES.test(text)) : unknown(["yes", "no"]);
   const option = (read: (options: CrawlOptions) => TypedPatch) => {
     // Programs write whole numbers as `500.0` in a column with empty cells.
-    const options = withCrawlFields({}, { [field]: field === "exclude" ? text : text.replace(/^(\d+)\.0$/, "$1") }, [{ url }]);
+    const options = withCrawlFields({}, { [field]: field === "exclude" ? text : text.replace(/^(\d+)\.0$/, "$1") }, [
+      { url },
+    ]);
     return "problem" in options ? options.problem : read(options);
   };
   switch (field) {

@@ -1,5 +1,6 @@
 /** The schemas of the table of sites and of its import. */
 import Type, { type Static } from "typebox";
+import type { CrawlObstacle } from "../../collect/crawl/crawl-service.ts";
 import type { ValueOf } from "../../contract/schema-fields.ts";
 import { SITE_FREQUENCIES } from "../../contract/settings/site-care.ts";
 import { SiteStatusSchema } from "../../contract/site-status.ts";
@@ -25,6 +26,10 @@ export const TableViewSchema = Type.Object({
 });
 export type TableView = Static<typeof TableViewSchema>;
 
+const Obstacle = Type.Unsafe<CrawlObstacle>(
+  Type.Object({ kind: Type.String(), subject: Type.String() }, { description: "Why it waits, such as `quota`" }),
+);
+
 const TableRowSchema = Type.Object({
   address: Type.String({ description: "A host or a URL prefix" }),
   title: Type.String({ description: "Empty if its record has none" }),
@@ -33,7 +38,7 @@ const TableRowSchema = Type.Object({
   bytes: Type.Optional(count("Stored bytes. Absent while they are not counted")),
   run: Type.Optional(
     Type.Object(
-      { pages: count("Pages so far"), obstacle: Type.Optional(Type.String({ description: "Why it waits" })) },
+      { pages: count("Pages so far"), obstacle: Type.Optional(Obstacle) },
       { description: "The crawl that is under way" },
     ),
   ),

@@ -5,9 +5,10 @@ import { entryList, notSavedNotice } from "../../web/ui/entries.ts";
 import { checkbox, inputField, selectField } from "../../web/ui/form-controls.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
-import { inEnglish, type Language } from "../../web/ui/language.ts";
+import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { shownName } from "../../web/ui/slots.ts";
+import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { SITE_CARE_TEXTS } from "../site-care/evidence.ts";
 import { dublinCorePath, NOTES_PATH, notesPath, siteReportPath } from "../site-list/paths.ts";
@@ -127,7 +128,7 @@ ${cell("next-crawl", nextCrawl(site, page.nowMs, language))}${cell("bytes", byte
 function nextCrawl({ run, status: { nextCrawlMs } }: TableRow, nowMs: number, language: Language): Part {
   const t = TABLE_TEXTS[language].state;
   if (run?.obstacle !== undefined)
-    return html`${stateMark("partial", t.waiting)}<p class="facts site-evidence">${inEnglish(run.obstacle)}</p>`;
+    return html`<p class="site-evidence">${CRAWL_TEXTS[language].obstacles[run.obstacle.kind](run.obstacle.subject)}</p>`;
   if (run !== undefined) return stateMark("active", t.running);
   return nextCrawlMs && (nextCrawlMs <= nowMs ? t.waiting : dayOf(nextCrawlMs, language));
 }
