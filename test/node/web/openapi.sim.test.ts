@@ -54,6 +54,7 @@ test("documents every path, with problem responses for errors", () => {
     "/api/v1/collections/{collection}/copies/files/{hash}/fetch",
     "/api/v1/collections/{collection}/copies/report",
     "/api/v1/collections/{collection}/missing",
+    "/api/v1/collections/{collection}/site-records.csv",
     "/api/v1/collections/{collection}/site-report.csv",
     "/api/v1/collections/{collection}/sites",
     "/api/v1/collections/{collection}/sites.xml",
