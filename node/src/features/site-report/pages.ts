@@ -2,7 +2,7 @@
 import type { StoredAmount } from "../../archive/services/site-list.ts";
 import { parseSite } from "../../contract/site-address.ts";
 import { catalog } from "../../web/ui/catalog.ts";
-import { table } from "../../web/ui/elements.ts";
+import { table, urlText } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
@@ -46,7 +46,7 @@ function periodForm({ collection, from, to, created }: SiteReport, language: Lan
 }
 
 function nameCell({ title, address }: ReportedSite): Html {
-  const shown = shownAddress(parseSite(address).site ?? { host: address });
+  const shown = urlText(shownAddress(parseSite(address).site ?? { host: address }));
   return html`<td><bdi>${title || shown}</bdi>${title && html`<br><span class="facts">${shown}</span>`}</td>`;
 }
 
