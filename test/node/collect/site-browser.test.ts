@@ -34,7 +34,10 @@ test("a browser is remembered after the curator's choice, and after the retry of
   const usesBrowser = async (address: string) =>
     (await place.ask("site-record-list", { collection, address }))[0]?.browser;
 
-  const sites = [{ address: chosen, frequency: "weekly", networks: "private" }, { address: listed }] as const;
+  const sites = [
+    { address: new URL(chosen).host, frequency: "weekly", networks: "private" },
+    { address: listed },
+  ] as const;
   await place.ask("site-record-change", { collection, sites: [...sites] });
   expect(await crawled()).toMatchObject({ state: "incomplete", remedies: ["browser", "accept"] });
   await place.ask("site-use-browser", { collection, sites: [chosen] });

@@ -1,4 +1,5 @@
 /** Turns the record of a site into the settings of a crawl, and what that crawl found into a run of the site. Pure. */
+
 import { hash } from "node:crypto";
 import { isLimit } from "../../contract/crawl-requests.ts";
 import { DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../contract/settings/crawls.ts";
@@ -6,6 +7,7 @@ import { isInSite, plainHost, SITE_URL, type Site } from "../../contract/site-ad
 import type { SiteRun } from "../../contract/site-history.ts";
 import { type SiteRecord, startUrlOf } from "../../contract/site-record.ts";
 import type { CrawlSettings } from "../crawl/crawl-service.ts";
+import { firstSeedUrls } from "../crawl/frontier/seed-list.ts";
 import type { StartPage } from "../crawl/frontier/site-findings.ts";
 import type { CrawlProgress } from "../crawl/run/crawl-calls.ts";
 
@@ -23,13 +25,12 @@ export function siteOfCrawl(sites: readonly SiteRecord[], name: string): SiteRec
 }
 
 export function siteCrawlSettings(record: SiteRecord): CrawlSettings {
-  const { collection, host, path = "/", url, browser = false, networks = "public", exclude = [] } = record;
+  const { collection, browser = false, networks = "public", exclude = [] } = record;
   const { depth, linkedPages, steps, delayMs = 0, contact } = record;
   const { hostname } = new URL(startUrlOf(record));
   return {
     ...{ name: siteCrawlName(record), collection, browser, networks, exclude },
-    // Without a scheme, HTTP is tried after HTTPS.
-    seeds: [url ?? `${host}${path}`],
+    seeds: [seedOf(record)],
     scope: "Prefix",
     limits: { ...DEFAULT_CRAWL_LIMITS, ...record.limits },
     perHost: DEFAULT_POLITENESS.perHost,
@@ -40,6 +41,14 @@ export function siteCrawlSettings(record: SiteRecord): CrawlSettings {
     ...(contact && { contact }),
     ...(record.ignoreRobots && { ignoreRobots: [hostname, plainHost(hostname), `www.${plainHost(hostname)}`] }),
   };
+}
+
+/** A record does not say whether `https` was typed. So the seed has no scheme, which tries HTTP after HTTPS. */
+function seedOf(record: SiteRecord): string {
+  const url = new URL(startUrlOf(record)).href;
+  const short = url.replace(/^https:\/\//, "");
+  // Steps may type a password, and some hosts are not recognised without a scheme.
+  return record.steps === undefined && firstSeedUrls({ seeds: [short] })[0] === url ? short : url;
 }
 
 const NO_COUNTS = { pages: 0, failedPages: 0, scriptPages: 0, resources: 0, failedResources: 0, missingResources: 0 };

@@ -11,7 +11,6 @@ import type { PoolsInUse } from "../../browser/tab-pool.ts";
 import { mayRequest, UNSAFE_REQUEST } from "../../safety/request-rule.ts";
 import { CrawlError } from "../errors.ts";
 import { ownProxyOf } from "../fetch/crawl-proxy.ts";
-import type { FetchedPage } from "../fetch/fetched-page.ts";
 import type { HostThrottle, Politeness } from "../fetch/host-throttle.ts";
 import { PageFetcher } from "../fetch/page-fetcher.ts";
 import { browserAgentOf, crawlHeadersWithLogin, hasSecrets, robotNameOf } from "../fetch/request-headers.ts";
@@ -456,7 +455,7 @@ export class CrawlRun {
   }
 }
 
-function checkRobotsResponse(page: FetchedPage): void {
+function checkRobotsResponse(page: Awaited<ReturnType<PageFetcher["get"]>>): void {
   if (page.status >= 500 || page.status === 429) throw busy(page);
   const isPart = page.isCut && page.body.size < MAX_ROBOTS_BYTES && page.isAllThereIs !== true;
   if (isPart && page.status < 300) throw new CrawlError("ROBOTS_TRUNCATED", { url: page.url });

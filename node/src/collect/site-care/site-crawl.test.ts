@@ -1,0 +1,24 @@
+import { expect, test } from "vitest";
+import type { SiteRecord } from "../../contract/site-record.ts";
+import { firstSeedUrls } from "../crawl/frontier/seed-list.ts";
+import { siteCrawlSettings } from "./site-crawl.ts";
+
+const settingsOf = (fields: Partial<SiteRecord>) =>
+  siteCrawlSettings({ collection: "default", host: "example.org", address: "example.org", ...fields });
+
+test.each<[Partial<SiteRecord>, string]>([
+  [{}, "https://example.org/ http://example.org/"],
+  [{ url: "https://example.org/Club" }, "https://example.org/Club http://example.org/Club"],
+  [{ url: "http://example.org/" }, "http://example.org/"],
+  [{ steps: [{ url: "https://example.org/", do: [{ click: "a" }] }] }, "https://example.org/"],
+])("a site with %j starts at %s", (fields, urls) => {
+  expect(firstSeedUrls(settingsOf(fields)).join(" ")).toBe(urls);
+});
+
+test("a site is public and polite, and a declaration can only slow it down", () => {
+  expect(settingsOf({ delayMs: 0 })).toMatchObject({ networks: "public", delayMs: 1_000, perHost: 1 });
+  expect(settingsOf({ delayMs: 5_000, contact: "a@example.org" })).toMatchObject({
+    delayMs: 5_000,
+    contact: "a@example.org",
+  });
+});
