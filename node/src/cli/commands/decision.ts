@@ -30,6 +30,7 @@ export const COMMANDS: Commands = {
         throw new OperationError("ENTRY_UNKNOWN", { noun: "waiting decision", name: id, listedBy: "decision list" });
       const { choices, subject, takesNote } = decision;
       const choice = choices.find(({ name }) => name === typed);
+      if (choices.length === 0) throw badUsage(`this decision is made on the page ${decision.path}`);
       if (choice === undefined) throw badUsage(`CHOICE must be one of: ${choices.map(({ name }) => name).join(", ")}`);
       if (note !== undefined && !takesNote) throw badUsage("this decision takes no --note");
       await call(choice.operation as OperationName, { ...choice.input, ...given({ note }) } as never);
@@ -40,12 +41,12 @@ export const COMMANDS: Commands = {
 
 function linesOf({ decisions, failures }: OperationResult<"decision-list">): string[] {
   return [
-    ...decisions.flatMap(({ id, happened, details, follows, choices }) => [
+    ...decisions.flatMap(({ id, path, happened, details, follows, choices }) => [
       happened,
       ...details.map((line) => `  - ${line}`),
       `  ${follows}`,
       `  id:       ${id}`,
-      `  choices:  ${choices.map(({ name }) => name).join(", ")}`,
+      choices.length === 0 ? `  page:     ${path}` : `  choices:  ${choices.map(({ name }) => name).join(", ")}`,
       "",
     ]),
     ...failures.map(({ source, message }) => `error: the decisions of ${source} are missing: ${message}`),
