@@ -34,6 +34,7 @@ const COMMANDS: Readonly<Record<string, string>> = {
   "collections/*/sites": "site list --collection *",
   "collections/*/copies/files": "copies * --at-risk",
   "collections/*/sites.xml": "site dublin-core --collection *",
+  "collections/*/site-records.csv": "site export --collection *",
   "collections/*/site-report.csv": "site report --collection *",
   "collections/*/copies/report?format=csv": "copies report * --format csv",
   "campaigns/*/sites": "campaign sites *",

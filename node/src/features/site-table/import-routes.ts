@@ -10,11 +10,13 @@ import { addMultipartForms } from "../../web/requests/multipart-forms.ts";
 import { formRoute, pageRoute } from "../../web/requests/page-routes.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
+import { perLanguage } from "../../web/ui/language.ts";
 import { call } from "../calls.ts";
 import type { Routes } from "../feature.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { type ImportForm, importPage, importPreviewPage } from "./import-pages.ts";
 import { IMPORT_PATH, tablePath } from "./paths.ts";
+import { TABLE_TEXTS } from "./state-items.ts";
 
 const CHOICES = {
   collection: CollectionName,
@@ -44,7 +46,12 @@ export const siteImportRoutes: Routes = async (app, options) => {
   };
   addMultipartForms(app);
 
-  app.get(IMPORT_PATH, pageRoute(ANYWHERE, { querystring: Query }), async ({ query }, reply) =>
+  const texts = perLanguage((language) => {
+    const { title, introduction } = TABLE_TEXTS[language].import;
+    return { card: { title, text: introduction } };
+  });
+  const card = { texts, section: "import" } as const;
+  app.get(IMPORT_PATH, pageRoute({ ...ANYWHERE, card }, { querystring: Query }), async ({ query }, reply) =>
     sendForm(reply, { collection: query.collection ?? "", frequency: "monthly", privateNetworks: false }),
   );
 

@@ -84,7 +84,7 @@ const formValuesOf = (record: SiteRecord): Cells => ({ ...cellsOf(record), start
 export const siteTableRoutes: Routes = async (app, options) => {
   const { access, callerOf } = options;
 
-  const card = { texts: TABLE_TEXTS, section: "crawl" } as const;
+  const card = { texts: TABLE_TEXTS, section: "crawl", related: [NOTES_PATH, CHANGE_PATH, REMOVE_PATH] } as const;
   app.get(LISTS_PATH, pageRoute({ ...ANYWHERE, card }), async (request, reply) => {
     const lists = access.allWritable(callerOf(request)).map(({ name: collection }) => {
       const records = options.siteRecords.list(collection);
