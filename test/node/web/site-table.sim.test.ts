@@ -144,3 +144,15 @@ test("a button turns the seeds of a crawl into sites", SYSTEM, async () => {
   await user.press("Add to the list of sites", { frequency: "yearly" });
   expect(await recordOf(`${host.url}/seed/`)).toMatchObject({ frequency: "yearly" });
 });
+
+test("a full list is imported, changed and removed at once, and one more site is refused", SYSTEM, async () => {
+  await archive.place.ask("collection-add", { name: "full", access: "Private" });
+  const rows = Array.from({ length: 10_001 }, (_none, at) => `site-${at}.example,${"Minutes and news. ".repeat(10)}`);
+  const file = btoa(["url,description", ...rows].join("\n"));
+  const report = await archive.place.ask("site-import", { collection: "full", file, skipInvalid: true });
+  expect([report.added, report.rows.at(-1)?.problem]).toEqual([10_000, expect.stringContaining("at most 10,000")]);
+  await user.open("/_site/notes?collection=full");
+  expect(await user.press("Apply", { do: "unlisted", all: "true" })).toContain("affects 10,000 sites");
+  await user.press("Remove from the list", { all: "true" });
+  expect(await user.press("Confirm")).toContain("The list is empty");
+});

@@ -16,6 +16,7 @@ import { campaignsSection } from "../campaigns/list-page.ts";
 import { listedFor } from "../campaigns/listed.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
+import { adoptionRefusal } from "../site-care/crawl-seeds.ts";
 import { type CrawlPage, crawlPage, type ShownList } from "./crawl-page.ts";
 import { scheduleOf } from "./forms.ts";
 import { newCrawlRoutes } from "./new-crawl-routes.ts";
@@ -91,6 +92,7 @@ export const crawlPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asy
       owner,
       formToken,
       mayRun: role === undefined || hasRole(caller, role),
+      canBecomeSites: adoptionRefusal(crawl) === undefined,
       lists: await listsOf(crawls, query, requestSignal(request)),
       isOneList: query.list !== undefined,
       opensCopy: query.open !== undefined,

@@ -13,7 +13,7 @@ import { collectionPath } from "../../web/ui/paths.ts";
 import { shownName } from "../../web/ui/slots.ts";
 import type { CollectionOwner } from "../collection-settings/pages.ts";
 import { REVIEW } from "../previews/pages.ts";
-import { seedsToSitesForm } from "../site-table/crawl-form.ts";
+import { seedsToSitesForm } from "../site-table/crawl-forms.ts";
 import { exclusionsField, scheduleFields, scheduleValues } from "./forms.ts";
 import { CRAWL_TEXTS, crawlPath, editCrawlPath } from "./pages.ts";
 
@@ -23,6 +23,8 @@ export interface CrawlSettingsPart {
   readonly owner: CollectionOwner;
   /** Whether the user could have created this crawl. Others may only pause and stop it. */
   readonly mayRun: boolean;
+  /** Whether its seeds can join the list of sites. */
+  readonly canBecomeSites: boolean;
   readonly formToken: string;
   /** What was entered in a form that was refused. */
   readonly entered?: FormValues | undefined;
@@ -70,7 +72,11 @@ function overview(settings: CrawlConfig, language: Language): Html {
   ]}</dl>`;
 }
 
-function forms(crawl: CrawlStatus, { formToken, entered }: CrawlSettingsPart, language: Language): Html {
+function forms(
+  crawl: CrawlStatus,
+  { formToken, entered, canBecomeSites }: CrawlSettingsPart,
+  language: Language,
+): Html {
   const t = CRAWL_TEXTS[language].crawl;
   const { exclude = [] } = crawl.settings;
   const values = { exclude: exclude.join("\n"), ...scheduleValues(crawl.settings), ...entered };
@@ -81,7 +87,7 @@ function forms(crawl: CrawlStatus, { formToken, entered }: CrawlSettingsPart, la
   return html`<p><a href="${editCrawlPath(crawl.id)}">${CRAWL_TEXTS[language].edit.title}</a></p>
 <div class="crawl-columns">${form("exclude", exclusionsField(values, language), t.saveExclusions, t.exclusionsHint)}
 ${form("schedule", scheduleFields(values, language), t.saveSchedule)}
-${seedsToSitesForm(crawl, formToken, language)}
+${canBecomeSites ? seedsToSitesForm(crawl, formToken, language) : undefined}
 ${crawl.isOver ? form("delete", undefined, t.delete, t.deleteHint) : undefined}</div>`;
 }
 

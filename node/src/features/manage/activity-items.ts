@@ -10,7 +10,7 @@ import { isActive } from "../campaigns/campaign-items.ts";
 import { campaignItems } from "../campaigns/list-page.ts";
 import { CRAWL_TEXTS, crawlItem } from "../crawls/pages.ts";
 import { crawlLevel } from "../crawls/state-level.ts";
-import { SITE_CARE_TEXTS } from "../site-care/evidence.ts";
+import { SITE_CARE_TEXTS } from "../site-care/evidence-items.ts";
 import { notesPath } from "../site-list/paths.ts";
 
 const TEXTS = catalog("manage");

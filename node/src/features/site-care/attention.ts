@@ -10,7 +10,7 @@ import { html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import type { DecisionSource } from "../decisions/decision.ts";
 import { notesPath } from "../site-list/paths.ts";
-import { SITE_CARE_TEXTS } from "./evidence.ts";
+import { SITE_CARE_TEXTS } from "./evidence-items.ts";
 
 /** A notification waits for the other sites that are being crawled, but no longer than this. */
 const GATHER_MS = 6 * 3_600_000;

@@ -19,7 +19,7 @@ import { CrawlId } from "../crawls/schemas.ts";
 import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
 import { adoptionRefusal, frequencyOf, sitesOfSeeds } from "./crawl-seeds.ts";
-import { evidenceOf } from "./evidence.ts";
+import { evidenceOf } from "./evidence-items.ts";
 import { browserSeeds } from "./remembered-browser.ts";
 
 type Needs = Pick<FeatureOptions, "siteRecords" | "siteHistories" | "siteRuns" | "changes">;

@@ -9,7 +9,7 @@ import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { shownName } from "../../web/ui/slots.ts";
 import { findingOf } from "../copies/map-items.ts";
-import { SITE_CARE_TEXTS } from "../site-care/evidence.ts";
+import { SITE_CARE_TEXTS } from "../site-care/evidence-items.ts";
 import { SITE_REPORT_PATH, siteReportPath } from "../site-list/paths.ts";
 import { shownAddress } from "../site-list/site-items.ts";
 import { trail } from "../site-list/site-page.ts";

@@ -3,6 +3,7 @@ import { type CrawlOptions, crawlFieldsOf, withCrawlFields } from "../../contrac
 import type { SiteFrequency } from "../../contract/settings/site-care.ts";
 import { addressOfSite, parseSite } from "../../contract/site-address.ts";
 import { type SiteFields, type SiteRecord, startUrlOf } from "../../contract/site-record.ts";
+import { SHOWN } from "../../contract/site-table.ts";
 import { tidied } from "../../platform/url-lists/url-list.ts";
 import { csvLine } from "../../web/responses/csv.ts";
 
@@ -25,8 +26,6 @@ export const COLUMNS = [
 export type Column = (typeof COLUMNS)[number];
 type Field = Column | "step";
 export type Cells = Readonly<Partial<Record<Field, string>>>;
-
-export const SHOWN = ["featured", "listed", "unlisted"] as const;
 
 /** Both a `SitePatch` and an item of `site-record-change`. */
 export type TypedPatch = Omit<SiteFields, "depth" | "limits"> & {

@@ -14,7 +14,7 @@ import { perLanguage } from "../../web/ui/language.ts";
 import { call } from "../calls.ts";
 import type { Routes } from "../feature.ts";
 import { REVIEW } from "../previews/pages.ts";
-import { type ImportForm, importPage, importPreviewPage } from "./import-pages.ts";
+import { type ImportForm, importPage, importPreviewPage } from "./import-forms.ts";
 import { IMPORT_PATH, tablePath } from "./paths.ts";
 import { TABLE_TEXTS } from "./state-items.ts";
 

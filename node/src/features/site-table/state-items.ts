@@ -8,7 +8,7 @@ import { formTokenField, joined, stateMark } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
-import { evidenceOf, SITE_CARE_TEXTS } from "../site-care/evidence.ts";
+import { evidenceOf, SITE_CARE_TEXTS } from "../site-care/evidence-items.ts";
 import { shownAddress } from "../site-list/site-items.ts";
 import { withdrawnPagesPath } from "../withdrawn-pages/pages.ts";
 import { CHANGE_PATH } from "./paths.ts";

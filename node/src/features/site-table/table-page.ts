@@ -1,5 +1,6 @@
 /** The staff's table of the sites of a collection, and the choice of a collection. Pure. */
 import { SITE_STATES } from "../../contract/site-history.ts";
+import { SHOWN } from "../../contract/site-table.ts";
 import { errorNotice, formTokenField, pageHeading, stateMark, successNotice } from "../../web/ui/elements.ts";
 import { entryList, notSavedNotice } from "../../web/ui/entries.ts";
 import { checkbox, inputField, selectField } from "../../web/ui/form-controls.ts";
@@ -10,11 +11,10 @@ import { pageOf } from "../../web/ui/layout.ts";
 import { shownName } from "../../web/ui/slots.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import { REVIEW } from "../previews/pages.ts";
-import { SITE_CARE_TEXTS } from "../site-care/evidence.ts";
+import { SITE_CARE_TEXTS } from "../site-care/evidence-items.ts";
 import { dublinCorePath, NOTES_PATH, notesPath, siteReportPath } from "../site-list/paths.ts";
 import { pageLinks, SITE_TEXTS } from "../site-list/site-items.ts";
 import { trail } from "../site-list/site-page.ts";
-import { SHOWN } from "./cells.ts";
 import { CHANGE_PATH, exportPath, IMPORT_PATH, importPath, REMOVE_PATH, tablePath } from "./paths.ts";
 import type { SiteTable, TableRow, TableView } from "./schemas.ts";
 import {

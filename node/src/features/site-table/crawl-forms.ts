@@ -4,12 +4,10 @@ import { formTokenField } from "../../web/ui/elements.ts";
 import { selectField } from "../../web/ui/form-controls.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
-import { adoptionRefusal } from "../site-care/crawl-seeds.ts";
 import { FROM_CRAWL_PATH } from "./paths.ts";
 import { frequencyOptions, hiddenFields, TABLE_TEXTS } from "./state-items.ts";
 
-export function seedsToSitesForm(crawl: CrawlStatus, formToken: string, language: Language): Html | undefined {
-  if (adoptionRefusal(crawl) !== undefined) return undefined;
+export function seedsToSitesForm(crawl: CrawlStatus, formToken: string, language: Language): Html {
   const t = TABLE_TEXTS[language].fromCrawl;
   const same = crawl.settings.schedule === undefined ? [] : [["", t.same] as const];
   const field = { name: "frequency", id: "site-frequency", label: t.frequency };

@@ -3,6 +3,7 @@ import type { SettingOwner } from "../../contract/settings/kinds.ts";
 import { SITE_LIMITS } from "../../contract/settings/sites.ts";
 import { type SiteRecord, startUrlOf } from "../../contract/site-record.ts";
 import type { SiteStatus } from "../../contract/site-status.ts";
+import { SHOWN } from "../../contract/site-table.ts";
 import { timestampOf } from "../../contract/timestamp.ts";
 import { formTokenField } from "../../web/ui/elements.ts";
 import { notSavedNotice, ownerNote } from "../../web/ui/entries.ts";
@@ -16,7 +17,7 @@ import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { NOTES_PATH, notesPath } from "../site-list/paths.ts";
 import { SITE_TEXTS, shownAddress } from "../site-list/site-items.ts";
-import { type Cells, type Column, SHOWN } from "./cells.ts";
+import type { Cells, Column } from "./cells.ts";
 import { REMOVE_PATH } from "./paths.ts";
 import {
   dayOf,
