@@ -5,6 +5,7 @@ import { SettingsError } from "../../archive/errors.ts";
 import { MAX_SITES, type SiteRecord } from "../../contract/site-record.ts";
 import { IMPORT_TOO_LARGE, MAX_IMPORT_BYTES } from "../../contract/site-table.ts";
 import { type Call, contributorOf } from "../../operations/operation.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { type UrlTable, urlTablesOf } from "../../platform/url-lists/spreadsheets.ts";
 import { TypedName } from "../collection-settings/schemas.ts";
 import { operation } from "../declare.ts";
@@ -62,7 +63,7 @@ async function* csvParts(records: readonly SiteRecord[], start: string): AsyncGe
 
 async function rowsOf(needs: FeatureOptions, collection: string, signal: AbortSignal): Promise<readonly RecordRow[]> {
   const { siteRecords, siteHistories, siteRuns, unrestricted } = needs;
-  const soon = AbortSignal.any([signal, AbortSignal.timeout(USAGE_MS)]);
+  const soon = anySignal([signal, AbortSignal.timeout(USAGE_MS)]);
   const usage = await unrestricted.siteList.usage(collection, undefined, soon).catch(() => undefined);
   const runs = new Map(siteRuns.active().flatMap((run) => (run.collection === collection ? [[run.address, run]] : [])));
   return siteRecords.list(collection).map((record) => {
