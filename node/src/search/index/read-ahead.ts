@@ -64,7 +64,7 @@ export class ReadAhead implements AsyncDisposable {
   async *captures(reading: BlobReading, signal: AbortSignal): AsyncGenerator<ReadCapture | undefined, void> {
     const { blob, skip, isRenewed } = reading;
     // After a withdrawal, the queue may have captures of a blob that is gone.
-    const isQueued = this.#next === blob && skip === 0 && this.#withdrawn === this.#deps.writer.withdrawn;
+    const isQueued = this.#next === blob && skip === 0 && this.#withdrawn === this.#deps.writer.removedUpTo;
     if (!isQueued) await this.#open(reading, signal);
     this.#next = undefined;
     for (let ordinal = skip; ; ) {
@@ -102,7 +102,7 @@ export class ReadAhead implements AsyncDisposable {
 
   async #open(reading: BlobReading, signal: AbortSignal): Promise<void> {
     await this[Symbol.asyncDispose]();
-    this.#withdrawn = this.#deps.writer.withdrawn;
+    this.#withdrawn = this.#deps.writer.removedUpTo;
     this.#reader = this.#readBlobs(reading, signal);
   }
 
