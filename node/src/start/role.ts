@@ -47,6 +47,12 @@ export interface Role extends LoadedConfig {
   };
 }
 
+/** Only a primary applies withdrawals to its thumbnails. A read-only volume is still served. */
+async function discardThumbnails(dataDir: string): Promise<void> {
+  const { thumbnails, thumbnailBrowser } = dataFiles(dataDir);
+  await Promise.allSettled([thumbnails, thumbnailBrowser].map((path) => rm(path, { recursive: true, force: true })));
+}
+
 /** Must be called while no node is running in this process. */
 export async function assumeRole(
   loaded: LoadedConfig,
@@ -70,7 +76,10 @@ export async function assumeRole(
   const { name, url } = started;
   const self = memberName || primary.name;
   const member = isPrimary(started, self) ? "primary" : "replica";
-  if (member === "replica") await followLedger(config, started);
+  if (member === "replica") {
+    await followLedger(config, started);
+    await discardThumbnails(dataDir);
+  }
   const awaitedLedger = member === "primary" ? await expectLedger(config, started) : undefined;
   const isLossless = member === "primary" && (await beginTerm(dataDir, started));
   const replicas = primary.replicas && { replicas: [primary.url, ...primary.replicas].filter((one) => one !== url) };

@@ -1,5 +1,6 @@
 /** Stores comparison results: one line each in a file, and beside it the screenshot and failed requests of the replayed page. */
 import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
 import { appendFile, mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { ReplayMode } from "../../contract/replay-mode.ts";
@@ -57,6 +58,11 @@ export class ComparisonStore {
     this.#folder = folder;
   }
 
+  /** False until a result is stored. Reading the results would create their folder. */
+  get exists(): boolean {
+    return existsSync(this.#list);
+  }
+
   async all(): Promise<readonly Comparison[]> {
     return [...(await this.#entries()).values()];
   }
@@ -91,12 +97,12 @@ export class ComparisonStore {
     if (entries.size > MAX_KEPT && oldest !== undefined) await this.#remove(entries, oldest);
   }
 
-  /** Removes the result for a page that is no longer in the archive. */
-  async remove(page: PageRef): Promise<void> {
+  /** Removes the results for pages that are no longer in the archive. */
+  async remove(pages: readonly PageRef[]): Promise<void> {
     const entries = await this.#entries();
-    if (!entries.has(pageKey(page))) return;
-    await this.#remove(entries, pageKey(page));
-    await this.#rewrite(entries);
+    const keys = pages.map(pageKey).filter((key) => entries.has(key));
+    for (const key of keys) await this.#remove(entries, key);
+    if (keys.length > 0) await this.#rewrite(entries);
   }
 
   /** Saves the pages that were still queued when the node stopped. */

@@ -7,6 +7,7 @@ import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import type {
+  ArchiveServices,
   CaptureListService,
   FileCaptureService,
   IntakeService,
@@ -29,6 +30,7 @@ import type { Component } from "../../platform/lifecycle/component.ts";
 import { repeatAfterPause } from "../../platform/lifecycle/pauses.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background, type Timer } from "../../platform/scheduling/background.ts";
+import { Scheduler } from "../../platform/scheduling/scheduler.ts";
 import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import type { CompareCalls, ReplaySource } from "./compare-calls.ts";
 import { type CheckedPage, type Comparison, ComparisonStore, type WaitingPage } from "./comparison-store.ts";
@@ -53,7 +55,7 @@ export interface OpenReplay extends ReplaySource, AsyncDisposable {
 
 export interface ComparisonsParts {
   readonly config: NodeConfig;
-  readonly services: {
+  readonly services: Pick<ArchiveServices, "collectionList" | "withdrawals"> & {
     readonly captures: RawCaptureService;
     readonly captureLists: CaptureListService;
     readonly missingResources: MissingResourceService;
@@ -79,6 +81,7 @@ const PAGE_MS = 300_000;
 const MAX_SCREENSHOT_BYTES = 32 * 1024 ** 2;
 /** Checks run at a low priority, so on a busy machine a sound page can run out of time. */
 const RETRY = { everyMs: 60 * 60_000, attempts: 3 };
+const SWEEP_MS = 60_000;
 const HEAP_MB = 512;
 
 /** Type of a capture whose payload is that of an earlier one. */
@@ -130,6 +133,16 @@ export class Comparisons implements Component {
   #retries: Timer | undefined;
   #working: Promise<void> | undefined;
   #timer: NodeJS.Timeout | undefined;
+  /** The last withdrawal of a file that was applied to the results, by collection. */
+  readonly #swept = new Map<string, string>();
+  readonly #sweeps = new Scheduler({
+    schedule: {},
+    run: (signal) => this.#sweep(signal).then(() => SWEEP_MS),
+    onError: (err) => {
+      this.#parts.logger.warn({ err }, "could not remove the comparisons of withdrawn pages");
+      return SWEEP_MS;
+    },
+  });
 
   constructor(parts: ComparisonsParts) {
     this.#parts = parts;
@@ -142,13 +155,15 @@ export class Comparisons implements Component {
     if (left.length > 0) this.#workSoon(BUSY_MS);
     const failed = (err: unknown) => this.#parts.logger.warn({ err }, "could not repeat the checks that failed");
     this.#retries = background.every(RETRY.everyMs, () => void this.#queueFailed().catch(failed), { ref: false });
+    this.#sweeps.runNow();
+    this.#sweeps.start();
   }
 
   async stop(): Promise<void> {
     this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
     clearTimeout(this.#timer);
     this.#retries?.cancel();
-    await this.#working;
+    await Promise.all([this.#working, this.#sweeps.stop()]);
     if (this.#waiting.size > 0) await this.#store.keepWaiting([...this.#waiting.values()]);
   }
 
@@ -190,9 +205,23 @@ export class Comparisons implements Component {
       // Replay also finds a page under a similar URL.
       const found = await captureLists.best(localView(page.collection), page.url, page.timestamp, signal);
       if (found?.timestamp === page.timestamp) held.add(page);
-      else await this.#store.remove(page);
     }
+    await this.#store.remove(all.filter((page) => !held.has(page)));
     return pages.filter(({ page }) => held.has(page));
+  }
+
+  /** A result has a screenshot of its page, which must not outlast the page's file. */
+  async #sweep(signal: AbortSignal): Promise<void> {
+    if (!this.#store.exists) return;
+    const { collectionList, withdrawals } = this.#parts.services;
+    for (const [collection, results] of Map.groupBy(await this.#store.all(), (page) => page.collection)) {
+      const last = await withdrawals.lastIn(collection, signal);
+      if (last === undefined || last === this.#swept.get(collection)) continue;
+      const pages = results.map((page) => ({ page }));
+      if (collectionList.all().some(({ name }) => name === collection)) await this.held(pages, signal);
+      else await this.#store.remove(results);
+      this.#swept.set(collection, last);
+    }
   }
 
   /** The crawl's screenshot (PNG) and the replayed page (JPEG). */
@@ -345,7 +374,7 @@ export class Comparisons implements Component {
         permit === undefined ? NOT_OPENED : await this.#open({ page, picture, isThorough, permit }, parts, signal);
       const found = await missingResources.of(localView(page.collection), { ...page, requests }, signal);
       if (found === undefined) {
-        await this.#store.remove(page);
+        await this.#store.remove([page]);
         return true;
       }
       const requested = permit && found.missing.filter(({ isRequested }) => isRequested).length;

@@ -20,6 +20,7 @@ import { PurgeQueue } from "./purge-queue.ts";
 import { newestVersion, READER_VERSIONS } from "./reader-versions.ts";
 import { type ComparedCapture, RenderedTexts } from "./rendered-texts.ts";
 import { BLOCK_DOCS, lastRevOf, RENDERED_TEXT } from "./schema.ts";
+import { Scrubber } from "./scrubber.ts";
 import { SegmentWriter } from "./segments.ts";
 import { type HeldPayload, Sightings, type StoredSighting } from "./sightings.ts";
 import type { RecordLookup, SourceBlob, WithdrawnBlob } from "./source.ts";
@@ -120,6 +121,7 @@ export class IndexWriter {
   readonly backlog: Backlog;
   readonly turns: Turns;
   readonly purges = new PurgeQueue();
+  readonly scrubber: Scrubber;
   readonly stemOnly: StemOnlyDocuments;
   readonly #database: DatabaseSync;
   readonly #sql: ReturnType<typeof statements>;
@@ -147,6 +149,7 @@ export class IndexWriter {
   constructor(database: DatabaseSync, store?: TextStore, readers = READER_VERSIONS) {
     this.backlog = new Backlog(database);
     this.turns = new Turns(this.backlog);
+    this.scrubber = new Scrubber(database);
     this.stemOnly = new StemOnlyDocuments(database);
     this.#database = database;
     this.#sql = statements(database);

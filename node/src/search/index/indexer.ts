@@ -77,8 +77,8 @@ export function heartbeatMs(stallMs: number): number {
 const START_MS = 60_000;
 
 export type IndexerEvent =
-  /** All files up to `sequence` are done. */
-  | { readonly kind: "ready"; readonly sequence: number; readonly withdrawn: number }
+  /** All files up to `sequence` are done. `isPurging`: the words of later withdrawals are not removed yet. */
+  | { readonly kind: "ready"; readonly sequence: number; readonly withdrawn: number; readonly isPurging?: boolean }
   /** This and the next event say nothing about earlier files. */
   | { readonly kind: "indexed"; readonly sequence: number; readonly hash: string; readonly captures: number }
   | { readonly kind: "failed"; readonly sequence: number; readonly hash: string; readonly reason: string }

@@ -24,7 +24,7 @@ import {
 } from "./indexer.ts";
 import { PagePool } from "./page-pool.ts";
 import type { StoreKind } from "./prepare-page.ts";
-import { completeWithdrawals, removeWithdrawn } from "./remove-withdrawn.ts";
+import { hasWithdrawnText, removeAtStart, removeWithdrawn } from "./remove-withdrawn.ts";
 import { classifyDocuments, packAttributes, renewDocuments, retryOmissions } from "./renew-documents.ts";
 import { inodeOf, isDamage, setAside } from "./schema.ts";
 import type { OpenIndexSource } from "./source.ts";
@@ -112,7 +112,7 @@ export const main = await threadMain(async (options: IndexerThreadData, port) =>
     if (options.idleMs === undefined || performance.now() < lastCommandMs + options.idleMs) return false;
     if (writer.setAside(1).length > 0 || writer.revisits.nextDue(Number.MAX_SAFE_INTEGER) !== undefined) return false;
     if (writer.omissions.isWaiting || writer.rendered.nextDue(Number.MAX_SAFE_INTEGER) !== undefined) return false;
-    if (!writer.backlog.collections.every(isOff) || writer.purges.next !== undefined) return false;
+    if (!writer.backlog.collections.every(isOff) || hasWithdrawnText(writer)) return false;
     const waiting = await source.blobsAfter(writer.backlog.listed, 1);
     return waiting.length === 0;
   }
@@ -156,10 +156,16 @@ export const main = await threadMain(async (options: IndexerThreadData, port) =>
       isOff,
     };
     // Readers must not see withdrawn text, and a power cut may have undone the last removals.
-    await completeWithdrawals(deps, stop.signal);
+    await removeAtStart(deps, stop.signal);
     reportSetAside(deps);
     commit(deps);
-    target.post({ kind: "ready", sequence: completeUpTo(writer.backlog.state, isOff), withdrawn: writer.withdrawn });
+    const sequence = completeUpTo(writer.backlog.state, isOff);
+    target.post({
+      kind: "ready",
+      sequence,
+      withdrawn: writer.withdrawn,
+      ...(writer.purges.next && { isPurging: true }),
+    });
     await measureBacklog(deps, stop.signal);
     while (!stop.signal.aborted) {
       const handled = commands;

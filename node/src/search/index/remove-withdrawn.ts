@@ -1,24 +1,40 @@
 /**
  * Removes withdrawn blobs from the index. Their pages go before any other work, so that searches no longer find them.
  * Purging their words rewrites whole segments, which can take minutes, so it takes turns with indexing. A withdrawal is
- * reported after both.
+ * reported after both. The files of the database are scrubbed last.
  */
 import { setImmediate } from "node:timers/promises";
 import { BLOBS_PER_LISTING, type CommitDeps, commit, reportSetAside } from "./commits.ts";
+import type { FailureDeps } from "./failed-blobs.ts";
 
 /** Purging gives way after this time, and other work gets as long. */
 const PURGE_SLICE_MS = 5_000;
 
 /** Call it often. It may commit, and leave words for a later call. */
 export async function removeWithdrawn(deps: CommitDeps, signal: AbortSignal): Promise<void> {
-  if (deps.nowMs() < deps.writer.purges.restsUntilMs) await removePages(deps, signal);
+  const { writer, nowMs } = deps;
+  if (nowMs() < writer.purges.restsUntilMs) await removePages(deps, signal);
   else await purgeWithdrawn(deps, signal);
+  if (signal.aborted || !writer.scrubber.isDue(writer.withdrawn, nowMs)) return;
+  commit(deps);
+  writer.scrubber.step(writer.withdrawn, nowMs);
 }
 
-/** Completes all withdrawals without giving way. */
-export async function completeWithdrawals(deps: CommitDeps, signal: AbortSignal): Promise<void> {
+/**
+ * The work before a thread is ready. After a failure it completes all withdrawals, because on a full volume indexing would
+ * fail again before they get their turn.
+ */
+export async function removeAtStart(
+  deps: CommitDeps & Pick<FailureDeps, "lastEnd">,
+  signal: AbortSignal,
+): Promise<void> {
   do await purgeWithdrawn(deps, signal);
-  while (deps.writer.purges.next !== undefined && !signal.aborted);
+  while (deps.lastEnd !== undefined && deps.writer.purges.next !== undefined && !signal.aborted);
+}
+
+/** Whether words wait to be purged, or the files to be scrubbed. */
+export function hasWithdrawnText({ purges, scrubber, withdrawn }: CommitDeps["writer"]): boolean {
+  return purges.next !== undefined || !scrubber.isDone(withdrawn);
 }
 
 /** Removes all withdrawn pages, and then purges words for one slice of time. */

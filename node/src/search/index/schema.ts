@@ -261,6 +261,8 @@ function configure(database: DatabaseSync, write: boolean): void {
   }
   // NORMAL: a power cut may undo the last transactions together with their cursor; their captures are indexed again.
   database.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL");
+  // Always on, because a merge frees copies of words that may be withdrawn later (scrubber.ts).
+  database.exec("PRAGMA secure_delete = ON");
   limitPageCache(database, "bulkWriter");
   // Batches change many of the same pages. With few checkpoints, a page is copied into the file once for several
   // batches. A log that grew beyond 32 MiB is cut back afterwards.
@@ -293,13 +295,18 @@ export function inodeOf(file: string): string | undefined {
 
 /**
  * Moves a damaged database out of the way, so that the next open starts an empty one. The last damaged file is kept for
- * diagnosis. Readers notice the new file by its inode.
+ * diagnosis, until a withdrawal is applied. Readers notice the new file by its inode.
  */
 export function setAside(file: string): void {
   for (const suffix of FILE_SUFFIXES) {
     rmSync(`${file}${DAMAGED}${suffix}`, { force: true });
     if (existsSync(`${file}${suffix}`)) renameSync(`${file}${suffix}`, `${file}${DAMAGED}${suffix}`);
   }
+}
+
+/** Deletes the last damaged file, from which no text can be withdrawn. */
+export function removeSetAside(file: string): void {
+  removeDatabase(`${file}${DAMAGED}`);
 }
 
 /** Deletes a database that no thread has open. */

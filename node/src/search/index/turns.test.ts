@@ -8,7 +8,7 @@ import { isWaiting } from "./backlog-state.ts";
 import { type FollowDeps, followBlobs, measureBacklog } from "./follow-blobs.ts";
 import { IndexWriter } from "./index-writer.ts";
 import type { IndexerEvent } from "./indexer.ts";
-import { removeWithdrawn } from "./remove-withdrawn.ts";
+import { removeAtStart, removeWithdrawn } from "./remove-withdrawn.ts";
 import { renewDocuments } from "./renew-documents.ts";
 import { openWriter } from "./schema.ts";
 
@@ -96,7 +96,10 @@ test("an upload waits neither for the renewal of a huge file, nor for its retry,
   await again(followBlobs);
 });
 
-test("an upload waits for the removal of withdrawn pages, but not for the purging of their words", async () => {
+test.for([
+  ["a running", removeWithdrawn],
+  ["a new", removeAtStart],
+] as const)("in %s thread, an upload waits for withdrawn pages to go, but not for their words", async ([, remove]) => {
   using database = openWriter(":memory:");
   const { archive, clock, events, deps } = indexing(database);
   const count = (rows: string) => database.prepare(`SELECT count(*) AS n FROM ${rows}`).get()?.["n"];
@@ -113,7 +116,7 @@ test("an upload waits for the removal of withdrawn pages, but not for the purgin
   for (const sequence of [1, 2, 3]) archive.withdraw(sequence);
   archive.add(UPLOAD);
   events.length = 0;
-  await removeWithdrawn(deps, NEVER);
+  await remove(deps, NEVER);
   expect([count("docs"), count("segments"), deps.writer.withdrawn]).toEqual([0, 2, 0]);
   await followBlobs(deps, NEVER);
   const reported = events.map(({ kind }) => kind).filter((kind) => kind === "indexed" || kind === "withdrawn");

@@ -44,6 +44,7 @@ const MIGRATIONS = [
      collection TEXT NOT NULL, site TEXT NOT NULL, address TEXT NOT NULL, captures INTEGER NOT NULL,
      bytes INTEGER NOT NULL, days TEXT NOT NULL, UNIQUE (collection, site));
    CREATE INDEX usage_totals ON usage (collection, address, captures, bytes)`,
+  "CREATE TABLE meta (key TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID",
 ];
 
 /**
@@ -68,5 +69,7 @@ function opened(file: string): DatabaseSync {
   const database = openForWriting(file, MIGRATIONS);
   // A power cut may undo the last transactions, each together with its position.
   database.exec("PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 8192; PRAGMA journal_size_limit = 33554432");
+  // Summaries have the titles of pages.
+  database.exec("PRAGMA secure_delete = ON");
   return database;
 }

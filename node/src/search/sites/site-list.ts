@@ -51,6 +51,8 @@ export type SiteListCalls = {
   readonly described: (view: ViewInput) => Promise<readonly ListedSite[] | undefined>;
   readonly usage: (input: { readonly view: ViewInput; readonly days: Days | undefined }) => Promise<SiteUsage>;
   readonly update: (views: readonly ViewInput[]) => void;
+  /** @returns whether the titles of withdrawn files have left the files of the database */
+  readonly scrub: (input: undefined) => boolean;
   readonly isRunning: (input: undefined) => boolean;
 };
 
@@ -192,7 +194,10 @@ export class SiteList implements SiteListService {
       let changed = this.#parts.nextChange();
       try {
         const position = await this.#quietPosition(signal);
-        if (position !== done) await this.#update(signal);
+        if (position !== done) {
+          await this.#update(signal);
+          while (!(await this.#thread.call("scrub", undefined, signal))) await background.pause(POLL_MS, { signal });
+        }
         done = position;
       } catch (error) {
         if (signal.aborted) return;

@@ -5,6 +5,7 @@ import { openForReading } from "../../archive/storage/database.ts";
 import { storageErrorOf } from "../../archive/storage/errors.ts";
 import { threadMain } from "../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
+import { Scrubber } from "../index/scrubber.ts";
 import { CatalogFollower, followsCatalog } from "./catalog-follower.ts";
 import { PageTitles } from "./page-titles.ts";
 import { openSiteDatabase } from "./schema.ts";
@@ -30,6 +31,8 @@ export const main = await threadMain((paths: SiteListFiles) => {
     const files = new FileLocations(paths.locations);
     const builder = new SiteBuilder({ database, follower, views, files });
     const pageTitles = new PageTitles(files);
+    const scrubber = new Scrubber(database);
+    const nowMs = (): number => performance.now();
 
     const restricted = (input: ViewInput): SiteView => {
       const view = views.get(input.collection) ?? new SiteView(database, input.collection);
@@ -83,6 +86,11 @@ export const main = await threadMain((paths: SiteListFiles) => {
         for (const input of inputs) restricted(input);
         if (builder.running === undefined) builder.retryUnread();
         void builder.start();
+      },
+      scrub: () => {
+        follower.applyWithdrawals();
+        if (scrubber.isDue(follower.withdrawal, nowMs)) scrubber.step(follower.withdrawal, nowMs);
+        return scrubber.isDone(follower.withdrawal);
       },
       isRunning: () => {
         if (builder.failure !== undefined) throw builder.failure;

@@ -101,7 +101,7 @@ export function createIndexing(
         follow(event);
         gaps.observe(event);
         if (event.kind === "renewing" || event.kind === "renewed") meter.observeRenewal(event.files, performance.now());
-        if (event.kind === "ready") reserve.ready();
+        if (event.kind === "ready") reserve.ready(event.isPurging);
         onEvent?.(event);
       },
       onRestart: (error) => {
@@ -155,8 +155,8 @@ export function createIndexing(
 }
 
 /**
- * On a full volume, the indexer gets space from the reserve to start and to remove withdrawn text, but not to index. A new
- * thread removes such text before it is ready.
+ * On a full volume, the indexer gets space from the reserve to start and to remove withdrawn text, but not to index. After a
+ * failure, the next thread removes such text before it is ready.
  */
 class IndexerReserve {
   readonly #dataDir: string;
@@ -172,7 +172,8 @@ class IndexerReserve {
     this.#hasNewWithdrawal = true;
   }
 
-  ready(): void {
+  ready(isPurging = false): void {
+    this.#hasNewWithdrawal ||= isPurging;
     this.#retries = undefined;
   }
 
