@@ -21,6 +21,8 @@ import type { SiteHistories } from "./collections/site-histories.ts";
 import type { SiteRecords } from "./collections/site-records.ts";
 import type { EditService } from "./edits/edits.ts";
 import type { Tags } from "./edits/tags.ts";
+import type { ErasureStore } from "./erasure/erasure-store.ts";
+import type { PageFiles } from "./erasure/page-files.ts";
 import type { FileHistory } from "./history/file-history.ts";
 import type { Shelf } from "./history/file-state.ts";
 import type { InPlaceReceipt, InPlaceRequest } from "./ingest/ingest-in-place.ts";
@@ -289,6 +291,8 @@ export interface ArchiveServices extends CaptureServices {
   readonly withdrawals: WithdrawalService;
   readonly history: FileHistory;
   readonly trash: Trash;
+  readonly erasureStore: ErasureStore;
+  readonly pageFiles: PageFiles;
   readonly withdrawnPages: PageWithdrawalService;
   readonly journal: JournalService;
   readonly journalFixity: JournalFixity;

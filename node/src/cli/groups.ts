@@ -37,6 +37,7 @@ const GROUPS: Readonly<Record<string, () => Promise<{ readonly COMMANDS: Command
   token: () => import("./commands/token.ts"),
   "withdraw withdraw-page free freed verify": () => import("./commands/files.ts"),
   "withdrawn request": () => import("./commands/withdrawals.ts"),
+  "erase-page erasure": () => import("./commands/erasures.ts"),
   call: () => import("./commands/call.ts"),
   trash: () => import("./commands/trash.ts"),
   warc: () => import("./commands/warc.ts"),

@@ -81,6 +81,16 @@ export const PROBLEM_KINDS = {
     "an embargo or the age in a rule is only minutes",
     "For months, write days, such as 186d.",
   ),
+  "erasure-stalled": warning(
+    "collections",
+    "the erasure of a page has failed, or has been incomplete for an hour",
+    "Remove the cause that `archive-node erasure show` names. The page stays hidden meanwhile.",
+  ),
+  "erasure-copy-missing": error(
+    "collections",
+    "after a restore, the archive lacks a file that the erasure of a page has rewritten",
+    "Recover the file from a later backup or a mirror, as the list of decisions offers.",
+  ),
   "trash-overdue": warning("collections", "the trash is not emptied", "Check the clock, and review the trash."),
   "trash-unreviewed": warning(
     "collections",

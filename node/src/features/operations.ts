@@ -16,6 +16,7 @@ import { COVERAGE_OPERATIONS } from "./coverage/operations.ts";
 import { SESSION_OPERATIONS } from "./crawl-sessions/operations.ts";
 import { CRAWL_OPERATIONS } from "./crawls/operations.ts";
 import { DECISION_OPERATIONS } from "./decisions/operations.ts";
+import { ERASURE_OPERATIONS } from "./erasures/operations.ts";
 import { EXPORT_OPERATIONS } from "./exports/operations.ts";
 import { FILE_OPERATIONS } from "./files/operations.ts";
 import { GROUP_OPERATIONS } from "./groups/operations.ts";
@@ -96,6 +97,7 @@ export const OPERATIONS = {
   ...STATUS_OPERATIONS,
   ...TAG_OPERATIONS,
   ...TOKEN_OPERATIONS,
+  ...ERASURE_OPERATIONS,
   ...TRASH_OPERATIONS,
   ...UNKNOWN_FILE_OPERATIONS,
   ...USER_SETTING_OPERATIONS,

@@ -3,6 +3,7 @@
 import type { NameCheck } from "../archive/collections/new-collection.ts";
 import type { AuditLog, AuditLogService } from "../archive/edits/audit-log.ts";
 import type { Edit } from "../archive/edits/edits.ts";
+import type { Erasures } from "../archive/erasure/erasures.ts";
 import type { PartialUploads } from "../archive/ingest/partial-uploads.ts";
 import type { Verification } from "../archive/integrity/verify-all.ts";
 import type { JournalFixity } from "../archive/journal-fixity/journal-fixity.ts";
@@ -76,6 +77,7 @@ export const ON_REPLICA = {
   folders: service<ConfiguredFolders>(),
   coverage: service<CoverageChecks>(),
   crawls: service<CrawlLifecycle>(),
+  erasures: service<Erasures>(),
   federation: service<
     FederationEditors & {
       /** The base URL that this archive advertises to peers. */

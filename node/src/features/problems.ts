@@ -3,6 +3,7 @@
 import type { Language } from "../web/ui/language.ts";
 import { copyProblems } from "./copies/status-items.ts";
 import { crawlProblems } from "./crawls/problems.ts";
+import { erasureProblems } from "./erasures/attention.ts";
 import { holderProblems } from "./holders/problems.ts";
 import { hollowRevisitProblems } from "./hollow-revisits/hollow-items.ts";
 import { mirrorProblems } from "./mirrors/status-items.ts";
@@ -42,6 +43,7 @@ const SOURCES: Readonly<Record<string, ProblemSource<FeatureOptions>>> = {
   revisits: hollowRevisitProblems,
   settings: settingProblems,
   translations: translationProblems,
+  erasures: erasureProblems,
   trash: trashProblems,
   withdrawals: withdrawalProblems,
   "other-archives": otherArchiveProblems,

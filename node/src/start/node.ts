@@ -185,6 +185,7 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     features.archiveCopies.component,
     features.sources.component,
     ...buckets.components,
+    node.erasures,
     features.notifications.component,
     features.watches.component,
   ];

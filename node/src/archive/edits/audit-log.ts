@@ -27,6 +27,7 @@ export type ChangeAction =
   | "withdraw"
   | "trash"
   | "erase"
+  | "erase-page"
   | "restore"
   | "reject-withdrawal"
   | "tag"

@@ -91,6 +91,19 @@ export const EDIT_STATES: readonly EditState[] = [
     liveRestore: "content",
     contents: "which files begin with others, so that a withdrawal covers both",
   }),
+  // The backup of another archive must not make this one erase its own files.
+  defineState({
+    kind: "page-erasure",
+    merge: latestPresenceWins,
+    liveRestore: "restrictions",
+    contents: "[erasures of pages](erasure.md)",
+  }),
+  defineState({
+    kind: "rewritten-file",
+    merge: latestPresenceWins,
+    liveRestore: "content",
+    contents: "the copies that these erasures have made of files",
+  }),
   defineState({
     kind: "trash-review",
     merge: presenceWins,

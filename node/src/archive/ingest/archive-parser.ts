@@ -3,6 +3,7 @@
  * found so far are kept, and this is not treated as a failure of the node.
  */
 
+import type { AddressInTime } from "../../contract/address-in-time.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import { spareMemoryBytes } from "../../platform/limits/machine.ts";
 import { isBeyondLimits, isFaultOfInput, isStall } from "../../platform/threads/errors.ts";
@@ -11,6 +12,7 @@ import type { WorkLimits } from "../../platform/threads/work-limits.ts";
 import { THREAD_IDLE_MS } from "../../platform/threads/worker-calls.ts";
 import type { ParseResult } from "../catalog/calls.ts";
 import { countSpooled } from "../catalog/capture-spool.ts";
+import type { Rewritten } from "../erasure/rewrite-file.ts";
 import type { LocationSettings } from "../locations/file-locations.ts";
 import type { Place } from "../locations/in-place/place.ts";
 import { StorageError } from "../storage/errors.ts";
@@ -63,12 +65,28 @@ export interface SmallParseResult {
   readonly rows: readonly CaptureRow[];
 }
 
+type PagesInput = ({ readonly hash: string } | { readonly path: string }) & {
+  readonly pages: readonly AddressInTime[];
+};
+
+interface RewriteInput {
+  readonly hash: string;
+  readonly pages: readonly AddressInTime[];
+  /** Where the copy is written. */
+  readonly path: string;
+}
+
+/** Rewriting reads a file, or its copy, this many times. */
+const REWRITE_READS = 5;
+
 /** The threads' interface. */
 export type ParseCalls = {
   /** Parses in-memory files; `undefined` for one with so many captures that it must be parsed individually. */
   readonly parseSmall: (files: readonly Uint8Array[]) => Promise<readonly (SmallParseResult | undefined)[]>;
   readonly parse: (input: ParseInput) => Promise<Parsed>;
   readonly hash: (input: PlaceInput) => Promise<FileHashes>;
+  readonly findPages: (input: PagesInput) => Promise<readonly boolean[]>;
+  readonly rewrite: (input: RewriteInput) => Promise<Rewritten>;
 };
 
 export interface ParseOutcome extends Parsed {
@@ -127,6 +145,16 @@ export class ArchiveParser {
   /** @throws {StorageError} `SOURCE_UNAVAILABLE` */
   hash(input: PlaceInput): Promise<FileHashes> {
     return this.#stored.run("hash", input, input.place.size);
+  }
+
+  /** See `findPages` in `../erasure/rewrite-file.ts`. */
+  findPages(input: PagesInput, sizeBytes: number, stop: AbortSignal): Promise<readonly boolean[]> {
+    return this.#stored.run("findPages", input, sizeBytes, stop);
+  }
+
+  /** See `rewriteFile`. */
+  rewrite(input: RewriteInput, sizeBytes: number, stop: AbortSignal): Promise<Rewritten> {
+    return this.#stored.run("rewrite", input, REWRITE_READS * sizeBytes, stop);
   }
 
   async close(): Promise<void> {

@@ -16,6 +16,9 @@ import { HashingSource, ReadProgress } from "./hashing-source.ts";
 /** Maximum number of captures of a small file, which are held in memory. */
 const MAX_ROWS = 2_000;
 
+/** Few threads need it, and it loads the access rules. */
+const loadErasure = () => import("../erasure/rewrite-file.ts");
+
 /** What the catalog keeps of the report. */
 function readingOf({
   format,
@@ -88,6 +91,14 @@ export const main = await threadMain((options: LocationSettings) => {
       return await parse(source, spool, isIndexFile);
     },
     hash: (input) => withHashing(input, (source) => source.finish()),
+    findPages: async ({ pages, ...file }) => {
+      await using source = await ("hash" in file ? files.open(file.hash) : openFileSource(file.path));
+      return await (await loadErasure()).findPages(source, pages);
+    },
+    rewrite: async ({ hash, pages, path }) => {
+      await using source = await files.open(hash);
+      return await (await loadErasure()).rewriteFile(source, pages, path);
+    },
   };
 
   handleCalls(() => calls, {

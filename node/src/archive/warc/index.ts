@@ -42,5 +42,6 @@ export type {
   RecordPlace,
 } from "./record.ts";
 export { detectCompression, type OpenedRecord, readArchive, readEntryGroups, readRecordAt } from "./record-reader.ts";
+export { hasDictionary, type MarkedRecord, withoutRecords } from "./without-records.ts";
 export { zlibResult } from "./zlib-result.ts";
 export { looksLikeZstd } from "./zstd-frames.ts";

@@ -37,6 +37,8 @@ export interface WithheldParts {
     readonly hiddenIn: (collection: string) => Hiding | undefined;
     readonly hidden: readonly Hiding[];
   };
+  /** Whether the erasure of a page has made a file from that original, whose takedown then does not hide the captures that it kept. */
+  readonly isErasureCopy?: (original: Omit<LocalCapture, "place">, hash: string) => boolean;
   /** Those of the files that the owner of a mirror lists in its collection, whether they are stored here or not. */
   readonly signedOf: (mirror: string, hashes: readonly string[], signal: AbortSignal) => Promise<ReadonlySet<string>>;
 }
@@ -48,7 +50,7 @@ export function createWithheld(parts: WithheldParts): Withheld {
     const all = await collections();
     const mirrors = all.filter(({ mirror }) => mirror !== undefined);
     const found = (await withdrawnAmong(holdings, captures, isIdentified, signal)).filter((one) =>
-      withdrawalApplies(one, captures, mirrors),
+      withdrawalApplies(one, captures, mirrors, parts),
     );
     const { withdrawn, freed } = await byState(parts, found, signal);
     const copied = found.filter(({ place, collection }) => withdrawn.has(place) && !isOfMirror(collection, mirrors));
@@ -88,8 +90,10 @@ function withdrawalApplies(
   { place, collection, hash }: LocalCapture,
   captures: readonly CaptureOfPeer[],
   mirrors: readonly CollectionConfig[],
+  { isErasureCopy }: WithheldParts,
 ): boolean {
-  return !isOfMirror(collection, mirrors) || (captures[place]?.file ?? hash) === hash;
+  const file = captures[place]?.file ?? hash;
+  return file === hash || !(isOfMirror(collection, mirrors) || isErasureCopy?.({ collection, hash }, file));
 }
 
 function isOfMirror(collection: string, mirrors: readonly CollectionConfig[]): boolean {

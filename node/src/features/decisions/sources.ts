@@ -3,6 +3,7 @@
 import type { FastifyRequest } from "fastify";
 import { campaignDecisions } from "../campaigns/decisions.ts";
 import { inheritedRuleDecisions } from "../collection-settings/decisions.ts";
+import { erasureDecisions } from "../erasures/attention.ts";
 import { groupDecisions } from "../groups/decision-items.ts";
 import { journalDecisions } from "../journal/decisions.ts";
 import { mirrorDecisions } from "../mirrors/decisions.ts";
@@ -26,6 +27,7 @@ const SOURCES: Readonly<Record<string, DecisionSource<FeatureOptions>>> = {
   campaigns: campaignDecisions,
   restores: reopeningDecisions,
   collections: inheritedRuleDecisions,
+  erasures: erasureDecisions,
   sites: siteDecisions,
   trash: trashDecisions,
   "unknown-files": unknownFileDecisions,

@@ -344,6 +344,7 @@ export function openArchive(parts: ArchiveParts): Archive {
       dataDir: config.dataDir,
       blobs,
       room,
+      parser,
       index,
       ingest,
       fullText,

@@ -17,7 +17,10 @@ import { createLacksFiles } from "../../archive/collections/partial-mirrors.ts";
 import { SiteRecords } from "../../archive/collections/site-records.ts";
 import type { Edits } from "../../archive/edits/edits.ts";
 import type { Tags } from "../../archive/edits/tags.ts";
+import { ErasureStore } from "../../archive/erasure/erasure-store.ts";
+import { PageFiles } from "../../archive/erasure/page-files.ts";
 import { FileHistory } from "../../archive/history/file-history.ts";
+import type { ArchiveParser } from "../../archive/ingest/archive-parser.ts";
 import type { Room } from "../../archive/ingest/room.ts";
 import { createUploads, guardWrite } from "../../archive/ingest/uploads.ts";
 import type { JournalFixity } from "../../archive/journal-fixity/journal-fixity.ts";
@@ -82,6 +85,7 @@ import { sharedJournal } from "./shared-journal.ts";
 export interface Engines extends FileEngines {
   readonly dataDir: string;
   readonly room: Room;
+  readonly parser: ArchiveParser;
   readonly fileEvents: FileEvents;
   readonly lost: LostObjects;
   readonly journalFixity: JournalFixity;
@@ -121,6 +125,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
   const history = new FileHistory({ ...engines, write });
   const withHistory = { ...engines, history, beginsWith };
   const trash = new Trash({ ...withHistory, write });
+  const erasureStore = new ErasureStore(engines.edits);
   const others = otherCollections({
     captures: index,
     withdrawnIn: (collection) => withdrawnIn(engines.withdrawnPages, collection),
@@ -133,7 +138,13 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     withdrawals: withdrawalService(withHistory, others),
     history,
     trash,
-    withdrawnPages: pageWithdrawalService(engines, others),
+    erasureStore,
+    pageFiles: new PageFiles({
+      ...withHistory,
+      ...{ stored, scopeOf, incoming: files.incoming },
+      lossOf: (...change) => previewLoss({ captures: index, open: engines.integrity.open }, ...change),
+    }),
+    withdrawnPages: pageWithdrawalService(engines, others, erasureStore),
     blobs,
     collections: createTotals(
       (signal) => catalogTotals(engines, signal),
@@ -274,6 +285,7 @@ function withdrawalService(
 function pageWithdrawalService(
   { index, integrity, collectionList, withdrawnPages: pages }: Engines,
   others: OtherCollections,
+  erasures: ErasureStore,
 ): PageWithdrawalService {
   const filesWith = async (query: FilesWithCapturesInput, signal: AbortSignal): Promise<ReadonlySet<string>> => {
     if (query.captures.length === 0 || query.hashes.length === 0) return new Set();
@@ -283,7 +295,10 @@ function pageWithdrawalService(
     of: (collection) => pages.of(collection),
     hiddenIn: (collection) => pages.hiddenIn(collection),
     withdraw: (...withdrawn) => pages.withdraw(...withdrawn),
-    restore: (...restored) => pages.restore(...restored),
+    restore: async (collection, id, author) => {
+      await erasures.end({ collection, id });
+      return pages.restore(collection, id, author);
+    },
     noticeFor: (...requested) => pages.noticeFor(...requested),
     get hidden() {
       return pages.hidden;

@@ -135,6 +135,7 @@ export function addCopies(node: WithGroups) {
     withdrawnPages,
     history: services.history,
     signedOf: followed.signedOf,
+    isErasureCopy: services.erasureStore.isCopyOf,
   });
   const search = createSearch({
     ...{ dividedOf, services, identity, registry, logger, collections, withheld },

@@ -26,6 +26,7 @@ import { createBrowsers } from "../create-browsers.ts";
 import { admission } from "../listeners.ts";
 import { modeOfReaders } from "../replay-hosts.ts";
 import type { WithCopies } from "./copies.ts";
+import { createErasures } from "./erasures.ts";
 
 export type WithFeatures = ReturnType<typeof addFeatures>;
 
@@ -94,5 +95,5 @@ export function addFeatures(node: WithCopies, routes: () => Omit<PublicAppOption
     thumbnails: THUMBNAILS.create(core, () => openOwnReplaySource(routes(), services)),
     watches: WATCHES.create(core, notifications.channels),
   };
-  return { ...node, admitted, browsers, sharing, crawls, features, problems, copies };
+  return { ...node, admitted, browsers, sharing, crawls, features, problems, copies, erasures: createErasures(node) };
 }

@@ -75,6 +75,7 @@ export async function createListeners(node: WithFeatures, recovery: ReturnType<t
       folders: buckets.folders,
       backups: buckets.backupsOnDemand,
       drills: buckets.drills,
+      erasures: node.erasures,
       writeFolderLists: buckets.writeFolderLists,
       checkpoints: checkpointSource(config.dataDir, owned.intake),
       checkReplicas: recovery.checkReplicas,

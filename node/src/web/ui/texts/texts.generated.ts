@@ -204,6 +204,7 @@ export interface Texts {
       readonly withdraw: string;
       readonly trash: string;
       readonly erase: string;
+      readonly "erase-page": string;
       readonly restore: string;
       readonly "reject-withdrawal": string;
       readonly tag: string;
@@ -1867,6 +1868,46 @@ export interface Texts {
       readonly text: (url: Part, place: Part) => Html;
     };
   };
+  readonly erasures: {
+    readonly name: (id: string) => string;
+    readonly unnamedFile: string;
+    readonly states: {
+      readonly working: string;
+      readonly waiting: string;
+      readonly incomplete: string;
+      readonly complete: string;
+      readonly ended: string;
+    };
+    readonly recover: {
+      readonly happened: (title: string) => string;
+      readonly follows: string;
+      readonly label: string;
+    };
+    readonly skip: {
+      readonly happened: (address: string) => string;
+      readonly follows: string;
+      readonly label: string;
+    };
+    readonly obstacles: {
+      readonly replica: (name: string) => string;
+      readonly backup: () => string;
+      readonly holder: (name: string) => string;
+      readonly damaged: (name: string) => string;
+      readonly growing: (name: string) => string;
+      readonly "in-place": (name: string) => string;
+      readonly freed: (name: string) => string;
+      readonly unsupported: (name: string) => string;
+      readonly index: (name: string) => string;
+      readonly trash: (name: string) => string;
+      readonly "shorter-version": (name: string) => string;
+      readonly "other-collection": (name: string) => string;
+      readonly mirror: (name: string) => string;
+      readonly crawl: () => string;
+      readonly closed: (name: string) => string;
+      readonly "copy-missing": (name: string) => string;
+      readonly failed: (name: string) => string;
+    };
+  };
   readonly exports: {
     readonly contents: {
       readonly captures: string;
@@ -3218,6 +3259,8 @@ export interface Texts {
       readonly "other-copies": () => string;
       readonly "kept-in-trash": () => string;
       readonly "erased-from-trash": () => string;
+      readonly "files-rewritten": (count: string) => string;
+      readonly "future-erased": () => string;
       readonly "bytes-erased": (until?: string) => string;
       readonly "bytes-remain": (source: string) => string;
       readonly "fewer-readers": (name: string) => string;
@@ -3267,6 +3310,7 @@ export interface Texts {
       readonly asked: string;
       readonly "not-followed": string;
       readonly "loses-copy": string;
+      readonly "loses-file": string;
       readonly "stops-crawling": string;
       readonly reassigns: string;
       readonly unknown: string;

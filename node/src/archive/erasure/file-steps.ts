@@ -1,0 +1,181 @@
+/**
+ * The steps by which an erasure replaces one file with its copy. Each follows from the journal and the catalog alone, so
+ * that it can be repeated after a crash, a restore or a failover.
+ */
+import type { ErasureObstacle } from "../../contract/page-erasure.ts";
+import type { WriteFence } from "../../platform/lifecycle/write-fence.ts";
+import type { ArchiveServices, IntakeService, WithdrawalService } from "../archive.ts";
+import type { CatalogBlob } from "../catalog/blob-row.ts";
+import type { AuditLogService } from "../edits/audit-log.ts";
+import { tagsEdit } from "../edits/tags.ts";
+import type { FileName } from "../history/file-state.ts";
+import { IngestError } from "../ingest/errors.ts";
+import type { Erasure, Rewrite } from "./erasure-store.ts";
+import type { Rewritten } from "./rewrite-file.ts";
+
+export interface CopyQuery {
+  readonly original: FileName;
+  readonly copy: CatalogBlob;
+  readonly skipsHolders: boolean;
+  /** False for a file that arrived after the request. Otherwise a crawl could make the older backups expire one by one. */
+  readonly startsBackup: boolean;
+}
+
+export interface StepParts {
+  readonly services: Pick<
+    ArchiveServices,
+    "erasureStore" | "pageFiles" | "history" | "stored" | "tags" | "edits" | "withdrawals" | "collectionList"
+  >;
+  readonly intake: Pick<IntakeService, "take">;
+  readonly withdraw: WithdrawalService["withdraw"];
+  /** The replicas, backup and holders that are not known to have a copy. */
+  readonly lacking: (query: CopyQuery, signal: AbortSignal) => Promise<readonly ErasureObstacle[]>;
+  readonly changes: Pick<AuditLogService, "record">;
+  readonly fence: Pick<WriteFence, "whenConfirmedAgain">;
+}
+
+const isWanted = ({ services }: StepParts, { collection, erasures }: Rewrite): boolean =>
+  erasures.every((id) => services.erasureStore.isActive({ collection, id }));
+
+/** Nothing is changed in a mirror, in the trash, or while the collection's history is in doubt. */
+export const isChangeable = ({ services: { collectionList } }: Pick<StepParts, "services">, name: string): boolean =>
+  collectionList.own().some((one) => one.name === name) && collectionList.lifecycleOf(name).is === "open";
+
+/** @returns the last copy of a file, `empty` if no record is left, and `undefined` if a copy has yet to be made */
+export async function copyOf(
+  parts: StepParts,
+  file: FileName,
+  signal: AbortSignal,
+): Promise<CatalogBlob | "empty" | undefined> {
+  const chain = parts.services.erasureStore.chainOf(file);
+  const last = chain.at(-1);
+  if (last === undefined || !chain.every((rewrite) => isWanted(parts, rewrite))) return undefined;
+  return last.copy === undefined ? "empty" : parts.services.pageFiles.held({ ...file, hash: last.copy }, signal);
+}
+
+/** A shorter version goes with the longer one, whose copy has all its other captures. */
+export function hasLongerVersion({ services }: Pick<StepParts, "services">, file: FileName): Promise<boolean> {
+  return services.withdrawals.checkLongest(file.collection, file.hash, true).then(
+    () => false,
+    (error: unknown) => {
+      if (error instanceof IngestError && error.code === "REPLACED") return true;
+      throw error;
+    },
+  );
+}
+
+/** The copy is recorded before it is stored, so that no copy is ever taken for an unrelated file. */
+export async function addCopy(
+  { services, intake }: StepParts,
+  file: CatalogBlob,
+  erasures: readonly Erasure[],
+  signal: AbortSignal,
+): Promise<void> {
+  const { erasureStore, history, pageFiles } = services;
+  const { collection, hash, filename, origin } = file;
+  const store = async ({ records, copy }: Rewritten, path: string): Promise<void> => {
+    const rewrite = {
+      collection,
+      hash,
+      ...(filename && { filename }),
+      records,
+      erasures: erasures.map(({ id }) => id),
+    };
+    await erasureStore.saveRewrite({ ...rewrite, ...(copy && { copy: copy.hash }) });
+    if (copy === undefined) return;
+    // The original still shows all that the copy has. So only a takedown of the copy keeps it out.
+    const { mayCopyElsewhere: again } = await history.state({ collection, hash: copy.hash }, signal);
+    await intake.take({ ...copy, path }, { collection, filename, origin, again, isExempt: true });
+  };
+  await pageFiles.rewrite(file, erasures, store, signal);
+}
+
+/** Takes the original down if its copy is safe. @returns what it waits for */
+export async function takeDownOriginal(
+  parts: StepParts,
+  { original, copy }: { readonly original: CatalogBlob; readonly copy: CatalogBlob | "empty" },
+  erasures: readonly Erasure[],
+  signal: AbortSignal,
+): Promise<readonly ErasureObstacle[]> {
+  const { erasureStore, stored } = parts.services;
+  const { collection, hash } = original;
+  if (copy !== "empty") {
+    const skipsHolders = erasures.some((one) => one.skipsHolders);
+    const startsBackup = erasures.some((one) => Date.parse(one.requestedAt) >= Date.parse(original.receivedAt));
+    const lacking = await parts.lacking({ original, copy, skipsHolders, startsBackup }, signal);
+    if (lacking.length > 0) return lacking;
+    if (copy.reason !== undefined || !(await stored.check(copy.hash, signal, true)))
+      return [{ kind: "damaged", collection, hash: copy.hash, subject: copy.filename }];
+  }
+  await parts.fence.whenConfirmedAgain(signal);
+  // The checks can take long. A person may have lifted a withdrawal or removed the copy meanwhile.
+  const isCopyThere = (await copyOf(parts, original, signal)) !== undefined;
+  const chain = erasureStore.chainOf(original);
+  const [rewrite] = chain;
+  if (!rewrite || !isCopyThere || !chain.every((one) => isWanted(parts, one)) || !isChangeable(parts, collection))
+    return [];
+  await parts.withdraw(collection, hash, signal, { cause: "takedown", withVersions: "requested" });
+  const { takenDownAt: _earlier, ...unsettled } = rewrite;
+  await erasureStore.saveRewrite({ ...unsettled, erasures: erasures.map(({ id }) => id) });
+  return [];
+}
+
+/** Completes the takedown of an original, or undoes the rewrite if it is no longer wanted. @returns what is left to do */
+export async function settleRewrite(
+  parts: StepParts,
+  rewrite: Rewrite,
+  signal: AbortSignal,
+): Promise<ErasureObstacle | undefined> {
+  const { history, erasureStore } = parts.services;
+  const { collection, hash, filename, takenDownAt } = rewrite;
+  const { isHeld, cause } = await history.state(rewrite, signal);
+  if (isHeld && takenDownAt === undefined && !isWanted(parts, rewrite)) await undo(parts, rewrite, signal);
+  if (isHeld || (cause !== "takedown" && takenDownAt === undefined)) return undefined;
+  if (takenDownAt === undefined && !(await recordTakedown(parts, rewrite, signal)))
+    return { kind: "index", collection, hash, subject: filename };
+
+  const last = erasureStore.chainOf(rewrite).findLast((one) => one.takenDownAt !== undefined)?.copy;
+  if (last === undefined) return undefined;
+  const copy = await history.state({ collection, hash: last }, signal);
+  if (copy.isHeld) await moveTags(parts, rewrite, last);
+  const isMissing = !copy.isHeld && copy.cause === undefined;
+  return isMissing ? { kind: "copy-missing", collection, hash: last, subject: filename } : undefined;
+}
+
+/** @returns false while the search index has the text */
+async function recordTakedown(parts: StepParts, rewrite: Rewrite, signal: AbortSignal): Promise<boolean> {
+  const { erasureStore } = parts.services;
+  const { collection, hash, filename = hash, copy } = rewrite;
+  const withdrawn = await parts.withdraw(collection, hash, signal, { cause: "takedown", unlessHeld: true });
+  if (withdrawn?.isTextOut !== true) return false;
+  await erasureStore.saveRewrite({ ...rewrite, takenDownAt: withdrawn.withdrawnAt });
+  const { author = "" } = erasureStore.get({ collection, id: rewrite.erasures[0] ?? "" }) ?? {};
+  const rest = copy === undefined ? "it had no other record" : `its other records are in ${copy}`;
+  const subject = `${filename}: the file ${hash} had an erased page; ${rest}`;
+  await parts.changes.record(author, { action: "withdraw", collection, subject });
+  return true;
+}
+
+async function moveTags({ services }: StepParts, { collection, hash }: FileName, copy: string): Promise<void> {
+  const moved = services.tags.of(collection, { file: hash });
+  if (moved.length === 0) return;
+  const all = [...new Set([...moved, ...services.tags.of(collection, { file: copy })])];
+  await services.edits.write(
+    tagsEdit(collection, { file: copy }, all, ""),
+    tagsEdit(collection, { file: hash }, [], ""),
+  );
+}
+
+/** The copies go into the trash and are not erased, because another history may have taken the original down. */
+async function undo(parts: StepParts, original: Rewrite, signal: AbortSignal): Promise<void> {
+  const { erasureStore, stored } = parts.services;
+  const { collection } = original;
+  if (!(await stored.check(original.hash, signal))) return;
+  for (const rewrite of erasureStore.chainOf(original).toReversed()) {
+    const { copy, filename = copy } = rewrite;
+    const subject = `${filename}: the copy of an erasure that was ended`;
+    if (copy !== undefined && (await parts.withdraw(collection, copy, signal, { cause: "trashed", keepIn: "trash" })))
+      await parts.changes.record("", { action: "trash", collection, subject });
+    if (rewrite.takenDownAt === undefined) await erasureStore.saveRewrite({ ...rewrite, isUndone: true });
+  }
+}

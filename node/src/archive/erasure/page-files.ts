@@ -1,0 +1,200 @@
+/** Finds the files that have captures of pages, tells whether they can be rewritten, and writes their copies. */
+import { randomUUID } from "node:crypto";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import type { AddressInTime } from "../../contract/address-in-time.ts";
+import type { ErasureRefusal } from "../../contract/page-erasure.ts";
+import { DAY_MS } from "../../contract/time-units.ts";
+import { surt } from "../captures/surt.ts";
+import { type AccessScope, isVisible } from "../catalog/access.ts";
+import type { CatalogBlob } from "../catalog/blob-row.ts";
+import type { CaptureIndex } from "../catalog/capture-index.ts";
+import type { FileHistory } from "../history/file-history.ts";
+import type { FileName } from "../history/file-state.ts";
+import { collectionOf, isIndexed } from "../history/listed-names.ts";
+import type { ArchiveParser } from "../ingest/archive-parser.ts";
+import type { IngestService } from "../ingest/ingest-service.ts";
+import type { FileIntegrity } from "../integrity/file-integrity.ts";
+import type { StoredFiles } from "../services/stored-files.ts";
+import type { BlobStore } from "../storage/blob-store.ts";
+import { hasDictionary } from "../warc/index.ts";
+import { hiddenCaptures, hidingOf } from "../withdrawals/hidden-captures.ts";
+import type { Loss } from "../withdrawals/hidden-preview.ts";
+import { ErasureError } from "./errors.ts";
+import { scopeWithout } from "./page-scope.ts";
+import type { Rewritten } from "./rewrite-file.ts";
+
+interface PageFileParts {
+  readonly index: Pick<CaptureIndex, "read">;
+  readonly parser: Pick<ArchiveParser, "findPages" | "rewrite">;
+  readonly blobs: Pick<BlobStore, "checkRoom">;
+  readonly integrity: Pick<FileIntegrity, "openToCopy">;
+  readonly ingest: Pick<IngestService, "withdrawnFiles">;
+  readonly history: Pick<FileHistory, "freedFiles">;
+  readonly stored: Pick<StoredFiles, "damaged" | "sourceOf" | "check">;
+  readonly scopeOf: (collection: string) => AccessScope | undefined;
+  readonly lossOf: (change: Readonly<Record<"before" | "after", AccessScope>>, signal: AbortSignal) => Promise<Loss>;
+  /** A folder on the volume of the stored files, which each start empties. */
+  readonly incoming: string;
+}
+
+export interface FileWithPages<Page> extends FileName {
+  readonly filename?: string | undefined;
+  readonly pages: readonly Page[];
+}
+
+/** A call can read all index rows of its files, and lookups wait meanwhile. */
+const FILES_PER_CALL = 20;
+const BATCH = 1_000;
+
+export class PageFiles {
+  readonly #parts: PageFileParts;
+
+  constructor(parts: PageFileParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Searches the files that were committed after a sequence, also those in the trash or waiting for consent.
+   *
+   * @param only - a collection. Default: all
+   * @returns also the sequence after which the next search continues
+   */
+  async search<Page extends AddressInTime>(
+    pages: readonly Page[],
+    { after, only }: { readonly after: number; readonly only?: string },
+    signal: AbortSignal,
+  ): Promise<{ readonly files: readonly FileWithPages<Page>[]; readonly sequence: number }> {
+    const files: FileWithPages<Page>[] = [];
+    for (let sequence = after; ; ) {
+      const batch = await this.#parts.index.read("blobsAfter", { sequence, limit: FILES_PER_CALL }, signal);
+      const wanted = batch.filter(({ collection }) => only === undefined || collection === only);
+      for (const [name, blobs] of Map.groupBy(wanted, ({ collection }) => collection))
+        files.push(...(await this.#among(name, blobs, pages, signal)));
+      sequence = batch.at(-1)?.sequence ?? sequence;
+      if (batch.length < FILES_PER_CALL) return { files, sequence };
+    }
+  }
+
+  /** The files that the collection has freed, and that have the pages or whose captures are not known. */
+  async freed<Page extends AddressInTime>(
+    collection: string,
+    pages: readonly Page[],
+    signal: AbortSignal,
+  ): Promise<readonly FileWithPages<Page>[]> {
+    const hashes = await Array.fromAsync(this.#parts.history.freedFiles(collection, signal));
+    const found = await this.#listed(collection, hashes, pages, signal);
+    return Array.from(found, ([hash, own]) => ({ collection, hash, pages: own }));
+  }
+
+  /** Reads a stored file, or one that is not stored yet. @returns the pages that it has */
+  async read<Page extends AddressInTime>(
+    file: ({ readonly hash: string } | { readonly path: string }) & { readonly size: number },
+    pages: readonly Page[],
+    signal: AbortSignal,
+  ): Promise<readonly Page[]> {
+    const found = await this.#parts.parser.findPages({ ...file, pages }, file.size, signal);
+    return pages.filter((_page, at) => found[at]);
+  }
+
+  held({ collection, hash }: FileName, signal: AbortSignal): Promise<CatalogBlob | undefined> {
+    return this.#parts.index.read("blob", { collection, hash }, signal);
+  }
+
+  async refusalOf(file: CatalogBlob): Promise<ErasureRefusal | undefined> {
+    const { stored, integrity } = this.#parts;
+    if ((await stored.sourceOf(file.hash)) !== undefined) return "in-place";
+    if (await this.#isGrowing(file)) return "growing";
+    if (file.damagedRanges > 0 || file.reason !== undefined || stored.damaged.has(file.hash)) return "damaged";
+    if (file.compression !== "zstd") return undefined;
+    await using source = await integrity.openToCopy(file.hash);
+    return (await hasDictionary(source)) ? "unsupported" : undefined;
+  }
+
+  /** Whether a copy without the pages would still have captures that the collection hides. */
+  async hidesOthers(file: CatalogBlob, pages: readonly AddressInTime[], signal: AbortSignal): Promise<boolean> {
+    const [shown, kept] = [this.#parts.scopeOf(file.collection), scopeWithout(pages)];
+    for (let skip = 0; skip < file.captures; skip += BATCH) {
+      const query = { sequence: file.sequence, skip, limit: BATCH };
+      const captures = await this.#parts.index.read("blobCaptures", query, signal);
+      if (captures.some((one) => isVisible(kept, one) && !(shown && isVisible(shown, one)))) return true;
+    }
+    return false;
+  }
+
+  /** Hidden captures count too, because they could be shown again. @param erased - the pages that go anyway */
+  lossOf(collection: string, page: AddressInTime, erased: readonly AddressInTime[], signal: AbortSignal) {
+    const [before, after] = [scopeWithout(erased, collection), scopeWithout([...erased, page], collection)];
+    return this.#parts.lossOf({ before, after }, signal);
+  }
+
+  /** Writes a copy without the pages, which exists for the duration of `store`. */
+  async rewrite(
+    { hash, size }: CatalogBlob,
+    pages: readonly AddressInTime[],
+    store: (rewritten: Rewritten, path: string) => Promise<void>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { blobs, stored, parser, incoming } = this.#parts;
+    await blobs.checkRoom(size);
+    // The copy gets a hash of its own, which would vouch for unnoticed damage.
+    if (!(await stored.check(hash, signal, true)))
+      throw new ErasureError("REWRITE_FAILED", { reason: "it is damaged" });
+    const path = join(incoming, `${randomUUID()}.spool`);
+    try {
+      await store(await parser.rewrite({ hash, pages, path }, size, signal), path);
+    } finally {
+      await rm(path, { force: true });
+    }
+  }
+
+  /** A takedown would keep all later versions of the file out, with their new captures. */
+  async #isGrowing({ collection, hash, filename, origin, receivedAt }: CatalogBlob): Promise<boolean> {
+    if (origin?.kind !== "source" || Date.now() - Date.parse(receivedAt) > DAY_MS) return false;
+    const replacements = await this.#parts.ingest.withdrawnFiles.replacementsIn(collection);
+    return filename?.endsWith(".open") === true || [...replacements.values()].includes(hash);
+  }
+
+  /** @param name - of the collection or shelf that has the files */
+  async #among<Page extends AddressInTime>(
+    name: string,
+    blobs: readonly CatalogBlob[],
+    pages: readonly Page[],
+    signal: AbortSignal,
+  ): Promise<readonly FileWithPages<Page>[]> {
+    const collection = collectionOf(name);
+    const hashes = blobs.map(({ hash }) => hash);
+    const listed = await this.#listed(isIndexed(name) ? name : collection, hashes, pages, signal);
+    const files: FileWithPages<Page>[] = [];
+    for (const { hash, size, filename, damaged } of blobs) {
+      const possible = listed.get(hash) ?? [];
+      // The trash is not indexed. A file that cannot be read stays suspect.
+      const mustRead = !isIndexed(name) && possible.length > 0;
+      const own = mustRead ? await this.read({ hash, size }, possible, signal).catch(() => possible) : possible;
+      const isInDamage = (page: Page) =>
+        damaged.some(({ uri }) => uri !== undefined && hidingOf(hiddenCaptures(page)).hides(surt(uri), undefined));
+      const found = pages.filter((page) => own.includes(page) || isInDamage(page));
+      if (found.length > 0) files.push({ collection, hash, filename, pages: found });
+    }
+    return files;
+  }
+
+  /** The pages that the index lists, or has listed, for each file. Few files have any, so all pages are tried at once first. */
+  async #listed<Page extends AddressInTime>(
+    collection: string,
+    among: readonly string[],
+    pages: readonly Page[],
+    signal: AbortSignal,
+  ): Promise<ReadonlyMap<string, readonly Page[]>> {
+    const having = async (hashes: readonly string[], wanted: readonly Page[]) => {
+      if (hashes.length === 0) return [];
+      const captures = wanted.flatMap((page) => hiddenCaptures(page));
+      return this.#parts.index.read("filesThatMayHave", { collection, hashes, captures }, signal);
+    };
+    const hits = await having(among, pages);
+    const found = new Map<string, readonly Page[]>();
+    for (const page of pages)
+      for (const hash of await having(hits, [page])) found.set(hash, [...(found.get(hash) ?? []), page]);
+    return found;
+  }
+}

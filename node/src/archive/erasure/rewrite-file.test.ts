@@ -1,0 +1,105 @@
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { gunzipSync, gzipSync, zstdCompressSync } from "node:zlib";
+import { expect, test } from "vitest";
+import {
+  arcHeader,
+  arcRecord,
+  exchangeRecords,
+  gzipEach,
+  httpResponse,
+  pageRecord,
+  warcinfo,
+  warcRecord,
+  zstdEach,
+} from "../../../../test/testkit/samples/warc-builder.ts";
+import { tempDir } from "../../../../test/testkit/temp-dir.ts";
+import type { AddressInTime } from "../../contract/address-in-time.ts";
+import { memorySource } from "../warc/index.ts";
+import { findPages, rewriteFile } from "./rewrite-file.ts";
+
+const [ANN, BOB] = ["https://example.org/ann", "https://example.org/bob"];
+const ofAnn = [
+  ...exchangeRecords({ uri: ANN, body: "secret" }, {}),
+  warcRecord({ type: "revisit", uri: "http://www.example.org/ann", block: "" }),
+  warcRecord({ type: "metadata", uri: ANN, contentType: "application/warc-fields", block: "outlink: secret\r\n" }),
+  warcRecord({ type: "conversion", uri: ANN, block: "secret" }),
+  warcRecord({ type: "continuation", uri: ANN, block: "secret" }),
+  ...["text", "textFinal", "view", "pageinfo"].map((name) =>
+    warcRecord({ type: "resource", uri: `urn:${name}:${ANN}`, block: "secret" }),
+  ),
+];
+const [before, after] = [[warcinfo(), pageRecord(`${ANN}a`)], exchangeRecords({ uri: BOB }, { Referer: ANN })];
+const all = [...before, ...ofAnn.slice(0, 3), ...after, ...ofAnn.slice(3)];
+const kept = [...before, ...after];
+const plain = (records: readonly Uint8Array[]) => Buffer.concat(records);
+
+async function without(file: Buffer, ...pages: readonly (string | AddressInTime)[]): Promise<Buffer> {
+  await using folder = await tempDir("rewrite");
+  const path = join(folder.path, "copy");
+  const wanted = pages.map((page) => (typeof page === "string" ? { address: page } : page));
+  const { copy } = await rewriteFile(memorySource(file), wanted, path);
+  return copy === undefined ? Buffer.alloc(0) : await readFile(path);
+}
+
+test.for([plain, gzipEach, zstdEach])(
+  "all records of the page go, and the others keep their bytes: %o",
+  async (pack) => {
+    expect(await without(pack(all), ANN)).toEqual(pack(kept));
+    expect(await without(pack(ofAnn), ANN)).toHaveLength(0);
+  },
+);
+
+test.for([plain, gzipEach])("an ARC file keeps its header: %o", async (pack) => {
+  const [ann, bob] = [arcRecord(ANN, httpResponse()), arcRecord(BOB, httpResponse())];
+  expect(await without(pack([arcHeader(), ann, bob]), ANN)).toEqual(pack([arcHeader(), bob]));
+});
+
+test("records that are compressed together get a member each", async () => {
+  const large = pageRecord(`${BOB}/large`, "word ".repeat(2_000_000));
+  expect(await without(gzipSync(plain([large, ...all])), ANN)).toEqual(gzipEach([large, ...kept]));
+  expect(await without(zstdCompressSync(plain(all)), ANN)).toEqual(zstdEach(kept));
+});
+
+test.for([97, 500, 1_111])("records may continue across members of %i bytes", async (size) => {
+  const bytes = plain(all);
+  const blocks = Array.from({ length: Math.ceil(bytes.length / size) }, (_, at) =>
+    bytes.subarray(at * size, (at + 1) * size),
+  );
+  expect(gunzipSync(await without(gzipEach(blocks), ANN))).toEqual(plain(kept));
+});
+
+test("the order of two erasures does not change the bytes", async () => {
+  const file = gzipSync(plain(all));
+  const atOnce = await without(file, ANN, BOB);
+  expect(await without(await without(file, ANN), BOB)).toEqual(atOnce);
+  expect(await without(await without(file, BOB), ANN)).toEqual(atOnce);
+});
+
+test("a request follows its response across the end of the period", async () => {
+  const response = warcRecord({
+    uri: ANN,
+    date: "2021-01-01T00:00:00Z",
+    block: httpResponse(),
+    fields: { "WARC-Record-ID": "<a>" },
+  });
+  const request = warcRecord({
+    type: "request",
+    uri: ANN,
+    date: "2020-12-31T23:59:59Z",
+    block: "GET /ann HTTP/1.1\r\n\r\n",
+    fields: { "WARC-Concurrent-To": "<a>" },
+  });
+  const earlier = exchangeRecords({ uri: ANN, date: "2020-05-05T00:00:00Z" }, {});
+  const file = plain([...earlier, response, request]);
+  expect(await without(file, { address: ANN, to: "2020" })).toEqual(plain([response, request]));
+  expect(await without(file, { address: ANN, from: "2021" })).toEqual(plain(earlier));
+});
+
+test("a damaged file, one with a dictionary and one without the page are refused", async () => {
+  await expect(without(gzipEach(all).subarray(0, -40), ANN)).rejects.toThrow("damaged");
+  const dictionary = Buffer.concat([Buffer.from("5d2a4d1806000000", "hex"), Buffer.from("secret")]);
+  await expect(without(plain([dictionary, zstdEach(all)]), ANN)).rejects.toThrow("dictionary");
+  await expect(without(plain(kept), ANN)).rejects.toThrow("lacks");
+  expect(await findPages(memorySource(plain(kept)), [{ address: ANN }, { address: BOB }])).toEqual([false, true]);
+});

@@ -1,0 +1,129 @@
+/** Finds the records of pages in an archive file, and writes a checked copy without them. Runs in a parser thread. */
+import { createHash, type Hash } from "node:crypto";
+import { open } from "node:fs/promises";
+import type { AddressInTime } from "../../contract/address-in-time.ts";
+import { readCaptures } from "../captures/read-captures.ts";
+import { NO_TIMESTAMP, recordTimestamp } from "../captures/record-date.ts";
+import { surt } from "../captures/surt.ts";
+import { type AccessScope, isVisible } from "../catalog/access.ts";
+import {
+  type ArchiveRecord,
+  type ByteSource,
+  hasDictionary,
+  type MarkedRecord,
+  openFileSource,
+  type RecordPlace,
+  readArchive,
+  withoutRecords,
+} from "../warc/index.ts";
+import { ErasureError } from "./errors.ts";
+import { scopeWithout } from "./page-scope.ts";
+
+export interface Rewritten {
+  /** Records that the copy lacks. */
+  readonly records: number;
+  /** Absent if no record is left. */
+  readonly copy?: { readonly hash: string; readonly size: number };
+}
+
+/** The fields by which the records of one exchange name each other. */
+const LINKS = /^warc-(?:record-id|concurrent-to|segment-origin-id)$/i;
+
+const placeKey = ({ offset, skip }: RecordPlace): string => `${offset} ${skip}`;
+const failure = (reason: string) => new ErasureError("REWRITE_FAILED", { reason });
+
+/** For each page, whether the file has a capture of it. */
+export async function findPages(source: ByteSource, pages: readonly AddressInTime[]): Promise<readonly boolean[]> {
+  const [ofAll, scopes] = [scopeWithout(pages), pages.map((page) => scopeWithout([page]))];
+  let found = pages.map(() => false);
+  await readCaptures(source, {
+    row: (row) => {
+      if (!isVisible(ofAll, row)) found = scopes.map((scope, at) => found[at] === true || !isVisible(scope, row));
+    },
+  });
+  return found;
+}
+
+/**
+ * The same file and pages always give the same bytes.
+ *
+ * @param path - of the copy, which is flushed when the call returns. The caller removes it after a failure
+ * @throws {ErasureError} `REWRITE_FAILED`
+ */
+export async function rewriteFile(
+  source: ByteSource,
+  pages: readonly AddressInTime[],
+  path: string,
+): Promise<Rewritten> {
+  if (await hasDictionary(source)) throw failure("it has a zstd dictionary");
+  const omitted = await recordsOfPages(source, pages);
+  if (omitted.size === 0) throw failure("it lacks the captures that the index lists");
+  const before = await survey(source, omitted);
+  if (before.records.length === omitted.size) return { records: omitted.size };
+
+  const hash = createHash("sha256");
+  await using file = await open(path, "wx");
+  for await (const chunk of withoutRecords(source, before.records)) {
+    hash.update(chunk);
+    await file.writeFile(chunk);
+  }
+  await file.sync();
+
+  await using copy = await openFileSource(path);
+  if ((await survey(copy, new Set())).digest !== before.digest) throw failure("the copy differs in other records");
+  return { records: omitted.size, copy: { hash: hash.digest("hex"), size: copy.size } };
+}
+
+/**
+ * A capture goes if the withdrawal hides it. A request or note follows its capture, whose date can be on the other side of the
+ * period's end. Without a capture, its own address and date decide.
+ */
+async function recordsOfPages(source: ByteSource, pages: readonly AddressInTime[]): Promise<ReadonlySet<string>> {
+  const [scope, atAnyTime] = [scopeWithout(pages), scopeWithout(pages.map(({ address }) => ({ address })))];
+  const isCaptureHidden = new Map<string, boolean>();
+  await readCaptures(source, { row: (row) => void isCaptureHidden.set(placeKey(row.place), !isVisible(scope, row)) });
+  const omitted = new Set([...isCaptureHidden].filter(([, isHidden]) => isHidden).map(([key]) => key));
+
+  const byLink = new Map<string, boolean>();
+  const others: { readonly key: string; readonly links: readonly string[]; readonly isHidden: boolean }[] = [];
+  for await (const record of recordsOf(source)) {
+    const key = placeKey(record.place);
+    if (!omitted.has(key) && !hides(atAnyTime, record)) continue;
+    const links = record.headers.filter(([name]) => LINKS.test(name)).map(([, id]) => `${record.targetUri} ${id}`);
+    if (isCaptureHidden.has(key)) for (const link of links) byLink.set(link, omitted.has(key));
+    else others.push({ key, links, isHidden: hides(scope, record) });
+  }
+  const going = others.filter(
+    ({ links, isHidden }) => links.map((link) => byLink.get(link)).find((goes) => goes !== undefined) ?? isHidden,
+  );
+  return new Set([...omitted, ...going.map(({ key }) => key)]);
+}
+
+function hides(scope: AccessScope, { type, targetUri: url, date = "" }: ArchiveRecord): boolean {
+  if (url === undefined || type === "warcinfo" || type === "arc_header") return false;
+  return !isVisible(scope, { url, urlkey: surt(url), timestamp: recordTimestamp(date) ?? NO_TIMESTAMP });
+}
+
+/** Lists all records, and hashes the headers and blocks of those that stay. */
+async function survey(source: ByteSource, omitted: ReadonlySet<string>) {
+  const records: MarkedRecord[] = [];
+  const digest = createHash("sha256");
+  for await (const record of recordsOf(source)) {
+    const isOmitted = omitted.has(placeKey(record.place));
+    records.push({ offset: record.place.offset, skip: record.place.skip, isOmitted });
+    if (!isOmitted) await addRecord(digest, record);
+  }
+  return { records, digest: digest.digest("hex") };
+}
+
+async function addRecord(digest: Hash, { targetUri, date, headers, block }: ArchiveRecord): Promise<void> {
+  digest.update(JSON.stringify([targetUri, date, headers, block.length]));
+  for await (const chunk of block.chunks()) digest.update(chunk);
+}
+
+async function* recordsOf(source: ByteSource): AsyncIterable<ArchiveRecord> {
+  for await (const entry of readArchive(source)) {
+    if (entry.kind === "damage") throw failure(`it is damaged at byte ${entry.damage.offset}: ${entry.damage.reason}`);
+    yield entry.record;
+  }
+}

@@ -1,0 +1,68 @@
+/** What the erasure of a page would do. */
+import type { CatalogBlob } from "../../archive/catalog/blob-row.ts";
+import { ErasureError } from "../../archive/erasure/errors.ts";
+import { hasLongerVersion } from "../../archive/erasure/file-steps.ts";
+import type { AddressInTime } from "../../contract/address-in-time.ts";
+import type { ErasureObstacle } from "../../contract/page-erasure.ts";
+import type { Previewed } from "../../operations/operation.ts";
+import type { FeatureOptions } from "../options.ts";
+import { atHolders, erasedNote, ofWithdrawnFile } from "../previews/content-effects.ts";
+import { listersOf } from "./copy-waits.ts";
+import { obstacleText } from "./obstacle-items.ts";
+
+const refusal = (obstacle: ErasureObstacle) =>
+  new ErasureError("NOT_REWRITABLE", { cause: obstacleText(obstacle, "en") });
+
+/** @throws {ErasureError} `NOT_REWRITABLE` */
+export async function pageErasureEffects(
+  needs: FeatureOptions,
+  collection: string,
+  page: AddressInTime,
+  signal: AbortSignal,
+): Promise<Previewed> {
+  const { pageFiles, erasureStore, collectionList, copies } = needs;
+  const files = await filesToRewrite(needs, collection, page, signal);
+  const erased = erasureStore.all().filter((one) => one.collection === collection && erasureStore.isActive(one));
+  const isPrivate = collectionList.all().find(({ name }) => name === collection)?.access === "Private";
+  const [having, losing] = [new Set<string>(), new Set<string>()];
+  for (const file of copies.keepersOf(collection).length === 0 ? [] : files) {
+    const needsCustodian = isPrivate || (await pageFiles.hidesOthers(file, [...erased, page], signal));
+    for (const nodeId of listersOf(await copies.file(collection, file.hash, signal))) {
+      having.add(nodeId);
+      if (needsCustodian) losing.add(nodeId);
+    }
+  }
+  return {
+    ...(await pageFiles.lossOf(collection, page, erased, signal)),
+    partners: atHolders(needs, collection, (holder) => {
+      if (holder.role === "holder" && losing.has(holder.nodeId)) return "loses-file";
+      return having.has(holder.nodeId) ? ofWithdrawnFile(holder) : "hides";
+    }),
+    notes: [
+      { code: "files-rewritten", subject: String(files.length) },
+      ...(files.length === 0 ? [] : [erasedNote(needs)]),
+      { code: "future-erased" },
+    ],
+    canUndo: false,
+  };
+}
+
+async function filesToRewrite(
+  needs: FeatureOptions,
+  collection: string,
+  page: AddressInTime,
+  signal: AbortSignal,
+): Promise<readonly CatalogBlob[]> {
+  const { pageFiles } = needs;
+  const [freed] = await pageFiles.freed(collection, [page], signal);
+  if (freed !== undefined) throw refusal({ kind: "freed", collection, hash: freed.hash });
+  const files: CatalogBlob[] = [];
+  for (const found of (await pageFiles.search([page], { after: 0, only: collection }, signal)).files) {
+    const file = await pageFiles.held(found, signal);
+    if (file === undefined || (await hasLongerVersion({ services: needs }, file))) continue;
+    const kind = await pageFiles.refusalOf(file);
+    if (kind !== undefined) throw refusal({ kind, collection, hash: file.hash, subject: file.filename });
+    files.push(file);
+  }
+  return files;
+}

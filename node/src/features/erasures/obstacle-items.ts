@@ -1,0 +1,14 @@
+/** Says why an erasure is not complete, and what to do. Pure. */
+import type { ErasureObstacle } from "../../contract/page-erasure.ts";
+import { catalog } from "../../web/ui/catalog.ts";
+import type { Language } from "../../web/ui/language.ts";
+
+export const ERASURE_TEXTS = catalog("erasures");
+
+/** A command may talk to a later release, whose kinds are then shown as they are. */
+export function obstacleText({ kind, collection, hash, subject }: ErasureObstacle, language: Language): string {
+  const { obstacles, unnamedFile } = ERASURE_TEXTS[language];
+  const place = hash && `${collection}/${hash}`;
+  const name = subject && place ? `${subject} (${place})` : (subject ?? place ?? unnamedFile);
+  return kind in obstacles ? obstacles[kind](name) : `${kind} ${name}`;
+}

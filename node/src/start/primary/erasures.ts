@@ -1,0 +1,28 @@
+/** Connects the erasure of pages to the replicas, the backups and the holders for which it waits. */
+
+import { Erasures } from "../../archive/erasure/erasures.ts";
+import { CopyWaits } from "../../features/erasures/copy-waits.ts";
+import { unstoredFilesIn } from "../../features/erasures/unstored-files.ts";
+import { replicasOf } from "../primary-recovery.ts";
+import type { WithCopies } from "./copies.ts";
+
+export function createErasures(node: WithCopies): Erasures {
+  const { services, changes, logger, buckets } = node;
+  const { lacking } = new CopyWaits({
+    services,
+    replicas: () => replicasOf(node),
+    backups: buckets.backupsOnDemand,
+    backupSource: buckets.backupSource,
+    holders: node.publishing.holders,
+    copyMap: node.copyMap.service,
+    isDivided: (collection) => node.records.own(collection)?.placement?.divided === true,
+  });
+  return new Erasures({
+    ...{ services, changes, logger, lacking },
+    intake: node.owned.intake,
+    withdraw: node.sync.keeping.withdraw,
+    fence: node.state.fence,
+    unstoredFiles: () => unstoredFilesIn(node.config.dataDir),
+    nextChange: () => services.holdings.nextChange(),
+  });
+}
