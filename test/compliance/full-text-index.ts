@@ -153,6 +153,17 @@ export function fullTextIndexCompliance(
     expect(await urlsOf(archive, "zeppelins year:2024")).toEqual(["/ann"]);
   });
 
+  test(`${name}: a hidden page is not found under an address with tracking parameters`, async () => {
+    const hidden = ["ann", "p?id=7"].flatMap((path) => hiddenCaptures({ address: `example.org/${path}`, to: "2020" }));
+    await using archive = await make({ scopeOf: (name) => ({ name, cutoff: undefined, hidden }) });
+    const tracked = ["ann?fbclid=a", "ann?utm_source=b&_ga=1", "p?fbclid=a&id=7", "p?id=7&utm_term=c"];
+    const others = ["anna?fbclid=a", "ann?fbclid=a&page=2", "p?fbclid=a&id=70"];
+    await archive.add([...tracked, ...others].map((path, at) => page(path, html("Ann", `zeppelins ${at}`))));
+    await archive.add([page("ann?gclid=late", html("Ann", "zeppelins again"), { timestamp: "20220101000000" })]);
+    const found = (await archive.ask("zeppelins")).hits.map(({ url }) => url.replace("https://example.org/", ""));
+    expect(found.sort()).toEqual([...others, "ann?gclid=late"].sort());
+  });
+
   test(`${name}: what a collection hides is neither found nor counted`, async () => {
     const rules: Readonly<Record<string, CollectionScope>> = {
       web: { name: "web", cutoff: 20210101000000, hidden: hiddenKeys("org,example,www)/private") },

@@ -93,7 +93,7 @@ export type Operations = {
   /** Get a deleted collection, or withdrawn files, back from the trash, backups or mirrors. */
   "collection-recover": { input: { name: string; files?: ReadonlyArray<string> }; result: { withdrawnFiles: number; missingFiles?: number; isInDoubt?: boolean; backupProblem?: string } };
   /** The deleted collections and withdrawn files that the trash, backups or mirrors may still keep. */
-  "collection-recoverable": { input: Record<string, never>; result: ReadonlyArray<{ collection: string; isDeleted: boolean; keptIn?: "trash" | "backups"; keptFiles?: number; backupProblem?: string; isGivenUp: boolean; holders: ReadonlyArray<{ nodeId: string; name: string; files: number }>; files: ReadonlyArray<{ hash: string; filename?: string; withdrawnAt?: string; keptIn?: "trash" | "backups" }> }> };
+  "collection-recoverable": { input: Record<string, never>; result: ReadonlyArray<{ collection: string; isDeleted: boolean; keptIn?: "trash" | "backups"; keptFiles?: number; backupProblem?: string; isGivenUp: boolean; holders: ReadonlyArray<{ nodeId: string; name: string; files: number }>; files: ReadonlyArray<{ hash: string; filename?: string; withdrawnAt?: string; keptIn?: "trash" | "backups"; isTakedown?: boolean; reason?: string; author?: string }> }> };
   /** Free a former public name of a collection. */
   "collection-release-name": { input: { name: string }; result: boolean };
   /** Delete a collection, with its files, tags and description. */

@@ -6,7 +6,7 @@ import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
 import { digestKey } from "../archive/warc/digest.ts";
 import type { FileSource } from "../archive/warc/index.ts";
 import { ALL_TIMES } from "../archive/withdrawals/hidden-captures.ts";
-import { type Gain, type Loss, summaryOf } from "../archive/withdrawals/hidden-preview.ts";
+import { type Gain, type Loss, summaryOf, variantsOf } from "../archive/withdrawals/hidden-preview.ts";
 import { anySignal } from "../platform/lifecycle/any-signal.ts";
 import { losesOriginal } from "./raw-capture.ts";
 
@@ -122,10 +122,9 @@ async function* candidatesFor({ captures }: LossDeps, { before, after }: Change,
     // The ranges of withdrawn pages can be very many, and are the same objects on both sides.
     const [former, next] = [new Set(hiddenRangesOf(before)), new Set(hiddenRangesOf(after))];
     const unchanged = new Set([...former].filter((range) => !next.has(range)).map((range) => JSON.stringify(range)));
-    for (const range of [...next].filter((one) => !former.has(one))) {
-      if (!unchanged.has(JSON.stringify(range)))
-        yield* captures.scan(collection, { ...range, descending: false }, signal);
-    }
+    const ranges = [...next].filter((one) => !former.has(one) && !unchanged.has(JSON.stringify(one)));
+    for (const range of [...ranges, ...(await variantsOf(captures, { collection, ranges }, signal))])
+      yield* captures.scan(collection, { ...range, descending: false }, signal);
     return;
   }
   const file = await captures.read("blob", { collection, hash: after }, signal);

@@ -56,15 +56,16 @@ export function createWithdrawalRequests(parts: WithdrawalRequestParts): Withdra
       isHeld: (peer, request, signal) => isHeld(request, shownTo(peer), services, signal),
       execute: async (request, author, signal) => {
         const { file, reason } = request;
+        const requested = `${peers.names.of(request.from)} asked for it: ${reason}`.slice(0, REASON_CHARS);
         for (const collection of await collectionsReached(request, parts.collections(), services, signal)) {
-          if (file !== undefined)
+          if (file !== undefined) {
             await parts.withdraw(collection, file, signal, {
               cause: "takedown",
               evenIfUnknown: true,
               withVersions: "requested",
             });
-          else {
-            const requested = `${peers.names.of(request.from)} asked for it: ${reason}`.slice(0, REASON_CHARS);
+            await services.withdrawals.reasons.note({ collection, hash: file }, { reason: requested, author }, false);
+          } else {
             await services.withdrawnPages.withdraw(collection, { ...pageOf(request), reason: requested }, author);
           }
         }

@@ -47,6 +47,19 @@ async function backedUpNews(stack: AsyncDisposableStack, owner: MirrorArchive, c
   return backup;
 }
 
+test("a takedown is not offered as a mistake, and its recovery is previewed with the reason", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  await backedUpNews(stack, owner);
+  await owner.place.ask("withdraw", { collection: "news", hash: illegal.sha256, reason: "court order" });
+  const page = await pageText(owner, "/restore");
+  expect(page).not.toContain("Deleted by mistake?");
+  expect(page).toMatch(/Taken down.*action="\/restore\/recover\/review".*court order/s);
+  const { stdout } = await collection(owner, "recover", "news", "--file", illegal.sha256, "--dry-run");
+  expect(stdout).toMatch(/visible to everyone.*was taken down.*court order/s);
+  expect(await owner.stores(illegal)).toBe(false);
+});
+
 test("a collection that was deleted three backups ago comes back with its last rules, also a second time", async () => {
   await using stack = new AsyncDisposableStack();
   const { owner } = await MirrorArchive.startAll(stack, "owner");

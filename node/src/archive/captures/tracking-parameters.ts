@@ -1,7 +1,14 @@
 /** Recognises the parameters that social networks, advertisers and newsletters append to other sites' URLs. Pure. */
 
-const TRACKING_NAME =
-  /^(?:(?:utm|mtm|hsa)_\w+|pk_(?:campaign|kwd|keyword|source|medium|content)|(?:fb|g|d|tw|tt|y)clid|msclkid|[gw]braid|gclsrc|gad_(?:source|campaignid)|srsltid|igsh(?:id)?|mibextid|li_fat_id|mc_[ce]id|mkt_tok|_hs(?:enc|mi)|__hs(?:tc|sc|fp)|_g[al])$/i;
+const FAMILIES = ["utm_", "mtm_", "hsa_"];
+const NAMES =
+  `pk_campaign pk_kwd pk_keyword pk_source pk_medium pk_content fbclid gclid dclid twclid ttclid yclid msclkid
+  gbraid wbraid gclsrc gad_source gad_campaignid srsltid igsh igshid mibextid li_fat_id mc_cid mc_eid mkt_tok
+  _hsenc _hsmi __hstc __hssc __hsfp _ga _gl`.split(/\s+/);
+const TRACKING_NAME = new RegExp(`^(?:(?:${FAMILIES.join("|")})\\w+|${NAMES.join("|")})$`, "i");
+
+/** Every name begins with one of these. Sorted. */
+export const TRACKING_STARTS: readonly string[] = [...FAMILIES, ...NAMES].sort();
 
 export const isTrackingName = (name: string): boolean => TRACKING_NAME.test(name);
 
@@ -10,4 +17,10 @@ export function withoutTracking(url: string): string {
   const [path = "", query] = url.split(/\?(.*)/s, 2);
   const kept = query?.split("&").filter((text) => !isTrackingName(text.split("=", 1)[0] ?? "")) ?? [];
   return kept.length === 0 ? path : `${path}?${kept.join("&")}`;
+}
+
+/** A sort key, and that of its page if it has tracking parameters. A restriction of either hides a capture. */
+export function withPlainKey(urlkey: string): readonly string[] {
+  const plain = urlkey.includes("?") ? withoutTracking(urlkey) : urlkey;
+  return plain === urlkey ? [urlkey] : [urlkey, plain];
 }

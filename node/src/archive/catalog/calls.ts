@@ -4,6 +4,7 @@ import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Shelf } from "../history/file-state.ts";
 import type { HistoryReads } from "../history/history-table.ts";
 import type { CaptureRow, Compression, DamagedRange } from "../warc/index.ts";
+import type { HiddenCaptures } from "../withdrawals/hidden-captures.ts";
 import type { CatalogBlob, DigestCounts } from "./blob-row.ts";
 import type { CandidateReads } from "./candidate-collections.ts";
 import type { AllTimesInput, CaptureTimesInput } from "./capture-times.ts";
@@ -17,6 +18,7 @@ import type { OriginalFilesInput } from "./original-files.ts";
 import type { RevisitCursor, RevisitsInput } from "./revisits.ts";
 import type { SameCaptureReads } from "./same-captures.ts";
 import type { CaptureRange, StoredCapture } from "./stored-capture.ts";
+import type { VariantsInput } from "./tracked-keys.ts";
 
 export interface CatalogFiles {
   readonly database: string;
@@ -321,6 +323,7 @@ export type CatalogReads = JournalReads &
     /** Those of these files that have captures in any of these ranges. */
     readonly filesWithCaptures: (input: FilesWithCapturesInput) => readonly string[];
     readonly filesThatMayHave: (input: FilesWithCapturesInput) => readonly string[];
+    readonly storedVariants: (input: VariantsInput) => readonly HiddenCaptures[];
     readonly formerCaptures: SameCaptureReads["formerCaptures"];
     readonly sameCaptures: SameCaptureReads["sameCaptures"];
     /** The revisits of a collection in the order of their ids. A page may be empty although more follow. */

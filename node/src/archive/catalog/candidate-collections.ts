@@ -1,9 +1,11 @@
 /** Rules out, in one call, the collections that have nothing to do with a file or with some keys. */
+
 import type { DatabaseSync } from "node:sqlite";
 import { collectionOf } from "../history/listed-names.ts";
 import { prepared } from "../storage/database.ts";
 import { LONGER_VERSION } from "../withdrawals/replacements.ts";
 import type { KeyRange } from "./key-ranges.ts";
+import { NEXT_KEY } from "./tracked-keys.ts";
 
 export type CandidateReads = {
   /** Those that have it, also on a shelf, or know another version of it. */
@@ -20,8 +22,6 @@ const OF_FILE = `SELECT name FROM collections WHERE id IN (SELECT collection FRO
   UNION ALL SELECT collection FROM former_files WHERE successor = :hash
   UNION ALL SELECT substr(key, 1, instr(key, '/') - 1) FROM edits
     WHERE kind = '${LONGER_VERSION}' AND (substr(key, instr(key, '/') + 1) = :hash OR value = json_quote(:hash))`;
-const NEXT_KEY = `SELECT urlkey FROM captures INDEXED BY captures_by_key
-  WHERE collection = (SELECT id FROM collections WHERE name = ?) AND urlkey >= ? ORDER BY urlkey LIMIT 1`;
 /** For each collection, because other lookups wait for the thread. */
 const MAX_SEEKS = 32;
 

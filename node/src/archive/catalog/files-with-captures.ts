@@ -1,10 +1,12 @@
 /** Finds the files that have captures in certain ranges of keys and times. Uses SQL on an open database. */
+
 import type { DatabaseSync } from "node:sqlite";
 import { timestampText } from "../../contract/timestamp.ts";
 import { prepared } from "../storage/database.ts";
 import { type HiddenCaptures, hidingOf } from "../withdrawals/hidden-captures.ts";
 import { type AccessScope, isVisible } from "./access.ts";
 import { textOf } from "./blob-row.ts";
+import { storedVariants } from "./tracked-keys.ts";
 
 export interface FilesWithCapturesInput {
   readonly collection: string;
@@ -34,12 +36,14 @@ export function filesWithCaptures(
   { collection, hashes, captures }: FilesWithCapturesInput,
 ): readonly string[] {
   const scope = { name: "", cutoff: undefined, hidings: [hidingOf(captures)] };
+  const variants = captures.length > MAX_QUERIES ? [] : storedVariants(database, { collection, ranges: captures });
+  const ranges = [...captures, ...variants];
   return hashes.filter((hash) => {
     const file = prepared(database, FILE).get({ collection, hash });
     if (file === undefined) return false;
     const row = file as unknown as FileRow;
-    if (captures.length > MAX_QUERIES) return hasHidden(database, OF_FILE, row, scope);
-    return captures.some((range) => hasAny(database, row, range)) || hasHidden(database, OF_OTHER_KEYS, row, scope);
+    if (ranges.length > MAX_QUERIES) return hasHidden(database, OF_FILE, row, scope);
+    return ranges.some((range) => hasAny(database, row, range)) || hasHidden(database, OF_OTHER_KEYS, row, scope);
   });
 }
 

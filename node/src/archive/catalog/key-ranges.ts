@@ -87,7 +87,7 @@ export class KeyRanges<R extends KeyRange> {
   }
 }
 
-function commonLength(one: string, other: string): number {
+export function commonLength(one: string, other: string): number {
   let length = 0;
   while (length < one.length && one.charCodeAt(length) === other.charCodeAt(length)) length += 1;
   return length;

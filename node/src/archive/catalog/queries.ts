@@ -28,6 +28,7 @@ import { revisitIds } from "./revisits.ts";
 import { sameCaptureReads } from "./same-captures.ts";
 import type { StoredCapture } from "./stored-capture.ts";
 import { totalQueries } from "./totals.ts";
+import { storedVariants } from "./tracked-keys.ts";
 
 const CAPTURE_COLUMNS = `t.id, t.urlkey, t.timestamp, t.url, t.mime, t.status, t.digest, t.offset, t.length, t.skip,
   t.type, t.method, t.request_body, t.redirect, b.hash, b.filename, b.format, b.compression,
@@ -409,6 +410,7 @@ export function catalogQueries(
     filesOfTime: (input) => filesByTime(database, input),
     originalFiles: (input) => originalFiles(database, input),
     ...sameCaptureReads(database),
+    storedVariants: (input) => storedVariants(database, input),
     filesThatMayHave: (input) => filesThatMayHave(database, input),
     filesWithCaptures: (input) => filesWithCaptures(database, input),
     sample: ({ collection, from }) =>

@@ -4,6 +4,7 @@
  * Of the rules that cover a capture's URL and time, the one with the longest address decides. For the same address, an
  * exact rule comes before a prefix, then one with a period before one without, then `exclude` before `allow`. A capture
  * that no rule covers is shown. A mirror can have several layers of rules, each of which must show the capture.
+ * A URL with tracking parameters is shown only if the rules show it both with and without them.
  */
 
 import { firstMoment, lastMoment } from "../../contract/address-in-time.ts";
@@ -12,6 +13,7 @@ import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { epochSecondsOf, timestampOf, timestampText } from "../../contract/timestamp.ts";
 import { readingsOf, widerAddresses } from "../../contract/typed-address.ts";
 import { EVERY_ADDRESS, hasPeriod, parseRule, type VisibilityRule } from "../../contract/visibility-rule.ts";
+import { withPlainKey } from "../captures/tracking-parameters.ts";
 import { ALL_TIMES, type HiddenCaptures, type Hiding } from "../withdrawals/hidden-captures.ts";
 import { allowedKeys, excludedPrefixes } from "./exclusion.ts";
 import { type KeyRange, KeyRanges, keysBeginning, keysOfPage } from "./key-ranges.ts";
@@ -75,28 +77,39 @@ export class RuleSet implements Hiding {
   }
 
   decide(urlkey: string, timestamp: string): Decision {
-    const clauses = this.#index.containing(urlkey);
+    const clauses = this.#clausesFor(urlkey);
     const time = Number(timestamp);
     return { outcome: this.#outcome(clauses, time), rule: decidingClause(clauses, time)?.text };
   }
 
+  /** The clauses of the URL without tracking parameters form further layers, in which they can only exclude. */
+  #clausesFor(urlkey: string): readonly Clause[] {
+    const own = this.#index.containing(urlkey);
+    const [, plain] = withPlainKey(urlkey);
+    if (plain === undefined) return own;
+    const layers = this.#cutoffs.length;
+    return [...own, ...this.#index.containing(plain).map((clause) => ({ ...clause, layer: clause.layer + layers }))];
+  }
+
   hides(urlkey: string, timestamp: string | undefined): boolean {
-    const clauses = this.#index.containing(urlkey);
+    const clauses = this.#clausesFor(urlkey);
     return this.#timesOf(clauses, timestamp).some((time) => this.#outcome(clauses, time) !== "shown");
   }
 
   /** Like `hides`, but only by an `exclude` rule. @param isNamed - only by one that names an address other than `*` */
   excludes(urlkey: string, timestamp: string | undefined, isNamed = false): boolean {
-    const clauses = this.#index.containing(urlkey);
-    return this.#timesOf(clauses, timestamp).some((time) => {
-      const rule = decidingClause(clauses, time)?.rule;
-      return rule?.action === "exclude" && !(isNamed && rule.address === EVERY_ADDRESS);
+    return withPlainKey(urlkey).some((key) => {
+      const clauses = this.#index.containing(key);
+      return this.#timesOf(clauses, timestamp).some((time) => {
+        const rule = decidingClause(clauses, time)?.rule;
+        return rule?.action === "exclude" && !(isNamed && rule.address === EVERY_ADDRESS);
+      });
     });
   }
 
   /** Whether no capture of the URL is shown, now or after an embargo. */
   excludesAlways(urlkey: string): boolean {
-    const clauses = this.#index.containing(urlkey);
+    const clauses = this.#clausesFor(urlkey);
     return this.#timesOf(clauses, undefined).every((time) => this.#outcome(clauses, time) === "excluded");
   }
 
@@ -104,7 +117,7 @@ export class RuleSet implements Hiding {
   outcomesOverTime(
     captures: readonly { readonly urlkey: string; readonly timestamp: string }[],
   ): readonly (readonly Decision["outcome"][])[] {
-    const covered = captures.map(({ urlkey, timestamp }) => ({ timestamp, clauses: this.#index.containing(urlkey) }));
+    const covered = captures.map(({ urlkey, timestamp }) => ({ timestamp, clauses: this.#clausesFor(urlkey) }));
     const changes = covered.flatMap(({ timestamp, clauses }) => {
       const ages = [...this.#embargoesMs, ...clauses.flatMap(({ rule }) => [rule.newerMs ?? 0, rule.olderMs ?? 0])];
       const hours = ages.map((ageMs) => Math.floor((epochSecondsOf(timestamp) * 1_000 + ageMs) / HOUR_MS));

@@ -86,6 +86,12 @@ export const EDIT_STATES: readonly EditState[] = [
     contents: "withdrawn pages",
   }),
   defineState({
+    kind: "withdrawal-reason",
+    merge: latestPresenceWins,
+    liveRestore: "content",
+    contents: "who has withdrawn a file, and why",
+  }),
+  defineState({
     kind: "longer-version",
     merge: latestWins,
     liveRestore: "content",

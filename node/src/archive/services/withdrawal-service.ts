@@ -5,8 +5,11 @@ import type { CollectionRules } from "../../contract/collection-rules.ts";
 import type { HiddenPreview } from "../../contract/page-withdrawal.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { WithdrawnFile } from "../catalog/calls.ts";
+import type { VariantsInput } from "../catalog/tracked-keys.ts";
 import type { Decision } from "../history/file-history.ts";
 import type { FileCopy } from "../ingest/new-file.ts";
+import type { FileReasons } from "../withdrawals/file-reasons.ts";
+import type { HiddenCaptures } from "../withdrawals/hidden-captures.ts";
 import type { Gain, Loss } from "../withdrawals/hidden-preview.ts";
 import type { FileName } from "../withdrawals/known-versions.ts";
 import type { Candidate, OtherCollections } from "../withdrawals/other-collections.ts";
@@ -41,6 +44,8 @@ export interface PageWithdrawalService
   preview(collection: string, withdrawn: AddressInTime, signal: AbortSignal): Promise<HiddenPreview>;
   /** The captures of this archive that a withdrawal covers, even if other withdrawals hide them too. */
   covered(collection: string, withdrawn: AddressInTime, signal: AbortSignal): Promise<HiddenPreview>;
+  /** The stored captures with tracking parameters that are hidden with some ranges. */
+  variantsOf(input: VariantsInput, signal: AbortSignal): Promise<readonly HiddenCaptures[]>;
   readonly stillShownIn: OtherCollections["showing"];
   /** It takes a few seconds at most. For a withdrawal, captures under an embargo count, because they are shown later. */
   previewLoss(collection: string, change: Takeaway, signal: AbortSignal): Promise<Loss>;
@@ -143,6 +148,7 @@ export interface WithdrawalService {
   namesIn(collection: string): Promise<ReadonlyMap<string, string>>;
   /** The files that were last withdrawn because a longer one replaced them. The collection may have some again. */
   replacementsIn(collection: string): Promise<Replacements>;
+  readonly reasons: Pick<FileReasons, "of" | "note">;
   readonly countsIn: WithdrawalCounts["of"];
   readonly stillHeldIn: OtherCollections["holding"];
   /** Position in the commit order up to which the text of withdrawn files is removed from the search index. */

@@ -50,6 +50,7 @@ test.each([
     { access: "Private", exclude: ["example.org"] },
   ],
   [{ exclude: ["mistyped", "example.net"] }, { access: "Federation", exclude: ["example.org", "example.net"] }],
+  [{ exclude: ["mistyped"], visibilityRules: ["allow example.net"] }, { visibilityRules: ["exclude *"] }],
   [{ access: "Secret" }, { access: "Private" }],
   [{ embargoSeconds: null }, { access: "Private" }],
   [{ exclude: "example.org" }, { access: "Private" }],

@@ -15,7 +15,7 @@ import { mergePages } from "../history/merge-pages.ts";
 import type { IngestService } from "../ingest/ingest-service.ts";
 import type { BeginsWith } from "../withdrawals/file-prefixes.ts";
 import { hiddenCaptures } from "../withdrawals/hidden-captures.ts";
-import { showsAny } from "../withdrawals/hidden-preview.ts";
+import { showsAny, variantsOf } from "../withdrawals/hidden-preview.ts";
 import { knownVersions } from "../withdrawals/known-versions.ts";
 import { latestVersions, shorterVersionsIn } from "../withdrawals/replacements.ts";
 import type { WithdrawnPage, WithdrawnPages } from "../withdrawals/withdrawn-pages.ts";
@@ -52,7 +52,9 @@ export async function hadPage(
   page: AddressInTime,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const asked = hiddenCaptures(page).map((range) => index.read("hadCapture", { collection, ...range }, signal));
+  const ranges = hiddenCaptures(page);
+  const variants = await variantsOf(index, { collection, ranges, withFormer: true }, signal);
+  const asked = [...ranges, ...variants].map((range) => index.read("hadCapture", { collection, ...range }, signal));
   return (await Promise.all(asked)).includes(true);
 }
 

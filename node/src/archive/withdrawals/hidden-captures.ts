@@ -10,8 +10,9 @@ import {
 } from "../../contract/address-in-time.ts";
 import { readingsOf } from "../../contract/typed-address.ts";
 import { surt } from "../captures/surt.ts";
+import { withPlainKey } from "../captures/tracking-parameters.ts";
 import { excludedPrefixes } from "../catalog/exclusion.ts";
-import { type KeyRange, KeyRanges, keysBeginning, keysOfPage } from "../catalog/key-ranges.ts";
+import { commonLength, type KeyRange, KeyRanges, keysBeginning, keysOfPage } from "../catalog/key-ranges.ts";
 
 /** Captures in a range of keys and times. */
 export interface HiddenCaptures {
@@ -27,7 +28,10 @@ export interface HiddenCaptures {
 export interface Hiding {
   /** @param timestamp - absent: whether any capture of the address is hidden */
   readonly hides: (urlkey: string, timestamp: string | undefined) => boolean;
-  /** The same as data, for the indexes. It is the same array until something changes. */
+  /**
+   * The same as data, for the indexes, which must add the keys with tracking parameters (`tracked-keys.ts`). It is the same
+   * array until something changes.
+   */
   readonly ranges: () => readonly HiddenCaptures[];
 }
 
@@ -54,10 +58,28 @@ function keysOfSite(key: string): readonly KeyRange[] {
   return [...keysOfPage(key).slice(0, 1), ...separators.map((separator) => keysBeginning(key + separator))];
 }
 
-/** @param ranges - from `hiddenCaptures` */
 export function hidingOf(ranges: readonly HiddenCaptures[]): Hiding {
-  const index = new KeyRanges(ranges);
-  return { hides: (urlkey, timestamp) => coversTime(index.containing(urlkey), timestamp), ranges: () => ranges };
+  const containing = rangeFinder(ranges);
+  return {
+    hides: (urlkey, timestamp) => coversTime(withPlainKey(urlkey).flatMap(containing), timestamp),
+    ranges: () => ranges,
+  };
+}
+
+/** Finds the ranges that contain a key. Unlike `KeyRanges`, it also takes the gaps between the addresses of an allow list. */
+export function rangeFinder(ranges: readonly HiddenCaptures[]): (key: string) => readonly HiddenCaptures[] {
+  const { prefixes = [], gaps = [] } = Object.groupBy(ranges, ({ keyFrom, keyTo }) =>
+    keyTo.startsWith(keyFrom) ? "prefixes" : "gaps",
+  );
+  const index = new KeyRanges(prefixes);
+  // All keys of a gap begin with what its two bounds have in common.
+  const around = new KeyRanges(
+    gaps.map((gap) => ({ gap, keyFrom: gap.keyFrom.slice(0, commonLength(gap.keyFrom, gap.keyTo)), keyTo: gap.keyTo })),
+  );
+  return (key) => [
+    ...index.containing(key),
+    ...around.containing(key).flatMap(({ gap }) => (key >= gap.keyFrom ? gap : [])),
+  ];
 }
 
 /** @param timestamp - absent: any time */

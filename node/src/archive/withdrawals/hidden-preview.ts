@@ -1,6 +1,9 @@
 /** Previews what a withdrawal or an exclusion would hide. */
+
 import type { HiddenPreview } from "../../contract/page-withdrawal.ts";
-import type { CaptureReader, StoredCapture } from "../catalog/stored-capture.ts";
+import type { CaptureIndex } from "../catalog/capture-index.ts";
+import type { StoredCapture } from "../catalog/stored-capture.ts";
+import { trackingPositions, type VariantsInput } from "../catalog/tracked-keys.ts";
 import type { HiddenCaptures, Hiding } from "./hidden-captures.ts";
 
 export interface Loss extends HiddenPreview {
@@ -22,11 +25,18 @@ export interface HiddenRanges {
   readonly before: readonly Hiding[];
 }
 
-export function previewHidden(
-  captures: CaptureReader,
-  hidden: HiddenRanges,
+type Catalog = Pick<CaptureIndex, "scan" | "read">;
+
+/** The captures with tracking parameters that are hidden with these ranges. Plain prefixes need no call of the catalog. */
+export async function variantsOf(
+  catalog: Pick<Catalog, "read">,
+  input: VariantsInput,
   signal: AbortSignal,
-): Promise<HiddenPreview> {
+): Promise<readonly HiddenCaptures[]> {
+  return trackingPositions(input.ranges).size === 0 ? [] : catalog.read("storedVariants", input, signal);
+}
+
+export function previewHidden(captures: Catalog, hidden: HiddenRanges, signal: AbortSignal): Promise<HiddenPreview> {
   return summaryOf(shownCaptures(captures, hidden, signal));
 }
 
@@ -51,19 +61,19 @@ export async function summaryOf(hidden: AsyncIterable<StoredCapture>): Promise<H
 }
 
 /** Whether the ranges have a capture that is not hidden already. */
-export async function showsAny(captures: CaptureReader, hidden: HiddenRanges, signal: AbortSignal): Promise<boolean> {
+export async function showsAny(captures: Catalog, hidden: HiddenRanges, signal: AbortSignal): Promise<boolean> {
   const shown = shownCaptures(captures, hidden, signal);
   const { done } = await shown.next();
   await shown.return();
   return done !== true;
 }
 
-async function* shownCaptures(
-  captures: CaptureReader,
+export async function* shownCaptures(
+  captures: Catalog,
   { collection, ranges, before }: HiddenRanges,
   signal: AbortSignal,
 ): AsyncGenerator<StoredCapture, void> {
-  for (const range of ranges) {
+  for (const range of [...ranges, ...(await variantsOf(captures, { collection, ranges }, signal))]) {
     for await (const batch of captures.scan(collection, { ...range, descending: false }, signal)) {
       yield* batch.filter(({ urlkey, timestamp }) => !before.some((hiding) => hiding.hides(urlkey, timestamp)));
     }

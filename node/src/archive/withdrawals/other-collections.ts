@@ -1,8 +1,11 @@
 /** A withdrawal applies to one collection. Finds the others that still have the page or the file. */
+
 import type { AddressInTime } from "../../contract/address-in-time.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
+import { keysBeginning } from "../catalog/key-ranges.ts";
 import { ruleSetOf } from "../catalog/rule-set.ts";
+import { trackingPositions } from "../catalog/tracked-keys.ts";
 import { type Hiding, hiddenCaptures } from "./hidden-captures.ts";
 import { showsAny } from "./hidden-preview.ts";
 
@@ -37,7 +40,10 @@ export function otherCollections({ captures, withdrawnIn, holds }: OtherCollecti
       const ranges = hiddenCaptures(page);
       const possible = await captures.read(
         "mayHaveKeys",
-        { collections: among.map(({ name }) => name), ranges },
+        {
+          collections: among.map(({ name }) => name),
+          ranges: [...ranges, ...[...trackingPositions(ranges)].map(keysBeginning)],
+        },
         signal,
       );
       return namesOf(among, possible, collection, ({ name, ...rules }) => {

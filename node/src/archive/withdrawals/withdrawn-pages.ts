@@ -2,10 +2,12 @@
  * Pages that users withdrew from a collection. Their captures stay in the stored files and are hidden everywhere, like
  * those that the configuration excludes.
  */
+
 import { createHash } from "node:crypto";
 import { type PageWithdrawal, PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { surt } from "../captures/surt.ts";
+import { withPlainKey } from "../captures/tracking-parameters.ts";
 import { KeyRanges } from "../catalog/key-ranges.ts";
 import type { Edit, EditService, NewEdit } from "../edits/edits.ts";
 import type { Decider } from "../history/file-state.ts";
@@ -72,19 +74,23 @@ class CollectionPages implements Hiding {
     return this.#newestFirst;
   }
 
+  #containing(urlkey: string): readonly HiddenCaptures[] {
+    return withPlainKey(urlkey).flatMap((key) => this.#index.containing(key));
+  }
+
   covering(urlkey: string): readonly WithdrawnPage[] {
-    return this.#index.containing(urlkey).flatMap((range) => this.#pageOf.get(range) ?? []);
+    return this.#containing(urlkey).flatMap((range) => this.#pageOf.get(range) ?? []);
   }
 
   hides(urlkey: string, timestamp: string | undefined): boolean {
-    return coversTime(this.#index.containing(urlkey), timestamp);
+    return coversTime(this.#containing(urlkey), timestamp);
   }
 
   without(id: string): Hiding {
     const isOther = (range: HiddenCaptures): boolean => this.#pageOf.get(range)?.id !== id;
     const others = this.ranges().filter(isOther);
     return {
-      hides: (urlkey, timestamp) => coversTime(this.#index.containing(urlkey).filter(isOther), timestamp),
+      hides: (urlkey, timestamp) => coversTime(this.#containing(urlkey).filter(isOther), timestamp),
       ranges: () => others,
     };
   }

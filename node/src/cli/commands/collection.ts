@@ -317,6 +317,7 @@ export const COMMANDS: Commands = {
     run: showing("collection-recoverable", recoverableText),
   }),
   "collection recover": archiveCommand({
+    hasPreview: true,
     description:
       "Gets a deleted collection back from the trash, backups or mirrors, with its last rules, and waits for its files. It comes back private if later restrictions may be lost. What was withdrawn before stays withdrawn. Needs a running node.",
     operands: ["NAME"],
@@ -381,7 +382,7 @@ function recoverableText(found: readonly Recoverable[]): string {
   const rows = found.flatMap(({ collection, isDeleted, holders, files, keptIn }) => {
     const names = holders.map(({ name }) => name).join(", ") || "none responds";
     const deleted = isDeleted ? [{ hash: "the whole collection", filename: "-", withdrawnAt: "-", keptIn }] : files;
-    return deleted.map((one) => ({ withdrawnAt: "unknown", ...one, collection, names }));
+    return deleted.map((one) => ({ withdrawnAt: "unknown", reason: "-", ...one, collection, names }));
   });
   const problem = found[0]?.backupProblem && `the backups could not be searched: ${found[0].backupProblem}`;
   if (rows.length === 0)
@@ -393,6 +394,7 @@ function recoverableText(found: readonly Recoverable[]): string {
     WITHDRAWN: "withdrawnAt",
     HOLDERS: "names",
     "KEPT IN": ({ keptIn }) => keptIn ?? "-",
+    REASON: "reason",
   });
   return `${table}${problem ?? ""}`;
 }

@@ -31,6 +31,7 @@ export async function openStoppedWithdrawals(
     collectionList: { all: () => withFiles, trashed: () => [], checkOwn: (name) => collectionList.checkOwn(name) },
     withdrawals: {
       stillHeldIn: withdrawals.stillHeldIn,
+      reasons: withdrawals.reasons,
       otherFiles: withdrawals.otherFiles,
       checkLongest: withdrawals.checkLongest,
       withdraw: async (collection, hash, signal, options) => {

@@ -18,7 +18,7 @@ import { exclusionProblem } from "../exclusions.ts";
 import type { Placement } from "../placement.ts";
 import { withLayer } from "../rule-layers.ts";
 import { correctedAddress, type FoundMistake, typingMistake } from "../typed-address.ts";
-import { parseRule, restrictionIn, rulesProblem } from "../visibility-rule.ts";
+import { EVERY_ADDRESS, parseRule, restrictionIn, rulesProblem } from "../visibility-rule.ts";
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
 import { NAME } from "./fields.ts";
 import { copyCountsOf } from "./policies.ts";
@@ -240,12 +240,16 @@ function withRestrictionsOf(valid: CollectionConfig | undefined, written: Member
   const base = valid ?? closed;
   const rules = { access, embargoSeconds, exclude, visibilityRules: visibilityRules ?? [] };
   if (!Value.Check(CollectionRulesSchema, rules)) return closed;
+  const hasUnusable = rules.exclude.some((text) => ![text, correctedAddress(text)].some(isUsable));
   const readable = {
     ...rules,
     exclude: rules.exclude.flatMap((text) => [text, correctedAddress(text)].find(isUsable) ?? []),
-    visibilityRules: rules.visibilityRules.flatMap(
-      (text) => restrictionIn(text) ?? (rulesProblem([text]) === undefined ? text : []),
-    ),
+    // Nobody knows what an unusable exclusion means, so no exception can stay beside it.
+    visibilityRules: hasUnusable
+      ? [`exclude ${EVERY_ADDRESS}`]
+      : rules.visibilityRules.flatMap(
+          (text) => restrictionIn(text) ?? (rulesProblem([text]) === undefined ? text : []),
+        ),
     networks: (base.networks ?? []).filter((one) => Array.isArray(networks) && networks.includes(one)),
   };
   const restricted = stricterRules(base, readable);

@@ -37,7 +37,7 @@ export interface FileWithdrawalNeeds extends ReachNeeds {
   readonly withdrawnPages: Pick<PageWithdrawalService, "previewLoss">;
   readonly trash: Pick<Trash, "file">;
   readonly collectionList: ReachNeeds["collectionList"] & { readonly trashed: CollectionList["trashed"] };
-  readonly withdrawals: Pick<WithdrawalService, "withdraw" | "stillHeldIn" | "checkLongest" | "otherFiles">;
+  readonly withdrawals: Pick<WithdrawalService, "withdraw" | "stillHeldIn" | "checkLongest" | "otherFiles" | "reasons">;
 }
 
 /** @throws {OperationError} if the archive lacks the bytes, so that the file could not be restored */
@@ -138,6 +138,8 @@ export const FILE_OPERATIONS = {
       // Recorded here, because the file is gone even if the request to peers fails.
       const subject = `${what}${remains}${peers === undefined ? "" : PEERS_ASKED}`;
       await needs.changes.record(author, { action: trash ? "trash" : "withdraw", collection, subject });
+      const why = { author, ...(reason && { reason }), ...(file?.filename && { filename: file.filename }) };
+      await withdrawals.reasons.note({ collection, hash }, why, file === undefined);
       if (reason !== undefined) await peers?.send({ file: hash, reason }, author);
       const { inPlaceAt: remainsAt } = placeFor(call.caller, { inPlaceAt: withdrawn.remainsAt, origin: file?.origin });
       const isInTrash = (await needs.trash.file({ collection, hash })) !== undefined;

@@ -13,9 +13,11 @@ import { TypedName } from "../collection-settings/schemas.ts";
 import type { FeatureOptions } from "../options.ts";
 import { atHolders, combined, ofWithdrawnFile } from "../previews/content-effects.ts";
 import { shownEffects } from "../previews/shown-effects.ts";
+import { type ReasonNeeds, recoveryEffects } from "./recovery-effects.ts";
 
 type Needs = Pick<FeatureOptions, "access" | "recovery" | "identityExports" | "nodeId">;
 type PreviewNeeds = Needs &
+  ReasonNeeds &
   Pick<FeatureOptions, "collectionHolders" | "copies" | "collectionList" | "inheritedRules" | "withdrawnPages">;
 const operation = operationsWith<Needs, PreviewNeeds>();
 
@@ -129,6 +131,7 @@ export const RESTORE_OPERATIONS = {
     role: "administrator",
     timeoutMs: 30 * 60_000,
     run: ({ recovery }, wanted, { author, signal }) => recovery.recover(wanted, author, signal).catch(refuse),
+    preview: recoveryEffects,
     audit: "by-service",
     http: { route: "POST /api/v1/collections/:name/recovery", status: 202 },
   }),

@@ -42,12 +42,17 @@ export function restorePage(page: RestorePage, language: Language): string {
   const t = TEXTS[language];
   const { restores, refusal } = page;
   const isDone = page.isStarted === true && restores.length === 0 && !page.recovered?.missingFiles;
-  const deleted = page.recoverable.filter(({ isDeleted, files }) => isDeleted || files.length > 0);
-  const sections = deleted.map((one) => deletedSection(one, page.formToken, language));
+  const sectionsOf = (areTakedowns: boolean) =>
+    page.recoverable
+      .map((one) => ({ ...one, files: one.files.filter(({ isTakedown = false }) => isTakedown === areTakedowns) }))
+      .filter(({ isDeleted, files }) => (isDeleted && !areTakedowns) || files.length > 0)
+      .map((one) => deletedSection(one, page.formToken, language));
+  const [sections, takedowns] = [sectionsOf(false), sectionsOf(true)];
   const main = html`<h1>${t.card.title}</h1>${errorNotice(refusal && t.refused(english(refusal)))}${isDone ? successNotice(t.done) : undefined}
 ${errorNotice(page.hasBadSpace ? t.badSpace : undefined)}${notices(page, language)}${page.rejoined && groupsSection(page.rejoined, page.formToken, t.groups, language)}${restores.map((status) => section(status, page.formToken, language))}
 ${restores.length === 0 ? undefined : html`<p><a href="${progressPath(page.recovered)}">${t.refresh}</a></p>`}
 ${sections.length === 0 ? undefined : html`<h2>${t.deleted.heading}</h2><p>${t.deleted.introduction}</p>${sections}`}
+${takedowns.length === 0 ? undefined : html`<h2>${t.takenDown.heading}</h2><p>${t.takenDown.introduction}</p>${takedowns}`}
 ${rebuildSection(page, language)}`;
   return pageOf({ language, title: t.card.title, main, query: "" });
 }
@@ -107,20 +112,21 @@ function deletedSection(found: Recoverable, formToken: string, language: Languag
   const { list, date } = FORMATS[language];
   const { collection, isDeleted, holders, files, keptFiles = 0 } = found;
   const form = (button: Html) =>
-    html`<form method="post" action="${RECOVER_PATH}">${formTokenField(formToken)}<input type="hidden" name="name" value="${collection}">${button}</form>`;
-  const rows = files.map(({ hash, filename = hash, withdrawnAt, keptIn }) => {
+    html`<form method="post" action="${RECOVER_PATH}${REVIEW}">${formTokenField(formToken)}<input type="hidden" name="name" value="${collection}">${button}</form>`;
+  const rows = files.map(({ hash, filename = hash, withdrawnAt, keptIn, reason, author }) => {
     const button = html`<button class="minor" name="file" value="${hash}" aria-label="${t.recoverFile}: ${filename}">${t.recoverFile}</button>`;
-    return html`<tr><th scope="row">${urlText(filename)}<br><span class="facts">${withdrawnAt ? date(withdrawnAt) : t.unknownDate}${keptIn && ` · ${t.keptIn[keptIn]}`}</span></th><td>${button}</td></tr>`;
+    return html`<tr><th scope="row">${urlText(filename)}${reason && html`<br>${t.reason(reason)}`}<br><span class="facts">${withdrawnAt ? date(withdrawnAt) : t.unknownDate}${author && ` · ${author}`}${keptIn && ` · ${t.keptIn[keptIn]}`}</span></th><td>${button}</td></tr>`;
   });
+  const filesOf = files[0]?.isTakedown ? TEXTS[language].takenDown.files : t.files;
   const names = holders.map(({ name, files: count }) => (isDeleted ? t.holder(name, count) : name));
   const needsHolder = (isDeleted ? [found] : files).some(({ keptIn }) => keptIn === undefined);
   const sources = [
     found.keptIn && `${t.holder(t.keptIn[found.keptIn], keptFiles)}.`,
     names.length > 0 ? t.holders(list(names)) : needsHolder && t.noHolder,
   ].filter(Boolean);
-  return html`<section><h3>${naming(isDeleted ? t.collection : t.files, collection)}</h3>
+  return html`<section><h3>${naming(isDeleted ? t.collection : filesOf, collection)}</h3>
 ${sources.length === 0 ? undefined : html`<p>${sources.join(" ")}</p>`}
-${form(isDeleted ? html`<p class="hint">${t.hint}</p><button>${t.recover}</button>` : table(t.files(collection), t.columns, rows))}</section>`;
+${form(isDeleted ? html`<p class="hint">${t.hint}</p><button>${t.recover}</button>` : table(filesOf(collection), t.columns, rows))}</section>`;
 }
 
 const english = (text: string): Html => html`<span lang="en">${text}</span>`;

@@ -118,6 +118,14 @@ export const restorePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asyn
     return reply.redirect(progressPath({ rebuilt: true }), 303);
   });
 
+  app.post(`${RECOVER_PATH}${REVIEW}`, formRoute(ADMINISTRATION, { body: RecoverForm }), async (request, reply) => {
+    const { name, file } = request.body;
+    const wanted = { name, ...(file !== undefined && { files: [file] }) };
+    const effects = await perform(options, request, previewOf(RESTORE_OPERATIONS["collection-recover"]), wanted);
+    const subject = file === undefined ? name : ((await options.withdrawals.namesIn(name)).get(file) ?? file);
+    return sendReview(reply, { effects, question: "restore", subject, back: RESTORE_PATH });
+  });
+
   app.post(RECOVER_PATH, formRoute(ADMINISTRATION, { body: RecoverForm }), (request, reply) => {
     const { name, file } = request.body;
     const wanted = { name, ...(file !== undefined && { files: [file] }) };

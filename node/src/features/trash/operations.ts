@@ -1,4 +1,5 @@
 /** The operations on what is in the trash. `withdraw` and `collection-remove` put it there. */
+
 import Type from "typebox";
 import { requireRole } from "../../archive/access.ts";
 import type { BlobInfo } from "../../archive/archive.ts";
@@ -12,14 +13,16 @@ import { NoInput } from "../../operations/setting-operations.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
 import { deletionEffects, type EffectNeeds } from "../collection-settings/effects.ts";
 import type { FeatureOptions } from "../options.ts";
+import { combined } from "../previews/content-effects.ts";
 import { shownEffects } from "../previews/shown-effects.ts";
+import { type ReasonNeeds, reasonNotes } from "../restore/recovery-effects.ts";
 import { erasureEffects } from "./deletions.ts";
 
 type Needs = Pick<
   FeatureOptions,
   "trash" | "edits" | "collectionList" | "withdrawals" | "blobs" | "changes" | "recovery"
 >;
-const operation = operationsWith<Needs, Needs & EffectNeeds & Pick<FeatureOptions, "access">>();
+const operation = operationsWith<Needs, Needs & EffectNeeds & ReasonNeeds & Pick<FeatureOptions, "access">>();
 
 const COLLECTION_PATH = "/api/v1/trash/:collection";
 const FILE_PATH = `${COLLECTION_PATH}/files/:hash`;
@@ -119,7 +122,8 @@ export const TRASH_OPERATIONS = {
       if ((await needs.blobs.blob(collection, hash, signal)) !== undefined) return { canUndo: true };
       if ((await needs.trash.file({ collection, hash })) === undefined) throw notInTrash("file", hash);
       const entry = needs.access.manageable(caller, collection);
-      return shownEffects(needs, { before: entry, after: entry, hasUncounted: true }, signal);
+      const shown = await shownEffects(needs, { before: entry, after: entry, hasUncounted: true }, signal);
+      return combined([await reasonNotes(needs, { collection, hash }), shown]);
     },
     audit: "by-service",
     http: { route: `POST ${FILE_PATH}/restore`, status: 204 },

@@ -2,7 +2,9 @@
  * The documents of the index in OpenSearch: one for each text of a page. The node analyses and weighs the words itself, so OpenSearch
  * only splits at spaces and adds up stored impacts. That gives the same matches and scores as the embedded index. Pure.
  */
+
 import { surt } from "../../archive/captures/surt.ts";
+import { withPlainKey } from "../../archive/captures/tracking-parameters.ts";
 import { timestampText } from "../../contract/timestamp.ts";
 import type { AnalysedWords, IndexDocument } from "../index/document.ts";
 import { CHECKSUM_MODULUS, type Change, type LedgerDocument, type Sighting } from "../index/ledger.ts";
@@ -224,16 +226,18 @@ function textJson(document: IndexDocument): string {
 }
 
 function keysOf({ urlkey, url }: LedgerDocument): readonly string[] {
-  if (!urlkey.includes("__wb_method=")) return [keyOf(urlkey)];
+  if (!urlkey.includes("__wb_method=")) return withPlainKey(urlkey).map(keyOf);
   const mark = urlkey.indexOf(FORM_MARK);
   // With the prefix as a separate key, all withdrawn pages can be listed in a single clause.
-  return [urlkey, surt(url), ...(mark < 0 ? [] : [urlkey.slice(0, mark + FORM_MARK.length)])].map(keyOf);
+  return [urlkey, ...withPlainKey(surt(url)), ...(mark < 0 ? [] : [urlkey.slice(0, mark + FORM_MARK.length)])].map(
+    keyOf,
+  );
 }
 
 /** The fields that change when captures are added or withdrawn, or documents are merged. */
 function captureMembers(document: LedgerDocument, rev: number): object {
   const { sightings, original } = document;
-  const borrowed = original === undefined ? [] : [keyOf(original.urlkey), BORROWED_MARK];
+  const borrowed = original === undefined ? [] : [...withPlainKey(original.urlkey).map(keyOf), BORROWED_MARK];
   const own = sightings.filter(({ isRevisit }) => !isRevisit);
   const payloads = own.length === sightings.length ? [] : [...own, ...(original === undefined ? [] : [original])];
   const last = sightings.at(-1)?.timestamp ?? 0;

@@ -2,6 +2,7 @@
  * The full-text engine of an archive with OpenSearch. The embedded index keeps running beside it, and serves searches until the copy is
  * verified and whenever OpenSearch fails. It is deleted only when the configuration says so and OpenSearch serves.
  */
+
 import { existsSync } from "node:fs";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { AdminOpenSearch, OpenSearchConfig } from "../../contract/opensearch.ts";
@@ -19,6 +20,7 @@ import type { HandoverResult, TakeOverParts } from "./handover/take-over.ts";
 import type { OpenSearchMetrics } from "./metrics.ts";
 import type { OpenSearchIndex } from "./search-pool.ts";
 import { switchingIndex } from "./switching-index.ts";
+import { TrackedVariants } from "./tracked-variants.ts";
 import { WithdrawnFiles } from "./withdrawn-files.ts";
 
 const PROBE_EVERY_MS = 3_000;
@@ -84,6 +86,7 @@ export class OpenSearchEngine {
   constructor(parts: OpenSearchParts) {
     this.#parts = parts;
     this.#withdrawn = new WithdrawnFiles(parts.catalog, () => performance.now());
+    const variants = new TrackedVariants(parts.catalog);
     const index = switchingIndex({
       remote: parts.remote,
       metrics: parts.metrics,
@@ -95,7 +98,8 @@ export class OpenSearchEngine {
           throw new OpenSearchError("UNREACHABLE", { reason: "the node does not run" });
         await this.#availability.ensurePublished();
         await this.#catalogRead;
-        return scopes.map((scope) => ({ ...scope, withdrawnFiles: this.#withdrawn.in(scope.name) }));
+        const complete = await Promise.all(scopes.map((scope) => variants.addTo(scope)));
+        return complete.map((scope) => ({ ...scope, withdrawnFiles: this.#withdrawn.in(scope.name) }));
       },
       onFailure: (error) => this.#availability?.searchFailed(error),
     });
@@ -118,7 +122,10 @@ export class OpenSearchEngine {
       withoutText: (sequence, signal) => this.#withoutText(sequence, signal),
       textRemovedUpTo: () =>
         Math.min(this.#withdrawn.sequence, this.#embedded?.textRemovedUpTo() ?? Number.POSITIVE_INFINITY),
-      committed: (sequence) => this.#committed(sequence),
+      committed: (sequence) => {
+        variants.forget();
+        this.#committed(sequence);
+      },
       start: (signal) => this.#start(signal),
       stop: () => this.#close(),
     };

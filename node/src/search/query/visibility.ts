@@ -2,8 +2,11 @@
  * Decides which captures a query may see, by hidden ranges, embargo and capture time. Excluded pages are found
  * once for each query, by ranges of their keys, so that hidden pages are not even counted.
  */
+
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import { surt } from "../../archive/captures/surt.ts";
+import { withPlainKey } from "../../archive/captures/tracking-parameters.ts";
+import { nextKeyBy, trackedKeys, variantRanges } from "../../archive/catalog/tracked-keys.ts";
 import { prepared } from "../../archive/storage/database.ts";
 import type { HiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
 import type { DateOrder } from "../../protocol/search-messages.ts";
@@ -94,14 +97,25 @@ export class ExcludedPages {
   #hiddenBy(rules: readonly Required<Pick<CollectionScope, "name" | "hidden">>[]): HiddenPages {
     const pages = new Uint8Array(this.#columns.maxPage + 1);
     const times = new Map<number, HiddenTimes[]>();
-    for (const { name, hidden } of rules) {
+    for (const { name, hidden: named } of rules) {
+      const variants = new Set(this.#variantsIn(name, named));
+      const hidden = [...named, ...variants];
       for (const range of hidden) {
         const period: HiddenTimes = [Number(range.timeFrom), Number(range.timeTo)];
-        for (const page of this.#pagesIn(name, range.keyFrom, range.keyTo)) hide({ pages, times }, page, period);
+        // The forms of a variant are found with those of its page.
+        for (const page of this.#pagesIn(name, range, !variants.has(range))) hide({ pages, times }, page, period);
       }
       this.#hideRevisits({ pages, times }, name, hidden);
     }
     return { pages, times };
+  }
+
+  #variantsIn(collection: string, ranges: readonly HiddenCaptures[]): readonly HiddenCaptures[] {
+    const keys = ["pages", ...(hasBorrowedTexts(this.#database) ? ["borrowed"] : [])].flatMap((table) => {
+      const query = `SELECT urlkey FROM ${table} WHERE collection = ? AND urlkey >= ? ORDER BY urlkey LIMIT 1`;
+      return [...trackedKeys(ranges, nextKeyBy(this.#database, query, collection))];
+    });
+    return variantRanges(ranges, keys);
   }
 
   /** Hides the revisits of other URLs whose originals are in these ranges. */
@@ -116,9 +130,10 @@ export class ExcludedPages {
     }
   }
 
-  *#pagesIn(collection: string, keyFrom: string, keyTo: string): Generator<number, void> {
+  *#pagesIn(collection: string, { keyFrom, keyTo }: HiddenCaptures, withForms: boolean): Generator<number, void> {
     for (const row of prepared(this.#database, IN_RANGE).iterate({ collection, keyFrom, keyTo }))
       yield Number(row["id"]);
+    if (!withForms) return;
     const paths = [keyFrom, keyTo].map((key) => key.slice(0, key.indexOf("?") + 1));
     for (const path of new Set(paths)) if (path !== "") yield* this.#formsIn(collection, path, { keyFrom, keyTo });
   }
@@ -131,8 +146,7 @@ export class ExcludedPages {
   ): Generator<number, void> {
     const range = { collection, keyFrom: path, keyTo: `${path}${LAST}` };
     for (const row of prepared(this.#database, FORMS_IN_RANGE).iterate(range)) {
-      const urlkey = surt(String(row["url"]));
-      if (urlkey >= keyFrom && urlkey < keyTo) yield Number(row["id"]);
+      if (withPlainKey(surt(String(row["url"]))).some((key) => key >= keyFrom && key < keyTo)) yield Number(row["id"]);
     }
   }
 }

@@ -45,6 +45,9 @@ const MIGRATIONS = [
      bytes INTEGER NOT NULL, days TEXT NOT NULL, UNIQUE (collection, site));
    CREATE INDEX usage_totals ON usage (collection, address, captures, bytes)`,
   "CREATE TABLE meta (key TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID",
+  // Restrictions now cover tracking parameters. Applying them anew counts the affected sites again.
+  `UPDATE sites SET due = ${DUE.outdated} WHERE due = ${DUE.no} AND collection IN (SELECT collection FROM applied WHERE ranges <> '[]');
+   UPDATE applied SET ranges = '[]'`,
 ];
 
 /**

@@ -38,6 +38,7 @@ import type { LostObjects } from "../../archive/storage/lost-objects.ts";
 import { hadPage } from "../../archive/trash/missed-withdrawals.ts";
 import { Trash } from "../../archive/trash/trash.ts";
 import { createPrefixCheck } from "../../archive/withdrawals/file-prefixes.ts";
+import { FileReasons } from "../../archive/withdrawals/file-reasons.ts";
 import {
   checkLongest,
   heldVersions,
@@ -47,7 +48,7 @@ import {
   versionsOf,
 } from "../../archive/withdrawals/file-versions.ts";
 import { type Hiding, hiddenCaptures, hidingOf } from "../../archive/withdrawals/hidden-captures.ts";
-import { previewHidden } from "../../archive/withdrawals/hidden-preview.ts";
+import { previewHidden, variantsOf } from "../../archive/withdrawals/hidden-preview.ts";
 import { type OtherCollections, otherCollections } from "../../archive/withdrawals/other-collections.ts";
 import { reportOtherFiles } from "../../archive/withdrawals/other-files.ts";
 import { reportRestored, stayingFiles, takeDown } from "../../archive/withdrawals/staying-files.ts";
@@ -276,6 +277,7 @@ function withdrawalService(
       );
     },
     replacementsIn: (collection) => engines.ingest.withdrawnFiles.replacementsIn(collection),
+    reasons: new FileReasons(engines.edits),
     countsIn: engines.withdrawalCounts.of,
     stillHeldIn: others.holding,
     textRemovedUpTo: () => fullText.textRemovedUpTo(),
@@ -312,6 +314,7 @@ function pageWithdrawalService(
     },
     covered: (collection, withdrawn, signal) =>
       previewHidden(index, { collection, ranges: hiddenCaptures(withdrawn), before: [] }, signal),
+    variantsOf: (input, signal) => variantsOf(index, input, signal),
     stillShownIn: others.showing,
     previewLoss: (name, change, signal) => {
       const [now, withdrawn] = [new Date(), pages.hiddenWithout(name, "page" in change ? change.storedAs : undefined)];

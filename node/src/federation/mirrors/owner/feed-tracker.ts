@@ -2,6 +2,7 @@
  * Finds what the feed of one collection lacks. The first pass compares everything; later ones read only new files and
  * changed edits. A tracker whose entries were not stored must be discarded.
  */
+
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { Cause, FileState } from "../../../archive/history/file-state.ts";
@@ -18,9 +19,10 @@ import {
 } from "../../../protocol/collection-feed.ts";
 import type { FeedState } from "../records/feed-state.ts";
 import { changeOfEdit, editOfChange, PUBLISHED_KINDS } from "./change-edits.ts";
+import { type VariantServices, variantEntries } from "./variant-entries.ts";
 
 export interface TrackerParts {
-  readonly services: Pick<ArchiveServices, "edits" | "history" | "holdings" | "withdrawals">;
+  readonly services: Pick<ArchiveServices, "edits" | "history" | "holdings" | "withdrawals"> & VariantServices;
 }
 
 const FEED_CAUSES: Readonly<Record<Cause, FeedCause | undefined>> = {
@@ -43,6 +45,11 @@ export class FeedTracker {
   /** By the kind and key of the edit. */
   readonly #published = new Map<string, CollectionChange>();
   readonly #changed = new Map<string, { readonly kind: string; readonly key: string }>();
+  /** The withdrawals of addresses with tracking parameters, which have no edit. The keys are as in `#published`. */
+  readonly #variants = new Map<
+    string,
+    { readonly kind: string; readonly key: string; readonly change: CollectionChange }
+  >();
   #cursor = { epoch: "", after: 0, startedMs: performance.now() };
 
   constructor(parts: TrackerParts, collection: string, feed: FeedState) {
@@ -78,6 +85,7 @@ export class FeedTracker {
       if (page.more) yield entries;
       else {
         const shorter = hasGone ? await this.#withdrawnStarts(feed, signal) : [];
+        await this.#findVariants(signal);
         return yield [...entries, ...shorter, ...this.#editEntries()];
       }
     }
@@ -124,11 +132,22 @@ export class FeedTracker {
     return starts.filter(({ file }) => !held.has(file));
   }
 
+  async #findVariants(signal: AbortSignal): Promise<void> {
+    const changes = await variantEntries(this.#parts.services, this.#collection, this.#published.values(), signal);
+    for (const former of this.#variants.values()) this.touch(former);
+    this.#variants.clear();
+    for (const change of changes) {
+      const { kind = "", key = "" } = editOfChange(this.#collection, change) ?? {};
+      this.#variants.set(`${kind} ${key}`, { kind, key, change });
+      this.touch({ kind, key });
+    }
+  }
+
   #editEntries(): readonly CollectionChange[] {
     const changes = [...this.#changed].flatMap(([id, { kind, key }]) => {
       const before = this.#published.get(id);
       const edit = this.#parts.services.edits.cached(kind).get(key);
-      const found = edit && changeOfEdit(edit);
+      const found = (edit && changeOfEdit(edit)) ?? this.#variants.get(id)?.change;
       // Other spellings of an address have the same tags here, but would be other subjects in the feed.
       const now = found?.type === "page-tags" && before?.type === "page-tags" ? { ...found, url: before.url } : found;
       if (isDeepStrictEqual(now, before)) return [];

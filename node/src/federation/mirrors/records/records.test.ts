@@ -70,7 +70,7 @@ class Archive {
     };
     const stubs = {
       holdings: { inventory },
-      withdrawnPages: this.pages,
+      withdrawnPages: Object.assign(this.pages, { variantsOf: async () => [] }),
       mirrorStates: { all: new Map() },
       history: { states: async () => new Map() },
       collections: { totals: async () => new Map() },

@@ -52,7 +52,14 @@ export async function listRecoverable(
     });
     const isGivenUp = returning.isGivenUp(collection);
     if (isDeleted || isGivenUp || kept.files.length > 0 || problem.backupProblem)
-      found.push({ collection, isDeleted, isGivenUp, ...kept, ...problem });
+      found.push({
+        collection,
+        isDeleted,
+        isGivenUp,
+        ...kept,
+        files: await withReasons(parts, collection, kept.files),
+        ...problem,
+      });
   }
   const offers = found.length === 0 ? [] : await offersOf(parts, [], ASK_MS.list, signal);
   return found.flatMap((one) => {
@@ -62,6 +69,22 @@ export async function listRecoverable(
     const mayBeKept = (one.keptIn ?? one.backupProblem ?? holders[0] ?? store.own(one.collection)) !== undefined;
     return mayBeKept || !one.isDeleted ? { ...one, holders } : [];
   });
+}
+
+async function withReasons({ services }: DeletedContentParts, collection: string, files: readonly ListedFile[]) {
+  const explained: ListedFile[] = [];
+  for (const file of files) {
+    const name = { collection, hash: file.hash };
+    const { reason, author } = (await services.withdrawals.reasons.of(name)) ?? {};
+    const isTakedown = !(await services.history.state(name)).mayCopyElsewhere;
+    explained.push({
+      ...file,
+      ...(isTakedown && { isTakedown }),
+      ...(reason && { reason }),
+      ...(author && { author }),
+    });
+  }
+  return explained;
 }
 
 async function withdrawnIn(

@@ -3295,6 +3295,9 @@ export interface Texts {
       readonly "settings-apply": (name: string) => string;
       readonly "restore-ended": (name: string) => string;
       readonly "withdrawn-at-mirrors": (count: string) => string;
+      readonly "taken-down": (name: string) => string;
+      readonly "withdrawn-for": (reason: string) => string;
+      readonly "collection-returns": (name: string) => string;
       readonly "more-visible": () => string;
       readonly "new-custodian": (name: string) => string;
       readonly "new-group": (name: string) => string;
@@ -3450,7 +3453,13 @@ export interface Texts {
     readonly refresh: string;
     readonly another: string;
     readonly rebuild: string;
+    readonly takenDown: {
+      readonly heading: string;
+      readonly introduction: string;
+      readonly files: (name: string) => string;
+    };
     readonly deleted: {
+      readonly reason: (reason: string) => string;
       readonly heading: string;
       readonly introduction: string;
       readonly collection: (name: string) => string;

@@ -1,0 +1,44 @@
+/**
+ * A holder that does not know about tracking parameters hides them all the same.
+ *
+ * @module-tag system
+ */
+import { expect, test } from "vitest";
+import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
+
+const at = (path: string) => `https://town.example/${path}`;
+
+test("a released holder gets the stored variants of withdrawn and excluded pages", { timeout: 600_000 }, async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const released = killable("holder", await releasedProgram("f827afeb"));
+  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", released);
+  const upload = (...paths: string[]) =>
+    owner.api.upload(
+      gzipEach(paths.map((path) => warcRecord({ uri: at(path), block: httpResponse({ body: path }) }))),
+      "town",
+    );
+  await owner.place.ask("collection-add", { name: "town", access: "Public" });
+  await owner.saveCollection("town", { custodian: holder.id });
+  await upload("ann", "ann?fbclid=Abc", "ann?page=2", "p?id=7&fbclid=x");
+  await holder.addMirror("town", owner);
+  await holder.untilShown("town", at("ann?fbclid=Abc"));
+
+  const page = await owner.place.ask("withdraw-page", { collection: "town", address: at("ann"), reason: "asked" });
+  await owner.saveCollection("town", { custodian: holder.id, exclude: at("p?id=7") });
+  await owner.untilHolder("town", holder, { state: "confirmed" });
+  const shown = (...paths: string[]) => Promise.all(paths.map((path) => holder.shows("town", at(path))));
+  expect(await shown("ann?fbclid=Abc", "p?id=7&fbclid=x", "ann?page=2")).toEqual([false, false, true]);
+
+  await owner.restart();
+  await upload("ann?utm_source=later", "news");
+  await holder.untilShown("town", at("news"));
+  expect(await shown("ann?utm_source=later")).toEqual([false]);
+  expect((await holder.mirror("town")).pending).toEqual([]);
+
+  await owner.place.ask("withdrawn-page-restore", { collection: "town", id: page?.id ?? "" });
+  await holder.consent("town", await holder.untilPending("town", { kind: "opening" }));
+  await holder.untilShown("town", at("ann?fbclid=Abc"));
+  expect(await shown("ann?utm_source=later", "p?id=7&fbclid=x")).toEqual([true, false]);
+});
