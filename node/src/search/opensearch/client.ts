@@ -50,8 +50,6 @@ export class OpenSearchClient implements AsyncDisposable {
       // One retry even with a single endpoint: the server may have closed an idle connection.
       maxRetries: Math.max(1, endpoints.length - 1),
       resurrectStrategy: "optimistic",
-      // The check scans each response twice. It protects code that merges objects by assignment, which we do not.
-      disablePrototypePoisoningProtection: true,
     });
   }
 
