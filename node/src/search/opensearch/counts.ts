@@ -6,7 +6,7 @@ import type { MatchCounts } from "../query/index-query.ts";
 import { gapAt } from "../syntax/year-gaps.ts";
 import { CAPTURE_FIELDS, type CaptureFields, shownCaptures } from "./captures.ts";
 import { type Bounds, dependsOnTime, LAST_TIME, partlyHidden, type Span } from "./filters.ts";
-import { all, type Buckets, type Hit, MAX_LISTED, type SearchResponse } from "./requests.ts";
+import { all, type Buckets, type Hit, MAX_LISTED, oneOf, type SearchResponse } from "./requests.ts";
 
 /** Up to this number of pages, OpenSearch counts distinct values almost exactly; above, within one percent. */
 const PRECISE_PAGES = 40_000;
@@ -16,6 +16,7 @@ const BELOW_ESTIMATE = 0.99;
 const VALUES_PER_SHARD = 1_000;
 /** OpenSearch chooses values by their documents. Where pages have several, the values with most pages are among these. */
 const VALUES_WITH_REPEATS = 200;
+const EVERY_MATCH = { match_all: {} };
 const FIELDS = { host: "host", type: "mime", language: "language", collection: "collection" } as const;
 
 type FacetBuckets = Buckets<{ readonly pages?: { readonly value: number } }>;
@@ -50,7 +51,7 @@ export function countAggregations({ bounds, values, hasRepeats }: Counting): obj
   });
   const partly = partlyHidden(bounds.scopes);
   const years = periodsOf(bounds).map(({ collections, period }) => ({
-    filter: { terms: { collection: collections } },
+    filter: collections.length === bounds.scopes.length ? EVERY_MATCH : oneOf("collection", collections),
     aggs: {
       whole: {
         histogram: { field: "times", interval: YEAR_UNIT, min_doc_count: 1 },
@@ -67,7 +68,7 @@ export function countAggregations({ bounds, values, hasRepeats }: Counting): obj
   return {
     ...Object.fromEntries(Object.entries(FIELDS).map(([name, field]) => [name, facet(field)])),
     ...pages(PRECISE_PAGES),
-    matching: { filter: { match_all: {} } },
+    matching: { filter: EVERY_MATCH },
     repeats: { filter: { term: { is_repeat: true } } },
     years: { filter: all([], [partly]), aggs: Object.fromEntries(years.entries()) },
     ...(dependsOnTime(bounds) && { partly: { filter: partly, aggs: { listed } } }),

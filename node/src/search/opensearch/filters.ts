@@ -3,7 +3,7 @@ import type { HiddenCaptures } from "../../archive/withdrawals/hidden-captures.t
 import { domainOf, withoutWww } from "../query/doc-filter.ts";
 import type { CollectionScope, FacetFilter, IndexQuery } from "../query/index-query.ts";
 import { FORM_MARK, KEY_CHARS, keyOf, keywordOf, PAYLOAD_MARK, payloadAt } from "./documents.ts";
-import { all, any, type Query } from "./requests.ts";
+import { all, any, oneOf, type Query } from "./requests.ts";
 
 export type Bounds = Pick<IndexQuery, "scopes" | "from" | "to" | "gaps">;
 /** Inclusive, 14 digits as numbers. */
@@ -55,7 +55,10 @@ function visibleIn(scopes: readonly CollectionScope[], bounds: Bounds, field: st
   });
   return all(
     [
-      { terms: { collection: scopes.map(({ name }) => name) } },
+      oneOf(
+        "collection",
+        scopes.map(({ name }) => name),
+      ),
       ...(isAnyTime ? [] : [any(without(requested, gaps).map(during))]),
     ],
     [

@@ -10,7 +10,10 @@ import { dependsOnTime } from "./filters.ts";
 import { hasExactScore, impactsOf } from "./impacts.ts";
 import type { Hit } from "./requests.ts";
 
-const NUMBERS = ["doc", "page", "tie", "depth", "simhash_a", "simhash_b", "last"] as const;
+/** Each hit comes with these values, so {@link rankedFields} leaves them out. */
+export const RANKED_ORDER = ["_score", "tie", { last: "desc" }] as const;
+
+const NUMBERS = ["doc", "page", "depth", "simhash_a", "simhash_b"] as const;
 const TEXTS = ["urlkey", "digest", "host", "mime"] as const;
 
 /** An index of an earlier format is searched until its replacement is verified. Format 1 has no `text_bytes` and no stored title. */
@@ -48,7 +51,8 @@ export function rankedFields(query: IndexQuery, units: number): readonly string[
 /** `undefined` if the document has no capture to show. */
 export function matchOf(hit: RankedHit, query: IndexQuery, level: Level, units: number): Match | undefined {
   const { fields } = hit;
-  const [[last], [urlkey], [tie]] = [fields.last, fields.urlkey, fields.tie];
+  const [urlkey] = fields.urlkey;
+  const [_score, tie = 0, last = 0] = hit.sort;
   const shown =
     "times" in fields
       ? shownCaptures(fields, query)

@@ -33,6 +33,11 @@ export function any(queries: readonly Query[]): Query {
   return { bool: { should: queries, minimum_should_match: 1 } };
 }
 
+/** OpenSearch takes longer to prepare `terms` than `term`, in each segment and even for a single value. */
+export function oneOf(field: string, values: readonly string[]): Query {
+  return values.length === 1 ? { term: { [field]: values[0] } } : { terms: { [field]: values } };
+}
+
 export interface Shards {
   readonly total: number;
   readonly successful: number;

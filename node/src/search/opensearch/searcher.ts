@@ -42,7 +42,7 @@ import { BORROWED_MARK, keyOf } from "./documents.ts";
 import { permittedDocuments, visibleDocuments } from "./filters.ts";
 import { scoreShortfall, scoringQueries, withUnsampledImpacts } from "./impacts.ts";
 import { listMatches } from "./listing.ts";
-import { bestTexts, candidateOf, type Match, matchOf, type RankedHit, rankedFields } from "./matches.ts";
+import { bestTexts, candidateOf, type Match, matchOf, RANKED_ORDER, type RankedHit, rankedFields } from "./matches.ts";
 import { withoutOrphans } from "./orphaned-revisits.ts";
 import { HitReader } from "./presentation.ts";
 import { all, type Hit, type Query, type SearchSession } from "./requests.ts";
@@ -95,7 +95,7 @@ export class Searcher {
     const { candidates, levels, statistics, reader, languages } = await evaluate(
       session,
       { ...query, upTo },
-      { overview, size, values: COUNTED_VALUES },
+      { overview, size, values: COUNTED_VALUES, reportsTerms: false },
     );
     const shown = (query.order === undefined ? diversify(candidates, offset + limit) : candidates).slice(
       offset,
@@ -129,6 +129,7 @@ export class Searcher {
       overview,
       size: range.limit,
       values: MERGED_FACET_VALUES,
+      reportsTerms: true,
     });
     const texts = [...found.candidates, ...(range.isOnePerPage === true ? [] : found.rivals)];
     const candidates = texts.filter(matchesVisibleText);
@@ -203,12 +204,14 @@ interface Evaluation {
   /** Numbers of candidates, and of values per facet. */
   readonly size: number;
   readonly values: number;
+  /** Peers are told the frequency of each term. Ranking needs only that of each word. */
+  readonly reportsTerms: boolean;
 }
 
 async function evaluate(
   session: SearchSession,
   query: IndexQuery,
-  { overview, size, values }: Evaluation,
+  { overview, size, values, reportsTerms }: Evaluation,
 ): Promise<Evaluated> {
   const counted = countedDocuments(query.scopes);
   const languages = stemLanguagesOf(query, overview.allLanguages);
@@ -216,7 +219,12 @@ async function evaluate(
   const words = await resolveWords(query, { session, languages, visible, hasStemOnly: overview.hasStemOnly });
   const { units } = words;
   const isSampled = units.some((unit) => unit.isSampled);
-  const statistics = await frequenciesOf(session, units, { counted, overview });
+  const statistics = await frequenciesOf(session, units, {
+    counted,
+    overview,
+    // The terms of a prefix were read from documents, so `withFewTerms` would keep them anyway.
+    countsTermsOf: ({ prefixes }) => reportsTerms || (prefixes.length === 0 && hasManyTerms(words)),
+  });
   const ranking = {
     documents: countOf(statistics.samples.documents),
     frequencies: statistics.samples.units.map(countOf),
@@ -257,9 +265,12 @@ async function tryLevels(session: SearchSession, search: LevelSearch): Promise<r
   return tried;
 }
 
+const hasManyTerms = ({ units }: ResolvedWords): boolean =>
+  units.flatMap(({ terms }) => terms).length > ALWAYS_SCORED_TERMS;
+
 /** A Hebrew word has dozens of forms, most of which no page has. */
 function withFewTerms(words: ResolvedWords, statistics: UnitFrequencies): ResolvedWords {
-  if (words.units.flatMap(({ terms }) => terms).length <= ALWAYS_SCORED_TERMS) return words;
+  if (!hasManyTerms(words)) return words;
   const units = words.units.map((unit, at) => {
     const found = new Set(statistics.units[at]?.map(({ term }) => term));
     return { ...unit, terms: unit.terms.filter(({ token }) => found.has(token)) };
@@ -306,7 +317,7 @@ function scoredSearch(session: SearchSession, level: Level, { query, words, rank
   const boostMode = words.units.length > 0 ? "multiply" : "replace";
   const body = {
     query: { function_score: { query: scored, functions: CLASS_WEIGHTS, boost_mode: boostMode } },
-    sort: ["_score", "tie", { last: "desc" }],
+    sort: RANKED_ORDER,
     track_total_hits: false,
     stored_fields: "_none_",
     docvalue_fields: rankedFields(query, words.units.length),

@@ -124,18 +124,26 @@ export async function lastDocumentOf(session: SearchSession, overview: Overview)
   return (await session.search<never, Pick<WholeIndex, "last">>(request)).aggregations.last.value ?? 0;
 }
 
+interface FrequencyOptions {
+  readonly counted: Query;
+  readonly overview: Overview;
+  /** Counting a term costs a test for each document of its unit. Without that, each term gets the frequency of the unit. */
+  readonly countsTermsOf: (unit: Unit) => boolean;
+}
+
 export async function frequenciesOf(
   session: SearchSession,
   units: readonly Unit[],
-  { counted, overview }: { readonly counted: Query; readonly overview: Overview },
+  { counted, overview, countsTermsOf }: FrequencyOptions,
 ): Promise<UnitFrequencies> {
   const tokens = units.map(({ terms }) => [...Map.groupBy(terms, ({ token }) => token)]);
   const responses = await session.searchEach<never, Sampled & { terms?: Buckets }>(
-    units.map(({ terms, prefixes }, unit) => {
-      const filters = (tokens[unit] ?? []).map(([, same]) => havingTerms(same));
+    units.map((unit, at) => {
+      const filters = countsTermsOf(unit) ? (tokens[at] ?? []).map(([, same]) => havingTerms(same)) : [];
       return {
         size: 0,
-        query: all([counted, havingTerms(terms, prefixes)]),
+        track_total_hits: true,
+        query: all([counted, havingTerms(unit.terms, unit.prefixes)]),
         aggs: { sample: SAMPLE, ...(filters.length > 0 && { terms: { filters: { filters } } }) },
       };
     }),
@@ -144,10 +152,13 @@ export async function frequenciesOf(
   return {
     documents,
     languages,
-    units: responses.map(({ aggregations }, unit) =>
-      (aggregations.terms?.buckets ?? [])
+    units: responses.map(({ hits, aggregations }, unit) =>
+      (tokens[unit] ?? [])
         // Peers refuse a frequency above the number of documents, which may be older.
-        .map(({ doc_count }, at) => ({ term: tokens[unit]?.[at]?.[0] ?? "", df: Math.min(documents, doc_count) }))
+        .map(([term], at) => ({
+          term,
+          df: Math.min(documents, aggregations.terms?.buckets[at]?.doc_count ?? hits.total.value),
+        }))
         .filter(({ df }) => df > 0)
         .sort((a, b) => b.df - a.df),
     ),

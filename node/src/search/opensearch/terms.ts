@@ -5,7 +5,7 @@
 import type { Clause } from "../query/index-query.ts";
 import { prefixOf, type Reading, readingsOf } from "../text/readings.ts";
 import { type StoredDocument, tokenOf, WORD_FIELDS } from "./documents.ts";
-import { all, any, type Query } from "./requests.ts";
+import { all, any, oneOf, type Query } from "./requests.ts";
 
 /** Where terms are looked up, and how much they count. */
 export interface Place extends Omit<Reading, "terms"> {
@@ -88,7 +88,7 @@ export function byPlace<T extends { readonly place: Place }>(items: readonly T[]
 /** The filters for the documents of a place. */
 export function documentsOf({ languages, isStemOnly }: Place): readonly Query[] {
   return [
-    ...(languages === undefined ? [] : [{ terms: { language: languages } }]),
+    ...(languages === undefined ? [] : [oneOf("language", languages)]),
     ...(isStemOnly === true ? [STEM_ONLY] : []),
   ];
 }
@@ -102,14 +102,17 @@ export function appliesTo(
 
 /** The documents that have any of the sequences or prefixes. */
 export function havingAny(sequences: readonly Sequence[], prefixes: readonly Term[], field: Clause["field"]): Query {
-  const within = (place: Place, query: Query): Query => all([query, ...documentsOf(place)]);
+  const within = (place: Place, query: Query): Query => {
+    const filters = documentsOf(place);
+    return filters.length === 0 ? query : all([query, ...filters]);
+  };
   const words = byPlace(sequences).map(([place, same]) => {
     const name = WORD_FIELDS[place.of][field];
     const single = [...new Set(same.flatMap(({ tokens }) => (tokens.length === 1 ? tokens : [])))];
     const phrases = same.flatMap(({ tokens }) =>
       tokens.length > 1 ? { match_phrase: { [name]: tokens.join(" ") } } : [],
     );
-    return within(place, any([...(single.length === 0 ? [] : [{ terms: { [name]: single } }]), ...phrases]));
+    return within(place, any([...(single.length === 0 ? [] : [oneOf(name, single)]), ...phrases]));
   });
   return any([
     ...words,
