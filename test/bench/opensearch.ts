@@ -5,12 +5,11 @@
 import { join } from "node:path";
 import { startOpenSearchCluster } from "../testkit/servers/opensearch-server.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
-import { openOriginals } from "./corpus/originals.ts";
 import { copiesTable } from "./opensearch/copies.ts";
 import { load, loadTable } from "./opensearch/load.ts";
 import { fillPlainIndex } from "./opensearch/plain-index.ts";
 import { searchTable } from "./opensearch/searches.ts";
-import { ARCHIVE, type Setup, SHARDS, setting } from "./opensearch/setup.ts";
+import { ARCHIVE, chooseOriginals, type Setup, SHARDS, setting } from "./opensearch/setup.ts";
 import { startBenchArchive } from "./scale/bench-archive.ts";
 import { PAGES_PER_FILE } from "./scale/files.ts";
 
@@ -21,9 +20,9 @@ export async function run(): Promise<void> {
   if (!(pages > PAGES_PER_FILE && pages % PAGES_PER_FILE === 0)) {
     throw new Error(`BENCH_OPENSEARCH_PAGES must be a multiple of ${PAGES_PER_FILE}, and at least twice that`);
   }
-  const originals = await openOriginals();
+  const originals = await chooseOriginals();
   await using cluster = await startOpenSearchCluster(setting("VERSION", 2) === 3 ? 3 : 2, {
-    heapMb: setting("HEAP_MB", 1_024),
+    heapMb: setting("HEAP_MB", 2_048),
     dataDir: join(folder, "servers"),
   });
   const endpoints = cluster.members.map(({ url }) => url);

@@ -3,7 +3,7 @@ import { hash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { toBase32 } from "../../../node/src/archive/warc/digest.ts";
 import { httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
-import type { Originals, PageKind, Resource } from "./originals.ts";
+import type { Original, Originals, PageKind, Resource } from "./originals.ts";
 
 /** Of 200 pages, 40 are articles and one is a PDF. */
 const ARTICLE_EVERY = 5;
@@ -19,9 +19,14 @@ export type RealPage = readonly [page: RealCapture, ...images: RealCapture[]];
 
 /** Page number n of one kind, from 0. */
 export function pageOfKind(originals: Originals, kind: PageKind, n: number): RealPage {
-  const original = originals[kind][n % originals[kind].length];
-  if (original === undefined) throw new Error(`the corpus has no page of the kind ${kind}`);
-  const copy = Math.floor(n / originals[kind].length);
+  return pageAmong(originals[kind], n);
+}
+
+/** Page number n, from 0, if all these originals repeat equally often. */
+export function pageAmong(originals: readonly Original[], n: number): RealPage {
+  const original = originals[n % originals.length];
+  if (original === undefined) throw new Error("the corpus has no such pages");
+  const copy = Math.floor(n / originals.length);
   const timestamp = `${2005 + (n % 20)}0101000000`;
   const capture = ({ url, file, mime }: Resource): RealCapture => {
     return { url: url.replace("//", `//c${copy}.`), file, mime, timestamp, copy };

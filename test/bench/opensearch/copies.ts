@@ -35,7 +35,8 @@ export async function copiesTable({ cluster, originals, pages }: Setup): Promise
     }
     rows.push([name, listed.length, ...faults, (await segmentBytes(server, `${ARCHIVE}.*`, copy)) / pages / 1e3]);
   }
-  rows.push(["plain index", "", "", "", "", (await segmentBytes(server, PLAIN, "p")) / pages / 1e3]);
+  const plainBytes = await segmentBytes(server, `${PLAIN}*`, "p");
+  if (plainBytes > 0) rows.push(["plain index", "", "", "", "", plainBytes / pages / 1e3]);
   return table(["copy", "documents", "missing", "doubled", "unknown", "kB for each page"], rows);
 }
 

@@ -13,12 +13,14 @@ import { databaseBytes } from "../disk-space.ts";
 import { peakResidentBytes, processorMs } from "../processes.ts";
 import { PAGES_PER_FILE } from "../scale/files.ts";
 import { table } from "../table.ts";
-import { pagesOf, type Setup, sum } from "./setup.ts";
+import { copiesTable } from "./copies.ts";
+import { ARCHIVE, pagesOf, type Setup, sum } from "./setup.ts";
 
 const FILE_MS = 1_800_000;
-const PAGES_BEFORE_KILL = 10_000;
+const PAGES_BEFORE_KILL = 5_000;
 /** Files that become searchable while the server is down. */
-const FILES_WITHOUT_SERVER = 3;
+const FILES_WITHOUT_SERVER = 2;
+const PAGES_PER_CHECKPOINT = 10_000;
 const SEARCH_EVERY_MS = 2_000;
 
 type Outcomes = Record<"complete" | "partial" | "failed", number>;
@@ -40,12 +42,11 @@ export async function load(setup: Setup, stop: AbortSignal): Promise<Load> {
   const { folder, cluster, archive } = setup;
   const file = join(folder, "load.json");
   const earlier = existsSync(file) ? (JSON.parse(await readFile(file, "utf8")) as Load) : undefined;
-  if (earlier !== undefined && earlier.pages >= setup.pages) return earlier;
   const serversMs = async () => sum(await Promise.all(cluster.members.map(({ pid }) => processorMs(pid))));
   const before = { node: await processorMs(archive.node.pid), servers: await serversMs() };
   const first = earlier ?? (await loadWithKill(setup));
-  const result: Load = {
-    pages: await upload(setup, first.pages, setup.pages, stop),
+  const loadOf = async (pages: number): Promise<Load> => ({
+    pages,
     cpuMs: {
       node: first.cpuMs.node + (await processorMs(archive.node.pid)) - before.node,
       servers: first.cpuMs.servers + (await serversMs()) - before.servers,
@@ -55,9 +56,29 @@ export async function load(setup: Setup, stop: AbortSignal): Promise<Load> {
       ledger: databaseBytes(dataFiles(archive.node.dataDir).openSearch),
     },
     searches: first.searches,
-  };
+  });
+  let result = earlier ?? (await loadOf(first.pages));
   await writeFile(file, JSON.stringify(result));
+  if (earlier === undefined) console.log(`After the kill:\n\n${await copiesTable({ ...setup, pages: first.pages })}\n`);
+  // Replicas index every page again. Copying the finished shards is much cheaper.
+  if (result.pages < setup.pages) await setReplicas(setup, 0);
+  while (result.pages < setup.pages && !stop.aborted) {
+    const next = Math.min(setup.pages, result.pages + PAGES_PER_CHECKPOINT);
+    result = await loadOf(await upload(setup, result.pages, next, stop));
+    await writeFile(file, JSON.stringify(result));
+  }
+  await setReplicas(setup, 1);
   return result;
+}
+
+async function setReplicas({ cluster: { members } }: Setup, replicas: number): Promise<void> {
+  // A new replica would index the pages since the last flush again.
+  await members[0].call("POST", `/${ARCHIVE}.*/_flush`);
+  await members[0].call("PUT", `/${ARCHIVE}.*/_settings`, {
+    auto_expand_replicas: false,
+    number_of_replicas: replicas,
+  });
+  await untilGreen(members);
 }
 
 /** The processor time is that of the killed process, which cannot be read later. */
