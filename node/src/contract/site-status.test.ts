@@ -47,7 +47,7 @@ test.each<[Partial<SiteRun>, string, string?]>([
   [{ problem: "login", movedTo: "https://login.example/" }, "blocked", "stop"],
   [{ movedTo: "https://new.example/" }, "moved", "follow"],
   [{ movedTo: "https://hosting.example/", differs: true }, "moved", "stop"],
-])("a run with %j is %s", (run, state, remedy = undefined) => {
+])("a run with %j is %s", (...[run, state, remedy]) => {
   const status = statusOf(withRun(NO_HISTORY, runOn(0, run), "", "daily"));
   expect([status.state, status.remedies[0]]).toEqual([state, remedy]);
 });

@@ -56,7 +56,10 @@ test("the text leaves the owner, a holder that consents, and an index-only mirro
 });
 
 test("a crawled text leaves the primary and a replica that was stopped, with their crawl folders", async () => {
-  const links = [..."abcdefghijklmnopqrstuvwxy"].map((page) => `<a href="/${page}">${page}</a>`).join("");
+  const links = "abcdefghijklmnopqrstuvwxy"
+    .split("")
+    .map((page) => `<a href="/${page}">${page}</a>`)
+    .join("");
   await using site = await startWebsite((path) => (path === "/" ? PAGE + links : `<p>Page ${path}</p>`));
   await using members = await archiveMembers(2);
   await using api = new NodeArchive(await members.startNewPrimary());

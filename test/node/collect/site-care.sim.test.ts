@@ -45,7 +45,7 @@ async function startClub() {
 /** A site of 26 pages, which takes half a minute. */
 const startLarge = (title = () => "Parish") =>
   startHost((path) => {
-    const links = [..."abcdefghijklmnopqrstuvwxy"].map((page) => `<a href="/${page}${title()}">${page}</a>`);
+    const links = "abcdefghijklmnopqrstuvwxy".split("").map((page) => `<a href="/${page}${title()}">${page}</a>`);
     return path.includes(".") ? undefined : `<title>${title()}</title><p>${path}</p>${links.join("")}`;
   });
 

@@ -35,7 +35,9 @@ export function hasWord(bytes: Buffer, word: string, depth = 0): boolean {
   if (SQLITE_START.test(text) && isInFragments(bytes, pattern)) return true;
   if (depth === MAX_DEPTH) return false;
   return FORMATS.some(({ start, unpack }) =>
-    text.matchAll(start).some(({ index }) => hasWord(unlessInvalid(unpack, bytes.subarray(index)), word, depth + 1)),
+    [...text.matchAll(start)].some(({ index }) =>
+      hasWord(unlessInvalid(unpack, bytes.subarray(index)), word, depth + 1),
+    ),
   );
 }
 

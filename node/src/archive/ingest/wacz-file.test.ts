@@ -1,8 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { buffer } from "node:stream/consumers";
 import { expect, test } from "vitest";
-import { ZipFile } from "yazl";
+import { officeFile } from "../../../../test/testkit/samples/document-builder.ts";
 import { ZIP_WITH_DISTANT_DIRECTORY } from "../../../../test/testkit/samples/wacz-builder.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { openWacz, toReadError } from "./wacz-file.ts";
@@ -29,11 +28,8 @@ test.each([
   [["datapackage.json", "pages/pages.jsonl"], /^not a readable WACZ file: it has no WARC files/],
 ])("a ZIP file with %j is refused with advice", async (names, advice) => {
   await using folder = await tempDir("wacz");
-  const zip = new ZipFile();
-  for (const name of names) zip.addBuffer(Buffer.from("{}"), name);
-  zip.end();
   const path = join(folder.path, "site.zip");
-  await writeFile(path, await buffer(zip.outputStream));
+  await writeFile(path, await officeFile(Object.fromEntries(names.map((name) => [name, "{}"]))));
   await expect(openWacz(path)).rejects.toMatchObject({
     code: "NOT_A_WACZ",
     message: expect.stringMatching(advice) as string,

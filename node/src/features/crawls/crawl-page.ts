@@ -25,7 +25,7 @@ import {
   times,
 } from "./pages.ts";
 import { type CrawlSettingsPart, crawlSettings } from "./settings-page.ts";
-import { crawlLevel } from "./state-level.ts";
+import { crawlLevel } from "./state-items.ts";
 
 const MAX_OPEN_NAMES = 10;
 

@@ -10,7 +10,7 @@ import type { Language } from "../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../web/ui/layout.ts";
 import { collectionPath } from "../../web/ui/paths.ts";
 import { shownName } from "../../web/ui/slots.ts";
-import { crawlLevel } from "./state-level.ts";
+import { crawlLevel } from "./state-items.ts";
 
 export const CRAWL_TEXTS = catalog("crawls");
 /** Seeds that stand for a crawl without a title. */

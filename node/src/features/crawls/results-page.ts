@@ -10,7 +10,7 @@ import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { stackedTable } from "../copies/map-items.ts";
 import { CRAWL_TEXTS, crawlPath, crawlTitle, dotted, resultsPath, runStateText } from "./pages.ts";
-import { runLevel } from "./state-level.ts";
+import { runLevel } from "./state-items.ts";
 
 export interface SeedsPage {
   readonly crawl: CrawlStatus;

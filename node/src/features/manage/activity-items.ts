@@ -9,7 +9,7 @@ import type { Language } from "../../web/ui/language.ts";
 import { isActive } from "../campaigns/campaign-items.ts";
 import { campaignItems } from "../campaigns/list-page.ts";
 import { CRAWL_TEXTS, crawlItem } from "../crawls/pages.ts";
-import { crawlLevel } from "../crawls/state-level.ts";
+import { crawlLevel } from "../crawls/state-items.ts";
 import { SITE_CARE_TEXTS } from "../site-care/evidence-items.ts";
 import { notesPath } from "../site-list/paths.ts";
 

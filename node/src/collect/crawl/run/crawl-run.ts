@@ -15,7 +15,7 @@ import type { HostThrottle, Politeness } from "../fetch/host-throttle.ts";
 import { PageFetcher } from "../fetch/page-fetcher.ts";
 import { browserAgentOf, crawlHeadersWithLogin, hasSecrets, robotNameOf } from "../fetch/request-headers.ts";
 import { MAX_ROBOTS_BYTES, type RobotsText, SiteRules } from "../fetch/robots.ts";
-import { withSecondTry } from "../fetch/second-try.ts";
+import { type TriedPage, withSecondTry } from "../fetch/second-try.ts";
 import type { Problem } from "../frontier/findings.ts";
 import { STAGES, type Stage } from "../frontier/queue-order.ts";
 import { firstSeedUrls, seedListOf } from "../frontier/seed-list.ts";
@@ -455,7 +455,7 @@ export class CrawlRun {
   }
 }
 
-function checkRobotsResponse(page: Awaited<ReturnType<PageFetcher["get"]>>): void {
+function checkRobotsResponse(page: TriedPage): void {
   if (page.status >= 500 || page.status === 429) throw busy(page);
   const isPart = page.isCut && page.body.size < MAX_ROBOTS_BYTES && page.isAllThereIs !== true;
   if (isPart && page.status < 300) throw new CrawlError("ROBOTS_TRUNCATED", { url: page.url });
