@@ -56,6 +56,7 @@ async function measure({ settings }: BenchBucket, files: Iterable<Buffer>): Prom
     return startArchiveNode({ dataDir, args: ["--config", config] });
   };
   const last = sampleFile({ name: "last", pages: 1 });
+  const hashes: string[] = [];
   let size = 0;
   {
     await using node = await start({});
@@ -63,7 +64,9 @@ async function measure({ settings }: BenchBucket, files: Iterable<Buffer>): Prom
     for (const bytes of [...files, last.bytes]) {
       const { status, text } = await api.upload(bytes);
       if (status !== 201) throw new Error(text);
-      await api.searchable(hash("sha256", bytes));
+      const sha256 = hash("sha256", bytes);
+      await api.searchable(sha256);
+      hashes.push(sha256);
       size += bytes.length;
     }
     const { exitCode, stderr } = await runNodeCommand("backup", "--data", dataDir);
@@ -78,7 +81,7 @@ async function measure({ settings }: BenchBucket, files: Iterable<Buffer>): Prom
   if ((await api.get(`/default/2026id_/${last.urls[0]}`)).status !== 200) throw new Error("the last page is missing");
   const replay = percent();
   release();
-  await api.searchable(last.sha256);
+  for (const sha256 of hashes) await api.searchable(sha256);
   if ((await api.search(last.word)).length !== 1) throw new Error("the last page is not found");
   return [size / 1e6, replay, percent(), percent("catalog.db"), percent("fulltext.db")];
 }

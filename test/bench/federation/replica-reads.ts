@@ -32,14 +32,14 @@ interface Load {
 
 export async function run(): Promise<void> {
   await using members = await archiveMembers(3);
-  const last = await fill(await members.startNewPrimary());
+  const hashes = await fill(await members.startNewPrimary());
   const running: ArchiveNodeProcess[] = [];
   const rows = LOADS.map((): (string | number)[][] => []);
   for (const place of members.places) {
     await place.start();
     running.push(place.process);
     await using ofMember = new NodeArchive(place.node);
-    await ofMember.searchable(last);
+    for (const hash of hashes) await ofMember.searchable(hash);
   }
   await using api = new NodeArchive((members.places[0] as SyncNode).node);
   // The primary alone is measured last, when it is warmest, so that the order does not favour replicas.
@@ -55,20 +55,20 @@ export async function run(): Promise<void> {
   console.log(`\n${PAGES} pages, load average ${loadavg()[0]?.toFixed(1)}`);
 }
 
-/** Stops the node afterwards. @returns the hash of the last file */
-async function fill(node: TestNode): Promise<string> {
+/** Stops the node afterwards. @returns the hashes of the files */
+async function fill(node: TestNode): Promise<readonly string[]> {
   await using api = new NodeArchive(node);
-  let last = "";
+  const hashes: string[] = [];
   for (let first = 0; first < PAGES; first += PAGES_PER_FILE) {
     const pages = Array.from({ length: PAGES_PER_FILE }, (_none, at) => makePage(first + at));
     const bytes = gzipEach(
       pages.map((page) => warcRecord({ uri: page.url, block: httpResponse({ body: htmlOf(page) }) })),
     );
     await api.upload(bytes);
-    last = sha256Of(bytes);
+    hashes.push(sha256Of(bytes));
   }
   await node.stop();
-  return last;
+  return hashes;
 }
 
 async function measure(api: NodeArchive, members: readonly ArchiveNodeProcess[], load: Load): Promise<number[]> {

@@ -52,15 +52,15 @@ export async function runLoad(archive: NodeArchive, options: LoadOptions, signal
 
 /** Uploads the same files to all archives without a pause, and waits until they are searchable. */
 export async function preload(archives: readonly NodeArchive[], count: number): Promise<void> {
-  let lastHash = "";
+  const hashes: string[] = [];
   const files = generatedFiles(PRELOAD_SEED);
   for (let uploaded = 0; uploaded < count; uploaded += 1) {
     const file = files.next().value;
     for (const response of await Promise.all(archives.map((archive) => archive.upload(file))))
       expectStatus(201, response);
-    lastHash = sha256Of(file);
+    hashes.push(sha256Of(file));
   }
-  await Promise.all(archives.map((archive) => archive.searchable(lastHash)));
+  for (const archive of archives) for (const hash of hashes) await archive.searchable(hash);
 }
 
 function* generatedFiles(seed: number): Generator<Buffer, never> {
