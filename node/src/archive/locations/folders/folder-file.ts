@@ -36,7 +36,8 @@ export async function openFolderFile(input: InputOf<"open">, changed?: () => Err
     const shared = spareMemory.pop() ?? Buffer.from(new SharedArrayBuffer(READ_BYTES));
     const length = Math.min(target.length, shared.length);
     const result = await callFolder("read", { root, path, fd, position, length, memory: shared.buffer });
-    shared.copy(target, 0, 0, result.bytesRead);
+    // `copy` and `set` read shared memory byte by byte unless both sides are aligned. `fill` uses `memcpy`.
+    Buffer.from(target.buffer, target.byteOffset, result.bytesRead).fill(shared);
     spareMemory.push(shared);
     if (changed !== undefined && result.version !== version) throw changed();
     return result.bytesRead;
