@@ -7,6 +7,7 @@ import { decodeHTML, decodeHTMLAttribute } from "entities";
 import { CONTAINERS } from "./landmarks.ts";
 import { nameAt } from "./markup-names.ts";
 
+const START = 0x3c;
 const END = 0x3e;
 const SLASH = 0x2f;
 const EQUALS = 0x3d;
@@ -139,7 +140,8 @@ class Tokenizer {
 
   /** Where the next tag or comment begins. A `<` before anything else is text. */
   #nextMarkup(from: number): number {
-    for (let at = this.#html.indexOf("<", from); at >= 0; at = this.#html.indexOf("<", at + 1)) {
+    const first = this.#codeAt(from) === START ? from : this.#html.indexOf("<", from);
+    for (let at = first; at >= 0; at = this.#html.indexOf("<", at + 1)) {
       const next = this.#codeAt(at + 1);
       if (isLetter(next) || next === SLASH || next === DECLARATION || next === INSTRUCTION) return at;
     }
@@ -164,7 +166,7 @@ class Tokenizer {
   #readEndTag(start: number): number {
     const nameEnd = endOfName(this.#html, start, END);
     this.#visitor.close(nameAt(this.#html, start, nameEnd));
-    const end = this.#html.indexOf(">", nameEnd);
+    const end = this.#html.charCodeAt(nameEnd) === END ? nameEnd : this.#html.indexOf(">", nameEnd);
     return end < 0 ? this.#html.length : end + 1;
   }
 
@@ -172,8 +174,7 @@ class Tokenizer {
     const nameEnd = endOfName(this.#html, start, END);
     const name = nameAt(this.#html, start, nameEnd);
     this.#attributes = NO_ATTRIBUTES;
-    this.#relevant = CONTAINERS.has(name) ? CONTAINER_ATTRIBUTES : RELEVANT_ATTRIBUTES;
-    const end = this.#readAttributes(nameEnd);
+    const end = this.#codeAt(nameEnd) === END ? nameEnd : this.#readAttributes(name, nameEnd);
     // An unterminated tag is ignored.
     if (end >= this.#html.length) return end;
     const hasSlash = this.#codeAt(end - 1) === SLASH;
@@ -182,7 +183,8 @@ class Tokenizer {
   }
 
   /** @returns where the tag ends */
-  #readAttributes(from: number): number {
+  #readAttributes(element: string, from: number): number {
+    this.#relevant = CONTAINERS.has(element) ? CONTAINER_ATTRIBUTES : RELEVANT_ATTRIBUTES;
     for (let at = from; ; at = this.#readAttribute(at)) {
       let code = this.#codeAt(at);
       while (code === SLASH || isSpace(code)) {
