@@ -20,6 +20,10 @@ const FILES = 10;
 const WAIT = { deadlineMs: 1_200_000, everyMs: 1_000 };
 /** A holder rests when it has used less than `usedMs` of processor time in `everyMs`. */
 const REST = { everyMs: 3_000, usedMs: 60 };
+/** A node collects the garbage of its start after 30 s, which is no cost of the copy. */
+const SETTLED_MS = 35_000;
+/** The list of sites is a cost of the copy, and begins up to 10 s after the last file. */
+const SITE_LIST_MS = 11_000;
 
 const COPIES: Readonly<Record<string, Partial<MirrorSetting>>> = {
   "with full text": {},
@@ -74,9 +78,11 @@ async function keep(owner: SyncNode, name: string, setting: Partial<MirrorSettin
   const { pid } = holder.process;
   await owner.addPeer(holder);
   await holder.addPeer(owner);
+  await delay(SETTLED_MS);
   const beforeMs = await atRest(pid);
   await holder.ask("mirror-add", { name, peer: owner.node.nodeId, collection: name, ...setting });
   await waitUntil("all files", async () => (await holder.ask("mirror-show", { name })).status.files === FILES, WAIT);
+  await delay(SITE_LIST_MS);
   if (Object.keys(setting).length === 0) {
     await using api = new NodeArchive(holder.node);
     const stateOf = async (hash: string) => (await api.get(`/api/v1/collections/${name}/warcs/${hash}`)).text;
