@@ -26,6 +26,8 @@ export async function run(): Promise<void> {
       indexWithNode(folder, PLANTED_QUERIES),
       indexWithChain(files, join(temp.path, "tantivy"), PLANTED_QUERIES),
     ]);
+    // Printed first, so that a failed check does not lose the times of a long run.
+    console.log(`${workload}: node ${own.cpuSeconds.toFixed(1)} CPU s, chain ${chain.cpuSeconds.toFixed(1)} CPU s`);
     for (const [name, result] of [["the node", own] as const, [CHAIN_NAME, chain] as const]) {
       deepStrictEqual(result.captures, captures, `${name} has ${result.captures} of ${captures} captures`);
       for (const [at, query] of PLANTED_QUERIES.entries()) {

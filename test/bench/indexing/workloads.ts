@@ -13,7 +13,8 @@ export type Workload = (typeof WORKLOADS)[number];
 const PAGES_PER_FILE = 500;
 /** All of them fit on one page of results. */
 const PLANTED_PAGES = 40;
-const PLANTED_TEXT = Buffer.from("<p>Quokkas outnumber numbats.</p>");
+/** One article leaves an `iframe` open, which hides the rest of the page in browsers too. */
+const PLANTED_TEXT = Buffer.from("</iframe><p>Quokkas outnumber numbats.</p>");
 /** A word in lower case, and a phrase. */
 export const PLANTED_QUERIES = ["quokkas", '"outnumber numbats"'] as const;
 
