@@ -86,7 +86,7 @@ export async function readConfigFile(file: string, dataDir: string | undefined):
   return {
     bytes,
     config: invalid === undefined ? (config as NodeConfig) : undefined,
-    entries: entriesOf(mayCrawl(written) ? written : { ...written, crawls: undefined }),
+    entries: entriesOf(mayCrawl(written) ? written : withoutCrawls(written)),
     loginIssuer: membersOf(written["login"])["issuer"],
     invalid,
     invalidEntry: explained(firstInvalidEntry(written)),
@@ -125,6 +125,12 @@ async function withCatalogs(config: Members, folder: string): Promise<Members> {
 /** A file that lists its capabilities without `crawl` turns its crawls off. */
 function mayCrawl({ capabilities }: Members): boolean {
   return !Array.isArray(capabilities) || capabilities.includes("crawl");
+}
+
+/** Sites keep their other private fields. */
+function withoutCrawls({ crawls: _crawls, siteCare, ...others }: Members): Members {
+  const stopped = (site: unknown) => ({ ...membersOf(site), frequency: "never" });
+  return { ...others, siteCare: Array.isArray(siteCare) ? siteCare.map(stopped) : siteCare };
 }
 
 /** Where the operator sends a settings document, the entries in its file are for pods of earlier releases. */

@@ -5,6 +5,7 @@ import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { newEntry } from "../../contract/campaign-requests.ts";
 import { DEFAULT_CRAWL_LIMITS } from "../../contract/settings/crawls.ts";
 import { embeddedConfig, loadConfig } from "./config.ts";
+import { readConfigFile } from "./config-file.ts";
 import { closeUnknownRestrictions } from "./config-problems.ts";
 
 const WEB = { name: "web", access: "Public" };
@@ -128,4 +129,15 @@ test("a declared campaign has the default limits of any other campaign", async (
     [{ ...usual.limits, pages: 5 }, {}],
     [DEFAULT_CRAWL_LIMITS, undefined],
   ]);
+});
+
+test.each([
+  [["store", "crawl"], "daily"],
+  [["store"], "never"],
+])("with the capabilities %j, a daily site of the file has the frequency %s", async (capabilities, frequency) => {
+  await using dir = await tempDir("config-problems");
+  const file = join(dir.path, "config.json");
+  const site = { collection: "web", host: "a.example", privateNote: "asked", frequency: "daily" };
+  await writeFile(file, JSON.stringify({ capabilities, collections: [WEB], siteCare: [site] }));
+  expect((await readConfigFile(file, dir.path)).entries).toMatchObject({ siteCare: [{ ...site, frequency }] });
 });
