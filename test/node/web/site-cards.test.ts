@@ -98,6 +98,18 @@ test("each prefix has a card and a page, until its record is removed", async () 
   expect(await cards("clubs")).toEqual([]);
 });
 
+test("a host with only PDF files has a card while it has a record", async () => {
+  await setRules("papers");
+  const pdf = member("parish.example/may.pdf", { headers: { "Content-Type": "application/pdf" }, body: "%PDF-1.4" });
+  await archive.upload(pdf, "papers");
+  expect(await cards("papers")).toEqual([]);
+  await command("papers", "site", "save", "parish.example", "--title", "Newsletters");
+  expect(await cards("papers")).toEqual([" Newsletters 1"]);
+  expect(await textOf("/_site?collection=papers&host=parish.example")).toMatch(/Newsletters<\/h1>.*may\.pdf/s);
+  await command("papers", "site", "remove", "parish.example");
+  expect(await cards("papers")).toEqual([]);
+});
+
 test("the withdrawal of a front page takes its title from the card at once", async () => {
   await createClubs("withdrawn");
   const pages = "/api/v1/collections/withdrawn/withdrawn-pages";

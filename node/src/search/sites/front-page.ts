@@ -26,6 +26,7 @@ export async function frontPageOf(
   const isLarge = pages >= PAGES_OF_APPLICATION;
   const basis = JSON.stringify([isLarge, ...candidates.map(({ id, digest }) => (digest === "-" ? id : digest))]);
   if (known?.basis === basis) return known;
+  if (candidates[0]?.kind === "pdf") return { at: 0, title: "", isSite: true, basis };
   let redirect: FrontPage | undefined;
   for (const [at, capture] of candidates.entries()) {
     const start = await read(capture);

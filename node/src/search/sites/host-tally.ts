@@ -80,8 +80,10 @@ export class HostTally {
   finish(): readonly TalliedSite[] {
     return [this.#rest, ...this.#prefixes].map((site) => {
       const { tally, described } = site;
-      tally.finish();
-      described.finish();
+      for (const one of [tally, described]) {
+        one.finish();
+        if (site.record !== undefined) one.useDocument();
+      }
       if (described.captures === tally.captures) return site;
       if (described.mainPages.length > 0) return { ...site, frontState: "kept" };
       return { ...site, described: tally, frontState: "doubtful" };

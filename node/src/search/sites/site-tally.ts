@@ -40,11 +40,13 @@ export class SiteTally {
   readonly embargoed: Period = { first: null, last: null };
   pages = 0;
   captures = 0;
-  /** The best first; HTML only. */
+  /** The best first; HTML only, but see `useDocument`. */
   mainPages: readonly TalliedPage[] = [];
   readonly #scope: AccessScope;
   readonly #years = new Map<number, number>();
   #page: PageTally | undefined;
+  /** The best PDF file. */
+  #document: TalliedPage | undefined;
 
   constructor(scope: AccessScope) {
     this.#scope = scope;
@@ -76,10 +78,17 @@ export class SiteTally {
     this.pages += 1;
     const { latest, captures } = page;
     const rank = rankOf(latest.urlkey, captures);
+    if (latest.kind === "pdf" && rank < (this.#document?.rank ?? Number.POSITIVE_INFINITY))
+      this.#document = { latest, captures, rank, versions: page.versions() };
     const worst = this.mainPages[MAIN_PAGES - 1]?.rank ?? Number.POSITIVE_INFINITY;
     if (latest.kind !== "html" || rank >= worst) return;
     const pages = [...this.mainPages, { latest, captures, rank, versions: page.versions() }];
     this.mainPages = pages.sort((a, b) => a.rank - b.rank).slice(0, MAIN_PAGES);
+  }
+
+  /** Lets a PDF file stand for a site without HTML pages. Call it after `finish`. */
+  useDocument(): void {
+    if (this.mainPages.length === 0 && this.#document !== undefined) this.mainPages = [this.#document];
   }
 
   #isShown(urlkey: string, time: number): boolean {
