@@ -117,3 +117,9 @@ test("a collection takes 10,000 sites in one request, and no more", { tags: ["sy
   expect(await save([{ address: addresses[0], title: "First" }])).toMatchObject({ changed: 1 });
   expect((await send("POST", "large/site-records/remove", { addresses })).json).toEqual({ removed: 10_000 });
 });
+
+test("a malformed step of a crawl has its released exit code", async () => {
+  const run = (...args: string[]) => runCommandInProcess("crawl", "https://a.example/", "--dry-run", ...args);
+  const results = [await run("--step", "click #more"), await run("--step", "jump"), await run("--depth", "far")];
+  expect(results.map(({ exitCode }) => exitCode)).toEqual([0, 1, 2]);
+});

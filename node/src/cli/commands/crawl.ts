@@ -9,7 +9,7 @@ import { reportLines, seedLines } from "../../collect/crawl/report/crawl-report.
 import { cutOffBy, isCutShort } from "../../contract/crawl-requests.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { archivedPath } from "../../contract/replay-path.ts";
-import { CRAWL_FIELDS } from "../../contract/settings/crawl-fields.ts";
+import { CRAWL_FIELDS, withCrawlFields } from "../../contract/settings/crawl-fields.ts";
 import { badUsage, StartError } from "../../platform/config/errors.ts";
 import { shellWord } from "../../platform/shell-word.ts";
 import {
@@ -257,8 +257,12 @@ function sourceOf({ url, list }: Input<typeof CRAWL>): SeedSource {
 function settingsOf(input: Input<typeof CRAWL>, seeds: UrlList["urls"]): Omit<CrawlInput, "seed"> {
   requireValues(input, CRAWL_FIELDS);
   // The networks depend on how the archive is reached.
-  const { networks: _networks, ...options } = crawlOptionsOf(input, { scope: "Page", browser: false }, seeds);
-  return { ...options, ...given({ collection: input.collection }), ...proxyOf(input) };
+  const { networks: _networks, ...options } = crawlOptionsOf({ ...input, step: [] }, { scope: "Page", browser: false });
+  const settings = { ...options, ...given({ collection: input.collection }), ...proxyOf(input) };
+  const read = withCrawlFields({}, { step: input.step }, seeds);
+  // Released programs exit with 1 for a malformed step, and not with the code for bad usage.
+  if ("problem" in read) throw new CrawlError("SETTING_INVALID", { reason: read.problem });
+  return { ...settings, ...(read.steps?.length ? { steps: read.steps } : {}) };
 }
 
 function proxyOf({ proxy: url, proxyCredentials }: Input<typeof CRAWL>): Pick<CrawlInput, "proxy"> {
