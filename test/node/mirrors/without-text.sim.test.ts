@@ -124,8 +124,11 @@ test("a mirror without full text replays, leaves searches to others, and says wh
 
   // Text that is already indexed is no longer searched, also after the entry is gone.
   await holder.place.command("mirror", "set", "news", "--full-text", "off");
+  const shown = await runCommandInProcess("mirror", "show", "news", "--data", holder.place.dataDir);
+  expect(shown.stdout).toMatch(/^option: +--full-text off$/m);
   await holder.place.ask("mirror-remove", { name: "news" });
-  await untilResult(holder, file, "&scope=local", { total: 0, unindexed: [{ local: "news" }] });
+  const notice = expect.stringContaining("search the other archives too") as string;
+  await untilResult(holder, file, "&scope=local", { total: 0, unindexed: [{ local: "news" }], notice });
 });
 
 test.each([

@@ -127,7 +127,7 @@ export const COMMANDS: Commands = {
         ([field, text = ""]) =>
           field === "quota" && entry?.owner === "group"
             ? `quota:       ${text}, which the group adjusts within the space that you offer`
-            : text.split("\n").map((value) => `${optionOf(field)} ${value}`),
+            : text.split("\n").map((value) => `option:      ${optionOf(field)} ${value}`),
       );
       const lines = [
         `follows:     ${status.collection} of ${nameOf(status.peer)}`,

@@ -270,6 +270,8 @@ export const NOTICES = {
     "some matching pages are not listed, because the best ones have very many versions: add a word, or a filter such as year:",
   unindexed:
     "pages of some collections may be missing: their copies have no complete full-text index, and no other archive answered for them",
+  unindexedHere:
+    "pages of some collections may be missing: their copies here have no complete full-text index, so search the other archives too",
   shifted:
     "this archive is reading the texts of its files again, so hits may have moved between pages of results: some may be missing or repeated",
   inexactHere:

@@ -140,7 +140,11 @@ async function search(
     return mirror === undefined || peer === owner || (mirror.holders.length === 0 && !mirror.isLimited);
   };
   const withoutText = originsOf(withoutFullText);
-  return withMissingCollections(response, missingCollections({ self, withoutText, peers, isDecidedHere }));
+  return withMissingCollections(
+    response,
+    missingCollections({ self, withoutText, peers, isDecidedHere }),
+    request.scope,
+  );
 }
 
 /** With any other status, the summary of the response already says that the archive is missing. */

@@ -148,7 +148,7 @@ export function createReplicaSearch(
       const found = await searchLocalOnly(deps, request, { signal, notice });
       const withoutText = deps.originsOf(request.withoutFullText ?? []);
       const missing = missingCollections({ self: deps.self, withoutText, peers: [], isDecidedHere: () => true });
-      const response = withMissingCollections(found, missing);
+      const response = withMissingCollections(found, missing, request.scope);
       return request.collapse === "similar" ? { ...response, hits: collapseSimilar(response.hits) } : response;
     },
   };

@@ -2,7 +2,7 @@
  * Finds the collections that a result may lack because a copy has no complete index, and no other archive has answered
  * in its place. Pure.
  */
-import type { FederatedResponse, FoundCollection } from "../../archive/services/search-services.ts";
+import type { FederatedRequest, FederatedResponse, FoundCollection } from "../../archive/services/search-services.ts";
 import { copyNameOf, withoutOwner } from "../../contract/copy-name.ts";
 import { cleanTitle } from "../../contract/peer-name.ts";
 import type { OriginMessage } from "../../protocol/search-messages.ts";
@@ -89,8 +89,13 @@ function answeredBy(peers: readonly PeerClaims[]): (origin: OriginMessage) => bo
     searchedInCopies.has(originKey(origin));
 }
 
-export function withMissingCollections(response: FederatedResponse, unindexed: FoundCollection[]): FederatedResponse {
+export function withMissingCollections(
+  response: FederatedResponse,
+  unindexed: FoundCollection[],
+  scope: FederatedRequest["scope"],
+): FederatedResponse {
   if (unindexed.length === 0) return response;
-  const notice = joinNotices(response.notice, NOTICES.unindexed) ?? NOTICES.unindexed;
+  const reason = scope === "local" ? NOTICES.unindexedHere : NOTICES.unindexed;
+  const notice = joinNotices(response.notice, reason) ?? reason;
   return { ...response, unindexed, notice, totalIsLowerBound: true, ranking: "approximate" };
 }
