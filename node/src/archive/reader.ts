@@ -31,7 +31,7 @@ import type {
   RecordFile,
   SharedCaptureService,
 } from "./services/raw-capture-service.ts";
-import type { MatchingSite, SiteQuery } from "./services/site-list.ts";
+import type { SiteMatches, SiteQuery } from "./services/site-list.ts";
 import { type Audience, localView, type View } from "./services/view.ts";
 import type { ChangeSelection, WatchedSearch } from "./services/watch-service.ts";
 
@@ -58,7 +58,7 @@ export interface Search extends FederatedRequest {
     change?: Partial<Pick<FederatedRequest, "q" | "sort" | "offset" | "limit" | "scope" | "snapshot" | "needsListing">>,
   ): Promise<FederatedResponse>;
   /** The listed sites of this archive whose descriptions match. */
-  sites(limit: number, signal: AbortSignal): Promise<readonly MatchingSite[]>;
+  sites(limit: number, signal: AbortSignal): Promise<SiteMatches>;
   export(content: ExportContent, signal: AbortSignal, currentCaller?: CurrentCaller): AsyncIterable<ExportBatch>;
   /** Every hit in this archive. @param needsAllWords - whether pages that lack a word are left out, however few remain */
   ownHits(needsAllWords: boolean, signal: AbortSignal): AsyncIterable<HitBatch>;

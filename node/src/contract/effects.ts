@@ -71,6 +71,8 @@ const NoteSchema = Type.Object({
     "taken-from-group",
     "handed-over",
     "becomes-mirror",
+    "site-care-ends",
+    "site-descriptions-lost",
     "settings-apply",
     "restore-ended",
     "withdrawn-at-mirrors",

@@ -5,6 +5,7 @@
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { formGroup, GROUP, untilGroup, untilMember } from "../../testkit/federation/group-archives.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
@@ -135,6 +136,21 @@ test("a mirror of an administrator follows too, and a former owner that deletes 
   await holder.untilMirror("maps", { peer: second.id, collection: "town-maps", state: "Following", pending: [] });
   expect(await holder.shows("maps", file.urls[0])).toBe(true);
 }, 240_000);
+
+test("the preview of a handover names what the list of sites would lose", async () => {
+  const { first, second } = archives;
+  await first.place.ask("collection-add", { name: "clubs", access: "Public" });
+  await first.place.ask("collection-set", { name: "clubs", fields: { group: GROUP } });
+  const args = ["collection", "hand-over", "clubs", "--to", second.id, "--dry-run", "--data", first.place.dataDir];
+  const preview = async () => (await runCommandInProcess(...args)).stdout;
+  expect(await preview()).not.toContain("list of sites");
+  const fields = { description: "a".repeat(2_000), privateNote: "asked" };
+  const sites = Array.from({ length: 300 }, (_site, at) => ({ address: `town.example/${at}/`, ...fields }));
+  await first.place.ask("site-record-change", { collection: "clubs", sites });
+  expect(await preview()).toMatch(/no longer be crawled.*Both archives lose the rest/s);
+  expect((await runCommandInProcess(...args)).stderr).toContain("site export --collection clubs");
+  await first.place.ask("collection-set", { name: "clubs", fields: { group: "" } });
+});
 
 test("an owner that leaves hands a private collection over while its holder is away", async () => {
   const { first, second, holder } = archives;

@@ -79,6 +79,12 @@ export interface SiteListing {
   readonly isUpdating: boolean;
 }
 
+export interface SiteMatches {
+  readonly sites: readonly MatchingSite[];
+  /** A list was being updated, or could not be read in time. */
+  readonly isIncomplete: boolean;
+}
+
 export interface FoundSite {
   readonly site: (ListedSite & SiteDetails) | undefined;
   readonly isUpdating: boolean;
@@ -112,12 +118,7 @@ export interface SiteListService {
   /** @param address - a host, followed by the path of a prefix */
   find(collection: string, address: string, signal: AbortSignal): Promise<FoundSite>;
   /** The listed sites whose descriptions match a search, the best first. @throws {SearchError} */
-  matching(
-    collections: readonly string[],
-    q: string,
-    limit: number,
-    signal: AbortSignal,
-  ): Promise<readonly MatchingSite[]>;
+  matching(collections: readonly string[], q: string, limit: number, signal: AbortSignal): Promise<SiteMatches>;
   /** The listed sites that have a record. `undefined` if some may be missing because the list is being updated. */
   described(collection: string, signal: AbortSignal): Promise<readonly ListedSite[] | undefined>;
   /** Waits a few seconds at most for the list to be up to date. */

@@ -18,6 +18,7 @@ import { accessLevelOf, given, givenFields } from "../option-values.ts";
 import { type Columns, columnsOf, tableOf } from "../table.ts";
 import { shortageColumn } from "./copy-tables.ts";
 import { bytesOf, memberOf } from "./group.ts";
+import { warnOfLostSites } from "./handover-warning.ts";
 import { nodeIdsOf, peerNames, peerOperand } from "./peer-operands.ts";
 
 const RESTORE_COLUMNS: Columns<RestoreStatus> = {
@@ -345,7 +346,9 @@ export const COMMANDS: Commands = {
     options: { "--to MEMBER": { required: "The new owner: its name or node id." } },
     run: async ({ name: collection, to }, { call, say }) => {
       const name = await groupOf(call, collection);
-      await call("group-hand-over", { name, collection, member: await memberOf(call, name, to) });
+      const offer = { name, collection, member: await memberOf(call, name, to) };
+      await warnOfLostSites(call, "group-hand-over", offer);
+      await call("group-hand-over", offer);
       return say(`${collection} is offered to ${to}; for the progress, see archive-node group show ${name}`);
     },
   }),

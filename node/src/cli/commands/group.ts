@@ -17,6 +17,7 @@ import { given, oneOf } from "../option-values.ts";
 import { printable } from "../printable.ts";
 import { ask } from "../question.ts";
 import { GROUP_COLUMNS, groupText, leavingText, whatIfText } from "./group-tables.ts";
+import { warnOfLostSites } from "./handover-warning.ts";
 import { readPasted } from "./invitation.ts";
 
 const SPACE = "The space that this archive offers to the other members, such as `500Gi` or `2TB`.";
@@ -218,6 +219,7 @@ export const COMMANDS: Commands = {
       if (withdraw && handOver !== undefined) throw badUsage("give either --withdraw or --hand-over");
       const to = handOver === undefined ? undefined : await memberOf(io.call, name, handOver);
       const collections = to === undefined ? (withdraw ? "Withdraw" : "Keep") : "HandOver";
+      if (to !== undefined) await warnOfLostSites(io.call, "group-leave", { name, collections, to });
       const group = await io.call("group-leave", {
         name,
         collections,

@@ -38,10 +38,11 @@ export const COMMANDS: Commands = {
         ...given({ from, to }),
         ...(collection.length > 0 && { collection: [...collection] }),
       });
-      const { sites } = response;
+      const { sites, sitesIncomplete } = response;
       const described = (sites ?? []).map((site) => `site in ${site.collection}: ${addressOfSite(site)} ${site.title}`);
       const notes = [...notesOf(response), ...described];
-      return show({ ...messageOf(response), sites }, hitTable(response), ...notes.map(printable));
+      if (sitesIncomplete) notes.push("sites with a matching description may be missing: search again in a moment");
+      return show({ ...messageOf(response), sites, sitesIncomplete }, hitTable(response), ...notes.map(printable));
     },
   }),
 };

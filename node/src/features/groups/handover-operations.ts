@@ -6,8 +6,9 @@ import { NAME } from "../../contract/settings/fields.ts";
 import { operationsWith, type Previewed } from "../../operations/operation.ts";
 import { Named, NoResult } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
+import { siteHandoverNotes } from "../site-records/handover-notes.ts";
 
-const operation = operationsWith<Pick<FeatureOptions, "groups">>();
+const operation = operationsWith<Pick<FeatureOptions, "groups" | "settings">>();
 
 const CHANGE = { role: "administrator", audit: "by-service" } as const;
 const PATH = "/api/v1/groups/:name/handovers/:collection";
@@ -30,10 +31,10 @@ export const HANDOVER_OPERATIONS = {
     output: NoResult,
     run: async ({ groups }, { name, collection, member }, { author }) =>
       (await groups.handovers()).offer(name, collection, member, author),
-    preview: async ({ groups }, { name, collection: subject, member }): Promise<Previewed> => {
+    preview: async ({ groups, settings }, { name, collection: subject, member }): Promise<Previewed> => {
       (await groups.handovers()).check(name, member, subject);
       const notes = (["handed-over", "becomes-mirror"] as const).map((code) => ({ code, subject }));
-      return { notes, canUndo: false };
+      return { notes: [...notes, ...siteHandoverNotes(settings, subject)], canUndo: false };
     },
     http: { route: `PUT ${PATH}`, status: 202 },
   }),

@@ -14,6 +14,7 @@ import { type Call, operationsWith, type Previewed } from "../../operations/oper
 import { entryOf, Named, NoInput, NoResult, OwnerSchema } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
 import { erasedNote } from "../previews/content-effects.ts";
+import { siteHandoverNotes } from "../site-records/handover-notes.ts";
 import { ADOPTION_OPERATIONS } from "./adoption-operations.ts";
 import { HANDOVER_OPERATIONS } from "./handover-operations.ts";
 
@@ -276,6 +277,9 @@ export const GROUP_OPERATIONS = {
         notes: [
           { code: "group-left", subject: name },
           ...own.map(({ local: subject }) => ({ code, subject }) as const),
+          ...(code === "handed-over"
+            ? own.flatMap(({ collection }) => siteHandoverNotes(needs.settings, collection))
+            : []),
           copies.some(({ stays }) => !stays) ? erasedNote(needs) : { code: "copies-kept" },
           ...copies.flatMap(({ local: subject, stays }) => (stays ? ({ code: "copy-stays", subject } as const) : [])),
           ...copies

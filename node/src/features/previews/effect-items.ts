@@ -115,6 +115,8 @@ const ABOUT_COLLECTION: ReadonlySet<Note["code"]> = new Set([
   "taken-from-group",
   "becomes-mirror",
   "handed-over",
+  "site-care-ends",
+  "site-descriptions-lost",
   "settings-apply",
   "restore-ended",
 ]);

@@ -3,12 +3,15 @@ import type { Search } from "../../archive/reader.ts";
 import type { MatchingSite } from "../../archive/services/site-list.ts";
 import { MAX_MATCHING_SITES } from "../../contract/search-results.ts";
 
-/** Never rejects: pages can be searched without the list of sites, and their search reports an invalid query. */
-export async function matchingSites(search: Search, signal: AbortSignal): Promise<{ sites?: MatchingSite[] }> {
+/** Never rejects: the search of pages reports an invalid query. */
+export async function matchingSites(
+  search: Search,
+  signal: AbortSignal,
+): Promise<{ sites?: MatchingSite[]; sitesIncomplete?: boolean }> {
   if (search.offset > 0 || (search.from ?? search.to) !== undefined) return {};
   try {
-    const sites = await search.sites(MAX_MATCHING_SITES, signal);
-    return sites.length === 0 ? {} : { sites: [...sites] };
+    const { sites, isIncomplete } = await search.sites(MAX_MATCHING_SITES, signal);
+    return { ...(sites.length > 0 && { sites: [...sites] }), ...(isIncomplete && { sitesIncomplete: true }) };
   } catch {
     return {};
   }

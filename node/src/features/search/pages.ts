@@ -14,7 +14,7 @@ import { pageOf } from "../../web/ui/layout.ts";
 import { calendarPath, pagePath, type SearchLink, searchPath } from "../../web/ui/paths.ts";
 import { searchExports } from "../exports/export-items.ts";
 import { omissionNote, partlyIndexedNote } from "../omissions/omission-items.ts";
-import { siteMatches } from "../site-list/match-items.ts";
+import { missingSitesNotice, siteMatches } from "../site-list/match-items.ts";
 import { fileLink, type TaggedFile } from "../tags/pages.ts";
 import { feedOf, watchLink } from "../watches/watch-items.ts";
 import {
@@ -42,6 +42,7 @@ export interface SearchPage extends Names {
   readonly refusal?: string | undefined;
   readonly addresses: readonly NamedCapture[];
   readonly sites?: readonly MatchingSite[];
+  readonly sitesIncomplete?: boolean;
   /** For a query that is a single tag. */
   readonly files: readonly TaggedFile[];
   /** Number of further files with that tag. */
@@ -65,7 +66,7 @@ export function searchPage(page: SearchPage, language: Language): string {
   const main = html`<h1 class="unseen">${t.heading(link.q)}</h1>
 ${addresses.length > 0 ? addressBox(page, language) : undefined}
 ${files.length > 0 ? fileBox(page, language) : undefined}
-${page.sites && siteMatches(page.sites, language)}${errorNotice(refusal === undefined ? undefined : t.invalid(inEnglish(refusal)))}
+${page.sites && siteMatches(page.sites, language)}${page.sitesIncomplete ? missingSitesNotice(language) : undefined}${errorNotice(refusal === undefined ? undefined : t.invalid(inEnglish(refusal)))}
 ${hasResults ? results(page, answer, language) : undefined}
 ${refusal === undefined && !hasResults ? html`<p class="facts">${page.watched && watchLink(page.watched, language)}</p>` : undefined}`;
   return pageOf({

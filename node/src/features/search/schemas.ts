@@ -115,6 +115,11 @@ export const SearchReply = Type.Object({
       description: `With the first hits: up to ${MAX_MATCHING_SITES} sites of this archive whose descriptions match`,
     }),
   ),
+  sitesIncomplete: Type.Optional(
+    Type.Boolean({
+      description: "Matching sites may be missing, because their list is being updated or cannot be read",
+    }),
+  ),
   facets: Type.Object(
     {
       host: Facets,

@@ -21,6 +21,10 @@ ${list(sites.slice(0, UNFOLDED))}
 ${further.length === 0 ? undefined : html`<details><summary>${t.more(further.length)}</summary>${list(further)}${limit}</details>`}</section>`;
 }
 
+export function missingSitesNotice(language: Language): Html {
+  return html`<p class="notice">${SITE_TEXTS[language].matches.incomplete}</p>`;
+}
+
 function item(site: MatchingSite): Html {
   const { collection, description } = site;
   return html`<li>${sitePicture(collection, site)}<div>

@@ -1,6 +1,6 @@
 /** Finds the listed sites whose descriptions match a search best. Only collections with a match need their list. */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { ListedSite, MatchingSite } from "../../archive/services/site-list.ts";
+import type { ListedSite, MatchingSite, SiteMatches } from "../../archive/services/site-list.ts";
 import type { SiteSetting } from "../../contract/settings/sites.ts";
 import type { Site } from "../../contract/site-address.ts";
 import { descriptionScorer } from "./description-match.ts";
@@ -10,6 +10,14 @@ export interface PickedSite {
   readonly at: number;
   readonly site: ListedSite;
 }
+
+export interface PickedSites {
+  readonly sites: readonly PickedSite[];
+  /** A wanted site may be missing only because it has not been counted yet. */
+  readonly isPending: boolean;
+}
+
+const ALL_PENDING: PickedSites = { sites: [], isPending: true };
 
 interface Scored<T> {
   readonly site: T;
@@ -25,18 +33,20 @@ export async function bestSites(
   notes: readonly SiteSetting[],
   q: string,
   limit: number,
-  pick: (collection: string, wanted: readonly Site[]) => Promise<readonly PickedSite[]>,
-): Promise<readonly MatchingSite[]> {
+  pick: (collection: string, wanted: readonly Site[]) => Promise<PickedSites>,
+): Promise<SiteMatches> {
+  let isIncomplete = false;
   let found: Scored<MatchingSite>[] = [];
   for (const [collection, matches] of Map.groupBy(await matchesOf(notes, q), ({ site }) => site.collection)) {
     const scoreAt = (at: number): number => matches[at]?.score ?? 0;
     if ((found[limit - 1]?.score ?? 0) >= scoreAt(0)) break;
     const wanted = matches.map(({ site }) => site);
-    for (const { at, site } of await pick(collection, wanted))
-      found.push({ site: { collection, ...site }, score: scoreAt(at) });
+    const { sites, isPending } = await pick(collection, wanted).catch(() => ALL_PENDING);
+    isIncomplete ||= isPending;
+    for (const { at, site } of sites) found.push({ site: { collection, ...site }, score: scoreAt(at) });
     found = found.sort(bestFirst).slice(0, limit);
   }
-  return found.map(({ site }) => site);
+  return { sites: found.map(({ site }) => site), isIncomplete };
 }
 
 async function matchesOf(notes: readonly SiteSetting[], q: string): Promise<readonly Scored<SiteSetting>[]> {
@@ -45,7 +55,7 @@ async function matchesOf(notes: readonly SiteSetting[], q: string): Promise<read
   const matches: Scored<SiteSetting>[] = [];
   for (const [at, site] of notes.entries()) {
     if ((at + 1) % STEP === 0) await nextTurn();
-    const score = scoreOf(site);
+    const score = site.unlisted === true ? 0 : scoreOf(site);
     if (score > 0) matches.push({ site, score });
   }
   return matches.sort(bestFirst);

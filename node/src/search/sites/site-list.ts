@@ -10,9 +10,9 @@ import type {
   FoundSite,
   FrontPages,
   ListedSite,
-  MatchingSite,
   SiteListing,
   SiteListService,
+  SiteMatches,
   SiteQuery,
   SiteUsage,
 } from "../../archive/services/site-list.ts";
@@ -23,7 +23,7 @@ import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import { THREAD_IDLE_MS, WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import { removeDatabase } from "../index/schema.ts";
-import { bestSites, type PickedSite } from "./best-sites.ts";
+import { bestSites, type PickedSites } from "./best-sites.ts";
 import type { ViewInput } from "./site-view.ts";
 import { ViewInputs, type ViewSources } from "./view-inputs.ts";
 
@@ -47,7 +47,7 @@ export type SiteListCalls = {
     readonly view: ViewInput;
     readonly wanted: readonly Site[];
     readonly limit: number;
-  }) => Promise<readonly PickedSite[]>;
+  }) => Promise<PickedSites>;
   readonly described: (view: ViewInput) => Promise<readonly ListedSite[] | undefined>;
   readonly usage: (input: { readonly view: ViewInput; readonly days: Days | undefined }) => Promise<SiteUsage>;
   readonly update: (views: readonly ViewInput[]) => void;
@@ -129,12 +129,7 @@ export class SiteList implements SiteListService {
     }
   }
 
-  async matching(
-    collections: readonly string[],
-    q: string,
-    limit: number,
-    signal: AbortSignal,
-  ): Promise<readonly MatchingSite[]> {
+  async matching(collections: readonly string[], q: string, limit: number, signal: AbortSignal): Promise<SiteMatches> {
     const notes = collections.flatMap((name) => this.#views.notesIn(name));
     let inTime: AbortSignal | undefined;
     return bestSites(notes, q, limit, (collection, sites) => {
@@ -145,7 +140,8 @@ export class SiteList implements SiteListService {
 
   async #pick(collection: string, sites: readonly Site[], limit: number, signal: AbortSignal) {
     const wanted = sites.map(({ host, path }) => ({ host, ...(path && { path }) }));
-    return (await this.#read(collection, (view) => this.#thread.call("pick", { view, wanted, limit }, signal))) ?? [];
+    const picked = await this.#read(collection, (view) => this.#thread.call("pick", { view, wanted, limit }, signal));
+    return picked ?? { sites: [], isPending: false };
   }
 
   async described(collection: string, signal: AbortSignal): Promise<readonly ListedSite[] | undefined> {

@@ -67,7 +67,16 @@ export const main = await threadMain((paths: SiteListFiles) => {
       },
       pick: async ({ view, wanted, limit }) => {
         const { notes, isClearing } = await current(view);
-        return isClearing ? [] : pickSites(database, view.collection, { wanted, limit }, notes);
+        if (isClearing) return { sites: [], isPending: true };
+        const { collection } = view;
+        const sites = pickSites(database, collection, { wanted, limit }, notes);
+        if (sites.length === limit || !builder.hasWork(collection)) return { sites, isPending: false };
+        const picked = new Set(sites.map(({ at }) => at));
+        const hosts = new Set(wanted.flatMap(({ host }, at) => (picked.has(at) ? [] : host)));
+        return {
+          sites,
+          isPending: [...hosts].some((host) => builder.prefer({ collection, site: rowKeyOf({ host }) })),
+        };
       },
       described: async (view) => {
         const { notes, layout, isClearing } = await current(view);

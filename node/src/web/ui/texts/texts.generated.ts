@@ -3291,6 +3291,8 @@ export interface Texts {
       readonly "group-abandoned": (name: string) => string;
       readonly "taken-from-group": (name: string) => string;
       readonly "becomes-mirror": (name: string) => string;
+      readonly "site-care-ends": (name: string) => string;
+      readonly "site-descriptions-lost": (name: string) => string;
       readonly "handed-over": (name: string) => string;
       readonly "settings-apply": (name: string) => string;
       readonly "restore-ended": (name: string) => string;
@@ -3684,6 +3686,7 @@ export interface Texts {
     readonly unavailable: string;
     readonly matches: {
       readonly heading: string;
+      readonly incomplete: string;
       readonly more: (sites: number) => string;
       readonly limit: (sites: number) => string;
     };

@@ -1,0 +1,20 @@
+/** Warns when a handover would lose parts of a list of sites. The list can be exported until the new owner accepts. */
+import type { Effects } from "../../contract/effects.ts";
+import { PREVIEW_SUFFIX } from "../../contract/operation-calls.ts";
+import type { Call } from "../../features/operations.ts";
+import { warn } from "../command-io.ts";
+
+export async function warnOfLostSites(
+  call: Call,
+  name: "group-hand-over" | "group-leave",
+  input: object,
+): Promise<void> {
+  // The change itself reports a refusal, and an earlier release may have no preview.
+  const preview: unknown = await call(`${name}${PREVIEW_SUFFIX}` as never, input as never).catch(() => undefined);
+  const notes = (preview as Effects | undefined)?.notes ?? [];
+  const losses = notes.filter(({ code }) => code === "site-care-ends" || code === "site-descriptions-lost");
+  for (const collection of new Set(losses.map(({ subject = "" }) => subject)))
+    warn(
+      `The new owner gets only a part of the site records. Save them now: archive-node site export --collection ${collection}`,
+    );
+}
