@@ -88,6 +88,18 @@ test("a site that has moved is captured at its new address only after the curato
   expect(await stateOf(`${url}/old/`)).not.toHaveProperty("nextCrawlMs");
 });
 
+test("a site that is followed to another host loses its private networks", SYSTEM, async () => {
+  const [old, next] = [await startClub(), await startClub()];
+  old.club.fate = { movedTo: `${next.url}/` };
+  await add(old.url);
+  expect(await crawled(old.url)).toMatchObject({ state: "moved" });
+  await run(`site follow ${old.url}`);
+  expect((await crawled(next.url)).evidence).toContain("private network");
+  expect(next.asked).toEqual([]);
+  await add(next.url);
+  expect(await crawlNow(next.url)).toMatchObject({ state: "fine" });
+});
+
 test("each way of failing has its evidence", SYSTEM, async () => {
   const redirect =
     (location: string): SiteHandler =>

@@ -8,6 +8,7 @@ import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import type { TestNode } from "../../testkit/nodes/test-node.ts";
 import { startWebsite } from "../../testkit/servers/website.ts";
+import { world } from "../../testkit/simulation/world.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
 const cleanUp = new AsyncDisposableStack();
@@ -122,4 +123,16 @@ test("a malformed step of a crawl has its released exit code", async () => {
   const run = (...args: string[]) => runCommandInProcess("crawl", "https://a.example/", "--dry-run", ...args);
   const results = [await run("--step", "click #more"), await run("--step", "jump"), await run("--depth", "far")];
   expect(results.map(({ exitCode }) => exitCode)).toEqual([0, 1, 2]);
+});
+
+test("a site of the configuration file is crawled", { tags: "system" }, async () => {
+  await using website = await startWebsite({ "/": "<title>Choir</title><p>We sing on Mondays.</p>" });
+  await using dir = await tempDir("declared-site");
+  const [file, { url }] = [join(dir.path, "config.json"), website];
+  const site = { collection: "default", host: new URL(url).host, url, frequency: "weekly", networks: "private" };
+  await writeFile(file, JSON.stringify({ siteCare: [site] }));
+  await using own = await startTestNode({ args: ["--config", file] });
+  await world.pass("15s");
+  const status = await sendNodeCommand(own.dataDir, "site-state", { collection: "default", address: url });
+  expect(JSON.stringify(status)).toContain('"state":"fine"');
 });

@@ -50,6 +50,13 @@ test.each([
 test("a crawl is refused if sites cannot do what it does", () => {
   expect(adoptionRefusal({ owner: "user", settings: crawl({}) })).toBeUndefined();
   expect(adoptionRefusal({ owner: "operator", settings: crawl({}) })).toContain("the configuration");
-  for (const members of [{ session: "a" }, { credentialsSecret: "a" }, { headers: { a: "b" } }, { delayMs: 5_000 }])
+  const narrowed: Partial<CrawlSettings>[] = [{ scope: "Domain" }, { readOnlyPosts: ["https://a.example/api"] }];
+  for (const members of [
+    ...narrowed,
+    { session: "a" },
+    { credentialsSecret: "a" },
+    { headers: { a: "b" } },
+    { delayMs: 5_000 },
+  ])
     expect(adoptionRefusal({ owner: "user", settings: crawl(members) })).toContain("keep this crawl");
 });

@@ -16,6 +16,10 @@ export function adoptionRefusal({ owner, settings }: Pick<CrawlStatus, "owner" |
     return "sites have no logins, headers or proxy of their own: keep this crawl";
   if (delayMs > DEFAULT_POLITENESS.delayMs || settings.interact === false)
     return "sites would lose this crawl's longer delay, or try the controls that it leaves alone: keep this crawl";
+  if (settings.scope === "Domain")
+    return "sites have no subdomains: keep this crawl, or change its scope to the host first";
+  if ((settings.readOnlyPosts ?? []).length > 0)
+    return "sites have no addresses for POST requests: keep this crawl, or remove them first";
   const problem = seeds.map((seed) => parseSite(seed).problem).find(Boolean);
   return problem && `a seed cannot be a site: ${problem}`;
 }

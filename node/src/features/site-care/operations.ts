@@ -7,7 +7,7 @@ import type { ChangeAction } from "../../archive/edits/audit-log.ts";
 import { CrawlError } from "../../collect/crawl/errors.ts";
 import { crawlName } from "../../contract/crawl-requests.ts";
 import { SITE_FREQUENCIES } from "../../contract/settings/site-care.ts";
-import { addressOfSite, parseSite, SITE_URL, siteFinder } from "../../contract/site-address.ts";
+import { addressOfSite, parseSite, plainHost, SITE_URL, siteFinder } from "../../contract/site-address.ts";
 import { lastFindingOf, withAcceptance } from "../../contract/site-history.ts";
 import { MAX_SITES, needsAdministrator, type SitePatch, type SiteRecord } from "../../contract/site-record.ts";
 import { SiteStatusSchema } from "../../contract/site-status.ts";
@@ -103,8 +103,10 @@ function successorOf({ siteRecords, siteHistories }: Needs, record: SiteRecord):
   }
   const known = siteRecords.get(record.collection, site);
   if ((known?.frequency ?? "never") !== "never") return { site, set: {} };
-  const { ignoreRobots: _ignoreRobots, steps: _steps, ...kept } = record;
-  return { site, set: { ...kept, url, ...known, frequency: record.frequency ?? "once" } };
+  const { ignoreRobots: _ignoreRobots, steps: _steps, networks, ...kept } = record;
+  // Whoever controls the old site chooses the new address, which may lie in the archive's own network.
+  const allowed = plainHost(site.host) === plainHost(record.host) ? { networks } : {};
+  return { site, set: { ...kept, ...allowed, url, ...known, frequency: record.frequency ?? "once" } };
 }
 
 export const SITE_CARE_OPERATIONS = {
