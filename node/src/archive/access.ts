@@ -266,7 +266,6 @@ export class AccessPolicy {
     return this.#open(caller, "administrator", name);
   }
 
-  /** Whether `overseeable` would allow it. */
   /**
    * Refuses before it looks the name up, so that an error does not confirm a private collection.
    *
@@ -274,12 +273,13 @@ export class AccessPolicy {
    * @throws {AccessError}
    */
   requireRoleIn(caller: Caller, role: Role, name: string, allowsMirrors = false): void {
-    if (role === "administrator" && allowsMirrors) this.overseeable(caller, name);
+    if (allowsMirrors && (role === "administrator" || this.isOverseeable(caller, name))) this.overseeable(caller, name);
     else if (role === "administrator") this.manageable(caller, name);
     else if (role === "contributor") this.writable(caller, name);
     else requireRole(caller, role, this.readable(caller, name).name);
   }
 
+  /** Whether `overseeable` would allow it. */
   isOverseeable(caller: Caller, name: string): boolean {
     return hasRole(caller, "administrator", name) && this.has(name);
   }

@@ -137,19 +137,28 @@ test("a mirror of an administrator follows too, and a former owner that deletes 
   expect(await holder.shows("maps", file.urls[0])).toBe(true);
 }, 240_000);
 
-test("the preview of a handover names what the list of sites would lose", async () => {
+test("a handover names the site records that it cannot pass on, and the former owner keeps them", async () => {
   const { first, second } = archives;
-  await first.place.ask("collection-add", { name: "clubs", access: "Public" });
-  await first.place.ask("collection-set", { name: "clubs", fields: { group: GROUP } });
+  await place("clubs", "Public", "1");
   const args = ["collection", "hand-over", "clubs", "--to", second.id, "--dry-run", "--data", first.place.dataDir];
   const preview = async () => (await runCommandInProcess(...args)).stdout;
   expect(await preview()).not.toContain("list of sites");
   const fields = { description: "a".repeat(2_000), privateNote: "asked" };
   const sites = Array.from({ length: 300 }, (_site, at) => ({ address: `town.example/${at}/`, ...fields }));
   await first.place.ask("site-record-change", { collection: "clubs", sites });
-  expect(await preview()).toMatch(/no longer be crawled.*Both archives lose the rest/s);
+  expect(await preview()).toMatch(/no longer be crawled.*The new owner lacks the rest/s);
   expect((await runCommandInProcess(...args)).stderr).toContain("site export --collection clubs");
-  await first.place.ask("collection-set", { name: "clubs", fields: { group: "" } });
+  const exported = async ({ place }: MirrorArchive, name: string) =>
+    (await runCommandInProcess("site", "export", "--collection", name, "--data", place.dataDir)).stdout;
+  const before = await exported(first, "clubs");
+  expect(before.match(/asked/g)).toHaveLength(300);
+  await offer(first, "clubs", second);
+  await untilGroup(second, { handovers: [{ local: mirrorOf("clubs"), state: "offered" }] });
+  expect(await exported(second, mirrorOf("clubs"))).not.toContain("town.example");
+  await accept(second, mirrorOf("clubs"));
+  await first.untilMirror("clubs", { peer: second.id, state: "Following" });
+  expect(await exported(first, "clubs")).toBe(before);
+  await second.place.ask("collection-set", { name: "clubs", fields: { group: "" } });
 });
 
 test("an owner that leaves hands a private collection over while its holder is away", async () => {

@@ -1,4 +1,4 @@
-/** Warns when a handover would lose parts of a list of sites. The list can be exported until the new owner accepts. */
+/** Warns when a new owner would get only a part of a list of sites. */
 import type { Effects } from "../../contract/effects.ts";
 import { PREVIEW_SUFFIX } from "../../contract/operation-calls.ts";
 import type { Call } from "../../features/operations.ts";
@@ -15,6 +15,6 @@ export async function warnOfLostSites(
   const losses = notes.filter(({ code }) => code === "site-care-ends" || code === "site-descriptions-lost");
   for (const collection of new Set(losses.map(({ subject = "" }) => subject)))
     warn(
-      `The new owner gets only a part of the site records. Save them now: archive-node site export --collection ${collection}`,
+      `The new owner gets only a part of the site records. Send it an export: archive-node site export --collection ${collection}`,
     );
 }

@@ -2,6 +2,7 @@
 import { setImmediate } from "node:timers/promises";
 import Type, { type Static } from "typebox";
 import { SettingsError } from "../../archive/errors.ts";
+import { siteEntryKey } from "../../contract/settings/sites.ts";
 import { MAX_SITES, type SiteRecord } from "../../contract/site-record.ts";
 import { IMPORT_TOO_LARGE, MAX_IMPORT_BYTES } from "../../contract/site-table.ts";
 import { type Call, contributorOf } from "../../operations/operation.ts";
@@ -137,9 +138,14 @@ export const SITE_TABLE_OPERATIONS = {
     description: "`export-read` returns its parts.",
     input: Type.Object({ collection: TypedName }),
     ...contributorOf("collection"),
-    open: async ({ siteRecords }, { collection }, _call, csvStart?: string) => ({
-      fileName: `${collection}-sites.csv`,
-      parts: csvParts(siteRecords.list(collection), csvStart ?? ""),
-    }),
+    allowsMirrors: true,
+    open: async ({ siteRecords, settings }, { collection }, _call, csvStart?: string) => {
+      // A mirror's notes may be restricted, so it exports only the sites that this archive kept as the former owner.
+      const isMirror = settings.get("collections", collection)?.value.mirror !== undefined;
+      const sites = siteRecords
+        .list(collection)
+        .filter(({ host, path }) => !isMirror || settings.get("siteCare", siteEntryKey(collection, host, path)));
+      return { fileName: `${collection}-sites.csv`, parts: csvParts(sites, csvStart ?? "") };
+    },
   }),
 };
