@@ -93,7 +93,7 @@ const NETWORKS = flag<string | string[]>("private", "public", (value) => value !
 
 const FIELDS = {
   title: { path: ["title"], ...single(parseTitle, `at most ${CRAWL_TITLE_CHARS} characters`, String) },
-  scope: { path: ["scope"], ...single(parseScope, "page, prefix, host or domain", String) },
+  scope: { path: ["scope"], ...single(parseScope, "one of page, prefix, host, domain", String) },
   linkedPages: { path: ["linkedPages"], ...flag(true, false) },
   depth: { path: ["depth"], ...amount(parseCount, [0], "a number of links such as 3") },
   exclude: { path: ["exclude"], ...LIST },
