@@ -12,6 +12,7 @@ import { withCampaignSteps } from "./campaign-steps.ts";
 import { withClockSteps } from "./clock-steps.ts";
 import { Consortium, type Size } from "./consortium.ts";
 import { falseOwnCopies, unsettledMaps } from "./copy-maps.ts";
+import { beginErasure, unsettledErasure } from "./erasure-step.ts";
 import { groupLeaks, unsettledGroup, wrongGroupDisks } from "./group-claims.ts";
 import { withGroupSteps } from "./group-steps.ts";
 import { type Holdings, holdingsOf, unservedFiles, unsettledHoldings, wrongHoldings } from "./holdings.ts";
@@ -150,5 +151,8 @@ export async function runScenario(seed: number, size: Size, surroundings: Surrou
     await report.expectNone(await violations(consortium));
     await noteFinishedSites(consortium);
   }
+  report.note("the owner erases a page");
+  await beginErasure(consortium, random).catch((error: unknown) => report.expectNone([String(error)]));
+  await report.expectNone(await differencesAfterSettling(consortium, unsettledErasure));
   return consortium.group.members.flatMap(({ log }) => log.replaceAll(tmpdir(), "").split("\n"));
 }
