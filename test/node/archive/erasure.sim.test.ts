@@ -60,7 +60,7 @@ test("a file is replaced, keeps its name and tags, and later files follow until 
   expect(await owner.place.ask("tag-show", { collection, file: withoutAnn.sha256 })).toEqual({ tags: ["gift"] });
   expect(await owner.stores(original)).toBe(false);
 
-  await owner.upload(collection, original, fileOf(ANN));
+  await owner.upload(collection, original, fileOf(ANN), fileOf(`${ANN}?fbclid=1`));
   await world.pass("20s");
   expect(await owner.api.hashes()).toEqual([withoutAnn.sha256]);
 

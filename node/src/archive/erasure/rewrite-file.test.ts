@@ -23,6 +23,7 @@ const ofAnn = [
   ...exchangeRecords({ uri: ANN, body: "secret" }, {}),
   warcRecord({ type: "revisit", uri: "http://www.example.org/ann", block: "" }),
   warcRecord({ type: "metadata", uri: ANN, contentType: "application/warc-fields", block: "outlink: secret\r\n" }),
+  ...exchangeRecords({ uri: `${ANN}?utm_source=mail`, body: "secret" }, {}),
   warcRecord({ type: "conversion", uri: ANN, block: "secret" }),
   warcRecord({ type: "continuation", uri: ANN, block: "secret" }),
   ...["text", "textFinal", "view", "pageinfo"].map((name) =>
