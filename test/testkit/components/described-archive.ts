@@ -68,7 +68,7 @@ function needsOf(archive: DescribedArchive): FeatureOptions {
     archiveCopies: { all: () => [] },
     identityExports: { state: () => ({ isDue: false }) },
     trash: { toReview: async () => [] },
-    erasures: { list: () => [] },
+    erasures: { list: () => [], missingCopies: () => [] },
     withdrawalRequests: { received: { all: () => requests } },
     crawls: {
       all: async () => failedCrawls.map((id) => ({ ...failed, id })),
