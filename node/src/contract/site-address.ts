@@ -33,6 +33,9 @@ export const plainHost = (host: string): string => host.replace(/^www\d*\./, "")
 /** Identifies a site in its collection. `parseSite` reads it back. */
 export const addressOfSite = ({ host, path = "" }: Site): string => plainHost(host) + path;
 
+/** @param address - as `addressOfSite` returns it */
+export const isSinglePage = (address: string): boolean => /\?|\/[^/]+$/.test(address);
+
 export type ParsedSite =
   | {
       readonly site: Site;

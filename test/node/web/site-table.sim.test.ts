@@ -76,6 +76,18 @@ test("the form of a site saves its fields, and shows a refused form again", asyn
   expect(await recordOf("form.example/choir")).toEqual({ ...saved, browser: undefined });
 });
 
+test("the preview, the table and the form say which sites are single pages", async () => {
+  const paths = ["", "/club", "/band/index.html", "/start.html", "/?p=news/"];
+  expect(await preview(paths.map((path) => `single.example${path}`).join("\n"))).toContain(
+    "2 addresses cover only one page",
+  );
+  await user.press("Import");
+  expect((await user.open(`${TABLE}&q=single.example`)).match(/Only this page/g)).toHaveLength(2);
+  expect(user.page).not.toContain("0 bytes");
+  expect(await user.open(`${TABLE}&host=single.example/start.html`)).toContain("Only this page");
+  expect(await user.open(`${TABLE}&host=single.example`)).not.toContain("Only this page");
+});
+
 test("commands import all rows or none, and an imported export writes nothing", async () => {
   await using folder = await tempDir("site-import");
   const file = join(folder.path, "sites.csv");
@@ -132,7 +144,7 @@ test("the button of a replaced site hides its new captures, and not those of its
   expect(await archive.api.cdx(`${host.url}/club/`)).toHaveLength(1);
   expect(await archive.api.cdx(`${host.url}/club2/`)).toHaveLength(3);
   expect(await user.open(`${TABLE}&state=attention`)).toContain("The captures since then are hidden");
-  expect(await user.press("Stop crawling")).toContain("No site matches");
+  expect(await user.press("Stop crawling")).toMatch(/Crawling has stopped.*No site matches/s);
 });
 
 test("a button turns the seeds of a crawl into sites", SYSTEM, async () => {

@@ -1,4 +1,5 @@
 /** The form that takes a spreadsheet of sites, and the preview of its import. Pure. */
+import { isSinglePage } from "../../contract/site-address.ts";
 import { formTokenField, joined, table } from "../../web/ui/elements.ts";
 import { notSavedNotice } from "../../web/ui/entries.ts";
 import { checkbox, linesField, selectField } from "../../web/ui/form-controls.ts";
@@ -74,7 +75,7 @@ export function importPreviewPage({ input, report, formToken }: ImportPreview, l
       ? html`<b>${t.nothing}</b>`
       : html`<button>${invalid === 0 ? t.confirm : t.confirmValid}</button>`;
   const main = html`${trail(input, language)}<h1>${t.previewTitle}</h1><p><b>${t.counts(added, changed, unchanged)}</b> ${t.effect}</p>
-${columnSummary(report, language)}${rowSection("invalid", report, language)}
+${columnSummary(report, language)}${rowSection("invalid", report, language)}${singlePages(report, language)}
 <form method="post" enctype="multipart/form-data" action="${IMPORT_PATH}">${formTokenField(formToken)}${hiddenFields({ ...input, skipInvalid: invalid > 0 })}
 <p class="actions">${button}<a href="${importPath(input.collection)}">${t.back}</a></p></form>
 ${rowSection("changed", report, language)}${rowSection("added", report, language)}`;
@@ -93,6 +94,21 @@ function columnSummary({ columns, ignoredSheets }: ImportReport, language: Langu
     names.length === 0 ? undefined : html`<li><b>${label}:</b> ${joined(names)}${hint}</li>`;
   return html`<h2>${t.columns}</h2><ul class="plain changes">${line(form.public, read(true))}${line(form.private, read(false))}
 ${line(t.ignored, ignored, html`<p class="facts">${t.ignoredHint}</p>`)}${line(t.ignoredSheets, ignoredSheets)}</ul>`;
+}
+
+/** A copied link such as `choir.example/start.html` often stands for the whole site. */
+function singlePages(report: ImportReport, language: Language): Html | undefined {
+  const { singlePage: t, import: labels, columns } = TABLE_TEXTS[language];
+  const all = report.rows.filter(({ result, address }) => result === "added" && isSinglePage(address));
+  if (all.length === 0) return undefined;
+  const rows = all
+    .slice(0, SHOWN_ROWS)
+    .map(
+      ({ sheet, line, address }) =>
+        html`<tr><td>${joined([sheet, line], ", ")}</td><td class="site-evidence">${readableAddress(address)}</td></tr>`,
+    );
+  const heading = t.heading(all.length);
+  return html`<h2>${heading}</h2><p>${t.importHint}</p>${table(heading, [labels.line, columns.title], rows)}`;
 }
 
 function rowSection(result: ImportedRow["result"], report: ImportReport, language: Language): Html | undefined {

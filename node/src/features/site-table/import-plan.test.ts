@@ -153,3 +153,9 @@ test("refuses other files and long lists", () => {
   expect(() => imported("%PDF-1.4")).toThrow("neither CSV nor XLSX");
   expect(() => imported("a.example\n".repeat(2_000))).toThrow("more than 100 rows");
 });
+
+test("rows have the numbers that a spreadsheet program shows", () => {
+  const { rows } = imported('URL;"Private\nnote"\r\na.example;"one\n\ntwo\n"\r\n;\r\nb.example;\r\nb.example;\r\n');
+  expect(rows.map(({ line }) => line)).toEqual([2, 4, 5]);
+  expect(rows[2]?.problem).toBe("the same site as in line 4");
+});

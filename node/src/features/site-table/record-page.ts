@@ -1,6 +1,7 @@
 /** The staff's page of one site: its state, and the form for its record. Pure. */
 import type { SettingOwner } from "../../contract/settings/kinds.ts";
 import { SITE_LIMITS } from "../../contract/settings/sites.ts";
+import { isSinglePage } from "../../contract/site-address.ts";
 import { type SiteRecord, startUrlOf } from "../../contract/site-record.ts";
 import type { SiteStatus } from "../../contract/site-status.ts";
 import { SHOWN } from "../../contract/site-table.ts";
@@ -55,7 +56,7 @@ export function siteFormPage(page: SiteForm, language: Language): string {
   };
   const reset = html`<button class="minor" name="do" value="reset" formaction="${NOTES_PATH}${REVIEW}">${notes.reset}</button>`;
   const main = html`<nav class="site-trail" aria-label="${site.path}"><a href="${notesPath(collection)}">← ${t.card.title}</a></nav>
-<h1 class="site-evidence">${title}</h1>${notSavedNotice(page.refusal, language)}${status && stateSection(page, status, language)}
+<h1 class="site-evidence">${title}</h1>${notSavedNotice(page.refusal, language)}${isSinglePage(record.address) ? html`<p>${t.singlePage.note}</p>` : undefined}${status && stateSection(page, status, language)}
 <form method="post" action="${NOTES_PATH}">${formTokenField(page.formToken)}${hiddenFields({ collection, host: record.host, path: record.path })}
 ${part("sites", t.form.public, publicFields(page, language))}${part("siteCare", t.form.private, privateFields(page, language))}
 <p class="actions"><button name="do" value="save">${notes.save}</button>${owners.sites === "user" && record.path === undefined ? reset : undefined}</p></form>${unsavedInputGuard(language)}`;

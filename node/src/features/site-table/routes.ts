@@ -26,7 +26,7 @@ import { CHANGE_PATH, FROM_CRAWL_PATH, LISTS_PATH, REMOVE_PATH, tablePath } from
 import { siteFormPage } from "./record-page.ts";
 import { type TableRow, type TableView, TableViewSchema } from "./schemas.ts";
 import { type StaffPlace, TABLE_TEXTS } from "./state-items.ts";
-import { listsPage, ROWS_PER_PAGE, type TableNotices, TICKED, tablePage } from "./table-page.ts";
+import { listsPage, ROWS_PER_PAGE, SITE_ACTIONS, type TableNotices, TICKED, tablePage } from "./table-page.ts";
 
 const Address = Type.String({ minLength: 1, maxLength: 2048 });
 const View = Type.Object({
@@ -40,6 +40,7 @@ const Query = Type.Object({
   ...View.properties,
   host: Type.Optional(Address),
   done: Type.Optional(Type.Integer({ minimum: 0 })),
+  after: Type.Optional(Type.Enum(SITE_ACTIONS)),
 });
 /** Also has a field for each ticked row. */
 const Selection = Type.Object({
@@ -48,7 +49,7 @@ const Selection = Type.Object({
   sites: Type.Optional(Type.String()),
   all: Type.Optional(Type.Boolean()),
 });
-const Action = Type.Enum(["crawl", "browser", "follow", "accept", "stop", ...SITE_FREQUENCIES, ...SHOWN]);
+const Action = Type.Enum([...SITE_ACTIONS, ...SITE_FREQUENCIES, ...SHOWN]);
 const Change = Type.Object({ ...Selection.properties, do: Action });
 /** The operation checks the lengths, so that the form can be shown again. */
 const Form = Type.Object({
@@ -75,8 +76,13 @@ function viewOf({ q, state, frequency, sort, reverse }: Static<typeof View>): Ta
   };
 }
 
-const backTo = (form: Static<typeof View>, done?: number) =>
-  tablePath(form.collection, { ...viewOf(form), page: form.page, done });
+const backTo = (form: Static<typeof View>, done?: number, action?: Static<typeof Action>) =>
+  tablePath(form.collection, {
+    ...viewOf(form),
+    page: form.page,
+    done,
+    after: SITE_ACTIONS.find((one) => one === action),
+  });
 
 /** The form always shows where crawls start. */
 const formValuesOf = (record: SiteRecord): Cells => ({ ...cellsOf(record), startPage: startUrlOf(record) });
@@ -98,7 +104,7 @@ export const siteTableRoutes: Routes = async (app, options) => {
     NOTES_PATH,
     pageRoute(contributorIn("query.collection"), { querystring: Query }),
     async ({ query }, reply) => {
-      if (query.host === undefined) return sendTable(options, reply, query, { done: query.done });
+      if (query.host === undefined) return sendTable(options, reply, query, { done: query.done, after: query.after });
       const record = recordAt(options, query.collection, query.host);
       return typeof record === "string"
         ? sendTable(options, reply.code(400), query, { refusal: record })
@@ -138,7 +144,7 @@ export const siteTableRoutes: Routes = async (app, options) => {
       done = await changeSites(options, request, body.do, { collection: body.collection, sites });
     });
     return refusal === undefined
-      ? reply.redirect(backTo(body, done), 303)
+      ? reply.redirect(backTo(body, done, body.do), 303)
       : sendTable(options, reply.code(400), body, { refusal });
   });
 

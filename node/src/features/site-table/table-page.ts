@@ -1,4 +1,5 @@
 /** The staff's table of the sites of a collection, and the choice of a collection. Pure. */
+import { isSinglePage } from "../../contract/site-address.ts";
 import { SITE_STATES } from "../../contract/site-history.ts";
 import { SHOWN } from "../../contract/site-table.ts";
 import { errorNotice, formTokenField, pageHeading, stateMark, successNotice } from "../../web/ui/elements.ts";
@@ -33,10 +34,13 @@ import {
 export const ROWS_PER_PAGE = 50;
 /** Begins the name of a row's box. A parsed form has one value for each name. */
 export const TICKED = "site:";
+export const SITE_ACTIONS = ["crawl", "browser", "follow", "accept", "stop"] as const;
 
 export interface TableNotices {
   /** How many sites the last form has added, changed or removed. */
   readonly done?: number | undefined;
+  /** The button of that form. */
+  readonly after?: (typeof SITE_ACTIONS)[number] | undefined;
   readonly refusal?: string | undefined;
   readonly lacksChoice?: boolean;
 }
@@ -68,12 +72,13 @@ function attentionLink({ collection, needPerson }: ListSummary, language: Langua
 
 export function tablePage(page: TablePage, language: Language): string {
   const t = TABLE_TEXTS[language];
-  const { collection, table, done } = page;
+  const { collection, table, done, after } = page;
+  const outcome = after && done ? ` ${t.after[after]}` : "";
   const list = html`<p class="actions"><b>${t.count(table.all)}</b>${attentionLink({ collection, ...table }, language)}
 <a href="${exportPath(collection)}">${t.export}</a><a href="${dublinCorePath(collection)}">${t.dublinCore}</a><a href="${siteReportPath(collection)}">${t.report}</a></p>
 ${filters(page, language)}${results(page, language)}`;
   const main = html`${trail(page, language)}${pageHeading(t.card.title, { path: importPath(collection), label: t.import.title })}
-${done === undefined ? undefined : successNotice(t.done(done))}${notSavedNotice(page.refusal, language)}${errorNotice(page.lacksChoice ? t.bulk.lacksChoice : undefined)}
+${done === undefined ? undefined : successNotice(t.done(done) + outcome)}${notSavedNotice(page.refusal, language)}${errorNotice(page.lacksChoice ? t.bulk.lacksChoice : undefined)}
 ${table.all === 0 ? html`<p class="empty">${t.none}</p>` : list}
 <h2>${t.add}</h2><form class="search" action="${NOTES_PATH}">${hiddenFields({ collection })}<label for="host">${SITE_TEXTS[language].notes.host}</label>
 <input id="host" name="host" inputmode="url" required maxlength="2048" placeholder="example.org/club/" autocapitalize="none" spellcheck="false"><button class="minor">${SITE_TEXTS[language].notes.next}</button></form>`;
@@ -115,14 +120,17 @@ function row(site: TableRow, page: TablePage, language: Language): Html {
   const t = TABLE_TEXTS[language];
   const { address, title, status, bytes } = site;
   const shown = readableAddress(address);
-  const [remedy] = status.needsPerson ? remediesFor(site, page) : [];
+  const [usual] = status.needsPerson ? remediesFor(site, page) : [];
+  // The crawl that is due may close the gaps, as after "Use a browser".
+  const remedy = usual === "accept" && (status.nextCrawlMs ?? Infinity) <= page.nowMs ? undefined : usual;
+  const scope = isSinglePage(address) ? html`<p class="facts site-evidence">${t.singlePage.note}</p>` : undefined;
   const cell = (column: keyof typeof t.columns, content: Part) =>
     html`<td data-label="${t.columns[column]}">${content ?? "–"}</td>`;
   return html`<tr><th scope="row"><div><input type="checkbox" form="bulk" name="${TICKED}${address}" aria-label="${t.bulk.tick(shown)}">
 <p><a href="${notesPath(page.collection, address)}" dir="auto">${title || shown}</a>${title && html`<span class="facts">${shown}</span>`}</p></div></th>
-<td>${stateWithEvidence(site, page, language)}${remedy && siteActions(address, page, remedyButton(remedy, site, page, language))}</td>
+<td>${stateWithEvidence(site, page, language)}${scope}${remedy && siteActions(address, page, remedyButton(remedy, site, page, language))}</td>
 ${cell("last-good", status.lastGoodMs && dayOf(status.lastGoodMs, language))}${cell("frequency", t.frequencies[site.frequency])}
-${cell("next-crawl", nextCrawl(site, page.nowMs, language))}${cell("bytes", bytes === undefined ? undefined : FORMATS[language].size(bytes))}</tr>`;
+${cell("next-crawl", nextCrawl(site, page.nowMs, language))}${cell("bytes", bytes ? FORMATS[language].size(bytes) : undefined)}</tr>`;
 }
 
 function nextCrawl({ run, status: { nextCrawlMs } }: TableRow, nowMs: number, language: Language): Part {

@@ -46,7 +46,20 @@ export function urlTablesOf(bytes: Uint8Array, limits: TableLimits): readonly Ur
   const layout = layoutOf(text);
   const rows: Row[] = [];
   for (const row of rowsOf([text], layout.delimiter, false)) checkLength(rows.push(row));
-  return [tableOf("", rows, layout)];
+  const table = tableOf("", rows, layout);
+  const numbers = rowNumbersByLine(rows);
+  return [{ ...table, rows: table.rows.map((row) => ({ ...row, line: numbers.get(row.line) ?? row.line })) }];
+}
+
+/** Counts rows as a spreadsheet program does, where a line break in a cell begins no row. */
+function rowNumbersByLine(rows: readonly Row[]): ReadonlyMap<number, number> {
+  const numbers = new Map<number, number>();
+  let breaks = 0;
+  for (const { line, text } of rows) {
+    numbers.set(line, line - breaks);
+    breaks += text.length - text.replaceAll("\n", "").length;
+  }
+  return numbers;
 }
 
 function tableOfSheet({ name, rows = [] }: Sheet): UrlTable {

@@ -3749,6 +3749,18 @@ export interface Texts {
     readonly count: (count: number) => string;
     readonly none: string;
     readonly done: (count: number) => string;
+    readonly after: {
+      readonly crawl: string;
+      readonly browser: string;
+      readonly follow: string;
+      readonly accept: string;
+      readonly stop: string;
+    };
+    readonly singlePage: {
+      readonly note: string;
+      readonly heading: (count: number) => string;
+      readonly importHint: string;
+    };
     readonly add: string;
     readonly export: string;
     readonly dublinCore: string;
