@@ -32,3 +32,35 @@ export const HiddenPreviewSchema = Type.Object({
   last: Type.Optional(Type.String({ description: "Time of the newest" })),
 });
 export type HiddenPreview = ValueOf<typeof HiddenPreviewSchema>;
+
+/** A repeated withdrawal keeps those of these fields that it leaves out. */
+export const TAKEDOWN_FIELDS = {
+  skipInCrawls: Type.Optional(
+    Type.Boolean({ description: "Whether this archive's crawls into the collection leave the address out" }),
+  ),
+  partOf: Type.Optional(
+    Type.String({
+      pattern: "^[^/]{1,253}/[0-9a-f]{16}$",
+      description: "The collection, `/` and the `id` of another withdrawal. Both then share one record",
+    }),
+  ),
+};
+
+export const FirstWithdrawalSchema = Type.Object(
+  { at: Type.String(), author: Type.String(), reason: Type.String() },
+  { description: "The first withdrawal of the page, if it was repeated" },
+);
+export type FirstWithdrawal = Static<typeof FirstWithdrawalSchema>;
+
+const RelatedAddressSchema = Type.Object({
+  kind: Type.Enum(["same-path", "same-content", "image", "other-collection"]),
+  collection: Type.String(),
+  address: Type.String(),
+});
+export type RelatedAddress = ValueOf<typeof RelatedAddressSchema>;
+
+export const RelatedAddressesSchema = Type.Object({
+  related: Type.Array(RelatedAddressSchema, { description: "The withdrawal of the page does not cover these" }),
+  isCut: Type.Boolean({ description: "The search was cut short, so there may be more" }),
+});
+export type RelatedAddresses = ValueOf<typeof RelatedAddressesSchema>;

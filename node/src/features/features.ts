@@ -58,6 +58,7 @@ import { siteImportRoutes } from "./site-table/import-routes.ts";
 import { siteTableRoutes } from "./site-table/routes.ts";
 import { statePageRoutes } from "./status/routes.ts";
 import { tagPageRoutes } from "./tags/routes.ts";
+import { takedownRecordRoutes } from "./takedown-records/routes.ts";
 import { tokenPageRoutes } from "./tokens/routes.ts";
 import { translationRoutes } from "./translations/routes.ts";
 import { trashRoutes } from "./trash/routes.ts";
@@ -97,6 +98,7 @@ const pageRoutes = async (): Promise<readonly Routes[]> => [
   withdrawPageRoutes,
   trashRoutes,
   withdrawnPagesRoutes,
+  takedownRecordRoutes,
   withdrawalRequestPageRoutes,
   appearancePageRoutes,
   translationRoutes,

@@ -45,6 +45,7 @@ import { SITE_TABLE_OPERATIONS } from "./site-table/operations.ts";
 import { SOURCE_OPERATIONS } from "./sources/operations.ts";
 import { STATUS_OPERATIONS } from "./status/operations.ts";
 import { TAG_OPERATIONS } from "./tags/operations.ts";
+import { TAKEDOWN_RECORD_OPERATIONS } from "./takedown-records/operations.ts";
 import { TOKEN_OPERATIONS } from "./tokens/operations.ts";
 import { TRANSLATION_OPERATIONS } from "./translations/operations.ts";
 import { TRASH_OPERATIONS } from "./trash/operations.ts";
@@ -104,6 +105,7 @@ export const OPERATIONS = {
   ...WATCH_OPERATIONS,
   ...WITHDRAWAL_REQUEST_OPERATIONS,
   ...WITHDRAWN_PAGE_OPERATIONS,
+  ...TAKEDOWN_RECORD_OPERATIONS,
 } satisfies Readonly<Record<string, AnyOperation<FeatureOptions>>>;
 
 export type OperationName = keyof typeof OPERATIONS;

@@ -127,7 +127,16 @@ export const ON_REPLICA = {
     service<
       Pick<
         Holders,
-        "report" | "admit" | "known" | "isCutOff" | "full" | "hasWithdrawals" | "custodyNeed" | "admittedUnder"
+        | "report"
+        | "list"
+        | "keepsNoWithdrawn"
+        | "admit"
+        | "known"
+        | "isCutOff"
+        | "full"
+        | "hasWithdrawals"
+        | "custodyNeed"
+        | "admittedUnder"
       >
     >(),
   journalFixity: service<JournalFixity>(),

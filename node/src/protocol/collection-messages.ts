@@ -66,6 +66,9 @@ const HolderReportSchema = Type.Object({
   closed: Type.Optional(Type.Integer({ ...Count, description: "The version of the notice that has closed its copy" })),
   pending: kinds("The kinds of changes that wait for its consent, separated by commas"),
   declined: kinds("The kinds of changes that it has declined"),
+  counting: Type.Optional(
+    Type.Boolean({ description: "`pending` and `declined` do not yet reflect the applied version" }),
+  ),
   shortage: Type.Optional(
     Type.String({ maxLength: 32, description: "Why it has stopped copying: `collection-quota` or `disk-reserve`" }),
   ),

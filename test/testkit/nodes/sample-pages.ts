@@ -76,6 +76,7 @@ export const SAMPLE_PAGES: readonly string[] = [
   `/tags?collection=town&url=${HOME}`,
   `/withdraw?collection=town&hash=${sha256Of(FILE)}`,
   `/withdraw-page?collection=town&address=${HOME}*`,
+  `/_takedown?collection=town&id=${sha256Of(Buffer.from(JSON.stringify([WITHDRAWN, "", ""]))).slice(0, 16)}`,
   "/withdrawal-requests",
   "/_trash",
   "/_trash/erase?collection=drafts",

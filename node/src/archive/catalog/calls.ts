@@ -323,6 +323,7 @@ export type CatalogReads = JournalReads &
     /** Those of these files that have captures in any of these ranges. */
     readonly filesWithCaptures: (input: FilesWithCapturesInput) => readonly string[];
     readonly filesThatMayHave: (input: FilesWithCapturesInput) => readonly string[];
+    readonly filesEverWith: (input: VariantsInput) => readonly string[];
     readonly storedVariants: (input: VariantsInput) => readonly HiddenCaptures[];
     readonly formerCaptures: SameCaptureReads["formerCaptures"];
     readonly sameCaptures: SameCaptureReads["sameCaptures"];

@@ -6,7 +6,7 @@ import { prepared } from "../storage/database.ts";
 import { type HiddenCaptures, hidingOf } from "../withdrawals/hidden-captures.ts";
 import { type AccessScope, isVisible } from "./access.ts";
 import { textOf } from "./blob-row.ts";
-import { storedVariants } from "./tracked-keys.ts";
+import { storedVariants, type VariantsInput } from "./tracked-keys.ts";
 
 export interface FilesWithCapturesInput {
   readonly collection: string;
@@ -71,6 +71,22 @@ export function filesThatMayHave(database: DatabaseSync, input: FilesWithCapture
     unknown.delete(hash);
   }
   return [...found, ...unknown];
+}
+
+const IN_RANGE = "urlkey >= :keyFrom AND urlkey < :keyTo AND timestamp BETWEEN :from AND :to";
+const OF_COLLECTION = "collection = (SELECT id FROM collections WHERE name = :collection)";
+const EVER_WITH = `SELECT hash FROM blobs WHERE sequence IN
+    (SELECT blob FROM captures INDEXED BY captures_by_key WHERE ${OF_COLLECTION} AND ${IN_RANGE})
+  UNION SELECT hash FROM withdrawn WHERE ${OF_COLLECTION}
+    AND sequence IN (SELECT withdrawal FROM withdrawn_captures WHERE ${IN_RANGE})`;
+
+/** The present and former files of a collection that are known to have captures in the ranges. */
+export function filesEverWith(database: DatabaseSync, { collection, ranges }: VariantsInput): readonly string[] {
+  const variants = storedVariants(database, { collection, ranges, withFormer: true });
+  const rows = [...ranges, ...variants].flatMap(({ keyFrom, keyTo, timeFrom, timeTo }) =>
+    prepared(database, EVER_WITH).all({ collection, keyFrom, keyTo, from: Number(timeFrom), to: Number(timeTo) }),
+  );
+  return [...new Set(rows.map(({ hash }) => String(hash)))];
 }
 
 interface FileRow {

@@ -21,7 +21,7 @@ import { allTimes, captureTimes } from "./capture-times.ts";
 import { editOf, editsOf } from "./edits.ts";
 import { defineCrawlOf, filesByTime } from "./files-by-time.ts";
 import { filesOnVolume } from "./files-on-volume.ts";
-import { filesThatMayHave, filesWithCaptures } from "./files-with-captures.ts";
+import { filesEverWith, filesThatMayHave, filesWithCaptures } from "./files-with-captures.ts";
 import { inventoryOf } from "./inventory.ts";
 import { originalFiles } from "./original-files.ts";
 import { revisitIds } from "./revisits.ts";
@@ -410,6 +410,7 @@ export function catalogQueries(
     filesOfTime: (input) => filesByTime(database, input),
     originalFiles: (input) => originalFiles(database, input),
     ...sameCaptureReads(database),
+    filesEverWith: (input) => filesEverWith(database, input),
     storedVariants: (input) => storedVariants(database, input),
     filesThatMayHave: (input) => filesThatMayHave(database, input),
     filesWithCaptures: (input) => filesWithCaptures(database, input),

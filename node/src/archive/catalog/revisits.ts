@@ -10,6 +10,8 @@ export interface RevisitsInput {
   readonly collection: string;
   /** If given, most revisits with other digests are left out. */
   readonly digests: readonly string[] | undefined;
+  /** Also finds the captures that hold such content themselves. */
+  readonly isAnyType?: boolean;
   readonly after: RevisitCursor | undefined;
   readonly limit: number;
 }
@@ -23,7 +25,7 @@ const FILE_COST = 10;
 const startOf = (digest: string): string =>
   `replace(replace(lower(substr(ltrim(substr(${digest}, instr(${digest}, ':') + 1), ' \t'), 1, 8)), '-', '+'), '_', '/')`;
 const IN_PIECES = `SELECT t.blob AS file, t.id FROM json_each(:pieces) piece CROSS JOIN captures t NOT INDEXED
-  ON t.id BETWEEN piece.value ->> 1 AND piece.value ->> 2 WHERE t.type = 'revisit' AND t.blob = piece.value ->> 0
+  ON t.id BETWEEN piece.value ->> 1 AND piece.value ->> 2 WHERE (:isAnyType OR t.type = 'revisit') AND t.blob = piece.value ->> 0
   AND (:digests IS NULL OR ${startOf("t.digest")} IN (SELECT ${startOf("value")} FROM json_each(:digests)))
   LIMIT :limit + 0`;
 
@@ -37,7 +39,7 @@ function spellingsOf(digest: string): readonly string[] {
 
 export function revisitIds(
   database: DatabaseSync,
-  { collection, digests, after, limit }: RevisitsInput,
+  { collection, digests, isAnyType = false, after, limit }: RevisitsInput,
   passedPerCall: number,
 ): { readonly ids: readonly number[]; readonly next: RevisitCursor | undefined } {
   const pieces: (readonly [file: number, first: number, last: number])[] = [];
@@ -57,6 +59,7 @@ export function revisitIds(
   const found = prepared(database, IN_PIECES).all({
     pieces: JSON.stringify(pieces),
     digests: digests === undefined ? null : JSON.stringify(digests.flatMap(spellingsOf)),
+    isAnyType: Number(isAnyType),
     limit,
   }) as RevisitCursor[];
   return { ids: found.map(({ id }) => id), next: found[limit - 1] ?? end };

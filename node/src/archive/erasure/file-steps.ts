@@ -115,6 +115,8 @@ export async function takeDownOriginal(
   if (!rewrite || !isCopyThere || !chain.every((one) => isWanted(parts, one)) || !isChangeable(parts, collection))
     return [];
   await parts.withdraw(collection, hash, signal, { cause: "takedown", withVersions: "requested" });
+  const { reason = "", author = "" } = erasures[0] ?? {};
+  await parts.services.withdrawals.reasons.note({ collection, hash }, { reason, author }, false);
   const { takenDownAt: _earlier, ...unsettled } = rewrite;
   await erasureStore.saveRewrite({ ...unsettled, erasures: erasures.map(({ id }) => id) });
   return [];

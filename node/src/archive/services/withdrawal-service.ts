@@ -2,7 +2,7 @@
 
 import type { AddressInTime } from "../../contract/address-in-time.ts";
 import type { CollectionRules } from "../../contract/collection-rules.ts";
-import type { HiddenPreview } from "../../contract/page-withdrawal.ts";
+import type { HiddenPreview, RelatedAddresses } from "../../contract/page-withdrawal.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { WithdrawnFile } from "../catalog/calls.ts";
 import type { VariantsInput } from "../catalog/tracked-keys.ts";
@@ -46,6 +46,10 @@ export interface PageWithdrawalService
   covered(collection: string, withdrawn: AddressInTime, signal: AbortSignal): Promise<HiddenPreview>;
   /** The stored captures with tracking parameters that are hidden with some ranges. */
   variantsOf(input: VariantsInput, signal: AbortSignal): Promise<readonly HiddenCaptures[]>;
+  /** Other addresses of the collection that may belong to the page. It takes ten seconds at most. */
+  relatedTo(collection: string, page: AddressInTime, signal: AbortSignal): Promise<RelatedAddresses>;
+  /** The hashes of the present and former files that are known to have captures of the page. */
+  filesEverWith(collection: string, page: AddressInTime, signal: AbortSignal): Promise<readonly string[]>;
   readonly stillShownIn: OtherCollections["showing"];
   /** It takes a few seconds at most. For a withdrawal, captures under an embargo count, because they are shown later. */
   previewLoss(collection: string, change: Takeaway, signal: AbortSignal): Promise<Loss>;
@@ -148,6 +152,15 @@ export interface WithdrawalService {
   namesIn(collection: string): Promise<ReadonlyMap<string, string>>;
   /** The files that were last withdrawn because a longer one replaced them. The collection may have some again. */
   replacementsIn(collection: string): Promise<Replacements>;
+  /** The file, its stored versions, and the shorter ones that it has replaced. */
+  withVersions(collection: string, hash: string): Promise<readonly string[]>;
+  /** Whether any collection, trash or quarantine has one of the files. */
+  isAnyStored(hashes: readonly string[], signal: AbortSignal): Promise<boolean>;
+  /** The latest files that were taken down, newest first. */
+  takenDownIn(
+    collection: string,
+    limit: number,
+  ): Promise<readonly { readonly hash: string; readonly filename?: string | undefined }[]>;
   readonly reasons: Pick<FileReasons, "of" | "note">;
   readonly countsIn: WithdrawalCounts["of"];
   readonly stillHeldIn: OtherCollections["holding"];

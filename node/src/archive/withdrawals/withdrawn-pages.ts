@@ -4,7 +4,7 @@
  */
 
 import { createHash } from "node:crypto";
-import { type PageWithdrawal, PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
+import { type FirstWithdrawal, type PageWithdrawal, PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { surt } from "../captures/surt.ts";
 import { withPlainKey } from "../captures/tracking-parameters.ts";
@@ -19,6 +19,9 @@ interface StoredWithdrawal extends PageWithdrawal {
   readonly isDateUnknown?: boolean;
   /** Default: this archive. The reason of an owner is not stored. */
   readonly by?: Decider | undefined;
+  readonly skipInCrawls?: boolean | undefined;
+  readonly partOf?: string | undefined;
+  readonly first?: FirstWithdrawal | undefined;
 }
 
 export interface WithdrawnPage extends StoredWithdrawal {
@@ -160,7 +163,13 @@ export class WithdrawnPages {
    */
   async withdraw(collection: string, withdrawal: StoredWithdrawal, author: string): Promise<WithdrawnPage> {
     const id = idOf(withdrawal);
-    await this.#edits.write(pageWithdrawalEdit(collection, withdrawal, author));
+    const before = this.#collections.get(collection)?.get(id);
+    const { skipInCrawls = before?.skipInCrawls, partOf = before?.partOf } = withdrawal;
+    const isDated = before?.by === "archive" && before.isDateUnknown !== true;
+    const first = isDated
+      ? (before.first ?? { at: before.withdrawnAt, author: before.author, reason: before.reason })
+      : undefined;
+    await this.#edits.write(pageWithdrawalEdit(collection, { ...withdrawal, skipInCrawls, partOf, first }, author));
     const page = this.#collections.get(collection)?.get(id);
     if (page === undefined) throw new Error("a stored withdrawal cannot be read");
     return page;
@@ -190,7 +199,7 @@ export class WithdrawnPages {
 }
 
 export function pageWithdrawalEdit(collection: string, withdrawal: StoredWithdrawal, author: string): NewEdit {
-  const { address, from, to, tellReaders, isDateUnknown } = withdrawal;
+  const { address, from, to, tellReaders, isDateUnknown, skipInCrawls, partOf, first } = withdrawal;
   const value = {
     address,
     from,
@@ -198,6 +207,9 @@ export function pageWithdrawalEdit(collection: string, withdrawal: StoredWithdra
     ...encodeDecider(withdrawal),
     tellReaders,
     ...(isDateUnknown === true && { isDateUnknown }),
+    ...(skipInCrawls && { skipInCrawls }),
+    ...(partOf && { partOf }),
+    ...(first && { first }),
   };
   return { kind: WITHDRAWN_PAGE, key: keyOf(collection, idOf(withdrawal)), value, collection, author };
 }

@@ -25,6 +25,7 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import { cronOf, scheduleProblem } from "../../platform/scheduling/schedule.ts";
 import { type ScheduledTask, Scheduler, WALL_CLOCK } from "../../platform/scheduling/scheduler.ts";
 import type { BackupParts } from "./back-up.ts";
+import type { BackupsWithFiles } from "./backups-with-files.ts";
 import { BucketState } from "./bucket-state.ts";
 import type { ExpiryStep } from "./expiry-guard.ts";
 import type { BucketFindings, Inspected } from "./inspect-bucket.ts";
@@ -93,6 +94,7 @@ export interface BackupsOnDemand {
     readonly last: AdminBackup;
     readonly running: { readonly begun: string; readonly sentBytes: number } | undefined;
   };
+  readonly withFiles: (hashes: readonly string[], signal: AbortSignal) => Promise<BackupsWithFiles>;
   /** See `keptUntil`. */
   readonly keptUntil: () => string;
   /** The backups of all archives in the bucket, newest first. */
@@ -227,6 +229,8 @@ class ScheduledBackups implements Backups {
     },
     keptUntil: () => keptUntil(this.#place, this.status(), { nodeId: this.#parts.nodeId(), nowMs: Date.now() }),
     progress: () => ({ ended: this.#ended, last: this.status(), running: this.#running?.progress }),
+    withFiles: async (hashes, signal) =>
+      (await import("./backups-with-files.ts")).backupsWithFiles(this.#inspected, hashes, signal),
     list: async (signal) => (await import("./inspect-bucket.ts")).listBackups(this.#inspected, signal),
   };
 

@@ -20,6 +20,7 @@ export const COMMANDS: Commands = {
       "--from TIME": "Only captures since this year, month or day, such as `2014-05-31` or `31 May 2014`.",
       "--to TIME": "Only captures up to this time.",
       "--silent": "Do not tell readers who open the page that it was withdrawn.",
+      "--skip-in-crawls": "Leave the address out of future crawls into the collection.",
       "--lose-revisits": "Confirm that other captures which refer to the page lose their content.",
       "--skip-holders": "Do not wait until the holders of mirrors have the copies.",
     },
@@ -28,7 +29,12 @@ export const COMMANDS: Commands = {
       const period = parseBounds({ from, to });
       if ("cause" in period) throw badUsage(`--${period.bound}: ${dateProblemText(period)}`);
       const page = { collection, address, reason, tellReaders: !silent, ...period };
-      const status = await call("erase-page", { ...page, loseRevisits, skipHolders });
+      const status = await call("erase-page", {
+        ...page,
+        loseRevisits,
+        skipHolders,
+        ...(input.skipInCrawls && { skipInCrawls: true }),
+      });
       const next = `follow it with: archive-node erasure show ${collection} ${status.id}`;
       return show(status, `${address} withdrawn from collection ${collection}; the erasure has begun\n${next}`);
     },

@@ -61,6 +61,7 @@ export const COMMANDS: Commands = {
       "--reason TEXT": { required: "Internal note for the archive's staff." },
       "--from TIME": "Only captures since this year, month or day, such as `2014-05-31` or `31 May 2014`.",
       "--to TIME": "Only captures up to this time.",
+      "--skip-in-crawls": "Leave the address out of future crawls into the collection.",
       "--silent": "Do not tell readers who open the page that it was withdrawn.",
     },
     run: async (input, { call, show }) => {
@@ -69,7 +70,7 @@ export const COMMANDS: Commands = {
       const period = parseBounds({ from, to });
       if ("cause" in period) throw badUsage(`--${period.bound}: ${dateProblemText(period)}`);
       const page = { collection, address, reason, tellReaders: !silent, ...period };
-      const hidden = await call("withdraw-page", page);
+      const hidden = await call("withdraw-page", { ...page, ...(input.skipInCrawls && { skipInCrawls: true }) });
       const done = `${address} withdrawn from collection ${collection}`;
       if (hidden === null) return show({ collection, address }, done);
       const captures = `${hidden.isCut ? "at least " : ""}${hidden.captures} capture${hidden.captures === 1 ? "" : "s"}`;

@@ -4,7 +4,7 @@ import { archiveCommand, changing, listing } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
 import type { Command, Commands } from "../declaration.ts";
 import { given } from "../option-values.ts";
-import { columnsOf } from "../table.ts";
+import { columnsOf, tableOf } from "../table.ts";
 import { otherFileWarnings } from "./other-files.ts";
 
 export const COMMANDS: Commands = {
@@ -12,6 +12,25 @@ export const COMMANDS: Commands = {
     description: "Lists the pages that are withdrawn from a collection.",
     operands: ["COLLECTION"],
     run: listing("withdrawn-page-list", columnsOf("id", "address", "from", "to", "reason")),
+  }),
+  "withdrawn related": archiveCommand({
+    description:
+      "Lists other addresses that may belong to a page, such as its images. Its withdrawal does not cover them.",
+    operands: ["COLLECTION", "ADDRESS"],
+    run: async ({ collection, address }, { call, show }) => {
+      const found = await call("withdrawn-page-related", { collection, address });
+      const table = tableOf(found.related, { KIND: "kind", COLLECTION: "collection", ADDRESS: "address" });
+      return show(found, table, found.isCut && "archive-node: the search was cut short, so there may be more");
+    },
+  }),
+  "withdrawn record": archiveCommand({
+    description: "Prints the record of a takedown. `ID` is that of a withdrawn page, or the hash of a withdrawn file.",
+    operands: ["COLLECTION", "ID"],
+    run: async ({ collection, id }, { call, show }) => {
+      const record = await call("takedown-record", { collection, id });
+      const { recordText } = await import("../../features/takedown-records/record-items.ts");
+      return show(record, recordText(record));
+    },
   }),
   "withdrawn restore": archiveCommand({
     hasPreview: true,

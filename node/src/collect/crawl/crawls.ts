@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import type { EditService } from "../../archive/edits/edits.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
+import type { PageWithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import type { Settings } from "../../archive/settings/settings.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
@@ -36,7 +37,7 @@ export interface CrawlsParts
   readonly secrets: SecretStore;
   /** Hands sites to crawls that have no entry. */
   readonly sites?: SiteSource;
-  readonly services: SiteServices;
+  readonly services: SiteServices & { readonly withdrawnPages: Pick<PageWithdrawalService, "of"> };
   /** Of the ArchiveNode. */
   readonly archiveUid?: () => string | undefined;
 }
@@ -71,10 +72,13 @@ export function createCrawls(parts: CrawlsParts): Crawls {
     isAnyFull ||= isReached;
     return isReached;
   };
+  const skippedIn = (collection: string) =>
+    services.withdrawnPages.of(collection).flatMap(({ address, skipInCrawls }) => (skipInCrawls ? address : []));
   const ownCollections = () =>
     settings.list("collections").flatMap(({ name, mirror }) => (mirror === undefined ? name : []));
   const crawls: CrawlLifecycle = new CrawlLifecycle({
     isFull,
+    skippedIn,
     settings,
     store: new CrawlStore(parts.edits, settings),
     collections: ownCollections,
@@ -90,9 +94,10 @@ export function createCrawls(parts: CrawlsParts): Crawls {
     changed,
   });
   const collections = () => settings.list("collections").map(({ name }) => name);
-  const siteCrawls = source && new SiteCrawls({ source, collections, isFull, sessions, passwords, browsers, nowMs });
+  const siteCrawls =
+    source && new SiteCrawls({ source, collections, isFull, skippedIn, sessions, passwords, browsers, nowMs });
   const siteRuns = new SiteRuns({
-    ...{ services, isFull, sessions, passwords, browsers, nowMs },
+    ...{ services, isFull, skippedIn, sessions, passwords, browsers, nowMs },
     // A command on the folder of a stopped node leaves the sites to that node.
     collections: keepsUnknown ? () => [] : ownCollections,
   });

@@ -5,6 +5,7 @@ import { hasRole } from "../../archive/caller.ts";
 import { ErasureError } from "../../archive/erasure/errors.ts";
 import { type AddressInTime, addressProblem, hasInvalidDate } from "../../contract/address-in-time.ts";
 import { type ErasureStatus, ErasureStatusSchema } from "../../contract/page-erasure.ts";
+import { TAKEDOWN_FIELDS } from "../../contract/page-withdrawal.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { adminOf, type Call } from "../../operations/operation.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
@@ -31,6 +32,7 @@ export const ERASURE_OPERATIONS = {
     input: Type.Object({
       collection: CollectionName,
       ...{ address, from, to, reason, tellReaders, askPeers },
+      ...TAKEDOWN_FIELDS,
       loseRevisits: Type.Optional(
         Type.Boolean({ description: "Confirms that other captures which refer to the page lose their content" }),
       ),

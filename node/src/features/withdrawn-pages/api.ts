@@ -5,6 +5,7 @@ import Type from "typebox";
 import Value from "typebox/value";
 import { type AddressInTime, addressProblem } from "../../contract/address-in-time.ts";
 import { type Bounds, dateProblemText, parseBounds } from "../../contract/date-input.ts";
+import { TAKEDOWN_FIELDS } from "../../contract/page-withdrawal.ts";
 import { adminIn } from "../../web/requests/declarations.ts";
 import type { PerformServices } from "../../web/requests/perform.ts";
 import { typedDate } from "../../web/requests/typed-date.ts";
@@ -23,7 +24,7 @@ const AskPeers = Type.Object(
   { askPeers: Type.Boolean({ default: false, description: ASK_PEERS }) },
   { additionalProperties: false },
 );
-const Body = Type.Object({ address, from, to, reason, tellReaders });
+const Body = Type.Object({ address, from, to, reason, tellReaders, ...TAKEDOWN_FIELDS });
 
 const described = (name: keyof typeof WITHDRAWN_PAGE_OPERATIONS) => ({
   ...describedAs(name),
@@ -43,7 +44,8 @@ export const withdrawnPageRoutes: FastifyPluginAsyncTypebox<Needs> = async (app,
   const withdraw = tokenRoute(MANAGING, { ...described("withdraw-page"), querystring: AskPeers, body: Body });
   app.post(WITHDRAWN_PAGES_API, { ...withdraw, preValidation: checkBody }, (request) => {
     const { params, query, body } = request;
-    const page = { ...withdrawnBy(body), reason: body.reason, tellReaders: body.tellReaders };
+    const { skipInCrawls, partOf } = body;
+    const page = { ...withdrawnBy(body), reason: body.reason, tellReaders: body.tellReaders, skipInCrawls, partOf };
     return call(options, request, "withdraw-page", { collection: params.name, ...page, askPeers: query.askPeers });
   });
 };

@@ -1,9 +1,15 @@
 /** The operations that withdraw pages by their URL, and restore them. */
 
 import Type from "typebox";
+import { hasRole } from "../../archive/caller.ts";
 import type { PageWithdrawalService, WithdrawnPage } from "../../archive/services/withdrawal-service.ts";
 import { type AddressInTime, addressProblem, hasInvalidDate } from "../../contract/address-in-time.ts";
-import { HiddenPreviewSchema, PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
+import {
+  HiddenPreviewSchema,
+  PageWithdrawalSchema,
+  RelatedAddressesSchema,
+  TAKEDOWN_FIELDS,
+} from "../../contract/page-withdrawal.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { adminOf, type Call, operationsWith } from "../../operations/operation.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
@@ -31,6 +37,7 @@ const { address, from, to } = PageWithdrawalSchema.properties;
 const WithdrawnPageSchema = Type.Object({
   id: Type.String({ description: "Derived from the address and the time range" }),
   ...PageWithdrawalSchema.properties,
+  ...TAKEDOWN_FIELDS,
   author: Type.String({ description: "Who withdrew it, as given at the login" }),
   withdrawnAt: Type.String({ description: "When it was withdrawn" }),
   isDateUnknown: Type.Optional(
@@ -71,6 +78,28 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
       return withdrawnPages.preview(collection, page, call.signal);
     },
   }),
+  "withdrawn-page-related": operationsWith<FeatureOptions>().readOnly({
+    summary: "Other addresses that may belong to a page",
+    description:
+      "The same path with other queries or `index.html`, the same content at other addresses, the page's images, " +
+      "and the page in other collections that the caller manages.",
+    input: Type.Object({ collection: CollectionName, address, from, to }),
+    output: RelatedAddressesSchema,
+    ...adminOf("collection"),
+    timeoutMs: 60_000,
+    run: async ({ withdrawnPages, collectionList }, { collection, ...page }, call) => {
+      checkAddress(page, call);
+      const { related, isCut } = await withdrawnPages.relatedTo(collection, page, call.signal);
+      const elsewhere = [];
+      for (const { name } of collectionList.own()) {
+        if (name === collection || !hasRole(call.caller, "administrator", name)) continue;
+        // Hidden captures count, because an erasure must reach them too.
+        if ((await withdrawnPages.covered(name, page, call.signal)).captures > 0)
+          elsewhere.push({ kind: "other-collection", collection: name, address: page.address } as const);
+      }
+      return { related: [...related, ...elsewhere], isCut };
+    },
+  }),
   "withdraw-page": operation({
     summary: "Withdraw a page",
     description:
@@ -81,6 +110,7 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
       collection: CollectionName,
       ...PageWithdrawalSchema.properties,
       tellReaders: Type.Optional(PageWithdrawalSchema.properties.tellReaders),
+      ...TAKEDOWN_FIELDS,
       askPeers: Type.Optional(Type.Boolean({ description: ASK_PEERS })),
     }),
     output: Type.Object({
@@ -173,6 +203,6 @@ function subjectOf(page: AddressInTime): string {
   return `${page.address}${since}${until}`;
 }
 
-function viewOf({ collection: _collection, ...page }: WithdrawnPage) {
+function viewOf({ collection: _collection, first: _first, ...page }: WithdrawnPage) {
   return { ...page, ...(hasInvalidDate(page) && { problem: INVALID_DATE }) };
 }

@@ -9,16 +9,20 @@ import {
   parseBounds,
   writtenDate,
 } from "../../contract/date-input.ts";
-import type { HiddenPreview } from "../../contract/page-withdrawal.ts";
+import type { ErasureStatus } from "../../contract/page-erasure.ts";
+import type { HiddenPreview, RelatedAddresses } from "../../contract/page-withdrawal.ts";
 import { errorNotice, formTokenField, joined, successNotice, table } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../web/ui/layout.ts";
 import { calendarPath, viewLink } from "../../web/ui/paths.ts";
+import { ERASURE_TEXTS } from "../erasures/obstacle-items.ts";
 import { effectsSection, type ShownEffects } from "../previews/effect-items.ts";
 import { REVIEW } from "../previews/pages.ts";
+import { recordPath } from "../takedown-records/pages.ts";
 import { askPeersField, othersNotice, reasonField, WITHDRAW_TEXTS } from "../withdrawals/pages.ts";
+import { checklist } from "./checklist-items.ts";
 
 /** As typed. */
 export interface TypedAddress {
@@ -34,6 +38,12 @@ export interface WithdrawnPagesPage {
   readonly preview: ShownEffects | undefined;
   /** If the address is that of a site: the other sites of the list that lie inside it. */
   readonly innerSites?: readonly string[];
+  readonly related?: RelatedAddresses | undefined;
+  /** The withdrawal that the form would repeat. */
+  readonly repeated?: WithdrawnPage | undefined;
+  readonly erasures?: readonly ErasureStatus[];
+  /** The latest files that were taken down. */
+  readonly files?: readonly { readonly hash: string; readonly filename?: string | undefined }[];
   readonly refusal: "url" | BoundsProblem | undefined;
   /** The captures of the withdrawal that was just made. */
   readonly hidden: HiddenPreview | undefined;
@@ -48,13 +58,14 @@ export interface WithdrawnPagesPage {
 }
 
 export const WITHDRAWN_PAGES_PATH = "/withdraw-page";
+export const ERASE_PATH = `${WITHDRAWN_PAGES_PATH}/erase`;
 
 export function withdrawnPagesPath(collection: string, address = ""): string {
   const query = new URLSearchParams({ collection, ...(address === "" ? {} : { address }) });
   return `${WITHDRAWN_PAGES_PATH}?${query.toString()}`;
 }
 
-const PAGE_SIZE = 100;
+export const PAGE_SIZE = 100;
 
 export function listPath(collection: string, pageNumber: number): string {
   return `${withdrawnPagesPath(collection)}${pageNumber === 1 ? "" : `&page=${pageNumber}`}`;
@@ -77,7 +88,7 @@ ${othersNotice(t.stillIn, page.stillIn, language)}
 <p class="hint" id="time-hint">${t.timeHint}</p>
 <button class="minor">${t.preview}</button></form>
 ${preview === undefined ? undefined : withdrawForm(page, preview, language)}
-${withdrawnList(page, language)}${unsavedInputGuard(language)}`;
+${withdrawnList(page, language)}${otherRecords(page, language)}${unsavedInputGuard(language)}`;
   return pageOf({ language, title: t.title, main, query: "" });
 }
 
@@ -93,14 +104,48 @@ function withdrawForm(page: WithdrawnPagesPage, preview: ShownEffects, language:
 <p class="facts">${understood}</p>
 <form class="fields" method="post" action="${WITHDRAWN_PAGES_PATH}">${formTokenField(formToken)}
 <input type="hidden" name="collection" value="${collection}"><input type="hidden" name="address" value="${typed.address}"><input type="hidden" name="from" value="${typed.from}"><input type="hidden" name="to" value="${typed.to}">
+${page.related && checklist(page.related, language)}
 ${reasonField(t.reasonHint, language)}
-<label class="tick"><input type="checkbox" name="tell" checked> ${t.notifyReaders}</label>
+<label class="tick"><input type="checkbox" name="tell"${page.repeated?.tellReaders === false ? undefined : html` checked`}> ${t.notifyReaders}</label>
+<label class="tick"><input type="checkbox" name="skip"${page.repeated?.skipInCrawls ? html` checked` : undefined}> ${t.skipInCrawls}</label>
 ${mayAskPeers ? askPeersField(language) : undefined}
-<button class="danger">${submit}</button></form></section>`;
+<button class="danger">${submit}</button>
+<button class="minor" formaction="${ERASE_PATH}${REVIEW}" aria-describedby="erase-hint">${t.erase}</button>
+<p class="hint" id="erase-hint">${t.eraseHint}</p></form></section>`;
+}
+
+export function revisitsConsent(language: Language): Html {
+  return html`<label class="tick"><input type="checkbox" name="loseRevisits" required> ${WITHDRAW_TEXTS[language].pages.loseRevisits}</label>`;
+}
+
+/** Files that were taken down, and erased pages whose withdrawal was lifted. */
+function otherRecords(
+  { collection, files = [], erasures = [], withdrawn }: WithdrawnPagesPage,
+  language: Language,
+): Html | undefined {
+  const t = WITHDRAW_TEXTS[language].list;
+  const originals = new Set(erasures.flatMap((one) => one.files.map(({ hash }) => hash)));
+  const lifted = erasures.filter((one) => one.state === "ended" && !withdrawn.some(({ id }) => id === one.id));
+  const items = [
+    ...files.flatMap(({ hash: id, filename: address = id }) => (originals.has(id) ? [] : { id, address })),
+    ...lifted,
+  ].map(
+    ({ id, address }) =>
+      html`<li><span class="url">${address}</span> ${recordLink({ collection, id, address }, language)}</li>`,
+  );
+  return items.length === 0 ? undefined : html`<section><h2>${t.others}</h2><ul>${items}</ul></section>`;
+}
+
+function recordLink(
+  { collection, id, address }: Pick<WithdrawnPage, "collection" | "id" | "address">,
+  language: Language,
+): Html {
+  const { record } = WITHDRAW_TEXTS[language].list;
+  return html`<a href="${recordPath(collection, id)}" aria-label="${record}: ${address}">${record}</a>`;
 }
 
 function withdrawnList(
-  { collection, withdrawn, pageNumber, formToken }: WithdrawnPagesPage,
+  { collection, withdrawn, pageNumber, formToken, erasures = [] }: WithdrawnPagesPage,
   language: Language,
 ): Html | undefined {
   if (withdrawn.length === 0) return undefined;
@@ -112,11 +157,15 @@ function withdrawnList(
 ${at === 1 ? undefined : html`<a rel="prev" href="${listPath(collection, at - 1)}#withdrawn">← ${t.newer}</a>`}
 <span class="facts">${t.page(at, lastPage)}</span>
 ${at === lastPage ? undefined : html`<a rel="next" href="${listPath(collection, at + 1)}#withdrawn">${t.older} →</a>`}</nav>`;
+  const stateOf = ({ id }: WithdrawnPage) => {
+    const state = erasures.find((one) => one.id === id && one.state !== "ended")?.state;
+    return state && ERASURE_TEXTS[language].states[state];
+  };
   const row = (
     page: WithdrawnPage,
   ) => html`<tr><td class="url">${addressLink(page)}</td><td>${periodCell(page, language)}</td>
 <td>${page.reason}${page.tellReaders ? undefined : html` <span class="facts">${t.silent}</span>`}</td>
-<td>${joined([page.isDateUnknown ? t.unknownDate : FORMATS[language].date(page.withdrawnAt), page.author], ", ")}</td>
+<td>${joined([page.isDateUnknown ? t.unknownDate : FORMATS[language].date(page.withdrawnAt), page.author], ", ")}<br>${joined([stateOf(page), recordLink(page, language)])}</td>
 <td><form method="post" action="${WITHDRAWN_PAGES_PATH}/restore${REVIEW}">${formTokenField(formToken)}<input type="hidden" name="collection" value="${collection}"><input type="hidden" name="id" value="${page.id}"><input type="hidden" name="page" value="${at}">
 <button class="minor" aria-label="${t.restoreUrl(page.address)}">${t.restore}</button></form></td></tr>`;
   return html`<section aria-labelledby="withdrawn"><h2 id="withdrawn">${t.heading}</h2>

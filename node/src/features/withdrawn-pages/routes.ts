@@ -1,9 +1,12 @@
 /** `/withdraw-page`: hides captures by their address, with a reason, and shows them again. */
 
-import Type from "typebox";
+import type { FastifyRequest } from "fastify";
+import Type, { type Static } from "typebox";
 import { hasRole } from "../../archive/caller.ts";
-import { type AddressInTime, addressProblem, withdrawnSite } from "../../contract/address-in-time.ts";
+import { withoutTracking } from "../../archive/captures/tracking-parameters.ts";
+import { type AddressInTime, addressProblem, isPrefix, withdrawnSite } from "../../contract/address-in-time.ts";
 import { MAX_DATE_CHARS, parseBounds } from "../../contract/date-input.ts";
+import { NO_EFFECTS } from "../../contract/effects.ts";
 import { addressOfSite, parseSite, siteFinder } from "../../contract/site-address.ts";
 import { type SiteRecord, startUrlOf } from "../../contract/site-record.ts";
 import { adminIn } from "../../web/requests/declarations.ts";
@@ -13,11 +16,18 @@ import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { call, previewCall } from "../calls.ts";
 import type { Routes } from "../feature.ts";
+import { combined } from "../previews/content-effects.ts";
+import type { ShownEffects } from "../previews/effect-items.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
+import { recordPath } from "../takedown-records/pages.ts";
 import { withdrawnBy } from "./api.ts";
+import { tickedIn } from "./checklist-items.ts";
 import {
+  ERASE_PATH,
   listPath,
+  PAGE_SIZE,
+  revisitsConsent,
   type TypedAddress,
   WITHDRAWN_PAGES_PATH,
   type WithdrawnPagesPage,
@@ -44,6 +54,8 @@ const Form = Type.Object({
   reason: Type.String({ minLength: 1, maxLength: 500 }),
   /** Checkboxes. */
   tell: Type.Optional(Type.String()),
+  skip: Type.Optional(Type.String()),
+  loseRevisits: Type.Optional(Type.String()),
   ask: Type.Optional(Type.String()),
 });
 const Restored = Type.Object({ collection: CollectionName, page: PageNumber, id: Type.String({ maxLength: 64 }) });
@@ -58,7 +70,9 @@ export const withdrawnPagesRoutes: Routes = async (app, options) => {
       const { formToken } = request;
       const caller = callerOf(request);
       const { collection } = request.query;
-      const typed = request.query;
+      const address = request.query.address.trim();
+      // A pasted link means its page, whose withdrawal covers the tracking parameters too.
+      const typed = { ...request.query, address: isPrefix(address) ? address : withoutTracking(address) };
       const signal = requestSignal(request);
       const { refusal, asked } = readTyped(typed);
       const preview =
@@ -75,6 +89,12 @@ export const withdrawnPagesRoutes: Routes = async (app, options) => {
         typed,
         preview,
         innerSites: sitesInside(typed.address, options.siteRecords.list(collection)),
+        related: asked && (await call(options, request, "withdrawn-page-related", { collection, ...asked })),
+        repeated: withdrawn.find(
+          (one) => one.address === asked?.address && one.from === asked.from && one.to === asked.to,
+        ),
+        erasures: await call(options, request, "erasure-list", { collection }),
+        files: await options.withdrawals.takenDownIn(collection, PAGE_SIZE),
         refusal,
         hidden,
         stillIn,
@@ -87,12 +107,58 @@ export const withdrawnPagesRoutes: Routes = async (app, options) => {
     },
   );
 
-  app.post(WITHDRAWN_PAGES_PATH, formRoute(adminIn("body.collection"), { body: Form }), async (request, reply) => {
-    const { collection, reason, tell, ask } = request.body;
-    const choices = { tellReaders: tell !== undefined, askPeers: ask !== undefined };
-    const withdrawal = { collection, ...withdrawnBy(request.body), reason, ...choices };
-    const { id } = await call(options, request, "withdraw-page", withdrawal);
-    return reply.redirect(`${withdrawnPagesPath(collection)}&done=${id}`, 303);
+  /** The page of a form, and the ticked ones. @throws before anything is changed, if one of them is not allowed */
+  const pagesIn = (request: FastifyRequest, form: Static<typeof Form>) => {
+    const { reason, tell, ask, skip } = form;
+    const pageAt = ({ collection, address }: Pick<typeof form, "collection" | "address">) => ({
+      ...withdrawnBy({ ...form, address }),
+      collection: access.manageable(callerOf(request), collection).name,
+      reason,
+      tellReaders: tell !== undefined,
+      skipInCrawls: skip !== undefined,
+      // A request names no collection, so peers are asked once for each address.
+      askPeers: ask !== undefined && collection === form.collection,
+    });
+    return [pageAt(form), ...tickedIn(form).map(pageAt)] as const;
+  };
+  const takedownForm = () => formRoute(adminIn("body.collection"), { body: Form });
+
+  app.post(WITHDRAWN_PAGES_PATH, takedownForm(), async (request, reply) => {
+    const [page, ...ticked] = pagesIn(request, request.body);
+    const { id, partOf = `${page.collection}/${id}` } = await call(options, request, "withdraw-page", page);
+    for (const other of ticked) await call(options, request, "withdraw-page", { ...other, partOf });
+    return reply.redirect(`${withdrawnPagesPath(page.collection)}&done=${id}`, 303);
+  });
+
+  app.post(`${ERASE_PATH}${REVIEW}`, takedownForm(), async (request, reply) => {
+    const pages = pagesIn(request, request.body);
+    const previews = [];
+    for (const page of pages) previews.push(await previewCall(options, request, "erase-page", page));
+    const all = { ...NO_EFFECTS, ...combined(previews) } as ShownEffects;
+    const reached = new Set(pages.map(({ collection }) => collection));
+    // The pages may share their files, so the counts of files cannot be added up.
+    const isOfOne = (code: string) => code === "files-rewritten" && pages.length > 1;
+    const notes = all.notes.filter(
+      ({ code, subject = "" }) => !isOfOne(code) && !(code === "still-in" && reached.has(subject)),
+    );
+    const partners = [...new Map(all.partners.map((one) => [JSON.stringify(one), one])).values()];
+    const [{ collection, address }] = pages;
+    return sendReview(reply, {
+      effects: { ...all, notes, partners },
+      question: "erasePage",
+      subject: address,
+      back: withdrawnPagesPath(collection, address),
+      choices: all.revisits > 0 || all.areRevisitsCut ? revisitsConsent : undefined,
+    });
+  });
+
+  app.post(ERASE_PATH, takedownForm(), async (request, reply) => {
+    const [page, ...ticked] = pagesIn(request, request.body);
+    const loseRevisits = request.body.loseRevisits !== undefined;
+    const { id, collection } = await call(options, request, "erase-page", { ...page, loseRevisits });
+    const partOf = withdrawnPages.of(collection).find((one) => one.id === id)?.partOf ?? `${collection}/${id}`;
+    for (const other of ticked) await call(options, request, "erase-page", { ...other, loseRevisits, partOf });
+    return reply.redirect(recordPath(collection, id), 303);
   });
 
   app.post(

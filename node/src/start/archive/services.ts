@@ -51,6 +51,7 @@ import { type Hiding, hiddenCaptures, hidingOf } from "../../archive/withdrawals
 import { previewHidden, variantsOf } from "../../archive/withdrawals/hidden-preview.ts";
 import { type OtherCollections, otherCollections } from "../../archive/withdrawals/other-collections.ts";
 import { reportOtherFiles } from "../../archive/withdrawals/other-files.ts";
+import { latestVersions } from "../../archive/withdrawals/replacements.ts";
 import { reportRestored, stayingFiles, takeDown } from "../../archive/withdrawals/staying-files.ts";
 import type { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-counts.ts";
 import type { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
@@ -277,6 +278,24 @@ function withdrawalService(
       );
     },
     replacementsIn: (collection) => engines.ingest.withdrawnFiles.replacementsIn(collection),
+    withVersions: async (collection, hash) => {
+      const replaced = await engines.ingest.withdrawnFiles.everReplacedIn(collection);
+      const shorter = [...latestVersions(replaced, replaced.keys())].flatMap(([file, latest]) =>
+        latest === hash ? file : [],
+      );
+      return [hash, ...shorter, ...(await heldVersions(versionsIn(engines, collection), [hash]))];
+    },
+    isAnyStored: async (hashes, signal) => (await index.read("filesOf", hashes, signal)).length > 0,
+    takenDownIn: async (collection, limit) => {
+      const files = await engines.ingest.withdrawnFiles.in(collection);
+      const states = await engines.history.states(
+        collection,
+        files.map(({ hash }) => hash),
+      );
+      const timeOf = ({ hash }: { readonly hash: string }) => states.get(hash)?.withdrawal?.at ?? "";
+      const takenDown = files.filter(({ hash }) => states.get(hash)?.mayCopyElsewhere === false);
+      return takenDown.sort((one, other) => timeOf(other).localeCompare(timeOf(one))).slice(0, limit);
+    },
     reasons: new FileReasons(engines.edits),
     countsIn: engines.withdrawalCounts.of,
     stillHeldIn: others.holding,
@@ -315,6 +334,13 @@ function pageWithdrawalService(
     covered: (collection, withdrawn, signal) =>
       previewHidden(index, { collection, ranges: hiddenCaptures(withdrawn), before: [] }, signal),
     variantsOf: (input, signal) => variantsOf(index, input, signal),
+    relatedTo: async (...page) => {
+      // Loaded on demand, with the parsers that it needs.
+      const { relatedAddresses } = await import("../../collect/related-addresses.ts");
+      return relatedAddresses({ captures: index, open: integrity.open }, ...page);
+    },
+    filesEverWith: (collection, page, signal) =>
+      index.read("filesEverWith", { collection, ranges: hiddenCaptures(page) }, signal),
     stillShownIn: others.showing,
     previewLoss: (name, change, signal) => {
       const [now, withdrawn] = [new Date(), pages.hiddenWithout(name, "page" in change ? change.storedAs : undefined)];

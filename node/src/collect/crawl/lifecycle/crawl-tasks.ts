@@ -16,6 +16,8 @@ export interface CrawlTasksParts {
   readonly collections: () => readonly string[];
   /** Whether the collection has reached its quota, together with the files that these crawls have not stored yet. */
   readonly isFull?: (collection: string, crawls: readonly string[]) => Promise<boolean>;
+  /** The withdrawn addresses that crawls into a collection leave out. */
+  readonly skippedIn?: (collection: string) => readonly string[];
   readonly sessions: Pick<SavedSessions, "stateOf">;
   readonly passwords: Pick<CrawlPasswords, "of" | "credentialsOf">;
   readonly browsers: BrowserLimit;
@@ -141,6 +143,11 @@ export class CrawlTasks {
     return wantsBrowser(candidate) && !this.#browsers.has(candidate.definition.entry.key);
   }
 
+  #skippedIn(collection: string): Pick<CrawlTask, "withdrawn"> {
+    const withdrawn = this.#parts.skippedIn?.(collection) ?? [];
+    return withdrawn.length === 0 ? {} : { withdrawn };
+  }
+
   #taskOf(candidate: Candidate): CrawlTask {
     const { definition, record, take, login, proxyPassword, credentials, obstacle } = candidate;
     const { key: name, value } = definition.entry;
@@ -162,6 +169,7 @@ export class CrawlTasks {
       login,
       proxyPassword,
       ...(credentials && { credentials }),
+      ...this.#skippedIn(settings.collection),
       browserPod: this.#browsers.get(name)?.pod,
       ...(newExclusions.length === 0 ? {} : { newExclusions }),
     };

@@ -100,6 +100,8 @@ export interface CrawlTask extends Omit<CrawlConfig, "campaign"> {
   readonly round?: number;
   /** The run stores everything again, instead of referring to files of earlier runs. */
   readonly isFull?: boolean;
+  /** The addresses of withdrawn pages that must not be fetched. */
+  readonly withdrawn?: readonly string[];
   /** Patterns that were just added to `exclude`. Matching URLs are removed from the queue. */
   readonly newExclusions?: readonly string[];
   /** The password that a user entered for `proxy`. */

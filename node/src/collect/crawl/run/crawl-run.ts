@@ -2,7 +2,9 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
+import { surt } from "../../../archive/captures/surt.ts";
 import { type StorageError, storageErrorOf } from "../../../archive/storage/errors.ts";
+import { hiddenCaptures, hidingOf } from "../../../archive/withdrawals/hidden-captures.ts";
 import { isLimit } from "../../../contract/crawl-requests.ts";
 import { hostMatcher } from "../../../contract/host-matcher.ts";
 import { urlMatcher } from "../../../platform/config/url-patterns.ts";
@@ -105,7 +107,8 @@ export class CrawlRun {
     this.#stages = config.linkedPages === true && hasAllSeeds ? WITHIN_SCOPE : STAGES;
     this.#hosts.load(this.#stages);
     this.#exclusions = exclusionsOf(config.exclude ?? []);
-    this.#isExcluded = (url) => this.#exclusions.matches(url);
+    const withdrawn = config.withdrawn && hidingOf(config.withdrawn.flatMap((address) => hiddenCaptures({ address })));
+    this.#isExcluded = (url) => this.#exclusions.matches(url) || withdrawn?.hides(surt(url), undefined) === true;
     this.#rules = new SiteRules((url) => this.#robots(url), parts.nowMs, {
       name: robotNameOf(config),
       isIgnored: hostMatcher(config.ignoreRobots ?? []),

@@ -18,6 +18,8 @@ const ConfirmationSchema = Type.Object({
   isClosed: Type.Boolean(),
   pending: Kinds,
   declined: Kinds,
+  /** The two lists may lack what the confirmed rules have added. */
+  isCounting: Type.Optional(Type.Boolean()),
   shortage: Type.Optional(Type.Enum(SHORTAGES)),
 });
 export type Confirmation = Static<typeof ConfirmationSchema>;
@@ -73,8 +75,7 @@ export class Confirmations {
       ...(follows !== undefined && { follows }),
       ...(rulesVersion !== undefined && { rulesVersion }),
       isClosed: closed !== undefined,
-      pending: kindsIn(query.pending),
-      declined: kindsIn(query.declined),
+      ...consentsIn(query, before?.rulesVersion === rulesVersion ? before : undefined),
       ...(shortage && { shortage }),
     };
     if (isDeepStrictEqual(value, before)) return;
@@ -87,6 +88,13 @@ export class Confirmations {
     const silent = mirrors.filter(({ node_id }) => !known.has(this.#current(node_id)));
     return silent.map(({ node_id }) => editOf(collection, node_id, { isClosed: false, pending: [], declined: [] }));
   }
+}
+
+/** A holder that has just restarted knows less than before. @param earlier - its last report about the same rules */
+function consentsIn(query: RecordQuery, earlier: Confirmation | undefined) {
+  const reported = { pending: kindsIn(query.pending), declined: kindsIn(query.declined), isCounting: query.counting };
+  const { pending, declined, isCounting } = query.counting === true ? (earlier ?? reported) : reported;
+  return { pending, declined, ...(isCounting === true && { isCounting }) };
 }
 
 const kindsIn = (list = ""): ConsentKind[] => CONSENT_KINDS.filter((kind) => list.split(",").includes(kind));

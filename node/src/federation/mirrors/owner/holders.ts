@@ -91,6 +91,13 @@ export class Holders {
     return behind.sort((one, other) => one.sinceMs - other.sinceMs);
   }
 
+  /** Whether a holder of files reports that no withdrawn file waits for its consent, as of the rules that it has confirmed. */
+  keepsNoWithdrawn(collection: string, nodeId: string): boolean {
+    const report = this.#parts.confirmations.of(collection).get(nodeId);
+    if (report?.follows !== "files" || report.isCounting === true) return false;
+    return ![...report.pending, ...report.declined].includes("deletions");
+  }
+
   /** The known holders that have stopped copying for lack of room. It is cheap while there are none. */
   full(collection: string): readonly CollectionHolder[] {
     const isReported = [...this.#parts.confirmations.of(collection).values()].some(({ shortage }) => shortage);

@@ -3352,6 +3352,7 @@ export interface Texts {
       readonly unapprove: (name: string) => string;
       readonly remove: (name: string) => string;
       readonly reopen: (name: string) => string;
+      readonly erasePage: (name: string) => string;
       readonly restore: (name: string) => string;
       readonly restrict: (name: string) => string;
       readonly revoke: (name: string) => string;
@@ -4314,6 +4315,59 @@ export interface Texts {
     readonly tagged: (items: number) => string;
     readonly search: string;
   };
+  readonly takedownRecords: {
+    readonly title: string;
+    readonly checked: (time: string) => string;
+    readonly archive: (nodeId: string) => string;
+    readonly back: string;
+    readonly unknown: string;
+    readonly otherFiles: string;
+    readonly labels: {
+      readonly collection: string;
+      readonly period: string;
+      readonly state: string;
+      readonly at: string;
+      readonly author: string;
+      readonly reason: string;
+      readonly first: string;
+      readonly erasure: string;
+      readonly erasedFile: string;
+      readonly waitingFile: string;
+      readonly copy: string;
+      readonly stillIn: string;
+    };
+    readonly states: {
+      readonly hidden: string;
+      readonly erased: string;
+      readonly lifted: string;
+    };
+    readonly holders: {
+      readonly heading: string;
+      readonly hidden: string;
+      readonly "reportedly-erased": string;
+      readonly unknown: string;
+      readonly none: string;
+      readonly hint: string;
+    };
+    readonly backups: {
+      readonly heading: string;
+      readonly "not-configured": string;
+      readonly none: string;
+      readonly kept: string;
+      readonly unknown: string;
+      readonly named: (name: string) => string;
+    };
+    readonly remains: {
+      readonly heading: string;
+      readonly journal: string;
+      readonly sources: string;
+      readonly "bucket-versions": string;
+      readonly snapshots: string;
+      readonly proxies: string;
+      readonly "policy-copies": string;
+      readonly quotations: string;
+    };
+  };
   readonly tokens: {
     readonly card: {
       readonly title: string;
@@ -4682,6 +4736,10 @@ export interface Texts {
       readonly understood: (url: string, period: string) => Html;
       readonly stillIn: (collections: Part) => Html;
       readonly reasonHint: string;
+      readonly skipInCrawls: string;
+      readonly erase: string;
+      readonly eraseHint: string;
+      readonly loseRevisits: string;
       readonly notifyReaders: string;
     };
     readonly done: {
@@ -4689,7 +4747,18 @@ export interface Texts {
       readonly hidden: (captures: string) => string;
       readonly none: string;
     };
+    readonly related: {
+      readonly introduction: string;
+      readonly "same-path": string;
+      readonly "same-content": string;
+      readonly image: string;
+      readonly "other-collection": string;
+      readonly view: string;
+      readonly cut: string;
+    };
     readonly list: {
+      readonly record: string;
+      readonly others: string;
       readonly heading: string;
       readonly captured: string;
       readonly withdrawn: string;

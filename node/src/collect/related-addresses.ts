@@ -1,0 +1,135 @@
+/** Finds the other addresses of a collection that may belong to a page, for a curator who takes that page down. */
+import { surt } from "../archive/captures/surt.ts";
+import { withoutTracking } from "../archive/captures/tracking-parameters.ts";
+import { keysBeginning, onlyKey } from "../archive/catalog/key-ranges.ts";
+import type { RevisitCursor } from "../archive/catalog/revisits.ts";
+import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
+import { digestKey, parseDigest } from "../archive/warc/digest.ts";
+import { ALL_TIMES, type HiddenCaptures, hiddenCaptures, hidingOf } from "../archive/withdrawals/hidden-captures.ts";
+import { shownCaptures } from "../archive/withdrawals/hidden-preview.ts";
+import { type AddressInTime, addressProblem, isPrefix } from "../contract/address-in-time.ts";
+import type { RelatedAddress, RelatedAddresses } from "../contract/page-withdrawal.ts";
+import { anySignal } from "../platform/lifecycle/any-signal.ts";
+import type { LossDeps } from "../replay/loss-preview.ts";
+import { EMPTY_DIGEST, openCapture } from "../replay/raw-capture.ts";
+import { referencesOf } from "./capture-references.ts";
+
+const LIMITS = {
+  /** These two apply to each kind. */
+  addresses: 30,
+  searchMs: 3_000,
+  ownCaptures: 1_000,
+  readVersions: 10,
+  textBytes: 1024 ** 2,
+  addressChars: 2_048,
+} as const;
+const INDEX_NAMES = ["index.html", "index.htm", "index.php", "default.aspx"];
+const MEDIA = /^(?:image|audio|video)\//i;
+
+/** The captures of the page count even if they are hidden, so that a withdrawn page can be erased with its images. */
+export async function relatedAddresses(
+  deps: LossDeps,
+  collection: string,
+  page: AddressInTime,
+  caller: AbortSignal,
+): Promise<RelatedAddresses> {
+  const ranges = hiddenCaptures(page);
+  const { timeFrom, timeTo } = ranges[0] ?? ALL_TIMES;
+  const isOwn = hidingOf(ranges).hides;
+  const capturesIn = (among: readonly HiddenCaptures[], signal: AbortSignal) =>
+    shownCaptures(deps.captures, { collection, ranges: among, before: [] }, signal);
+  const found = new Map<string, RelatedAddress>();
+  let isCut = false;
+
+  const own: StoredCapture[] = [];
+  for await (const capture of capturesIn(ranges, caller)) {
+    isCut ||= own.push(capture) > LIMITS.ownCaptures;
+    if (isCut) break;
+  }
+  // Redirects and error pages have the same bytes all over a site.
+  const oldestFirst = own
+    .filter(({ status = 200 }) => status === 200)
+    .sort((a, b) => Number(a.timestamp) - Number(b.timestamp));
+  const versions = new Map(oldestFirst.map((one) => [digestKey(one.digest), one]));
+
+  async function* samePath(signal: AbortSignal) {
+    if (isPrefix(page.address)) return;
+    const [path = ""] = surt(page.address).split("?");
+    const name = INDEX_NAMES.find((one) => path.endsWith(`/${one}`)) ?? "";
+    const folder = path.slice(0, path.length - name.length).replace(/\/$/, "");
+    const paths = [folder.endsWith(")") ? `${folder}/` : folder, ...INDEX_NAMES.map((one) => `${folder}/${one}`)];
+    const keys = [...paths.map(onlyKey), ...paths.map((one) => keysBeginning(`${one}?`))];
+    yield* capturesIn(
+      keys.map((one) => ({ ...one, timeFrom, timeTo })),
+      signal,
+    );
+  }
+
+  /** No index has the digests, so this reads the collection's captures for as long as it may. */
+  async function* sameContent(signal: AbortSignal) {
+    const digests = [...versions.keys()].filter((one) => one !== EMPTY_DIGEST && parseDigest(one) !== undefined);
+    if (digests.length === 0) return;
+    let after: RevisitCursor | undefined;
+    do {
+      const query = { collection, digests, isAnyType: true, after, limit: 1_000 };
+      const { captures, next } = await deps.captures.read("revisits", query, signal);
+      yield* captures.filter(({ digest }) => digests.includes(digestKey(digest)));
+      after = next;
+    } while (after !== undefined);
+  }
+
+  async function* images(signal: AbortSignal) {
+    const pages = [...versions.values()].filter(({ mime }) => /html|revisit/i.test(mime)).reverse();
+    isCut ||= pages.length > LIMITS.readVersions;
+    const seen = new Set<string>();
+    for (const version of pages.slice(0, LIMITS.readVersions)) {
+      await using opened = await openCapture(deps, { name: collection, cutoff: undefined }, version, signal);
+      const references = await referencesOf(opened, LIMITS.textBytes);
+      isCut ||= references.isCut;
+      for (const url of new Set(references.embedded).difference(seen)) {
+        seen.add(url);
+        yield* mediaAt(url, signal);
+      }
+    }
+  }
+
+  async function* mediaAt(url: string, signal: AbortSignal) {
+    // A revisit has no type of its own.
+    let isMedia = false;
+    for await (const capture of capturesIn([{ ...onlyKey(surt(url)), ...ALL_TIMES }], signal)) {
+      isMedia ||= MEDIA.test(capture.mime);
+      if (isMedia) yield capture;
+    }
+  }
+
+  const isNew = (key: string, time: string) =>
+    time >= timeFrom && time <= timeTo && !found.has(key) && !isOwn(key, time);
+
+  async function add(kind: RelatedAddress["kind"], captures: AsyncIterable<StoredCapture>): Promise<void> {
+    const most = found.size + LIMITS.addresses;
+    for await (const { url, timestamp } of captures) {
+      // A final `*` would make it a prefix.
+      const address = withoutTracking(url).replace(/\*$/, "%2A").replaceAll(" ", "%20");
+      if (!isNew(surt(address), timestamp)) continue;
+      isCut ||= !isOnePage(address) || found.size === most;
+      if (found.size === most) break;
+      if (isOnePage(address)) found.set(surt(address), { kind, collection, address });
+    }
+  }
+
+  for (const [kind, search] of [
+    ["same-path", samePath],
+    ["same-content", sameContent],
+    ["image", images],
+  ] as const) {
+    await add(kind, search(anySignal([caller, AbortSignal.timeout(LIMITS.searchMs)]))).catch(() => {
+      // Neither a large collection nor a damaged file may prevent a takedown.
+      caller.throwIfAborted();
+      isCut = true;
+    });
+  }
+  return { related: [...found.values()], isCut };
+}
+
+const isOnePage = (address: string): boolean =>
+  address.length <= LIMITS.addressChars && !isPrefix(address) && addressProblem({ address }) === undefined;

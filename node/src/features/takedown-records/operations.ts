@@ -1,0 +1,137 @@
+/** The operation that gathers the record of a takedown. */
+import Type from "typebox";
+import { hasRole } from "../../archive/caller.ts";
+import {
+  REMAINS,
+  TakedownId,
+  type TakedownItem,
+  type TakedownRecord,
+  TakedownRecordSchema,
+} from "../../contract/takedown-record.ts";
+import { OperationError } from "../../operations/errors.ts";
+import { adminOf, type Call } from "../../operations/operation.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
+import { CollectionName } from "../../web/responses/schemas.ts";
+import { operation } from "../declare.ts";
+import { ERASURE_OPERATIONS } from "../erasures/operations.ts";
+import type { FeatureOptions } from "../options.ts";
+import { collectionsFor } from "../withdrawals/reach.ts";
+
+const BACKUP_SEARCH_MS = 20_000;
+
+type Named = Pick<TakedownItem, "collection" | "id">;
+
+interface Found {
+  readonly item: TakedownItem;
+  /** The present and former files that have the content. */
+  readonly hashes: readonly string[];
+}
+
+export const TAKEDOWN_RECORD_OPERATIONS = {
+  "takedown-record": operation.readOnly({
+    summary: "The record of a takedown",
+    description: "What was hidden or erased, when, by whom and why, and which holders and backups may still have it.",
+    input: Type.Object({ collection: CollectionName, id: TakedownId }),
+    output: TakedownRecordSchema,
+    ...adminOf("collection"),
+    timeoutMs: 2 * 60_000,
+    run: async (needs, named, call) => {
+      const found = await (named.id.length === 64 ? ofFile(needs, named, call) : ofPages(needs, named, call));
+      if (found.length === 0) throw new OperationError("WITHDRAWAL_UNKNOWN", { collection: named.collection });
+      const items = found.map(({ item }) => item);
+      const byCollection = [...Map.groupBy(items, ({ collection }) => collection)];
+      return {
+        checkedAt: new Date().toISOString(),
+        items,
+        holders: (await Promise.all(byCollection.map((own) => holdersOf(needs, ...own)))).flat(),
+        backups: await backupsOf(needs, [...new Set(found.flatMap(({ hashes }) => hashes))], call.signal),
+        remains: [...REMAINS],
+      };
+    },
+    http: "GET /api/v1/collections/:collection/takedowns/:id",
+  }),
+};
+
+async function ofFile(needs: FeatureOptions, { collection, id: hash }: Named, call: Call): Promise<readonly Found[]> {
+  const { withdrawals } = needs;
+  const { withdrawal, hiddenBy } = await needs.history.state({ collection, hash }, call.signal);
+  if (withdrawal === undefined || hiddenBy === undefined) return [];
+  const noted = await withdrawals.reasons.of({ collection, hash });
+  const hashes = await withdrawals.withVersions(collection, hash);
+  const item: TakedownItem = {
+    ...{ collection, id: hash, author: noted?.author || undefined, reason: noted?.reason },
+    subject: noted?.filename ?? (await withdrawals.namesIn(collection)).get(hash) ?? hash,
+    state: (await withdrawals.isAnyStored(hashes, call.signal)) ? "hidden" : "erased",
+    at: withdrawal.isDateUnknown ? undefined : withdrawal.at,
+    stillIn: await withdrawals.stillHeldIn(collection, hash, collectionsFor(needs, call), call.signal),
+  };
+  return [{ item, hashes }];
+}
+
+/** The named page, and those of the same takedown in the collections that the caller manages. */
+async function ofPages(needs: FeatureOptions, named: Named, call: Call): Promise<readonly Found[]> {
+  const { withdrawnPages } = needs;
+  const nameOf = ({ collection, id }: Named) => `${collection}/${id}`;
+  const takedown = withdrawnPages.of(named.collection).find(({ id }) => id === named.id)?.partOf ?? nameOf(named);
+  const others = needs.collectionList
+    .own()
+    .flatMap(({ name }) => (hasRole(call.caller, "administrator", name) ? withdrawnPages.of(name) : []))
+    .filter((page) => nameOf(page) !== nameOf(named) && [page.partOf, nameOf(page)].includes(takedown));
+  const found: Found[] = [];
+  for (const one of [named, ...others]) found.push(...(await ofPage(needs, one, call)));
+  return found;
+}
+
+async function ofPage(needs: FeatureOptions, { collection, id }: Named, call: Call): Promise<readonly Found[]> {
+  const { withdrawnPages } = needs;
+  const erasure = (await ERASURE_OPERATIONS["erasure-list"].run(needs, { collection }, call)).find(
+    (one) => one.id === id,
+  );
+  const withdrawn = withdrawnPages.of(collection).find((one) => one.id === id);
+  const page = withdrawn ?? erasure;
+  if (page === undefined) return [];
+  const item: TakedownItem = {
+    ...{ collection, id, subject: page.address, from: page.from, to: page.to, reason: page.reason, erasure },
+    state: withdrawn === undefined ? "lifted" : erasure?.state === "complete" ? "erased" : "hidden",
+    at: withdrawn?.isDateUnknown ? undefined : (withdrawn?.withdrawnAt ?? erasure?.requestedAt),
+    author: page.author || undefined,
+    first: withdrawn?.first,
+    stillIn: await withdrawnPages.stillShownIn(collection, page, collectionsFor(needs, call), call.signal),
+  };
+  const originals = erasure?.files.map(({ hash }) => hash) ?? [];
+  return [
+    {
+      item,
+      hashes: [...originals, ...(await withdrawnPages.filesEverWith(collection, page, call.signal))],
+    },
+  ];
+}
+
+async function holdersOf({ collectionHolders }: FeatureOptions, collection: string, items: readonly TakedownItem[]) {
+  const isFollowed = !collectionHolders.isCutOff(collection) && items.every(({ state }) => state !== "lifted");
+  const isErasedHere = items.every(({ state }) => state === "erased");
+  const { holders } = await collectionHolders.list(collection);
+  return holders.map(({ nodeId, name, state }): TakedownRecord["holders"][number] => {
+    if (!isFollowed || state === "not-confirmed") return { collection, nodeId, name, state: "unknown" };
+    const isErased = isErasedHere && state === "confirmed" && collectionHolders.keepsNoWithdrawn(collection, nodeId);
+    return { collection, nodeId, name, state: isErased ? "reportedly-erased" : "hidden" };
+  });
+}
+
+async function backupsOf(
+  { backups, logger }: FeatureOptions,
+  hashes: readonly string[],
+  signal: AbortSignal,
+): Promise<TakedownRecord["backups"]> {
+  if (backups === undefined) return { state: "not-configured", names: [] };
+  try {
+    const within = anySignal([signal, AbortSignal.timeout(BACKUP_SEARCH_MS)]);
+    const { isInBucket, names } = await backups.withFiles(hashes, within);
+    return { state: isInBucket ? "kept" : "none", names: [...names] };
+  } catch (error) {
+    signal.throwIfAborted();
+    // The cause can name the bucket, which the administrator of a collection need not know.
+    logger.warn({ err: error }, "cannot search the backups for the record of a takedown");
+    return { state: "unknown", names: [] };
+  }
+}

@@ -1,0 +1,83 @@
+/** Words the record of a takedown, for its page and for the command line. Pure. */
+import { writtenDate } from "../../contract/date-input.ts";
+import type { TakedownItem, TakedownRecord } from "../../contract/takedown-record.ts";
+import { catalog } from "../../web/ui/catalog.ts";
+import type { Language } from "../../web/ui/language.ts";
+import { ERASURE_TEXTS, obstacleText } from "../erasures/obstacle-items.ts";
+
+export const RECORD_TEXTS = catalog("takedownRecords");
+
+export interface RecordSection {
+  readonly heading: string;
+  /** Labels with their values. */
+  readonly facts: readonly (readonly [string, string])[];
+  readonly notes: readonly string[];
+}
+
+/** The same in every language, because the record may be handed to others. */
+export const exactTime = (time: string): string => `${new Date(time).toISOString().slice(0, 19).replace("T", " ")} UTC`;
+
+export function recordSections(
+  { items, holders, backups, remains }: TakedownRecord,
+  language: Language,
+): readonly RecordSection[] {
+  const t = RECORD_TEXTS[language];
+  return [
+    ...items.map((item) => itemSection(item, language)),
+    {
+      heading: t.holders.heading,
+      facts: holders.map(({ name, collection, state }) => [`${name} (${collection})`, t.holders[state]] as const),
+      notes: [holders.length === 0 ? t.holders.none : t.holders.hint],
+    },
+    {
+      heading: t.backups.heading,
+      facts: [],
+      notes: [t.backups[backups.state], ...backups.names.map((name) => t.backups.named(name))],
+    },
+    {
+      heading: t.remains.heading,
+      facts: [],
+      notes: remains.map((code) => (code in t.remains ? t.remains[code] : code)),
+    },
+  ];
+}
+
+function itemSection(item: TakedownItem, language: Language): RecordSection {
+  const { labels, ...t } = RECORD_TEXTS[language];
+  const { from, to, first, erasure } = item;
+  const isFile = item.id.length === 64;
+  const facts = [
+    [labels.collection, item.collection],
+    ["SHA-256", isFile ? item.id : undefined],
+    [labels.period, (from ?? to) && [from, to].map((date) => (date ? writtenDate(date) : "…")).join(" – ")],
+    [labels.state, t.states[item.state]],
+    [labels.at, item.at ? exactTime(item.at) : t.unknown],
+    [labels.author, item.author ?? t.unknown],
+    [labels.reason, item.reason ?? t.unknown],
+    [labels.first, first && [exactTime(first.at), first.author, first.reason].filter(Boolean).join(" · ")],
+    [
+      labels.erasure,
+      erasure && (erasure.completedAt ? exactTime(erasure.completedAt) : ERASURE_TEXTS[language].states[erasure.state]),
+    ],
+    ...(erasure?.files ?? []).flatMap(({ filename, hash, copy, takenDownAt }) => [
+      [takenDownAt ? labels.erasedFile : labels.waitingFile, filename ? `${filename} (${hash})` : hash],
+      [labels.copy, copy],
+    ]),
+    [labels.stillIn, item.stillIn.join(", ")],
+  ];
+  return {
+    heading: item.subject,
+    facts: facts.flatMap(([label = "", value]) => (value ? [[label, value] as const] : [])),
+    notes: [...(erasure?.obstacles.map((one) => obstacleText(one, language)) ?? []), ...(isFile ? [t.otherFiles] : [])],
+  };
+}
+
+export function recordText(record: TakedownRecord): string {
+  const sections = recordSections(record, "en").map(({ heading, facts, notes }) =>
+    // Peers choose their names, and those of files.
+    [heading, ...facts.map((fact) => fact.join(": ")), ...notes]
+      .map((line) => line.replaceAll(/\s/g, " "))
+      .join("\n  "),
+  );
+  return [RECORD_TEXTS.en.checked(exactTime(record.checkedAt)), ...sections].join("\n\n");
+}

@@ -1,0 +1,172 @@
+/**
+ * A takedown in the browser, from its checklist to its record.
+ *
+ * @module-tag system
+ */
+
+import { rm } from "node:fs/promises";
+import { expect, test } from "vitest";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
+import { startWebsite } from "../../testkit/servers/website.ts";
+import { simulatedBucket } from "../../testkit/simulation/bucket.ts";
+import { world } from "../../testkit/simulation/world.ts";
+
+const at = (path: string) => `https://town.example/${path}`;
+const ANN = '<title>Ann</title><img src="/ann.png"><script src="/site.js"></script><p>Ann Miller';
+const record = (path: string, body: string, type = "text/html") =>
+  warcRecord({ uri: at(path), block: Buffer.from(`HTTP/1.1 200 OK\r\nContent-Type: ${type}\r\n\r\n${body}`) });
+const FILE = gzipEach([
+  record("ann", ANN),
+  record("ann?fbclid=1", `${ANN} again`),
+  record("ann?print=1", "for printing"),
+  record("ann/index.html", "an index"),
+  record("node/7", ANN),
+  record("ann.png", "a portrait", "image/png"),
+  record("site.js", "void 0", "text/javascript"),
+  record("anna", "Anna Smith"),
+]);
+const FORM = "/withdraw-page?collection=town";
+const collection = "town";
+
+async function withBackups(stack: AsyncDisposableStack, owner: MirrorArchive) {
+  const { all: destination } = stack.use(await simulatedBucket()).secrets;
+  await owner.restart(() => owner.configure({ backup: { destination, schedule: "0 0 1 7 *", copies: 2 } }));
+  await owner.place.ask("collection-add", { name: collection, access: "Public" });
+  const backUp = async () => {
+    await world.pass("2s");
+    await owner.place.command("backup");
+  };
+  return { destination, backUp };
+}
+
+test("the preview offers what belongs to a page, and only what is ticked goes with it", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  await owner.declare({ name: collection });
+  await owner.api.upload(FILE, collection);
+  await owner.api.upload(
+    gzipEach([warcRecord({ uri: at("ann?gclid=2"), block: httpResponse({ body: "Ann" }) })]),
+    "default",
+  );
+  const user = await owner.user();
+  const { text } = await user.get(`${FORM}&address=${encodeURIComponent(at("ann?utm_source=mail"))}`);
+  const offered = [...text.matchAll(/name="also-\d+" value="([^"]+)">/g)].map(([, value]) => value);
+  const others = ["ann/index.html", "ann?print=1", "node/7", "ann.png"];
+  expect(offered).toEqual([...others.map((path) => `town ${at(path)}`), `default ${at("ann")}`]);
+  expect(
+    (await runCommandInProcess("withdrawn", "related", collection, at("ann"), "--data", owner.place.dataDir)).stdout,
+  ).toMatch(/image +town/);
+
+  const fields = { collection, address: at("ann"), reason: "<b>asked</b>", "also-3": `town ${at("ann.png")}` };
+  expect(
+    await user.send(`${FORM}&address=a.example`, "/withdraw-page", { ...fields, "also-4": `absent ${at("ann")}` }),
+  ).toBe(404);
+  expect(await owner.shows(collection, at("ann"))).toBe(true);
+  expect(
+    await user.send(`${FORM}&address=a.example`, "/withdraw-page", { ...fields, "also-4": `default ${at("ann")}` }),
+  ).toBe(303);
+  const shown = await Promise.all(
+    ["ann?fbclid=1", "ann?print=1", "node/7"].map((path) => owner.shows(collection, at(path))),
+  );
+  expect([...shown, await owner.shows("default", at("ann?gclid=2"))]).toEqual([false, true, true, false]);
+
+  const link = /href="(\/_takedown[^"]+)"/.exec((await user.get(FORM)).text)?.[1]?.replace("&amp;", "&") ?? "";
+  const page = (await user.get(link)).text;
+  expect(page.match(/Hidden, but not erased/g)).toHaveLength(3);
+  expect(page).toContain("&lt;b&gt;asked");
+  expect(await (await fetch(`${owner.node.webUrl}${link}`)).text()).not.toContain("ann.png");
+});
+
+test("crawls leave out a withdrawn page if that is ticked, until it is restored", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  const links = ["/ann", "/ann?fbclid=1", "/anna", "/bob"].map((path) => `<a href="${path}">link</a>`).join("");
+  const site = stack.use(await startWebsite((path) => (path === "/robots.txt" ? undefined : path + links)));
+  const page = { collection: "default", address: `${site.url}/ann`, reason: "asked" };
+  await owner.place.ask("withdraw-page", { ...page, skipInCrawls: true });
+  const repeated = await owner.place.ask("withdraw-page", page);
+  await owner.place.ask("withdraw-page", { ...page, address: `${site.url}/bob` });
+  const crawl = async () => {
+    await owner.place.ask("crawl-create", { seed: `${site.url}/`, scope: "Host" });
+    await world.pass("2m");
+    return site.asked.filter((path) => /ann|bob/.test(path)).sort();
+  };
+  expect(await crawl()).toEqual(["/anna", "/bob"]);
+  await owner.place.ask("withdrawn-page-restore", { collection: "default", id: repeated?.id ?? "" });
+  expect(await crawl()).toContain("/ann");
+});
+
+test("the record follows an erased page through its holder and the backups", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
+  const { backUp } = await withBackups(stack, owner);
+  await owner.api.upload(FILE, collection, "?filename=town.warc.gz");
+  await holder.addMirror(collection, owner);
+  await holder.untilShown(collection, at("ann"));
+  await backUp();
+  await holder.stop();
+  const id = (await owner.place.ask("withdraw-page", { collection, address: at("ann"), reason: "asked" }))?.id ?? "";
+  const read = () => owner.place.ask("takedown-record", { collection, id });
+  const [newest] = await owner.place.ask("backup-list", {});
+  expect(await read()).toMatchObject({
+    holders: [{ state: "unknown" }],
+    backups: { state: "kept", names: [newest?.backup] },
+  });
+  await holder.start();
+  await owner.until("the holder to hide it", async () => (await read()).holders[0]?.state === "hidden");
+
+  const user = await owner.user();
+  const fields = { collection, address: at("ann"), reason: "court order", "also-0": `town ${at("ann.png")}` };
+  expect(await user.send(FORM, "/withdraw-page/erase/review", fields)).toBe(200);
+  expect(await owner.place.ask("erasure-list", { collection })).toEqual([]);
+  expect(await user.send(FORM, "/withdraw-page/erase", fields)).toBe(303);
+  await world.pass("15m");
+  const items = [{ state: "erased", reason: "court order", first: { reason: "asked" } }, { state: "erased" }];
+  expect(await read()).toMatchObject({ items, holders: [{ state: "hidden" }], backups: { state: "kept" } });
+  expect((await user.get("/restore")).text).toMatch(/Taken down.*town\.warc\.gz.*court order/s);
+
+  await holder.consent(collection, await holder.untilPending(collection, { kind: "deletions" }));
+  await backUp();
+  await backUp();
+  await owner.until("the holder's report", async () => (await read()).holders[0]?.state === "reportedly-erased");
+  expect((await read()).backups).toEqual({ state: "none", names: [] });
+  expect(await owner.shows(collection, at("anna"))).toBe(true);
+});
+
+test("the reason of a file survives the restore of an older backup, and recovery shows it first", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  const { destination, backUp } = await withBackups(stack, owner);
+  const [file, trashed] = [sampleFile({ name: "libel", pages: 1 }), sampleFile({ name: "draft", pages: 1 })];
+  await owner.upload(collection, file, trashed, sampleFile({ name: "kept", pages: 1 }));
+  await backUp();
+  await owner.place.ask("withdraw", { collection, hash: file.sha256, reason: "court order" });
+  await owner.place.ask("withdraw", { collection, hash: file.sha256 });
+  await owner.place.ask("withdraw", { collection, hash: trashed.sha256, trash: true });
+  const read = (id = file.sha256) => owner.place.ask("takedown-record", { collection, id });
+  expect((await read(trashed.sha256)).items).toMatchObject([{ state: "hidden" }]);
+  const { items } = await read();
+  expect(items).toMatchObject([{ state: "erased", reason: "court order", subject: `${file.word}.warc.gz` }]);
+  await world.pass("20s");
+  await owner.restart(async () => {
+    await rm(owner.place.dataDir, { recursive: true });
+    await owner.configure({ restoreFrom: destination });
+  });
+  await world.pass("20s");
+  expect(await read()).toMatchObject({ items, backups: { state: "kept" } });
+  expect(
+    (await runCommandInProcess("withdrawn", "record", collection, file.sha256, "--data", owner.place.dataDir)).stdout,
+  ).toMatch(/Reason: court order/);
+
+  const user = await owner.user();
+  expect((await user.get(FORM)).text).toContain(`id=${file.sha256}`);
+  const [mistakes, takedowns] = (await user.get("/restore")).text.split("<h2>Taken down");
+  expect(mistakes).not.toContain(file.sha256);
+  expect(takedowns).toMatch(/action="\/restore\/recover\/review".*court order/s);
+  expect(await user.send("/restore", "/restore/recover/review", { name: collection, file: file.sha256 })).toBe(200);
+  await world.pass("1m");
+  expect(await owner.shows(collection, file.urls[0])).toBe(false);
+});
