@@ -107,12 +107,7 @@ test("so has every operation that lifts a restriction, except for those that the
       ([name, { input }]) =>
         /-(lift|reopen|restore|recover|consent)\b/.test(name) || JSON.stringify(input).includes('"embargoSeconds"'),
     );
-  expect(withoutPreview.map(([name]) => name).sort()).toEqual([
-    "collection-add",
-    "collection-recover",
-    "collection-restore",
-    "mirror-add",
-  ]);
+  expect(withoutPreview.map(([name]) => name).sort()).toEqual(["collection-add", "collection-restore", "mirror-add"]);
 });
 
 test("a preview counts what becomes visible for each audience, without what stays hidden", async () => {

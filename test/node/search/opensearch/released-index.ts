@@ -32,6 +32,38 @@ const pathsOf = (urls: readonly string[]): string =>
     .join(" ");
 
 export function releasedIndexCases({ server, newIndex }: OpenSearchUnderTest): void {
+  test("a withdrawal that a release has made covers its documents with tracking parameters", {
+    timeout: 600_000,
+  }, async () => {
+    await using folder = await tempDir("released-variants");
+    const dataDir = join(folder.path, "data");
+    await using configured = await configuredNode({ dataDir });
+    await setOpenSearch(configured.configFile, { ...newIndex(), embeddedIndex: "Delete" });
+    const place = { dataDir, args: ["--config", configured.configFile] };
+    const file = gzipEach(["ann", "ann?fbclid=1", "ann?page=2"].map((path) => page(path, `zeppelins ${path}`)));
+    {
+      await using node = await startArchiveNode({ ...place, program: await releasedProgram("f827afeb") });
+      await using archive = new NodeArchive(node);
+      await archive.upload(file);
+      await archive.searchable(sha256Of(file));
+      await expect.poll(configured.status, PATIENTLY).toMatchObject({ openSearch: { embeddedIndex: "Deleted" } });
+      await archive.send("POST", "/api/v1/collections/default/withdrawn-pages", {
+        address: "example.org/ann",
+        reason: "asked",
+      });
+    }
+    await using node = await startArchiveNode(place);
+    await using archive = new NodeArchive(node);
+    // The first response counts, because the upgrade then rewrites the documents.
+    let found: readonly string[] = [];
+    const search = async () => {
+      found = await archive.search("zeppelins");
+      return found.length;
+    };
+    await expect.poll(search, PATIENTLY).toBeGreaterThan(0);
+    expect(pathsOf(found)).toBe("ann?page=2");
+  });
+
   test("the index of a release gets written forms in place, and the release can still search it", async () => {
     await using folder = await tempDir("released-opensearch");
     const dataDir = join(folder.path, "data");
