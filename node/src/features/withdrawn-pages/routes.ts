@@ -121,6 +121,14 @@ export const withdrawnPagesRoutes: Routes = async (app, options) => {
     });
     return [pageAt(form), ...tickedIn(form).map(pageAt)] as const;
   };
+  const countFiles = async (pages: ReturnType<typeof pagesIn>, signal: AbortSignal): Promise<number> => {
+    const files = new Set<string>();
+    for (const { collection, ...page } of pages) {
+      const hashes = await withdrawnPages.filesEverWith(collection, page, signal);
+      for (const hash of await options.holdings.heldOf(collection, hashes, signal)) files.add(`${collection}/${hash}`);
+    }
+    return files.size;
+  };
   const takedownForm = () => formRoute(adminIn("body.collection"), { body: Form });
 
   app.post(WITHDRAWN_PAGES_PATH, takedownForm(), async (request, reply) => {
@@ -141,6 +149,8 @@ export const withdrawnPagesRoutes: Routes = async (app, options) => {
     const notes = all.notes.filter(
       ({ code, subject = "" }) => !isOfOne(code) && !(code === "still-in" && reached.has(subject)),
     );
+    if (pages.length > 1)
+      notes.unshift({ code: "files-rewritten", subject: String(await countFiles(pages, requestSignal(request))) });
     const partners = [...new Map(all.partners.map((one) => [JSON.stringify(one), one])).values()];
     const [{ collection, address }] = pages;
     return sendReview(reply, {
