@@ -12,7 +12,7 @@ import { killable, MirrorArchive } from "../../testkit/federation/mirror-archive
 import type { SyncNode } from "../../testkit/federation/sync-nodes.ts";
 import { archiveMembers } from "../../testkit/nodes/archive-members.ts";
 import { type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
-import { gzipEach, httpResponse, pageRecord, warcRecord } from "../../testkit/samples/warc-builder.ts";
+import { gzipEach, httpResponse, pageRecord, warcinfo, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { startWebsite } from "../../testkit/servers/website.ts";
 import { simulatedBucket } from "../../testkit/simulation/bucket.ts";
 import { world } from "../../testkit/simulation/world.ts";
@@ -33,6 +33,12 @@ const [original, withoutAnn, onlyEve] = [fileOf(ANN, BOB, EVE), fileOf(BOB, EVE)
 const run = ({ place }: MirrorArchive, ...args: readonly string[]) =>
   runCommandInProcess(...args, "--data", place.dataDir);
 const problemsOf = async ({ place }: MirrorArchive) => JSON.stringify(await place.ask("status", {}));
+
+async function put(folder: string, { bytes }: SampleFile): Promise<void> {
+  const [path, earlier] = [join(folder, "people.warc.gz"), new Date(Date.now() - 3_600_000)];
+  await writeFile(path, bytes);
+  await utimes(path, earlier, earlier);
+}
 
 async function decide({ place }: MirrorArchive, kind: string): Promise<void> {
   const [choice] = (await place.ask("decision-list", {})).decisions.find((one) => one.kind === kind)?.choices ?? [];
@@ -260,11 +266,6 @@ test("a file in place and a growing one are refused until that ends, and a short
   const { owner } = await MirrorArchive.startAll(stack, "owner");
   const [placed, growing] = [stack.use(await tempDir("placed")).path, stack.use(await tempDir("growing")).path];
   await owner.restart(() => owner.configure({ allowInBrowser: { folders: [placed, growing] } }));
-  const put = async (folder: string, { bytes }: SampleFile) => {
-    const [path, earlier] = [join(folder, "people.warc.gz"), new Date(Date.now() - 3_600_000)];
-    await writeFile(path, bytes);
-    await utimes(path, earlier, earlier);
-  };
   await owner.declare({ name: "other" });
   const inPlace = fileOf(`${ANN}/placed`, EVE);
   await put(placed, inPlace);
@@ -290,4 +291,41 @@ test("a file in place and a growing one are refused until that ends, and a short
   await owner.place.ask("source-check", { name: "growing" });
   await world.pass("10s");
   expect(await owner.api.hashes()).toEqual([withoutAnn.sha256]);
+});
+
+test("the copy stays if the page is all that the last version of a file has added", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  const folder = stack.use(await tempDir("growing")).path;
+  await owner.restart(() => owner.configure({ allowInBrowser: { folders: [folder] } }));
+  await put(folder, fileOf(ANN, BOB));
+  await owner.place.ask("source-add", { name: "growing", collection, from: { folder } });
+  await owner.untilShown(collection, BOB);
+  await put(folder, original);
+  await owner.place.ask("source-check", { name: "growing" });
+  await owner.untilShown(collection, EVE);
+  await world.pass("2s");
+  await world.skip("25h");
+  await untilErasure(owner, await erase(owner, EVE), "complete");
+  await owner.place.ask("source-check", { name: "growing" });
+  await world.pass("10s");
+  expect(await owner.api.cdx(BOB)).toHaveLength(1);
+  await untilErasure(owner, await erase(owner, BOB), "complete");
+  expect(await owner.shows(collection, ANN)).toBe(true);
+});
+
+test("the erasure of a folder leaves the pages whose names only begin like it", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  const [anna, report] = [`${ANN}a`, fileOf(`${ANN}ual-report`)];
+  await owner.upload(collection, report, fileOf(`${ANN}/`, `${ANN}/?page=2`, `${ANN}/cv`, anna));
+  await untilErasure(owner, await erase(owner, `${ANN}/*`), "complete");
+  expect(await owner.api.hashes()).toEqual([fileOf(anna).sha256, report.sha256]);
+});
+
+test("a page is erased from a file that has no other capture", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  await owner.api.upload(gzipEach([warcinfo(), pageRecord(ANN)]));
+  expect((await untilErasure(owner, await erase(owner, ANN), "complete")).files).toHaveLength(1);
 });

@@ -11,6 +11,7 @@ import { tagsEdit } from "../edits/tags.ts";
 import type { FileName } from "../history/file-state.ts";
 import { IngestError } from "../ingest/errors.ts";
 import type { Erasure, Rewrite } from "./erasure-store.ts";
+import { ErasureError } from "./errors.ts";
 import type { Rewritten } from "./rewrite-file.ts";
 
 export interface CopyQuery {
@@ -106,6 +107,8 @@ export async function takeDownOriginal(
     if (lacking.length > 0) return lacking;
     if (copy.reason !== undefined || !(await stored.check(copy.hash, signal, true)))
       return [{ kind: "damaged", collection, hash: copy.hash, subject: copy.filename }];
+    if ((await parts.services.withdrawals.heldVersions(collection, [hash])).includes(copy.hash))
+      throw new ErasureError("REWRITE_FAILED", { reason: "its copy is a version of it, and would be erased too" });
   }
   await parts.fence.whenConfirmedAgain(signal);
   // The checks can take long. A person may have lifted a withdrawal or removed the copy meanwhile.

@@ -9,6 +9,7 @@ import { surt } from "../captures/surt.ts";
 import { type AccessScope, isVisible } from "../catalog/access.ts";
 import type { CatalogBlob } from "../catalog/blob-row.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
+import type { EditService } from "../edits/edits.ts";
 import type { FileHistory } from "../history/file-history.ts";
 import type { FileName } from "../history/file-state.ts";
 import { collectionOf, isIndexed } from "../history/listed-names.ts";
@@ -18,10 +19,11 @@ import type { FileIntegrity } from "../integrity/file-integrity.ts";
 import type { StoredFiles } from "../services/stored-files.ts";
 import type { BlobStore } from "../storage/blob-store.ts";
 import { hasDictionary } from "../warc/index.ts";
-import { hiddenCaptures, hidingOf } from "../withdrawals/hidden-captures.ts";
+import { hidingOf } from "../withdrawals/hidden-captures.ts";
 import type { Loss } from "../withdrawals/hidden-preview.ts";
+import { knownVersions } from "../withdrawals/known-versions.ts";
 import { ErasureError } from "./errors.ts";
-import { scopeWithout } from "./page-scope.ts";
+import { erasedCaptures, scopeWithout } from "./page-scope.ts";
 import type { Rewritten } from "./rewrite-file.ts";
 
 interface PageFileParts {
@@ -30,6 +32,7 @@ interface PageFileParts {
   readonly blobs: Pick<BlobStore, "checkRoom">;
   readonly integrity: Pick<FileIntegrity, "openToCopy">;
   readonly ingest: Pick<IngestService, "withdrawnFiles">;
+  readonly edits: Pick<EditService, "list">;
   readonly history: Pick<FileHistory, "freedFiles">;
   readonly stored: Pick<StoredFiles, "damaged" | "sourceOf" | "check">;
   readonly scopeOf: (collection: string) => AccessScope | undefined;
@@ -130,7 +133,7 @@ export class PageFiles {
 
   /** Writes a copy without the pages, which exists for the duration of `store`. */
   async rewrite(
-    { hash, size }: CatalogBlob,
+    { collection, hash, size, origin }: CatalogBlob,
     pages: readonly AddressInTime[],
     store: (rewritten: Rewritten, path: string) => Promise<void>,
     signal: AbortSignal,
@@ -140,9 +143,11 @@ export class PageFiles {
     // The copy gets a hash of its own, which would vouch for unnoticed damage.
     if (!(await stored.check(hash, signal, true)))
       throw new ErasureError("REWRITE_FAILED", { reason: "it is damaged" });
+    const hasVersions =
+      origin?.kind === "source" || [...(await knownVersions(this.#parts, collection)).values()].includes(hash);
     const path = join(incoming, `${randomUUID()}.spool`);
     try {
-      await store(await parser.rewrite({ hash, pages, path }, size, signal), path);
+      await store(await parser.rewrite({ hash, pages, path, hasVersions }, size, signal), path);
     } finally {
       await rm(path, { force: true });
     }
@@ -172,7 +177,7 @@ export class PageFiles {
       const mustRead = !isIndexed(name) && possible.length > 0;
       const own = mustRead ? await this.read({ hash, size }, possible, signal).catch(() => possible) : possible;
       const isInDamage = (page: Page) =>
-        damaged.some(({ uri }) => uri !== undefined && hidingOf(hiddenCaptures(page)).hides(surt(uri), undefined));
+        damaged.some(({ uri }) => uri !== undefined && hidingOf(erasedCaptures(page)).hides(surt(uri), undefined));
       const found = pages.filter((page) => own.includes(page) || isInDamage(page));
       if (found.length > 0) files.push({ collection, hash, filename, pages: found });
     }
@@ -188,7 +193,7 @@ export class PageFiles {
   ): Promise<ReadonlyMap<string, readonly Page[]>> {
     const having = async (hashes: readonly string[], wanted: readonly Page[]) => {
       if (hashes.length === 0) return [];
-      const captures = wanted.flatMap((page) => hiddenCaptures(page));
+      const captures = wanted.flatMap(erasedCaptures);
       return this.#parts.index.read("filesThatMayHave", { collection, hashes, captures }, signal);
     };
     const hits = await having(among, pages);

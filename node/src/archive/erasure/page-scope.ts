@@ -1,9 +1,16 @@
-/** An erasure removes exactly the captures that the withdrawal of its page hides. Pure. */
+/** Decides which captures an erasure removes. Pure. */
 import type { AddressInTime } from "../../contract/address-in-time.ts";
+import { correctedAddress } from "../../contract/typed-address.ts";
 import type { AccessScope } from "../catalog/access.ts";
-import { hiddenCaptures, hidingOf } from "../withdrawals/hidden-captures.ts";
+import { allowedKeys } from "../catalog/exclusion.ts";
+import { type HiddenCaptures, hiddenCaptures, hidingOf } from "../withdrawals/hidden-captures.ts";
+
+/** Those that the withdrawal hides, but a folder ends at its slash: `/ann/*` hides `/anna` too, and must not destroy it. */
+export function erasedCaptures(page: AddressInTime): readonly HiddenCaptures[] {
+  return hiddenCaptures(page, (prefix) => allowedKeys(correctedAddress(page.address), prefix));
+}
 
 /** Shows everything but these pages, whatever the rules of the collection are. */
 export function scopeWithout(pages: readonly AddressInTime[], name = ""): AccessScope {
-  return { name, cutoff: undefined, hidings: [hidingOf(pages.flatMap((page) => hiddenCaptures(page)))] };
+  return { name, cutoff: undefined, hidings: [hidingOf(pages.flatMap(erasedCaptures))] };
 }

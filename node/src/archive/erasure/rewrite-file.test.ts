@@ -56,6 +56,15 @@ test.for([plain, gzipEach])("an ARC file keeps its header: %o", async (pack) => 
   expect(await without(pack([arcHeader(), ann, bob]), ANN)).toEqual(pack([arcHeader(), bob]));
 });
 
+test.for([plain, gzipEach, zstdEach])("the copy of a grown file is none of its beginnings: %o", async (pack) => {
+  await using folder = await tempDir("rewrite");
+  const [file, path] = [pack([...kept, ...ofAnn]), join(folder.path, "copy")];
+  await rewriteFile(memorySource(file), [{ address: ANN }], path, true);
+  const copy = await readFile(path);
+  expect(copy).not.toEqual(file.subarray(0, copy.length));
+  expect(await without(copy, BOB)).toEqual(pack(before));
+});
+
 test("records that are compressed together get a member each", async () => {
   const large = pageRecord(`${BOB}/large`, "word ".repeat(2_000_000));
   expect(await without(gzipSync(plain([large, ...all])), ANN)).toEqual(gzipEach([large, ...kept]));

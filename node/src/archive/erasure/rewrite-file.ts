@@ -48,12 +48,15 @@ export async function findPages(source: ByteSource, pages: readonly AddressInTim
  * The same file and pages always give the same bytes.
  *
  * @param path - of the copy, which is flushed when the call returns. The caller removes it after a failure
+ * @param hasVersions - the file may have grown. Without its last records it could equal a shorter version, which a takedown
+ *   erases with the original. So such a copy is padded
  * @throws {ErasureError} `REWRITE_FAILED`
  */
 export async function rewriteFile(
   source: ByteSource,
   pages: readonly AddressInTime[],
   path: string,
+  hasVersions = false,
 ): Promise<Rewritten> {
   if (await hasDictionary(source)) throw failure("it has a zstd dictionary");
   const omitted = await recordsOfPages(source, pages);
@@ -63,7 +66,8 @@ export async function rewriteFile(
 
   const hash = createHash("sha256");
   await using file = await open(path, "wx");
-  for await (const chunk of withoutRecords(source, before.records)) {
+  const isPadded = hasVersions && before.records.at(-1)?.isOmitted === true;
+  for await (const chunk of withoutRecords(source, before.records, isPadded)) {
     hash.update(chunk);
     await file.writeFile(chunk);
   }

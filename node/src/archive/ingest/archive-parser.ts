@@ -72,6 +72,7 @@ type PagesInput = ({ readonly hash: string } | { readonly path: string }) & {
 interface RewriteInput {
   readonly hash: string;
   readonly pages: readonly AddressInTime[];
+  readonly hasVersions: boolean;
   /** Where the copy is written. */
   readonly path: string;
 }

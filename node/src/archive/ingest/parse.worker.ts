@@ -95,9 +95,9 @@ export const main = await threadMain((options: LocationSettings) => {
       await using source = await ("hash" in file ? files.open(file.hash) : openFileSource(file.path));
       return await (await loadErasure()).findPages(source, pages);
     },
-    rewrite: async ({ hash, pages, path }) => {
+    rewrite: async ({ hash, pages, path, hasVersions }) => {
       await using source = await files.open(hash);
-      return await (await loadErasure()).rewriteFile(source, pages, path);
+      return await (await loadErasure()).rewriteFile(source, pages, path, hasVersions);
     },
   };
 

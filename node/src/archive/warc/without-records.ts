@@ -30,8 +30,15 @@ export async function hasDictionary(source: ByteSource): Promise<boolean> {
   return looksLikeZstd(start) && !zstdCodec().startsAt(start);
 }
 
-/** @param records - all records of the file, in stored order */
-export async function* withoutRecords(source: ByteSource, records: readonly MarkedRecord[]): AsyncIterable<Uint8Array> {
+/**
+ * @param records - all records of the file, in stored order
+ * @param isPadded - ends the copy with an empty member or line, which readers skip
+ */
+export async function* withoutRecords(
+  source: ByteSource,
+  records: readonly MarkedRecord[],
+  isPadded: boolean,
+): AsyncIterable<Uint8Array> {
   let keptFrom = 0;
   for (const segment of segmentsOf(records, source.size)) {
     if (!segment.records.some(({ isOmitted }) => isOmitted)) continue;
@@ -40,6 +47,13 @@ export async function* withoutRecords(source: ByteSource, records: readonly Mark
     keptFrom = segment.end;
   }
   yield* storedBytes(source, keptFrom, source.size);
+  if (isPadded) yield await paddingOf(source);
+}
+
+async function paddingOf(source: ByteSource): Promise<Uint8Array> {
+  const start = await new SourceWindow(source, MAGIC_BYTES).view(0, MAGIC_BYTES);
+  if (gzipCodec.startsAt(start)) return gzipSync("");
+  return looksLikeZstd(start) ? zstdCompressSync("") : Buffer.from("\n");
 }
 
 function* segmentsOf(records: readonly MarkedRecord[], size: number): Iterable<Segment> {

@@ -37,15 +37,21 @@ export interface Hiding {
 
 export const ALL_TIMES = { timeFrom: "0".repeat(14), timeTo: "9".repeat(14) } as const;
 
-/** @param withdrawn - without an `addressProblem` */
-export function hiddenCaptures(withdrawn: AddressInTime): readonly HiddenCaptures[] {
+/**
+ * @param withdrawn - without an `addressProblem`
+ * @param keysOfPrefix - default: all keys that begin with it
+ */
+export function hiddenCaptures(
+  withdrawn: AddressInTime,
+  keysOfPrefix: (prefix: string) => KeyRange | readonly KeyRange[] = keysBeginning,
+): readonly HiddenCaptures[] {
   const { address } = withdrawn;
   const { from = "", to = "" } = hiddenPeriod(withdrawn);
   const readings = readingsOf(address);
   const prefixes = new Set(readings.filter(isPrefix).flatMap(excludedPrefixes));
   const pages = new Set(readings.filter((one) => !isPrefix(one)).map((one) => surt(one)));
   const keysBelow = (prefix: string) =>
-    withdrawnSite(address) === undefined ? keysBeginning(prefix) : keysOfSite(prefix);
+    withdrawnSite(address) === undefined ? keysOfPrefix(prefix) : keysOfSite(prefix);
   const ranges = [...[...prefixes].flatMap(keysBelow), ...[...pages].flatMap((key) => keysOfPage(key))];
   return ranges.map((keys) => ({ ...keys, timeFrom: firstMoment(from), timeTo: lastMoment(to) }));
 }

@@ -363,7 +363,11 @@ function pageWithdrawalService(
     mayHavePages: async (collection, hashes, asked, signal) =>
       asked.length === 0
         ? []
-        : index.read("filesThatMayHave", { collection, hashes, captures: asked.flatMap(hiddenCaptures) }, signal),
+        : index.read(
+            "filesThatMayHave",
+            { collection, hashes, captures: asked.flatMap((page) => hiddenCaptures(page)) },
+            signal,
+          ),
     withHiddenCaptures: async (collection, hashes, signal, previewed) => {
       const entry = previewed
         ? { ...previewed, name: collection }
