@@ -12,6 +12,7 @@ export const TakedownId = Type.String({
 /** What remains, or cannot be checked, after every takedown. */
 export const REMAINS = [
   "journal",
+  "fragments",
   "sources",
   "bucket-versions",
   "snapshots",

@@ -80,6 +80,21 @@ test("the preview offers what belongs to a page, and only what is ticked goes wi
   expect(await (await fetch(`${owner.node.webUrl}${link}`)).text()).not.toContain("ann.png");
 });
 
+test("if a ticked page cannot be erased, it and the later ones are hidden, and the record says so", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  await owner.declare({ name: collection });
+  await owner.api.upload(FILE, collection);
+  await owner.api.upload(gzipEach([record("cv", ANN), record("cut", ANN)]).subarray(0, -40), collection);
+  const ticked = { "also-0": `town ${at("cv")}`, "also-1": `town ${at("node/7")}` };
+  const fields = { collection, address: at("ann"), reason: "asked", ...ticked };
+  expect(await (await owner.user()).send(`${FORM}&address=a.example`, "/withdraw-page/erase", fields)).toBe(409);
+  await world.pass("20s");
+  const id = (await owner.place.ask("erasure-list", { collection }))[0]?.id ?? "";
+  const { items } = await owner.place.ask("takedown-record", { collection, id });
+  expect(items.map(({ state }) => state)).toEqual(["erased", "hidden", "hidden"]);
+});
+
 test("crawls leave out a withdrawn page if that is ticked, until it is restored", async () => {
   await using stack = new AsyncDisposableStack();
   const { owner } = await MirrorArchive.startAll(stack, "owner");

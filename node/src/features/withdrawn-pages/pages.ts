@@ -107,7 +107,8 @@ function withdrawForm(page: WithdrawnPagesPage, preview: ShownEffects, language:
 ${page.related && checklist(page.related, language)}
 ${reasonField(t.reasonHint, language)}
 <label class="tick"><input type="checkbox" name="tell"${page.repeated?.tellReaders === false ? undefined : html` checked`}> ${t.notifyReaders}</label>
-<label class="tick"><input type="checkbox" name="skip"${page.repeated?.skipInCrawls ? html` checked` : undefined}> ${t.skipInCrawls}</label>
+<label class="tick"><input type="checkbox" aria-describedby="skip-hint" name="skip"${page.repeated?.skipInCrawls ? html` checked` : undefined}> ${t.skipInCrawls}</label>
+<p class="hint" id="skip-hint">${t.skipHint}</p>
 ${mayAskPeers ? askPeersField(language) : undefined}
 <button class="danger">${submit}</button>
 <button class="minor" formaction="${ERASE_PATH}${REVIEW}" aria-describedby="erase-hint">${t.erase}</button>

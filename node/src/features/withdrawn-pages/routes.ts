@@ -167,7 +167,15 @@ export const withdrawnPagesRoutes: Routes = async (app, options) => {
     const loseRevisits = request.body.loseRevisits !== undefined;
     const { id, collection } = await call(options, request, "erase-page", { ...page, loseRevisits });
     const partOf = withdrawnPages.of(collection).find((one) => one.id === id)?.partOf ?? `${collection}/${id}`;
-    for (const other of ticked) await call(options, request, "erase-page", { ...other, loseRevisits, partOf });
+    for (const [at, other] of ticked.entries()) {
+      try {
+        await call(options, request, "erase-page", { ...other, loseRevisits, partOf });
+      } catch (error) {
+        // Otherwise these would stay readable, and the record would list only erased pages.
+        for (const left of ticked.slice(at)) await call(options, request, "withdraw-page", { ...left, partOf });
+        throw error;
+      }
+    }
     return reply.redirect(recordPath(collection, id), 303);
   });
 

@@ -99,7 +99,7 @@ export class MirrorKeeper {
       ...(closed !== undefined && { closed }),
       pending: kindsOf(this.pendingOf(name)),
       declined: kindsOf(this.declinedOf(name)),
-      ...((this.appliedTo(name)?.record.version ?? 0) < (state?.version ?? 0) && { counting: true }),
+      counting: (this.appliedTo(name)?.record.version ?? 0) < (state?.version ?? 0),
     };
   }
 

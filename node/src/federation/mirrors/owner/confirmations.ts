@@ -18,8 +18,8 @@ const ConfirmationSchema = Type.Object({
   isClosed: Type.Boolean(),
   pending: Kinds,
   declined: Kinds,
-  /** The two lists may lack what the confirmed rules have added. */
-  isCounting: Type.Optional(Type.Boolean()),
+  /** The two lists reflect the confirmed rules. Earlier releases do not say so, and send empty lists after a start. */
+  isCounted: Type.Optional(Type.Boolean()),
   shortage: Type.Optional(Type.Enum(SHORTAGES)),
 });
 export type Confirmation = Static<typeof ConfirmationSchema>;
@@ -92,9 +92,13 @@ export class Confirmations {
 
 /** A holder that has just restarted knows less than before. @param earlier - its last report about the same rules */
 function consentsIn(query: RecordQuery, earlier: Confirmation | undefined) {
-  const reported = { pending: kindsIn(query.pending), declined: kindsIn(query.declined), isCounting: query.counting };
-  const { pending, declined, isCounting } = query.counting === true ? (earlier ?? reported) : reported;
-  return { pending, declined, ...(isCounting === true && { isCounting }) };
+  const reported = {
+    pending: kindsIn(query.pending),
+    declined: kindsIn(query.declined),
+    isCounted: query.counting === false,
+  };
+  const { pending, declined, isCounted } = query.counting === true ? (earlier ?? reported) : reported;
+  return { pending, declined, ...(isCounted === true && { isCounted }) };
 }
 
 const kindsIn = (list = ""): ConsentKind[] => CONSENT_KINDS.filter((kind) => list.split(",").includes(kind));

@@ -94,7 +94,7 @@ export class Holders {
   /** Whether a holder of files reports that no withdrawn file waits for its consent, as of the rules that it has confirmed. */
   keepsNoWithdrawn(collection: string, nodeId: string): boolean {
     const report = this.#parts.confirmations.of(collection).get(nodeId);
-    if (report?.follows !== "files" || report.isCounting === true) return false;
+    if (report?.follows !== "files" || report.isCounted !== true) return false;
     return ![...report.pending, ...report.declined].includes("deletions");
   }
 

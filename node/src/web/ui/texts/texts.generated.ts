@@ -4360,6 +4360,7 @@ export interface Texts {
     readonly remains: {
       readonly heading: string;
       readonly journal: string;
+      readonly fragments: string;
       readonly sources: string;
       readonly "bucket-versions": string;
       readonly snapshots: string;
@@ -4737,6 +4738,7 @@ export interface Texts {
       readonly stillIn: (collections: Part) => Html;
       readonly reasonHint: string;
       readonly skipInCrawls: string;
+      readonly skipHint: string;
       readonly erase: string;
       readonly eraseHint: string;
       readonly loseRevisits: string;
