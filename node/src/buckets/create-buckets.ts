@@ -39,6 +39,7 @@ interface BucketsParts
 }
 
 export interface Buckets extends Pick<Offloading, "recover"> {
+  readonly isInObjectStore: Offloading["has"];
   readonly backupsOnDemand: Backups["onDemand"];
   readonly supersedeForeignBackups: Backups["supersedeForeign"];
   /** Absent unless the archive has a bucket and may have read replicas. */
@@ -125,6 +126,7 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
     unknownFiles,
     folders: configuredFolders(parts.config),
     recover: offloading.recover,
+    isInObjectStore: offloading.has,
     backupsOnDemand: backups.onDemand,
     supersedeForeignBackups: backups.supersedeForeign,
     status: () => {

@@ -26,6 +26,7 @@ const ObstacleSchema = Type.Object({
     ...ERASURE_WAITS,
     ...REFUSALS,
     "index",
+    "object-store",
     "trash",
     "shorter-version",
     "other-collection",

@@ -3,7 +3,7 @@
  *
  * @module-tag system
  */
-import { mkdir, rm, utimes, writeFile } from "node:fs/promises";
+import { mkdir, readdir, rm, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
@@ -321,6 +321,26 @@ test("the erasure of a folder leaves the pages whose names only begin like it", 
   await owner.upload(collection, report, fileOf(`${ANN}/`, `${ANN}/?page=2`, `${ANN}/cv`, anna));
   await untilErasure(owner, await erase(owner, `${ANN}/*`), "complete");
   expect(await owner.api.hashes()).toEqual([fileOf(anna).sha256, report.sha256]);
+});
+
+test("it is not complete while an object store that cannot be used has the original", async () => {
+  await using share = await tempDir("files");
+  const marker = join(share.path, "archive-folder.txt");
+  await writeFile(marker, "");
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  await owner.restart(() => owner.configure({ objectStore: { folder: share.path, freePercent: 1 } }));
+  const objects = async () => (await readdir(share.path, { recursive: true })).join();
+  await owner.upload(collection, original);
+  await world.pass("20s");
+  await rm(marker);
+  const erasure = await untilErasure(owner, await erase(owner, ANN), "waiting", "object-store");
+  await world.pass("30s");
+  expect(await objects()).toContain(original.sha256);
+  await writeFile(marker, "");
+  await untilErasure(owner, erasure, "complete");
+  expect(await objects()).not.toContain(original.sha256);
+  await owner.until("the copy", async () => (await objects()).includes(withoutAnn.sha256));
 });
 
 test("a page is erased from a file that has no other capture", async () => {

@@ -18,7 +18,7 @@ const MAX_POLL_MS = 60_000;
 const STALLED_MS = 3_600_000;
 
 /** These end by themselves. */
-const PASSING: ReadonlySet<ErasureObstacle["kind"]> = new Set([...ERASURE_WAITS, "index"]);
+const PASSING: ReadonlySet<ErasureObstacle["kind"]> = new Set([...ERASURE_WAITS, "index", "object-store"]);
 /** These are problems at once. */
 const URGENT: ReadonlySet<ErasureObstacle["kind"]> = new Set(["damaged", "failed"]);
 

@@ -31,6 +31,7 @@ export interface StepParts {
   readonly withdraw: WithdrawalService["withdraw"];
   /** The replicas, backup and holders that are not known to have a copy. */
   readonly lacking: (query: CopyQuery, signal: AbortSignal) => Promise<readonly ErasureObstacle[]>;
+  readonly isInObjectStore: (hash: string, signal: AbortSignal) => Promise<boolean>;
   readonly changes: Pick<AuditLogService, "record">;
   readonly fence: Pick<WriteFence, "whenConfirmedAgain">;
 }
@@ -136,8 +137,8 @@ export async function settleRewrite(
   const { isHeld, cause } = await history.state(rewrite, signal);
   if (isHeld && takenDownAt === undefined && !isWanted(parts, rewrite)) await undo(parts, rewrite, signal);
   if (isHeld || (cause !== "takedown" && takenDownAt === undefined)) return undefined;
-  if (takenDownAt === undefined && !(await recordTakedown(parts, rewrite, signal)))
-    return { kind: "index", collection, hash, subject: filename };
+  const kind = takenDownAt === undefined ? await recordTakedown(parts, rewrite, signal) : undefined;
+  if (kind !== undefined) return { kind, collection, hash, subject: filename };
 
   const last = erasureStore.chainOf(rewrite).findLast((one) => one.takenDownAt !== undefined)?.copy;
   if (last === undefined) return undefined;
@@ -147,18 +148,25 @@ export async function settleRewrite(
   return isMissing ? { kind: "copy-missing", collection, hash: last, subject: filename } : undefined;
 }
 
-/** @returns false while the search index has the text */
-async function recordTakedown(parts: StepParts, rewrite: Rewrite, signal: AbortSignal): Promise<boolean> {
-  const { erasureStore } = parts.services;
+/** @returns the place that may still have the text, if any */
+async function recordTakedown(
+  parts: StepParts,
+  rewrite: Rewrite,
+  signal: AbortSignal,
+): Promise<"index" | "object-store" | undefined> {
+  const { erasureStore, withdrawals } = parts.services;
   const { collection, hash, filename = hash, copy } = rewrite;
   const withdrawn = await parts.withdraw(collection, hash, signal, { cause: "takedown", unlessHeld: true });
-  if (withdrawn?.isTextOut !== true) return false;
+  if (withdrawn?.isTextOut !== true) return "index";
+  // Another collection that keeps the object is an obstacle of its own.
+  const isUnused = !(await withdrawals.isAnyStored([hash], signal));
+  if (isUnused && (await parts.isInObjectStore(hash, signal).catch(() => true))) return "object-store";
   await erasureStore.saveRewrite({ ...rewrite, takenDownAt: withdrawn.withdrawnAt });
   const { author = "" } = erasureStore.get({ collection, id: rewrite.erasures[0] ?? "" }) ?? {};
   const rest = copy === undefined ? "it had no other record" : `its other records are in ${copy}`;
   const subject = `${filename}: the file ${hash} had an erased page; ${rest}`;
   await parts.changes.record(author, { action: "withdraw", collection, subject });
-  return true;
+  return undefined;
 }
 
 async function moveTags({ services }: StepParts, { collection, hash }: FileName, copy: string): Promise<void> {

@@ -79,6 +79,10 @@ export class BucketCopies {
     await this.#deps.bucket.find(this.keyOf("none"), signal);
   }
 
+  async has(hash: string, signal: AbortSignal): Promise<boolean> {
+    return (await this.#deps.bucket.find(this.keyOf(hash), signal)) !== undefined;
+  }
+
   async delete(hash: string, signal: AbortSignal): Promise<void> {
     await this.#deps.bucket.delete(this.keyOf(hash), signal);
   }

@@ -40,6 +40,8 @@ export interface Offloading extends Component {
    * @throws what the bucket, the index and the volume throw
    */
   readonly recover: (file: ArchiveFile, signal: AbortSignal) => Promise<boolean>;
+  /** Whether the bucket has the object of a file. @throws what the bucket throws */
+  readonly has: (hash: string, signal: AbortSignal) => Promise<boolean>;
 }
 
 /**
@@ -110,6 +112,12 @@ export function createOffloading(parts: OffloadingParts): Offloading {
       await using opened = await openCopies(objectStore, { ...parts, sink: metrics }, folder);
       const mark = await opened.copies.checked(file, anySignal([signal, requested]));
       return mark !== undefined && (await parts.services.offloads.offload(file.hash, mark));
+    },
+    has: async (hash, requested) => {
+      if (objectStore === undefined || metrics === undefined) return false;
+      const { folder } = await readOffloadState(parts);
+      await using opened = await openCopies(objectStore, { ...parts, sink: metrics }, folder);
+      return await opened.copies.has(hash, anySignal([signal, requested]));
     },
     start: async () => {
       if (objectStore !== undefined && metrics !== undefined) following = follow(objectStore, metrics);

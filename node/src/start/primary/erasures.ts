@@ -21,6 +21,7 @@ export function createErasures(node: WithCopies): Erasures {
     ...{ services, changes, logger, lacking },
     intake: node.owned.intake,
     withdraw: node.sync.keeping.withdraw,
+    isInObjectStore: buckets.isInObjectStore,
     fence: node.state.fence,
     unstoredFiles: () => unstoredFilesIn(node.config.dataDir),
     nextChange: () => services.holdings.nextChange(),

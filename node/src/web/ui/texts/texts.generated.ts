@@ -1897,6 +1897,7 @@ export interface Texts {
       readonly "in-place": (name: string) => string;
       readonly freed: (name: string) => string;
       readonly unsupported: (name: string) => string;
+      readonly "object-store": (name: string) => string;
       readonly index: (name: string) => string;
       readonly trash: (name: string) => string;
       readonly "shorter-version": (name: string) => string;
