@@ -86,7 +86,8 @@ export async function relatedAddresses(
       await using opened = await openCapture(deps, { name: collection, cutoff: undefined }, version, signal);
       const references = await referencesOf(opened, LIMITS.textBytes);
       isCut ||= references.isCut;
-      for (const url of new Set(references.embedded).difference(seen)) {
+      for (const url of references.embedded) {
+        if (seen.has(url)) continue;
         seen.add(url);
         yield* mediaAt(url, signal);
       }

@@ -13,7 +13,6 @@ const ErasedFileSchema = Type.Object({
   records: Type.Integer({ description: "Records that the copy lacks" }),
   takenDownAt: optionalText("When this archive erased the original. Absent until then"),
 });
-export type ErasedFile = ValueOf<typeof ErasedFileSchema>;
 
 /** The original waits until these have the copy. */
 export const ERASURE_WAITS = ["replica", "backup", "holder"] as const;

@@ -85,7 +85,8 @@ export class PageFiles {
     pages: readonly Page[],
     signal: AbortSignal,
   ): Promise<readonly FileWithPages<Page>[]> {
-    const hashes = await Array.fromAsync(this.#parts.history.freedFiles(collection, signal));
+    const hashes: string[] = [];
+    for await (const hash of this.#parts.history.freedFiles(collection, signal)) hashes.push(hash);
     const found = await this.#listed(collection, hashes, pages, signal);
     return Array.from(found, ([hash, own]) => ({ collection, hash, pages: own }));
   }

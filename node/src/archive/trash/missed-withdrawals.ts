@@ -5,7 +5,6 @@
 
 import type { AddressInTime } from "../../contract/address-in-time.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
-import type { CaptureReader } from "../catalog/stored-capture.ts";
 import type { CollectionList } from "../collections/collection-list.ts";
 import type { EditService } from "../edits/edits.ts";
 import type { FileHistory } from "../history/file-history.ts";
@@ -21,7 +20,7 @@ import { latestVersions, shorterVersionsIn } from "../withdrawals/replacements.t
 import type { WithdrawnPage, WithdrawnPages } from "../withdrawals/withdrawn-pages.ts";
 
 export interface MissedParts {
-  readonly index: Pick<CaptureIndex, "read"> & CaptureReader;
+  readonly index: Pick<CaptureIndex, "read" | "scan">;
   readonly ingest: Pick<IngestService, "withdrawnFiles">;
   readonly edits: Pick<EditService, "get" | "list" | "write">;
   readonly history: Pick<FileHistory, "state" | "everywhere">;

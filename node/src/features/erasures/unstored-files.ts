@@ -3,6 +3,11 @@ import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { dataFiles } from "../../platform/config/data-files.ts";
 
+interface UnstoredFile {
+  readonly path: string;
+  readonly size: number;
+}
+
 const ARCHIVE_FILE = /\.warc\.gz(?:\.open|\.rejected)?$/;
 
 /** Crawls rename and remove files at any time. */
@@ -10,7 +15,7 @@ function unlessGone(error: unknown): undefined {
   if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
 }
 
-async function* filesBelow(folder: string): AsyncIterable<{ path: string; size: number }> {
+async function* filesBelow(folder: string): AsyncIterable<UnstoredFile> {
   for (const entry of (await readdir(folder, { withFileTypes: true }).catch(unlessGone)) ?? []) {
     const path = join(folder, entry.name);
     if (entry.isDirectory()) yield* filesBelow(path);
@@ -18,7 +23,9 @@ async function* filesBelow(folder: string): AsyncIterable<{ path: string; size: 
   }
 }
 
-export async function unstoredFilesIn(dataDir: string): Promise<readonly { path: string; size: number }[]> {
+export async function unstoredFilesIn(dataDir: string): Promise<readonly UnstoredFile[]> {
   const { crawls, archiveCopies, incoming } = dataFiles(dataDir);
-  return (await Promise.all([crawls, archiveCopies, incoming].map((one) => Array.fromAsync(filesBelow(one))))).flat();
+  const files: UnstoredFile[] = [];
+  for (const folder of [crawls, archiveCopies, incoming]) for await (const file of filesBelow(folder)) files.push(file);
+  return files;
 }

@@ -277,9 +277,7 @@ export const GROUP_OPERATIONS = {
         notes: [
           { code: "group-left", subject: name },
           ...own.map(({ local: subject }) => ({ code, subject }) as const),
-          ...(code === "handed-over"
-            ? own.flatMap(({ collection }) => siteHandoverNotes(needs.settings, collection))
-            : []),
+          ...(code === "handed-over" ? own.flatMap(({ local = "" }) => siteHandoverNotes(needs.settings, local)) : []),
           copies.some(({ stays }) => !stays) ? erasedNote(needs) : { code: "copies-kept" },
           ...copies.flatMap(({ local: subject, stays }) => (stays ? ({ code: "copy-stays", subject } as const) : [])),
           ...copies

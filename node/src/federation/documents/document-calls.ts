@@ -4,7 +4,7 @@ import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { PeerCalls } from "../peers/peer-calls.ts";
 
-type Query = Readonly<Record<string, string | number | undefined>>;
+type Query = Readonly<Record<string, string | number | boolean | undefined>>;
 
 interface Route<Body> {
   readonly path: string;
