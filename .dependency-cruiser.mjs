@@ -20,7 +20,7 @@ const NODE_LAYERS = [
 ];
 /** The features that the core can run without. */
 const OUTER_FEATURES =
-  "^node/src/features/(archive-copies|campaigns|checks|citations|coverage|exports|groups|notifications|sources|thumbnails|watches)/";
+  "^node/src/features/(archive-copies|attestations|campaigns|checks|citations|coverage|exports|groups|notifications|sources|thumbnails|watches)/";
 const operator = (folders) => `^operator/src/(${folders})/`;
 const OPERATOR_LAYERS = ["config", "observability", "cluster", "model", "documents", "wiring", "controllers", "start"];
 const forbid = (name, comment, from, to) => ({ name, severity: "error", comment, from, to });

@@ -41,7 +41,7 @@ test.each<[string, CrawlOptions, string]>([
   ["example.org", {}, "choose with --archive: city, town"],
   ["example.org", { collection: "films" }, "lists films in spec.allowInCrawls.collections"],
   ["ftp://example.org/", {}, "not an HTTP or HTTPS URL"],
-  ["example.org", { archive: ["city"], scope: "site" }, "expected page, prefix"],
+  ["example.org", { archive: ["city"], scope: "site" }, "expected one of page, prefix"],
   ["example.org", { "private-networks": true }, "spec.allowInCrawls.networks"],
   ["example.org", { depth: "-1" }, "--depth -1: expected a number"],
 ])("%s with %o is refused", (url, options, message) => {

@@ -11,6 +11,11 @@ import { InvitationSchema } from "../../node/src/contract/invitation.ts";
 import { PlacementSchema } from "../../node/src/contract/placement.ts";
 import { SignedRecoverySchema } from "../../node/src/contract/recovery.ts";
 import { SignedSuccessionSchema } from "../../node/src/contract/succession.ts";
+import {
+  AttestationRequestSchema,
+  AttestationResponseSchema,
+  SignedAttestationSchema,
+} from "../../node/src/protocol/attestation.ts";
 import { AuditFindingsSchema, AuditRequestSchema } from "../../node/src/protocol/audit.ts";
 import { AvailabilitySchema } from "../../node/src/protocol/availability.ts";
 import { CaptureListQuery, CaptureListSchema } from "../../node/src/protocol/capture-messages.ts";
@@ -139,6 +144,9 @@ const MESSAGES: Readonly<Record<string, TSchema>> = {
   version: VersionLineSchema,
   "coverage request": CoverageRequestSchema,
   "site coverage": CoverageResponseSchema.properties.sites.items,
+  "attestation request": AttestationRequestSchema,
+  "attestation response": AttestationResponseSchema,
+  attestation: SignedAttestationSchema.properties.attestation,
   crawl: SharedCrawlSchema,
   "withdrawal request": SignedWithdrawalRequestSchema.properties.request,
 };

@@ -1,6 +1,7 @@
 /** Checks a node against all rules in order, as an unknown external peer. */
 
 import { type ScriptedPeer, scriptedPeer } from "../testkit/federation/scripted-peer.ts";
+import { ATTESTATION_RULES } from "./attestation-rules.ts";
 import { CALL_RULES } from "./call-rules.ts";
 import { CAMPAIGN_RULES } from "./campaign-rules.ts";
 import { COLLECTION_RULES } from "./collection-rules.ts";
@@ -38,6 +39,7 @@ export const RULES: readonly Rule[] = [
   ...READ_RULES,
   ...SEARCH_RULES,
   ...COVERAGE_RULES,
+  ...ATTESTATION_RULES,
   ...INVENTORY_RULES,
   // The last rule checks what happened during the others.
   ...CALL_RULES,

@@ -38,6 +38,7 @@ import { innerBaseUrl, tunnelUrl } from "../../node/src/protocol/tunnel.ts";
 import { sampleCampaign, sampleReports } from "./campaign-vectors.ts";
 import { sampleCollection, unconfirmedVector } from "./collection-vectors.ts";
 import { type CopyListVector, copyListVectors } from "./copy-list-vectors.ts";
+import { type EvidenceVector, evidenceVectors } from "./evidence-vectors.ts";
 import { memberStatusVectors, sampleGroup } from "./group-vectors.ts";
 import { type InvitationVector, invitationVectors } from "./invitation-vectors.ts";
 import { type LookupVector, lookupVectors } from "./read-vectors.ts";
@@ -102,6 +103,7 @@ export interface Vectors {
   readonly word_forms_order: DateOrderVector;
   readonly statuses: ReturnType<typeof memberStatusVectors>;
   readonly copy_names: ReturnType<typeof copyNameVectors>;
+  readonly evidence: readonly EvidenceVector[];
   /** For a line of a control connection: its message, or why it has none. */
   readonly control: readonly { readonly line: string; readonly result: ControlMessage | "unknown" | "invalid" }[];
 }
@@ -229,6 +231,11 @@ function signedVectors(): readonly SignedVector[] {
       collection: "news",
       created: new Date(BEGIN_MS).toISOString(),
       sha256: "ab".repeat(32),
+    }),
+    signed("attestation of a capture, by A", DOMAINS.attestation, "service A", {
+      ...{ node_id: a.record.node_id, url: "https://example.org/bücher", timestamp: "20240506070809", status: 200 },
+      ...{ content_type: "text/html", content_encoding: "", location: "", sha256: "cd".repeat(32) },
+      ...{ held_since: BEGIN_MS - DAY_MS, signed_at: BEGIN_MS },
     }),
     signed("key with which A signs WACZ files", DOMAINS.packageKey, "service A", { public_key: "MHYwEAYHKoZIzj0C" }),
     signed("delegation of A's service key", DOMAINS.delegation, "identity A", delegation),
@@ -461,6 +468,7 @@ export async function makeVectors(): Promise<Vectors> {
     word_forms_order: wordFormsOrderVector(),
     statuses: memberStatusVectors(),
     copy_names: copyNameVectors(),
+    evidence: evidenceVectors(keyOf),
     control: CONTROL_LINES.map((line) => ({ line, result: decodeControlMessage(line) })),
   };
 }

@@ -41,6 +41,7 @@ import type { CdxService } from "./services/cdx-service.ts";
 import type { ExportService } from "./services/export-service.ts";
 import type { FileIndexService } from "./services/file-index.ts";
 import type { FileSelectionService } from "./services/file-selection.ts";
+import type { HeldCaptureService } from "./services/held-captures.ts";
 import type { JournalService } from "./services/journal-service.ts";
 import type { MissingResourceService } from "./services/missing-resources.ts";
 import type { OffloadService } from "./services/offload-service.ts";
@@ -269,6 +270,7 @@ export interface CaptureServices {
   readonly texts: CaptureTextService;
   readonly captureLists: CaptureListService;
   readonly captureRecords: CaptureRecords;
+  readonly heldCaptures: HeldCaptureService;
   readonly exports: ExportService;
   readonly watches: WatchService;
   readonly fileCaptures: FileCaptureService;

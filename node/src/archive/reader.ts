@@ -21,6 +21,7 @@ import { missingStreams } from "./captures/missing-streams.ts";
 import { type CurrentCaller, originalSources } from "./original-sources.ts";
 import type { WantedText } from "./services/capture-text-service.ts";
 import type { ExportBatch, ExportContent, HitBatch } from "./services/export-service.ts";
+import type { HeldCapture } from "./services/held-captures.ts";
 import type { MissingResourceService } from "./services/missing-resources.ts";
 import type {
   CaptureSearchService,
@@ -257,6 +258,14 @@ class ViewReader {
 
   listLocal(url: string, page: ListPage, signal: AbortSignal) {
     return this.#sources.services.captureLists.list(this.#view, url, page, signal);
+  }
+
+  heldAt(wanted: Pick<NamedCapture, "url" | "timestamp">, signal: AbortSignal) {
+    return this.#sources.services.heldCaptures.at(this.#view, wanted, signal);
+  }
+
+  softwareOf(held: HeldCapture, signal: AbortSignal) {
+    return this.#sources.services.heldCaptures.softwareOf(held, signal);
   }
 
   localTimes(url: string, limit: number, signal: AbortSignal) {

@@ -33,6 +33,7 @@ const GROUPS: Readonly<Record<string, () => Promise<{ readonly COMMANDS: Command
   translation: () => import("./commands/translation.ts"),
   watch: () => import("./commands/watch.ts"),
   cite: () => import("./commands/cite.ts"),
+  evidence: () => import("./commands/evidence.ts"),
   export: () => import("./commands/export.ts"),
   token: () => import("./commands/token.ts"),
   "withdraw withdraw-page free freed verify": () => import("./commands/files.ts"),

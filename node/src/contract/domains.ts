@@ -21,6 +21,8 @@ export const DOMAINS = {
   receipt: "asfp-v1/receipt\n",
   /** A report about the copies of a collection. */
   copyReport: "asfp-v1/copy-report\n",
+  /** A node says what one of its captures contains, and since when it has had it. */
+  attestation: "asfp-v1/attestation\n",
   /** A key that signs WACZ files belongs to the node. */
   packageKey: "asfp-v1/package-key\n",
   /** A node asks a peer to withdraw something. */

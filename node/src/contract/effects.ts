@@ -41,6 +41,7 @@ const NoteSchema = Type.Object({
     "bytes-erased",
     "bytes-remain",
     "files-rewritten",
+    "dates-restart",
     "future-erased",
     "fewer-readers",
     "collection-deleted",

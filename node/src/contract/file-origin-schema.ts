@@ -15,6 +15,9 @@ export const FileOriginSchema = Type.Object(
     peer: optionalText("The node id of the archive from which it was copied"),
     archive: optionalText("The name of the archive from which its captures were copied over Memento or CDX"),
     original: optionalText("Of an index file: the hash of the file whose captures and texts it has"),
+    restoredFrom: optionalText(
+      "The node id of another archive whose backup added it. The other members are that archive's",
+    ),
     via: Type.Optional(Type.Enum(ORIGIN_WAYS, { description: "Why it was copied from the peer" })),
   } satisfies Record<keyof FileOrigin, TSchema>,
   { description: "How the file came into the collection" },

@@ -2,7 +2,7 @@
 
 export const ORIGIN_KINDS = ["upload", "crawl", "source", "peer", "other-archive", "unknown"] as const;
 export const ORIGIN_WAYS = ["policy", "mirror", "repair", "campaign"] as const;
-const TEXTS = ["author", "crawl", "campaign", "source", "peer", "archive", "original"] as const;
+const TEXTS = ["author", "crawl", "campaign", "source", "peer", "archive", "original", "restoredFrom"] as const;
 
 /** `file-origin-schema.ts` describes the members. */
 export type FileOrigin = Readonly<

@@ -5,6 +5,7 @@ import { type AnyOperation, type InputOf, type ResultOf, timeoutOf } from "../op
 import { operationIn } from "../operations/preview.ts";
 import { APPEARANCE_OPERATIONS } from "./appearance/operations.ts";
 import { ARCHIVE_COPY_OPERATIONS } from "./archive-copies/operations.ts";
+import { ATTESTATION_OPERATIONS } from "./attestations/operations.ts";
 import { AUDIT_LOG_OPERATIONS } from "./audit-log/operations.ts";
 import { BACKUP_OPERATIONS } from "./backups/operations.ts";
 import { CAMPAIGN_OPERATIONS } from "./campaigns/operations.ts";
@@ -64,6 +65,7 @@ export const OPERATIONS = {
   ...CAMPAIGN_OPERATIONS,
   ...CHECK_OPERATIONS,
   ...CITATION_OPERATIONS,
+  ...ATTESTATION_OPERATIONS,
   ...COLLECTION_OPERATIONS,
   ...COPY_OPERATIONS,
   ...COVERAGE_OPERATIONS,

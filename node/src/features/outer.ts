@@ -1,6 +1,7 @@
 /** The list of outer features. `docs/internals/add-a-feature.md` describes how to add one. */
 
 import { ARCHIVE_COPIES } from "./archive-copies/index.ts";
+import { ATTESTATIONS } from "./attestations/index.ts";
 import { CAMPAIGNS } from "./campaigns/index.ts";
 import { CHECKS } from "./checks/index.ts";
 import { CITATIONS } from "./citations/index.ts";
@@ -24,5 +25,6 @@ export const OUTER: readonly Feature[] = [
   WATCHES,
   THUMBNAILS,
   CITATIONS,
+  ATTESTATIONS,
   EXPORTS,
 ];

@@ -31,6 +31,7 @@ import type { SentRequests } from "../federation/withdrawals/sent-requests.ts";
 import type { ReportReaders } from "../operations/report-readers.ts";
 import type { LastingWarnings } from "../platform/lifecycle/lasting-warnings.ts";
 import type { ArchiveCopies } from "./archive-copies/archive-copies.ts";
+import type { AttestationService } from "./attestations/service.ts";
 import type { CampaignConsole } from "./campaigns/console/campaign-console.ts";
 import type { Comparisons } from "./checks/comparisons.ts";
 import type { MissingFetches } from "./checks/missing-fetches.ts";
@@ -63,6 +64,7 @@ export type PrimaryServices = Readonly<typeof ON_REPLICA>;
 export const ON_REPLICA = {
   archiveCopies: service<ArchiveCopies>(),
   archiveState: service<() => ArchiveState>(),
+  attestations: service<AttestationService>(),
   /** Absent if no destination is configured. */
   backups: service<BackupsOnDemand | undefined>(),
   drills: service<Pick<Drills, "begin" | "progress"> | undefined>(),

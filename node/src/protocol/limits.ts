@@ -1,5 +1,6 @@
 /** Limits of the protocol for handshakes and for every call between peers. Sizes are in bytes, times in milliseconds. */
 
+import { ATTEST } from "./attestation.ts";
 import { CERTIFICATE_PROFILE } from "./certificate-profile.ts";
 import { COPY_LISTS } from "./copy-lists.ts";
 import { COVERAGE } from "./coverage-messages.ts";
@@ -71,6 +72,7 @@ export const ASFP_FEATURES: readonly string[] = [
   GROUPS_FEATURE,
   CONDITIONS_FEATURE,
   WORD_FORMS_FEATURE,
+  ATTEST.feature,
 ];
 
 /** Whether a peer supports this node's major version. */

@@ -37,6 +37,8 @@ export interface RawCaptureDeps {
   readonly recent?: RecentRecords;
   /** Gets each failure of the file that was opened last, and returns the error to report. */
   readonly reported?: (error: unknown) => unknown;
+  /** Gets the capture that supplies the payload of a revisit. */
+  readonly onOriginal?: (original: StoredCapture) => void;
 }
 
 type RecordDeps = Omit<RawCaptureDeps, "scopeOf">;
@@ -172,7 +174,9 @@ async function originalOf(
     const found = await findOriginal(deps, scope, { revisit, isLost }, signal);
     if (found === undefined) break;
     try {
-      return await openRecord(await deps.open(found.hash), found, signal);
+      const opened = await openRecord(await deps.open(found.hash), found, signal);
+      deps.onOriginal?.(found);
+      return opened;
     } catch (error) {
       if (!isUnreadable(error)) throw error;
       failed.push({ capture: found, error: deps.reported?.(error) ?? error });

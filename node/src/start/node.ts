@@ -119,6 +119,7 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     checkpointAdoption(config.dataDir, logger),
     secretUpkeep,
     peers.identityJournal,
+    features.attestations.component,
     importFormerPromises(dataFiles(config.dataDir).wanted, services.edits, logger),
     node.changes,
   ];

@@ -23,6 +23,7 @@ const VISITED = [
     path: "/_compare?collection=town&url=https://council.example/&after=20230610090000",
   },
   { name: "search", heightPx: 900, path: "/search?q=bridge" },
+  { name: "about", heightPx: 1000, path: "/_about?collection=town&time=20230610090000&url=https://council.example/" },
   { name: "cite", heightPx: 900, path: "/_cite?collection=town&time=20230610090000&url=https://council.example/" },
 ];
 

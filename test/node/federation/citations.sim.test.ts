@@ -43,7 +43,7 @@ async function store(archive: MirrorArchive, collection: string, ...records: rea
 function untilVerified(archive: MirrorArchive, path: string): Promise<string> {
   return archive.until(`${path} to be verified`, async () => {
     const { status, text } = await get(archive, path);
-    return status === 200 && text.includes("Verified:") && text;
+    return status === 200 && text.includes("matches the citation:") && text;
   });
 }
 
@@ -86,7 +86,7 @@ test("the toolbar leads to the references, in both languages and as downloads", 
   expect(text).toContain(
     "<bdi>Räte</bdi>. (2014, May 6). <i><bdi>Straße &amp; &lt;b&gt;{50%}</bdi></i> [Archived web page].",
   );
-  expect(text).not.toContain("Verified:");
+  expect(text).not.toContain("matches the citation:");
   expect((await get(origin, cite, { "accept-language": "de" })).text).toContain("Archiviert am 6. Mai 2014");
   const bibtex = await get(origin, hrefOf(text, "Download BibTeX"));
   expect(bibtex.headers["content-disposition"]).toBe(`attachment; filename="town-example-org-${TIME}.bib"`);
@@ -140,7 +140,7 @@ test("other content and other times are named as such, and get no references", a
   ] as const) {
     const answer = await get(archives.origin, path);
     expect([path, answer.status, answer.text.includes(found)]).toEqual([path, status, true]);
-    expect(answer.text).not.toMatch(/Verified:|@misc|TY {2}-/);
+    expect(answer.text).not.toMatch(/matches the citation:|@misc|TY {2}-/);
   }
 });
 
@@ -164,7 +164,7 @@ test("hidden captures get the same answer as unknown ones, here and at peers", {
   }
   expect((await get(origin, `/_cite?collection=secret&time=${TIME}&url=${SITE}secret`)).status).toBe(401);
   const { text } = await origin.api.get(linkOf(`${SITE}secret`, "secret"));
-  expect(text).toMatch(/Verified:.*This capture is not public/s);
+  expect(text).toMatch(/matches the citation:.*This capture is not public/s);
 });
 
 test("a revisit whose original is hidden is not found, here and at peers", { timeout: SLOW_MS }, async () => {

@@ -77,7 +77,7 @@ test("a citation reaches an unapproved member, whose copy is shown but confirms 
   await expect.poll(async () => (await read(holder, linkTo("alone"))).status, { timeout: 30_000 }).toBe(424);
   const { text } = await read(holder, linkTo("alone"));
   expect(text).toContain(`/memento/${TIME}/https://example.org/alone`);
-  expect(text).not.toContain("Verified");
+  expect(text).not.toContain("matches the citation");
   await expect(holder.place.ask("cite-verify", { link: linkTo("alone") })).rejects.toThrow("has not approved");
   // Replay would show the holder's own capture of another year.
   expect((await read(holder, linkTo("twice"))).text).toContain("It cannot be displayed here");

@@ -69,6 +69,8 @@ test("npm start finishes an interrupted start, stops cleanly, and keeps changes 
       name,
     ).toEqual([]);
   }
+  const about = `${library}/_about?collection=town&time=20250809090000&url=https://council.example/`;
+  expect(await (await fetch(about)).text()).toMatch(/Museum.* held this same content since/);
   await using concurrent = start(folder);
   await concurrent.prints("npm start is running already");
 

@@ -93,6 +93,7 @@ function callsForAddress(name: string, url: string): readonly Call[] {
     `/wayback/available?url=${url}`,
     `/search?q=${url}`,
     `/_cite?url=${url}&time=20240203040506&digest=sha256:${"0".repeat(64)}`,
+    `/_about?collection=${name}&time=20240203040506&url=${url}`,
     `${api}/missing?url=${url}&timestamp=2024`,
     `${api}/text-changes?url=${url}`,
     `${api}/compare?url=${url}&before=20010203040506&after=20240203040506`,

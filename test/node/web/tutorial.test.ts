@@ -181,6 +181,6 @@ describe.runIf(hasBrowser())("the tutorial for archivists", () => {
     await use(partner, "link", "Open a citation from another archive");
     await partner.getByLabel("Link, or the whole reference").fill(citation);
     await use(partner, "button", "Find and verify");
-    expect(await textOf(partner)).toContain("Verified");
+    expect(await textOf(partner)).toContain("matches the citation");
   });
 });

@@ -63,6 +63,8 @@ export const SAMPLE_PAGES: readonly string[] = [
   "/_cite",
   `/_cite?collection=town&time=20140506070809&url=${HOME}`,
   `/_cite?url=${HOME}&time=20140506070809&digest=sha256:${"0".repeat(64)}`,
+  `/_about?collection=town&time=20140506070809&url=${HOME}`,
+  `/_about?collection=town&time=20140506070800&url=${HOME}`,
   "/unknown/",
   "/login",
   "/login?code=used",

@@ -442,6 +442,13 @@ export const EDIT_STATES: readonly EditState[] = [
     contents: "collections that are closed after a restore or failover, until their holders respond",
   }),
   defineState({
+    kind: "foreign-journal",
+    merge: longestWins,
+    liveRestore: "settings",
+    waitsForBackup: true,
+    contents: "when the backup of another archive was restored. No earlier date is [attested](attestations.md#dates)",
+  }),
+  defineState({
     kind: "journal-origin",
     merge: latestWins,
     liveRestore: "skipped",

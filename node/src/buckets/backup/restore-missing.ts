@@ -32,6 +32,7 @@ import { mismatchedCollections, mismatchMessage } from "./mismatched-mirrors.ts"
 import { reportedMessage } from "./requests.ts";
 import { requiredRules } from "./required-rules.ts";
 import { prepareCollection, type RestoreTarget, restoreSettings, restoreWithdrawals } from "./restore-restrictions.ts";
+import { restoredOrigin } from "./restored-origin.ts";
 import { restoredSecrets } from "./restored-secrets.ts";
 import { reportTakedowns } from "./restored-takedowns.ts";
 import { type SelectedBackup, selectBackup } from "./select-backup.ts";
@@ -110,7 +111,8 @@ export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSi
     const object = objects.get(entry.hash);
     const problem = refusals.get(entry.collection);
     const open = object && (() => bucket.read(object, signal));
-    const outcome = problem === undefined ? await restoreFile(parts, entry, open, signal) : { problem };
+    const file = { ...entry, origin: restoredOrigin(entry.origin, backup.archive, parts.ownIds) };
+    const outcome = problem === undefined ? await restoreFile(parts, file, open, signal) : { problem };
     progress =
       typeof outcome === "string"
         ? { ...progress, [outcome]: progress[outcome] + 1 }

@@ -8,7 +8,7 @@ import { clockOf, FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
-import { CITE_PATH, calendarPath, pagePath, viewLink } from "../../web/ui/paths.ts";
+import { aboutPath, CITE_PATH, calendarPath, pagePath, viewLink } from "../../web/ui/paths.ts";
 import type { Citation } from "./link.ts";
 import type { Copy, Resolution } from "./resolve.ts";
 
@@ -65,10 +65,10 @@ export function citationPage(page: CitationPage, language: Language): string {
     html`${heading(name, format, html`<a href="${path}&amp;format=${format}" rel="nofollow">${t.download(name)}</a>`)}
 <pre class="reference" id="${format}">${references[format]}</pre>`;
   const main = html`<h1>${title}</h1>
-${isVerified ? successNotice(t.verified) : undefined}
+${isVerified ? successNotice(t.matches) : undefined}
 <section class="box"><h2><bdi>${references.title}</bdi></h2>
 ${copyFacts(copy, page, language)}
-${openLink(copy, t.open, language)}</section>
+${openLink(copy, t.open, language)}${aboutLink(copy, language)}</section>
 ${copy.isRestricted ? html`<p class="notice">${copy.heldBy === undefined ? t.restricted : t.maybeRestricted}</p>` : undefined}
 ${heading(t.link, "permanent-link")}
 <p class="reference" id="permanent-link"><a href="${path}">${references.link}</a></p>
@@ -132,6 +132,11 @@ function openLink({ shownIn, isPassedOver, timestamp, url }: Copy, label: string
   if (isPassedOver === true) return html`<p>${CITATION_TEXTS[language].passedOver}</p>`;
   if (shownIn === undefined) return html`<p>${CITATION_TEXTS[language].notShown}</p>`;
   return html`<p><a class="open" href="${pagePath(shownIn, timestamp, url)}">${label}</a></p>`;
+}
+
+function aboutLink({ shownIn, isPassedOver, timestamp, url }: Copy, language: Language): Html | undefined {
+  if (isPassedOver === true || shownIn === undefined) return undefined;
+  return html`<p>${CITATION_TEXTS[language].about(aboutPath(shownIn, timestamp, url))}</p>`;
 }
 
 type Fact = readonly [name: string, value: Part];

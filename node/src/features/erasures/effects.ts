@@ -40,7 +40,7 @@ export async function pageErasureEffects(
     }),
     notes: [
       { code: "files-rewritten", subject: String(files.length) },
-      ...(files.length === 0 ? [] : [erasedNote(needs)]),
+      ...(files.length === 0 ? [] : [{ code: "dates-restart" } as const, erasedNote(needs)]),
       { code: "future-erased" },
     ],
     canUndo: false,

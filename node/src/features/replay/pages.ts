@@ -9,7 +9,15 @@ import { clockOf, FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Catalog, Language } from "../../web/ui/language.ts";
 import { ARCHIVE_NAME, BRAND, documentOf } from "../../web/ui/layout.ts";
-import { COMPARE_PATH, calendarPath, citePath, collectionPath, pagePath, stepPath } from "../../web/ui/paths.ts";
+import {
+  aboutPath,
+  COMPARE_PATH,
+  calendarPath,
+  citePath,
+  collectionPath,
+  pagePath,
+  stepPath,
+} from "../../web/ui/paths.ts";
 import { watchPath } from "../watches/paths.ts";
 
 export const REPLAY_TEXTS = catalog("replay");
@@ -124,6 +132,7 @@ ${steps(page, language)}
 <button class="more" popovertarget="tools" aria-label="${t.more}" title="${t.more}">⋯</button>
 <div id="tools" popover><a href="${COMPARE_PATH}?${query}&after=${timestamp}" rel="nofollow">${t.compare}</a>
 <a href="${citePath(collection, timestamp, url)}" rel="nofollow">${t.cite}</a>
+<a href="${aboutPath(collection, timestamp, url)}" rel="nofollow">${t.about}</a>
 <a href="${watchPath({ url, collection: [collection] })}" rel="nofollow">${t.watch}</a>
 <a class="raw" href="${replayPath(collection, timestamp, url)}" download title="${t.downloadHint}">${t.download}</a>
 <button class="print" name="print">${t.print}</button>

@@ -14,6 +14,7 @@ const UNFENCED: ReadonlySet<Domain> = new Set([
   DOMAINS.pieceList,
   DOMAINS.packageKey,
   DOMAINS.copyReport,
+  DOMAINS.attestation,
   DOMAINS.adoptionInquiry,
 ]);
 

@@ -85,6 +85,7 @@ const toolbarTargets = () => {
     change: step("change", toolbar?.isLast),
     compare: tool("/_compare", isLoaded ? { after: time } : {}),
     cite: tool("/_cite", { time, url: page.url }),
+    about: tool("/_about", { time, url: page.url }),
     watch: tool("/_watch"),
     missing: `${OWN}missing?page=${named}`,
     clock: `${OWN}clock?is=${isAtPresent ? "capture" : "present"}&page=${named}`,
@@ -210,6 +211,7 @@ const showToolbar = () => {
   for (const target of /** @type {const} */ (["compare", "cite", "watch"])) {
     for (const parent of [row, menu]) link(parent, target, { className: "wide", textContent: texts[target] });
   }
+  link(menu, "about", { textContent: texts.about });
   link(menu, "missing", { textContent: texts.missing });
   link(menu, "clock", { textContent: isAtPresent ? texts.captureClock : texts.presentClock });
   const toggle = addPart(row, "button", {

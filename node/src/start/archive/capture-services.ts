@@ -29,6 +29,7 @@ import { joinCaptures, openScope } from "../../replay/cdx/joined-captures.ts";
 import { createCdxService } from "../../replay/cdx/pywb/dialect.ts";
 import { keyRange } from "../../replay/cdx/pywb/range.ts";
 import { waybackResponse } from "../../replay/cdx/wayback/dialect.ts";
+import { heldCaptures } from "../../replay/held-captures.ts";
 import { urlsToTry } from "../../replay/lookup/url-lookup.ts";
 import { bestCapture } from "../../replay/nearest.ts";
 import { preferringCopies } from "../../replay/prefer-copies.ts";
@@ -54,7 +55,10 @@ interface Reading {
 export function captureServices(
   parts: Parts,
   scopeOf: ScopeOf,
-): Pick<ArchiveServices, "cdx" | "captures" | "captureLists" | "fileCaptures" | "origins" | "missingResources"> {
+): Pick<
+  ArchiveServices,
+  "cdx" | "captures" | "captureLists" | "heldCaptures" | "fileCaptures" | "origins" | "missingResources"
+> {
   const shownIndex = withoutNotes(parts.index);
   const reading = (view: View) => readingOf(view.withNotes ? parts.index : shownIndex, scopeOf, view);
   const held = { captures: captureService(parts, reading), captureLists: listService(parts.index, reading) };
@@ -62,6 +66,12 @@ export function captureServices(
   const shown = shownCaptures({ ...held, cdx }, parts);
   return {
     ...held,
+    heldCaptures: heldCaptures({
+      index: parts.index,
+      open: parts.integrity.open,
+      damaged: parts.integrity.damaged,
+      reading,
+    }),
     fileCaptures: { of: (...file) => capturesOfFile(parts.index, ...file) },
     origins: {
       startingWith: (view, keyPrefix, signal) => {

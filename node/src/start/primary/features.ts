@@ -5,6 +5,7 @@ import type { CrawlLifecycle } from "../../collect/crawl/lifecycle/crawl-lifecyc
 import { createCrawlMetrics } from "../../collect/crawl/lifecycle/metrics.ts";
 import { SharedCrawls } from "../../collect/crawl/sharing/shared-crawls.ts";
 import { ARCHIVE_COPIES } from "../../features/archive-copies/index.ts";
+import { ATTESTATIONS } from "../../features/attestations/index.ts";
 import { CAMPAIGNS } from "../../features/campaigns/index.ts";
 import { CHECKS } from "../../features/checks/index.ts";
 import { createCopyReporting } from "../../features/copies/create-copy-reporting.ts";
@@ -89,6 +90,7 @@ export function addFeatures(node: WithCopies, routes: () => Omit<PublicAppOption
     checks,
     notifications,
     archiveCopies: ARCHIVE_COPIES.create(core),
+    attestations: ATTESTATIONS.create(core),
     coverage: COVERAGE.create(core),
     groups,
     sources: SOURCES.create(core),

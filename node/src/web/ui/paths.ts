@@ -30,6 +30,13 @@ export function citePath(collection: string, timestamp: string, url: string): st
   return `${CITE_PATH}?${new URLSearchParams({ collection, time: timestamp, url }).toString()}`;
 }
 
+export const ABOUT_PATH = "/_about";
+
+/** What is known about the capture of exactly this time. */
+export function aboutPath(collection: string, timestamp: string, url: string): string {
+  return `${ABOUT_PATH}?${new URLSearchParams({ collection, time: timestamp, url }).toString()}`;
+}
+
 export const COMPARE_PATH = "/_compare";
 
 /** Compares two captures of a page, given by their times. */

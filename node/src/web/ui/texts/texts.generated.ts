@@ -2,6 +2,61 @@
 import type { Html, Part } from "../html.ts";
 
 export interface Texts {
+  readonly about: {
+    readonly title: string;
+    readonly claims: string;
+    readonly claimsHint: string;
+    readonly address: string;
+    readonly captured: string;
+    readonly software: string;
+    readonly noSoftware: string;
+    readonly status: string;
+    readonly contentType: string;
+    readonly contentEncoding: string;
+    readonly location: string;
+    readonly size: string;
+    readonly knows: string;
+    readonly arrivals: {
+      readonly crawl: string;
+      readonly upload: string;
+      readonly source: string;
+      readonly peer: string;
+      readonly "other-archive": string;
+      readonly restore: string;
+      readonly unknown: string;
+    };
+    readonly fromPartner: (name: string) => string;
+    readonly heldHere: (date: string) => string;
+    readonly attest: string;
+    readonly same: (names: string, count: number, date: string) => string;
+    readonly different: (names: string, count: number, date: string) => string;
+    readonly nobody: string;
+    readonly gap: (date: string, days: number) => string;
+    readonly futureGap: (date: string, days: number) => string;
+    readonly states: {
+      readonly missing: (names: string, count: number) => string;
+      readonly unreadable: (names: string, count: number) => string;
+      readonly unable: (names: string, count: number) => string;
+      readonly silent: (names: string, count: number) => string;
+    };
+    readonly unnamed: (count: number) => string;
+    readonly meaning: string;
+    readonly download: string;
+    readonly downloadHint: string;
+    readonly open: string;
+    readonly cite: string;
+    readonly elsewhere: (holder: Part) => Html;
+    readonly problems: {
+      readonly absent: string;
+      readonly unreadable: string;
+    };
+    readonly summary: {
+      readonly title: string;
+      readonly issued: (archive: Part, time: Part) => Html;
+      readonly signers: string;
+      readonly check: string;
+    };
+  };
   readonly addresses: {
     readonly heading: (prefix: Part) => Html;
     readonly showAll: string;
@@ -714,7 +769,8 @@ export interface Texts {
     readonly citeTitle: string;
     readonly citedTitle: string;
     readonly requested: string;
-    readonly verified: string;
+    readonly matches: string;
+    readonly about: (about: string) => Html;
     readonly address: string;
     readonly captured: string;
     readonly digest: string;
@@ -3261,6 +3317,7 @@ export interface Texts {
       readonly "kept-in-trash": () => string;
       readonly "erased-from-trash": () => string;
       readonly "files-rewritten": (count: string) => string;
+      readonly "dates-restart": () => string;
       readonly "future-erased": () => string;
       readonly "bytes-erased": (until?: string) => string;
       readonly "bytes-remain": (source: string) => string;
@@ -3404,6 +3461,7 @@ export interface Texts {
     readonly captureClock: string;
     readonly presentClock: string;
     readonly cite: string;
+    readonly about: string;
     readonly download: string;
     readonly downloadHint: string;
     readonly print: string;
@@ -4428,6 +4486,7 @@ export interface Texts {
     readonly captureClock: string;
     readonly presentClock: string;
     readonly cite: string;
+    readonly about: string;
     readonly hide: string;
   };
   readonly transfers: {

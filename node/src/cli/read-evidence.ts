@@ -1,0 +1,51 @@
+/** Reads evidence from its ZIP file, or from the folder into which a browser has unpacked it. */
+import { createHash } from "node:crypto";
+import { createReadStream } from "node:fs";
+import { stat } from "node:fs/promises";
+import { join } from "node:path";
+import type { Entry } from "yauzl";
+import { openZip } from "../platform/files/zip-file.ts";
+import { EVIDENCE_FILES, MAX_LIST_BYTES, type ReadEvidence } from "../protocol/evidence.ts";
+
+type Open = (name: string) => Promise<AsyncIterable<Uint8Array>>;
+
+const NAMES: readonly string[] = Object.values(EVIDENCE_FILES);
+/** No archive writes larger files. The limit stops a small ZIP file that unpacks to terabytes. */
+const MAX_FILE_BYTES = 1024 ** 3;
+
+/** @throws {Error} with the reason, if it is not complete evidence */
+export async function readEvidence(path: string, signal: AbortSignal): Promise<ReadEvidence> {
+  if ((await stat(path)).isDirectory()) return readFiles(async (name) => createReadStream(join(path, name)), signal);
+  using opened = new DisposableStack();
+  const zip = opened.adopt(await openZip(path), (one) => one.close());
+  const entries = new Map<string, Entry>();
+  if (zip.entryCount === NAMES.length) for await (const entry of zip.eachEntry()) entries.set(entry.fileName, entry);
+  return await readFiles(async (name) => {
+    const entry = entries.get(name);
+    if (entry !== undefined) return zip.openReadStreamPromise(entry);
+    throw new Error(
+      `it must have exactly the files ${NAMES.join(", ")}. If it was packed again, unpack it and check the folder`,
+    );
+  }, signal);
+}
+
+async function readFiles(open: Open, signal: AbortSignal): Promise<ReadEvidence> {
+  const read = async (name: string, maxBytes: number, take: (chunk: Uint8Array) => unknown): Promise<void> => {
+    let sizeBytes = 0;
+    for await (const chunk of await open(name)) {
+      signal.throwIfAborted();
+      sizeBytes += chunk.length;
+      if (sizeBytes > maxBytes) throw new Error(`${name} is larger than any archive writes it`);
+      take(chunk);
+    }
+  };
+  const sha256 = async (name: string): Promise<string> => {
+    const hash = createHash("sha256");
+    await read(name, MAX_FILE_BYTES, (chunk) => hash.update(chunk));
+    return hash.digest("hex");
+  };
+  const list: Uint8Array[] = [];
+  await read(EVIDENCE_FILES.list, MAX_LIST_BYTES, (chunk) => list.push(chunk));
+  const [contentSha256, summarySha256] = [await sha256(EVIDENCE_FILES.content), await sha256(EVIDENCE_FILES.summary)];
+  return { list: Buffer.concat(list), contentSha256, summarySha256 };
+}

@@ -1,0 +1,50 @@
+/** `POST /api/v1/federation/attestations`: signed statements about a capture in one of this archive's mirrors. */
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import { FEDERATION_PATH } from "../../contract/federation-url.ts";
+import { Semaphore } from "../../platform/limits/semaphore.ts";
+import { TokenBuckets } from "../../platform/limits/token-buckets.ts";
+import { ATTEST, AttestationRequestSchema, AttestationResponseSchema } from "../../protocol/attestation.ts";
+import { asPeer } from "../../web/requests/enforce-roles.ts";
+import { deadlineSignal } from "../../web/requests/request-signal.ts";
+import { strictBody } from "../../web/requests/strict-body.ts";
+import { HttpProblem } from "../../web/responses/problem.ts";
+import { ProblemReplies } from "../../web/responses/schemas.ts";
+import type { LeafSearchRoutesOptions } from "../federation/search.ts";
+import { type AttestParts, attest } from "./attest.ts";
+import { REQUEST_MS, REQUESTS_AT_ONCE } from "./limits.ts";
+
+interface Options extends Pick<LeafSearchRoutesOptions, "callerOf" | "monotonicMs"> {
+  readonly attesting: AttestParts;
+}
+
+const RATE = { perSecond: 20, burst: 200 } as const;
+
+export const attestationPeerRoutes: FastifyPluginAsyncTypebox<Options> = async (app, options) => {
+  const rates = new TokenBuckets(RATE, options.monotonicMs);
+  // Twice what a peer sends, because a request that it has given up may still be running.
+  const running = new Semaphore(2 * REQUESTS_AT_ONCE);
+  app.post(
+    `${FEDERATION_PATH}${ATTEST.path}`,
+    {
+      config: { role: "trusted-peer", admitsMembers: true, runsOn: "primary", isFenced: false },
+      bodyLimit: ATTEST.requestBytes,
+      validatorCompiler: strictBody,
+      schema: {
+        summary: "Signed statements about a capture in a mirror; for trusted peers and group members",
+        body: AttestationRequestSchema,
+        response: { 200: AttestationResponseSchema, ...ProblemReplies },
+      },
+      // The default serializer would drop fields of a delegation that this release does not know, and so break its signature.
+      serializerCompiler: () => JSON.stringify,
+    },
+    async (request) => {
+      const caller = asPeer(options.callerOf(request));
+      const retryAfterMs = rates.take(caller.nodeId);
+      if (retryAfterMs > 0) throw new HttpProblem("rate-limited", "too many requests of this kind", { retryAfterMs });
+      using permit = running.tryAcquire(caller.nodeId);
+      if (permit === undefined)
+        throw new HttpProblem("overloaded", "earlier requests of this kind are still running", { retryAfterMs: 1_000 });
+      return await attest(options.attesting, caller, request.body, deadlineSignal(request, REQUEST_MS));
+    },
+  );
+};

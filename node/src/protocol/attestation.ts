@@ -1,0 +1,110 @@
+/**
+ * The feature `attest`: a holder signs what one of its captures contains, and since when it has had these bytes.
+ * Unknown fields are ignored, but are part of the signature.
+ */
+import type { KeyObject } from "node:crypto";
+import Type, { type Static } from "typebox";
+import Value from "typebox/value";
+import { checkDelegation, type Delegation, DelegationSchema } from "../contract/delegation.ts";
+import { NodeIdSchema } from "../contract/documents.ts";
+import { DOMAINS } from "../contract/domains.ts";
+import { Sha256Hex } from "../contract/sha256.ts";
+import { isSignedBy, signValue } from "../contract/signature.ts";
+
+export const ATTEST = {
+  feature: "attest",
+  path: "/attestations",
+  /** Of the URL, and of each header. */
+  textChars: 8_192,
+  /** In one response. */
+  captures: 8,
+  requestBytes: 64 * 1024,
+  responseBytes: 2 * 1024 ** 2,
+} as const;
+
+const Text = Type.String({ maxLength: ATTEST.textChars });
+const Time = Type.Integer({ minimum: 0, maximum: 8.64e15 });
+const CAPTURE = {
+  url: Type.String({ minLength: 1, maxLength: ATTEST.textChars }),
+  timestamp: Type.String({ pattern: "^[0-9]{14}$" }),
+};
+
+export const AttestationRequestSchema = Type.Object({
+  owner: NodeIdSchema,
+  collection: Type.String({ minLength: 1, maxLength: 63 }),
+  ...CAPTURE,
+});
+export type AttestationRequest = Static<typeof AttestationRequestSchema>;
+
+const ContentSchema = Type.Object({
+  ...CAPTURE,
+  status: Type.Integer({ minimum: 0, maximum: 999 }),
+  content_type: Text,
+  content_encoding: Text,
+  location: Text,
+  sha256: Sha256Hex,
+});
+/** Two captures are the same if they agree in all of these fields. */
+export type AttestedContent = Static<typeof ContentSchema>;
+const CONTENT_FIELDS = Object.keys(ContentSchema.properties) as readonly (keyof AttestedContent)[];
+
+export const SignedAttestationSchema = Type.Object({
+  attestation: Type.Object({
+    node_id: NodeIdSchema,
+    ...ContentSchema.properties,
+    held_since: Time,
+    signed_at: Time,
+    /** Only in evidence, from the archive that has written its summary. */
+    summary_sha256: Type.Optional(Sha256Hex),
+  }),
+  sig: Type.String({ maxLength: 128 }),
+  delegation: DelegationSchema,
+});
+export type SignedAttestation = Static<typeof SignedAttestationSchema>;
+export type Attestation = SignedAttestation["attestation"];
+
+export const AttestationResponseSchema = Type.Object({
+  attestations: Type.Array(SignedAttestationSchema, { maxItems: ATTEST.captures }),
+  incomplete: Type.Optional(Type.Boolean({ description: "The node may have further captures of that URL and time" })),
+});
+export type AttestationResponse = Static<typeof AttestationResponseSchema>;
+
+export interface AttestationSigner {
+  readonly serviceKey: KeyObject;
+  readonly delegation: Delegation;
+}
+
+/** False for a capture whose URL or headers are too long for the protocol. */
+export const isAttestable = (content: AttestedContent): boolean => Value.Check(ContentSchema, content);
+
+export const isSameContent = (one: AttestedContent, other: AttestedContent): boolean =>
+  CONTENT_FIELDS.every((field) => one[field] === other[field]);
+
+export function signAttestation(
+  statement: Omit<Attestation, "node_id">,
+  { serviceKey, delegation }: AttestationSigner,
+): SignedAttestation {
+  const attestation = { node_id: delegation.delegation.node_id, ...statement };
+  return { attestation, sig: signValue(DOMAINS.attestation, attestation, serviceKey), delegation };
+}
+
+/** Base64 has several spellings of the same bytes. Allowing only one makes every changed character fail. */
+const SIGNATURE = /^[\w-]{85}[AQgw]$/;
+
+/**
+ * Says why an attestation is invalid. The present time plays no part, so evidence stays valid after its delegations end.
+ *
+ * @returns `undefined` if it is valid
+ */
+export function attestationFlaw({ attestation, sig, delegation: signed }: SignedAttestation): string | undefined {
+  if (!SIGNATURE.test(sig) || !SIGNATURE.test(signed.sig)) return "a signature is malformed";
+  const checked = checkDelegation(signed);
+  if ("refused" in checked) return `the delegation of its key is invalid: ${checked.refused}`;
+  const { delegation, serviceKey } = checked;
+  const { node_id: nodeId, held_since: heldMs, signed_at: signedMs } = attestation;
+  if (nodeId !== delegation.node_id) return "its key belongs to another archive";
+  if (!isSignedBy(DOMAINS.attestation, attestation, sig, serviceKey)) return "its signature does not verify";
+  if (signedMs < delegation.not_before || signedMs > delegation.not_after)
+    return "its key was not valid when it was signed";
+  return heldMs > signedMs ? "it was signed before the date that it attests" : undefined;
+}

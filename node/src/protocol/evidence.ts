@@ -1,0 +1,65 @@
+/** Evidence: the content of one capture with its attestations and a summary, as three files that are checked offline. Pure. */
+import Type from "typebox";
+import Value from "typebox/value";
+import { canonicalJson } from "../contract/canonical-json.ts";
+import {
+  type Attestation,
+  attestationFlaw,
+  isSameContent,
+  type SignedAttestation,
+  SignedAttestationSchema,
+} from "./attestation.ts";
+
+export const EVIDENCE_FILES = { content: "content", summary: "summary.html", list: "attestations.json" } as const;
+export const MAX_LIST_BYTES = 64 * 1024 ** 2;
+
+const ListSchema = Type.Array(SignedAttestationSchema, { minItems: 1, maxItems: 1_000 });
+
+/** The list has one spelling, so no program can read something else in it than the signatures cover. */
+export const listText = (list: readonly unknown[]): string => `${canonicalJson(list)}\n`;
+
+export interface ReadEvidence {
+  readonly list: Uint8Array;
+  /** Both in hexadecimal. */
+  readonly contentSha256: string;
+  readonly summarySha256: string;
+}
+
+export type CheckedEvidence =
+  /** The first attestation is that of the archive that wrote the summary. */
+  { readonly attestations: readonly [Attestation, ...Attestation[]] } | { readonly refused: string };
+
+/** @param nodeIds - the archives that must have attested the capture */
+export function checkEvidence(evidence: ReadEvidence, nodeIds: readonly string[]): CheckedEvidence {
+  const list = listIn(evidence.list);
+  if (list?.[0] === undefined)
+    return { refused: `${EVIDENCE_FILES.list} is damaged, or was saved again by another program` };
+  const issued = list[0].attestation;
+  const signers = new Set<string>();
+  for (const signed of list) {
+    const { node_id: nodeId } = signed.attestation;
+    const flaw =
+      attestationFlaw(signed) ??
+      (isSameContent(signed.attestation, issued) ? undefined : "it describes another capture than the first one") ??
+      (signers.has(nodeId) ? "that archive is listed twice" : undefined);
+    if (flaw !== undefined) return { refused: `the attestation by ${nodeId} is invalid: ${flaw}` };
+    signers.add(nodeId);
+  }
+  if (issued.sha256 !== evidence.contentSha256)
+    return { refused: `${EVIDENCE_FILES.content} is not what was attested` };
+  if (issued.summary_sha256 !== evidence.summarySha256)
+    return { refused: `${EVIDENCE_FILES.summary} was changed after it was signed` };
+  const lacking = nodeIds.find((nodeId) => !signers.has(nodeId));
+  if (lacking !== undefined) return { refused: `it has no attestation by ${lacking}` };
+  return { attestations: [issued, ...list.slice(1).map(({ attestation }) => attestation)] };
+}
+
+function listIn(bytes: Uint8Array): readonly SignedAttestation[] | undefined {
+  try {
+    const list: unknown = JSON.parse(Buffer.from(bytes).toString());
+    if (!Value.Check(ListSchema, list) || !Buffer.from(listText(list)).equals(bytes)) return undefined;
+    return list;
+  } catch {
+    return undefined;
+  }
+}

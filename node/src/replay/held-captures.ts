@@ -1,0 +1,119 @@
+/** Opens all of this archive's copies of a capture. Replay chooses one, and may substitute another; this does neither. */
+import { surt } from "../archive/captures/surt.ts";
+import { type AccessScope, isVisible } from "../archive/catalog/access.ts";
+import type { CaptureIndex } from "../archive/catalog/capture-index.ts";
+import type { CaptureReader, StoredCapture } from "../archive/catalog/stored-capture.ts";
+import type { DamageList } from "../archive/integrity/damaged-files.ts";
+import type { HeldCapture, HeldCaptureService } from "../archive/services/held-captures.ts";
+import type { RawCapture } from "../archive/services/raw-capture-service.ts";
+import type { View } from "../archive/services/view.ts";
+import { type FileSource, readArchive } from "../archive/warc/index.ts";
+import { ReplayError } from "./errors.ts";
+import { isUnreadable, openCapture } from "./raw-capture.ts";
+
+interface Reading {
+  readonly captures: CaptureReader;
+  readonly scope: AccessScope;
+}
+
+interface HeldParts {
+  readonly index: Pick<CaptureIndex, "read">;
+  readonly open: (hash: string) => Promise<FileSource>;
+  readonly damaged: Pick<DamageList, "has">;
+  readonly reading: (view: View) => Reading;
+}
+
+const INFO_BYTES = 64 * 1024;
+const SOFTWARE_CHARS = 200;
+
+export function heldCaptures(parts: HeldParts): HeldCaptureService {
+  return {
+    at: (view, wanted, signal) => heldAt(parts, parts.reading(view), wanted, signal),
+    softwareOf: ({ file }, signal) => softwareOf(parts, file.hash, signal),
+  };
+}
+
+async function* heldAt(
+  parts: HeldParts,
+  reading: Reading,
+  wanted: Pick<StoredCapture, "url" | "timestamp">,
+  signal: AbortSignal,
+): AsyncGenerator<HeldCapture | "unreadable", void> {
+  for await (const stored of storedAt(reading, wanted, signal)) {
+    await using opened = new AsyncDisposableStack();
+    const held = await open(parts, reading, stored, signal).catch((error: unknown) => {
+      if (error instanceof ReplayError) return undefined;
+      if (isUnreadable(error)) return "unreadable" as const;
+      throw error;
+    });
+    if (held === undefined) continue;
+    if (held === "unreadable") yield held;
+    else yield await withFiles(parts, { ...held, capture: opened.use(held.capture) }, signal);
+  }
+}
+
+/** As in replay, a text that was extracted from a page counts only if the page itself is missing. */
+async function* storedAt(
+  { captures, scope }: Reading,
+  { url, timestamp }: Pick<StoredCapture, "url" | "timestamp">,
+  signal: AbortSignal,
+): AsyncGenerator<StoredCapture, void> {
+  const range = { keyFrom: surt(url), keyTo: undefined, timeFrom: timestamp, timeTo: timestamp, descending: false };
+  const isOwn = (one: StoredCapture) => one.url === url && one.original === undefined && isVisible(scope, one);
+  let text: StoredCapture | undefined;
+  let hasPage = false;
+  for await (const batch of captures.scan(scope.name, range, signal)) {
+    const { pages = [], texts = [] } = Object.groupBy(batch.filter(isOwn), ({ type }) =>
+      type === "conversion" ? "texts" : "pages",
+    );
+    text ??= texts[0];
+    hasPage ||= pages.length > 0;
+    yield* pages;
+  }
+  if (text !== undefined && !hasPage) yield text;
+}
+
+interface Opened {
+  readonly capture: RawCapture;
+  /** The capture's own file, and then that of a revisit's original. */
+  readonly files: readonly { readonly collection: string; readonly hash: string }[];
+}
+
+async function open(
+  parts: HeldParts,
+  { captures, scope }: Reading,
+  stored: StoredCapture,
+  signal: AbortSignal,
+): Promise<Opened> {
+  const records = [stored];
+  const deps = { captures, open: parts.open, onOriginal: (original: StoredCapture) => void records.push(original) };
+  const capture = await openCapture(deps, scope, stored, signal);
+  return { capture, files: records.map(({ collection = scope.name, hash }) => ({ collection, hash })) };
+}
+
+/** A damaged file may still open, but its bytes are not those that the archive received. */
+async function withFiles(
+  { index, damaged }: HeldParts,
+  { capture, files }: Opened,
+  signal: AbortSignal,
+): Promise<HeldCapture | "unreadable"> {
+  const found = await Promise.all(files.map((one) => index.read("blob", one, signal)));
+  const [file, originalFile] = found;
+  if (file === undefined || found.some((one) => one === undefined || damaged.has(one.hash))) return "unreadable";
+  return { capture, file, originalFile };
+}
+
+async function softwareOf(parts: HeldParts, hash: string, signal: AbortSignal): Promise<string | undefined> {
+  await using source = await parts.open(hash);
+  for await (const entry of readArchive(source, signal)) {
+    if (entry.kind !== "record" || entry.record.type !== "warcinfo") return undefined;
+    let fields = Buffer.alloc(0);
+    for await (const chunk of entry.record.block.chunks()) {
+      fields = Buffer.concat([fields, chunk]);
+      if (fields.length >= INFO_BYTES) break;
+    }
+    const named = /^software:(.*)$/im.exec(fields.toString())?.[1]?.trim();
+    return named ? named.slice(0, SOFTWARE_CHARS).toWellFormed() : undefined;
+  }
+  return undefined;
+}

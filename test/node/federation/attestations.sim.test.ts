@@ -1,0 +1,222 @@
+/** Holders vouch for a capture, and an owner cannot deceive its readers about it. The tests build on each other. */
+import { hash } from "node:crypto";
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { ATTEST, type AttestationResponse } from "../../../node/src/protocol/attestation.ts";
+import { ATTESTATION_RULES } from "../../conformance/attestation-rules.ts";
+import { Visit } from "../../conformance/rule.ts";
+import { aboutCapture, evidenceOf } from "../../testkit/clients/about-capture.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { addPeer } from "../../testkit/clients/running-node.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
+import { world } from "../../testkit/simulation/world.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
+
+const SITE = "https://town.example/";
+/** The simulation begins an hour later. */
+const CLAIMED = { date: "2027-01-04T08:00:00Z", time: "20270104080000" };
+const MINUTES = "<p>The council met.";
+const open = new AsyncDisposableStack();
+let archives: Readonly<Record<"library" | "museum" | "university", MirrorArchive>>;
+/** The hash of the file with the page that is swapped. */
+let original: string;
+let asStranger: (request: object) => Promise<{ status: number; body: AttestationResponse }>;
+
+const page = (path: string, body: string, date = CLAIMED.date) =>
+  warcRecord({
+    uri: SITE + path,
+    date,
+    block: httpResponse({ body }),
+    fields: { "WARC-Payload-Digest": digestOf(body) },
+  });
+const digestOf = (body: string) => `sha256:${hash("sha256", body)}`;
+const revisit = (path: string, of: string, body: string) =>
+  warcRecord({
+    ...{ type: "revisit", uri: SITE + path, date: CLAIMED.date, block: httpResponse({ body: "" }) },
+    contentType: "application/http; msgtype=response",
+    fields: {
+      "WARC-Profile": "http://netpreserve.org/warc/1.0/revisits/identical-payload-digest",
+      "WARC-Payload-Digest": digestOf(body),
+      "WARC-Refers-To-Target-URI": SITE + of,
+      "WARC-Refers-To-Date": CLAIMED.date,
+    },
+  });
+const asked = (path: string, time = CLAIMED.time, collection = "town") => ({ collection, url: SITE + path, time });
+const about = async (path: string, time?: string, at = archives.library) =>
+  (await aboutCapture(at, asked(path, time))).text;
+const holders = () => [archives.museum, archives.university];
+
+/** @returns the hash of the file, once these holders have it */
+async function store(records: readonly Buffer[], keptBy = holders(), collection = "town"): Promise<string> {
+  const bytes = gzipEach(records);
+  expect((await archives.library.api.upload(bytes, collection, "?filename=ann-private.warc.gz")).status).toBe(201);
+  const file = { bytes, sha256: hash("sha256", bytes), urls: [], word: "" };
+  for (const holder of keptBy) await holder.until("the copy", () => holder.stores(file));
+  await world.pass("2s");
+  return file.sha256;
+}
+
+async function skip(time: `${number}d`): Promise<void> {
+  await world.skip(time);
+  await world.pass("40s");
+}
+
+beforeAll(async () => {
+  archives = await MirrorArchive.startAll(open, "library", "museum", "university");
+  const { library, museum, university } = archives;
+  for (const [archive, name] of [
+    [museum, "Town Museum"],
+    [university, "Alder University"],
+  ] as const)
+    await library.place.ask("peer-set", { nodeId: archive.id, fields: { name } });
+  await library.declare({ name: "town" }, { name: "secret", access: "Private", custodians: [museum.id] });
+  for (const holder of holders()) await holder.addMirror("town", library);
+  await museum.addMirror("secret", library);
+  const info = warcRecord({ type: "warcinfo", block: "software: Heritrix <b>3\r\noperator: Ann Smith\r\n" });
+  await store([info, page("minutes", MINUTES), page("hidden", "hidden")]);
+  original = await store([page("swapped", "genuine")]);
+  await store([page("file", "confidential")], [museum], "secret");
+  const stranger = open.use(await scriptedPeer());
+  await addPeer(museum.place, { url: stranger.endpoint, nodeId: stranger.nodeId });
+  asStranger = async (request) => {
+    const visit = new Visit({ url: museum.node.url, nodeId: museum.id }, stranger, (ms) => world.pass(`${ms}ms`));
+    const headers = await visit.authorization();
+    const full = { owner: library.id, collection: "town", timestamp: CLAIMED.time, ...request };
+    for (const rule of ATTESTATION_RULES) await rule.check(visit);
+    const { status, body } = await (await visit.connect()).post(ATTEST.path, full, headers);
+    return { status, body: body as unknown as AttestationResponse };
+  };
+  await skip("3d");
+}, 180_000);
+afterAll(() => open.disposeAsync());
+
+test("the page separates the file's claims, this archive's knowledge and the holders' attestations", async () => {
+  const { page: markup, text } = await aboutCapture(archives.library, asked("minutes"));
+  expect(text).toMatch(
+    /What the file claims.*4 January 2027, 08:00:00 UTC.*Heritrix &lt;b&gt;3.*What this archive knows/,
+  );
+  expect(text).toContain(
+    "The file was uploaded to this archive. The archive has held this content since 4 January 2027.",
+  );
+  expect(text).toMatch(
+    /(Town Museum and Alder University|Alder University and Town Museum) have held this same content since 4 January 2027\./,
+  );
+  expect(text).toContain(hash("sha256", MINUTES));
+  expect(text).not.toMatch(/Disagreement|Nobody vouches/);
+  expect(markup).not.toMatch(/Ann Smith|ann-private/);
+});
+
+test("a mirror asks the other holder, but not the owner", async () => {
+  const facts = await archives.museum.place.ask("evidence-show", { url: `${SITE}minutes` });
+  expect(facts).toMatchObject({ arrival: "peer", holders: [{ nodeId: archives.university.id, state: "same" }] });
+});
+
+test("evidence passes the offline check only with its content and the right node ids", async () => {
+  await using folder = await tempDir("evidence");
+  const { status, bytes } = await evidenceOf(archives.library, asked("minutes"));
+  expect(status).toBe(200);
+  const check = async (file: Buffer, ...nodeIds: readonly string[]) => {
+    await writeFile(join(folder.path, "e.zip"), file);
+    const ids = nodeIds.flatMap((id) => ["--node-id", id]);
+    const { exitCode, stdout } = await runCommandInProcess("evidence", "check", join(folder.path, "e.zip"), ...ids);
+    return `${exitCode} ${stdout}`;
+  };
+  const { museum, university } = archives;
+  expect(await check(bytes, museum.id, university.id)).toMatch(
+    new RegExp(`^0 valid.*held since 2027-01-04T\\S+ by ${museum.id}\\n`, "s"),
+  );
+  expect(await check(bytes, "0".repeat(64))).toMatch(/^1 not valid: it has no attestation by 0+/);
+  const changed = Buffer.from(bytes);
+  changed.write("sat", bytes.indexOf(MINUTES) + MINUTES.indexOf("met"));
+  expect(await check(changed, museum.id)).toBe("1 not valid: content is not what was attested\n");
+  expect(await check(bytes.subarray(0, -30))).toMatch(/^1 not valid: it cannot be read as evidence/);
+});
+
+test("an owner cannot backdate a new file, even with a wrong clock", async () => {
+  const { library } = archives;
+  world.partition(
+    [library.place],
+    holders().map(({ place }) => place),
+  );
+  world.setClockOffset(library.place, "-40d");
+  await store([page("made-up", "made up", "2026-11-20T00:00:00Z")], []);
+  world.setClockOffset(library.place, "0s");
+  world.heal();
+  for (const holder of holders()) await holder.untilShown("town", `${SITE}made-up`);
+  const text = await about("made-up", "20261120000000");
+  expect(text).toContain("The archive has held this content since 28 November 2026.");
+  expect(text).toContain("have held this same content since 7 January 2027.");
+  expect(text).toContain(
+    "Nobody vouches for this content before 7 January 2027, which is 48 days after the claimed time.",
+  );
+});
+
+test("a revisit has the later date of its two files", async () => {
+  await store([
+    revisit("again", "minutes", MINUTES),
+    revisit("early", "late", "late"),
+    revisit("hollow", "hidden", "hidden"),
+  ]);
+  expect(await about("again")).toContain("have held this same content since 7 January 2027.");
+  await skip("2d");
+  await store([page("late", "late")]);
+  expect(await about("early")).toContain("have held this same content since 9 January 2027.");
+});
+
+test("a withdrawn or private page is like a missing one, also in the cache and at a holder", async () => {
+  const { library, museum } = archives;
+  for (const path of ["hidden", "hollow"]) {
+    expect(await about(path)).toContain("have held this same content");
+    expect((await asStranger({ url: SITE + path })).body.attestations).toHaveLength(1);
+  }
+  await library.place.ask("withdraw-page", { collection: "town", address: `${SITE}hidden`, reason: "court order" });
+  const missing = await aboutCapture(library, asked("never-captured"));
+  expect(missing.status).toBe(404);
+  for (const path of ["hidden", "hollow"]) {
+    expect(await aboutCapture(library, asked(path))).toMatchObject({ status: 404, text: missing.text });
+    expect((await evidenceOf(library, asked(path))).status).toBe(404);
+  }
+  expect((await evidenceOf(library, asked("file", CLAIMED.time, "secret"))).status).not.toBe(200);
+  await museum.untilShown("town", `${SITE}hidden`, false);
+  await world.pass("1m");
+  for (const request of [
+    { url: `${SITE}hidden` },
+    { url: `${SITE}hollow` },
+    { url: `${SITE}file`, collection: "secret" },
+  ]) {
+    expect(await asStranger(request)).toEqual({ status: 200, body: { attestations: [] } });
+    await world.pass("30s");
+  }
+  const forStaff = await library.place.ask("evidence-show", { url: `${SITE}file` });
+  expect(forStaff.holders).toMatchObject([{ nodeId: museum.id, state: "same" }]);
+});
+
+test("a silent holder delays the page by at most 3 s", async () => {
+  const { library, museum } = archives;
+  world.partition([library.place], [museum.place]);
+  const startMs = performance.now();
+  const text = await about("minutes");
+  expect(performance.now() - startMs).toBeLessThanOrEqual(3_000);
+  world.heal();
+  expect(text).toContain("Alder University has held this same content since 4 January 2027.");
+  expect(text).toContain("Town Museum sent no valid response in time.");
+  await world.pass("1m");
+});
+
+test("a swapped page is noticed, whether a holder has followed the swap or not", async () => {
+  const { library, museum, university } = archives;
+  await university.place.ask("mirror-set", { name: "town", peer: library.id, collection: "town", suspend: true });
+  await world.pass("5s");
+  await store([page("swapped", "forged")], [museum]);
+  await library.place.ask("withdraw", { collection: "town", hash: original, trash: true });
+  await world.pass("1m");
+  const text = await about("swapped");
+  expect(text).toContain(hash("sha256", "forged"));
+  expect(text).toContain("Town Museum has held this same content since 9 January 2027.");
+  expect(text).toContain(
+    "Disagreement: Alder University has held different content for this address and time since 4 January 2027.",
+  );
+});
