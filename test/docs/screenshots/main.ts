@@ -23,7 +23,6 @@ const VISITED = [
     path: "/_compare?collection=town&url=https://council.example/&after=20230610090000",
   },
   { name: "search", heightPx: 900, path: "/search?q=bridge" },
-  { name: "about", heightPx: 1000, path: "/_about?collection=town&time=20230610090000&url=https://council.example/" },
   { name: "cite", heightPx: 900, path: "/_cite?collection=town&time=20230610090000&url=https://council.example/" },
 ];
 
@@ -89,6 +88,10 @@ async function showGroup(browser: Browser): Promise<void> {
   await page.context().addCookies([{ name, value, url }]);
   await page.goto("/_group?name=heritage");
   await step("group", () => save(page, "group"));
+  await page.context().clearCookies();
+  await page.setViewportSize({ width: WIDTH_PX, height: 960 });
+  await page.goto("/_about?collection=news&time=20260102030405&url=https://news.example.org/page/0");
+  await step("about", () => save(page, "about"));
 }
 
 const SCENES = { "new-archive": showNewArchive, library: showLibrary, group: showGroup };

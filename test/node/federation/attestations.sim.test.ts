@@ -64,6 +64,15 @@ async function skip(time: `${number}d`): Promise<void> {
   await world.pass("40s");
 }
 
+async function check(evidence: Buffer, ...nodeIds: readonly string[]): Promise<string> {
+  await using folder = await tempDir("evidence");
+  const file = join(folder.path, "evidence.zip");
+  await writeFile(file, evidence);
+  const ids = nodeIds.flatMap((id) => ["--node-id", id]);
+  const { exitCode, stdout } = await runCommandInProcess("evidence", "check", file, ...ids);
+  return `${exitCode} ${stdout}`;
+}
+
 beforeAll(async () => {
   archives = await MirrorArchive.startAll(open, "library", "museum", "university");
   const { library, museum, university } = archives;
@@ -81,11 +90,15 @@ beforeAll(async () => {
   await store([page("file", "confidential")], [museum], "secret");
   const stranger = open.use(await scriptedPeer());
   await addPeer(museum.place, { url: stranger.endpoint, nodeId: stranger.nodeId });
+  const visitor = () => new Visit({ url: museum.node.url, nodeId: museum.id }, stranger);
+  const first = visitor();
+  for (const rule of ATTESTATION_RULES) await rule.check(first);
+  // A session does not outlast the days that the tests skip.
+  let visit: Visit | undefined;
   asStranger = async (request) => {
-    const visit = new Visit({ url: museum.node.url, nodeId: museum.id }, stranger, (ms) => world.pass(`${ms}ms`));
+    visit ??= visitor();
     const headers = await visit.authorization();
     const full = { owner: library.id, collection: "town", timestamp: CLAIMED.time, ...request };
-    for (const rule of ATTESTATION_RULES) await rule.check(visit);
     const { status, body } = await (await visit.connect()).post(ATTEST.path, full, headers);
     return { status, body: body as unknown as AttestationResponse };
   };
@@ -115,15 +128,8 @@ test("a mirror asks the other holder, but not the owner", async () => {
 });
 
 test("evidence passes the offline check only with its content and the right node ids", async () => {
-  await using folder = await tempDir("evidence");
   const { status, bytes } = await evidenceOf(archives.library, asked("minutes"));
   expect(status).toBe(200);
-  const check = async (file: Buffer, ...nodeIds: readonly string[]) => {
-    await writeFile(join(folder.path, "e.zip"), file);
-    const ids = nodeIds.flatMap((id) => ["--node-id", id]);
-    const { exitCode, stdout } = await runCommandInProcess("evidence", "check", join(folder.path, "e.zip"), ...ids);
-    return `${exitCode} ${stdout}`;
-  };
   const { museum, university } = archives;
   expect(await check(bytes, museum.id, university.id)).toMatch(
     new RegExp(`^0 valid.*held since 2027-01-04T\\S+ by ${museum.id}\\n`, "s"),
@@ -181,14 +187,12 @@ test("a withdrawn or private page is like a missing one, also in the cache and a
   }
   expect((await evidenceOf(library, asked("file", CLAIMED.time, "secret"))).status).not.toBe(200);
   await museum.untilShown("town", `${SITE}hidden`, false);
-  await world.pass("1m");
   for (const request of [
     { url: `${SITE}hidden` },
     { url: `${SITE}hollow` },
     { url: `${SITE}file`, collection: "secret" },
   ]) {
     expect(await asStranger(request)).toEqual({ status: 200, body: { attestations: [] } });
-    await world.pass("30s");
   }
   const forStaff = await library.place.ask("evidence-show", { url: `${SITE}file` });
   expect(forStaff.holders).toMatchObject([{ nodeId: museum.id, state: "same" }]);
@@ -203,20 +207,27 @@ test("a silent holder delays the page by at most 3 s", async () => {
   world.heal();
   expect(text).toContain("Alder University has held this same content since 4 January 2027.");
   expect(text).toContain("Town Museum sent no valid response in time.");
-  await world.pass("1m");
+  await world.pass("35s");
 });
 
-test("a swapped page is noticed, whether a holder has followed the swap or not", async () => {
-  const { library, museum, university } = archives;
-  await university.place.ask("mirror-set", { name: "town", peer: library.id, collection: "town", suspend: true });
-  await world.pass("5s");
-  await store([page("swapped", "forged")], [museum]);
-  await library.place.ask("withdraw", { collection: "town", hash: original, trash: true });
-  await world.pass("1m");
+test("a page that the owner replaces with a new file loses its date", async () => {
+  expect(await about("swapped")).toContain("have held this same content since 4 January 2027.");
+  await store([page("swapped", "forged")]);
+  await archives.library.place.ask("withdraw", { collection: "town", hash: original, trash: true });
+  await world.pass("35s");
   const text = await about("swapped");
   expect(text).toContain(hash("sha256", "forged"));
+  expect(text).toContain("have held this same content since 9 January 2027.");
+});
+
+test("holders disagree with an owner that covers a page with a second capture of the same time", async () => {
+  const { library, museum, university } = archives;
+  await university.place.ask("mirror-set", { name: "town", peer: library.id, collection: "town", suspend: true });
+  await store([page("minutes", "<p>The council never met.")], [museum]);
+  const text = await about("minutes");
+  expect(text).toMatch(/Disagreement: .* have held different content for this address and time since 4 January 2027/);
   expect(text).toContain("Town Museum has held this same content since 9 January 2027.");
-  expect(text).toContain(
-    "Disagreement: Alder University has held different content for this address and time since 4 January 2027.",
+  expect(await check((await evidenceOf(library, asked("minutes"))).bytes, university.id)).toContain(
+    "no attestation by",
   );
 });

@@ -48,7 +48,9 @@ test("dates survive a new catalog, a restore and a new key, but not the restore 
   const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
   const [destination, saved] = [await backupFolder(stack), stack.use(await tempDir("keys")).path];
   const { dataDir } = holder.place;
-  await holder.restart(() => holder.configure({ backup: { destination }, restoreFrom: destination }));
+  await holder.restart(() =>
+    holder.configure({ backup: { destination }, restoreFrom: destination, restoreIfPresent: true }),
+  );
   await owner.declare({ name: "news" });
   await owner.upload("news", file);
   await holder.addMirror("news", owner);
@@ -93,10 +95,8 @@ test("a file from another archive's backup is not presented as this archive's ow
   await former.restart(() => former.configure({ backup: { destination } }));
   await former.upload("default", file);
   await former.place.command("backup");
-  await heir.upload("default", sampleFile({ name: "moss", pages: 1 }));
-  await heir.restart(() => heir.configure({ restoreFrom: destination }));
   await nextDay();
-  await heir.place.command("restore", "--archive", former.id);
+  await heir.place.command("restore", "--from-folder", destination.folder, "--archive", former.id);
   const facts = await heir.place.ask("evidence-show", { url });
   expect([facts.arrival, facts.since.slice(0, 10)]).toEqual(["restore", today()]);
 });

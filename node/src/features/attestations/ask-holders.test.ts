@@ -38,7 +38,7 @@ function asking(attestation: unknown, { isTrusted = true, mayHold = true } = {})
     ...{ nodeId: () => "f".repeat(64), presentId: sameId, lifetime: new AbortController().signal },
     logger: { debug: () => {} },
   } as unknown as AskParts);
-  const collection = { name: "town", access: "Public", embargoSeconds: 0, exclude: [] } as const;
+  const collection = { name: "town", access: "Public", embargoSeconds: 0, exclude: [] as string[] } as const;
   const ask = async () =>
     (await questions.ask(collection, CAPTURE, new AbortController().signal)).map(({ answer }) => answer);
   return { ask, sent };
