@@ -1,4 +1,7 @@
-/** What pods say about their machines. The operator and the plugin read no Nodes, and must agree. Pure. */
+/**
+ * Infers the state of a machine from its pods, because neither the operator nor the plugin reads Nodes. Both use this file,
+ * so that they agree. Pure.
+ */
 
 interface PodCondition {
   readonly type: string;
@@ -7,8 +10,8 @@ interface PodCondition {
 }
 
 /**
- * When a machine stops reporting or is not ready, Kubernetes sets `Ready` of its pods to False, and leaves their other
- * conditions alone. A kubelet sets `Ready` together with `ContainersReady`, except for readiness gates.
+ * Whether the pod's machine is down. When a machine stops reporting or is not ready, Kubernetes sets `Ready` of its pods to
+ * False, and leaves `ContainersReady` True. A running kubelet changes both together, unless a readiness gate is closed.
  */
 export function isMachineDown(conditions: readonly PodCondition[] = []): boolean {
   const of = (wanted: string) => conditions.find(({ type }) => type === wanted);
@@ -18,7 +21,10 @@ export function isMachineDown(conditions: readonly PodCondition[] = []): boolean
   );
 }
 
-/** The taint also detaches volumes, which deleting the pod by force does not. Two pods on one volume would destroy its data. */
+/**
+ * The advice for a machine that is down. It names the taint, because deleting the pod by force does not detach its volumes.
+ * The machine must really be off, because two pods on one volume would destroy its data.
+ */
 export function machineRemedy(machine: string): string {
   return `check machine ${machine} and bring it back. Or, only if it is certainly powered off: kubectl taint node ${machine} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`;
 }

@@ -1,4 +1,7 @@
-/** Spec of an ArchiveCollection: the records of its sites. `sites` has the host as its key, and so cannot hold prefixes. */
+/**
+ * The list `siteRecords` in the spec of an ArchiveCollection. It exists beside `sites`, whose items have the host as their
+ * key, and so cannot describe a part of a host.
+ */
 import { siteNoteFields } from "../archive-node/collection.ts";
 import { crawlLimits, depth, excludedUrls, linkedPages } from "../schema/crawl-fields.ts";
 import { boolean, enumOf, mapList, object, set, string } from "../schema/structure.ts";

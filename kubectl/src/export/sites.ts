@@ -5,23 +5,29 @@ import { hostMatcher, type SiteCareSetting, startUrlOf, type UserSetting } from 
 import type { Draft } from "./draft.ts";
 import { durationOf, looksSecret, quantityOf, setOf, unlessEmpty } from "./values.ts";
 
-/** What an item of `spec.sites` can stand for. */
+/** The fields that an item of `spec.sites` can hold. A site with other fields goes into `spec.siteRecords`. */
 const HOST_NOTE = ["collection", "host", "title", "description", "featured", "unlisted"];
 const MAX_ITEMS = { sites: 256, siteRecords: 1_000 } as const;
-/** A client-side apply takes 256 KiB. An archive's objects may have 512 KiB together; beyond that, the largest is closed. */
+/**
+ * Both limits leave a margin. A client-side apply accepts an object of 256 KiB. The objects of one archive may have 512 KiB
+ * together, and beyond that the operator closes the largest collection.
+ */
 const MAX_BYTES = { object: 192 * 1024, archive: 384 * 1024 } as const;
 
 interface ExportedSites {
   readonly lists: { readonly [L in keyof typeof MAX_ITEMS]: readonly object[] | undefined };
   readonly settings: readonly UserSetting[];
-  /** For `allowInCollections.crawls`. */
+  /** The names that `allowInCollections.crawls` of the ArchiveNode must list for these sites. */
   readonly crawls: readonly string[];
   readonly note: string | false;
 }
 
 const sizeOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(value));
 
-/** The sites that the object cannot hold stay as they are, and do not hold it back. */
+/**
+ * Exports as many sites as the object can hold. The others remain settings of users, and the collection is exported without
+ * them.
+ */
 export function exportSites(draft: Draft, core: { readonly collectionName: string }): ExportedSites {
   const all = [...draft.open("sites"), ...openCare(draft, core.collectionName)];
   const lists = { sites: [] as object[], siteRecords: [] as object[] };
@@ -64,7 +70,10 @@ function itemProblem(list: string, item: object, { path = "" }: SiteCareSetting)
   return specProblem("ArchiveCollection", { nodeRef: { name: "any" }, access: "Public", [list]: [item] });
 }
 
-/** Leaves out the private parts that would need a wider permission than the ArchiveNode gives. */
+/**
+ * Returns the private parts of the collection's sites, except those that would need a wider permission than the ArchiveNode
+ * gives.
+ */
 function openCare(draft: Draft, collection: string) {
   for (const setting of draft.open("siteCare").filter(({ value }) => value.collection === collection)) {
     const obstacle = obstacleOf(draft, setting.value);

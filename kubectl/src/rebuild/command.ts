@@ -21,7 +21,7 @@ import { claimName, podName, type StoppedArchive } from "./volume-pod.ts";
 import { deletePods, deleteVolumePods, type Run, runOnVolumes } from "./volume-runs.ts";
 
 interface RebuildOptions {
-  /** The collection for files that belong to none. */
+  /** The collection into which the rebuild puts stored files that belong to no collection. */
   readonly adopt?: string | undefined;
   /** The id of journal damage that the user has reviewed. */
   readonly accept?: string | undefined;
@@ -33,7 +33,10 @@ const REBUILD = ["rebuild", "--config", "/etc/archive-node/config/config.json"];
 const DATA = ["--data", "/var/lib/archive-node"];
 const PERMISSIONS = ["patch statefulsets/NAME", "create pods", "delete pods", "get pods --subresource=log"];
 
-/** `archive-node rebuild` also exits with 1 if the indexes are complete, but files are lost or in no collection. */
+/**
+ * Whether the indexes are complete. The exit code does not tell, because `archive-node rebuild` also exits with 1 if files
+ * are lost or in no collection.
+ */
 const isRebuilt = ({ isSuccess, output }: Run): boolean => isSuccess || /^rebuilt: \d+ files/m.test(output);
 const hasJournalDamage = ({ output }: Run): boolean => /^archive-node: the journal is damaged/m.test(output);
 
@@ -81,7 +84,11 @@ async function membersOf(cluster: Cluster, archive: KubeObject): Promise<readonl
   return members;
 }
 
-/** A missing permission must show before the archive is stopped. @throws {UserError} */
+/**
+ * Checks the user's permissions first, so that the command does not stop an archive that it then cannot rebuild.
+ *
+ * @throws {UserError}
+ */
 async function checkPermissions(cluster: Cluster, name: string): Promise<void> {
   for (const permission of PERMISSIONS.map((one) => one.replace("NAME", name))) {
     const { out } = await cluster.outcome("auth", "can-i", ...permission.split(" "));
@@ -106,8 +113,8 @@ async function rebuildVolumes(
     printRuns(name, runs);
     return runs;
   };
-  // Both options write to the journal, so replicas get their result from the primary. If the acceptance fails, the
-  // rebuild refuses the damage.
+  // `--accept` and `--adopt` write to the journal, so they run only on the primary's volume, and replicas copy the result.
+  // A failed acceptance needs no check here, because the rebuild then refuses the damaged journal.
   const accepted = accept === undefined ? [] : await onJournal("accept", "accept", accept);
   const tasks = members.map((member) => {
     const args = member === primary && adopt !== undefined ? [...REBUILD, `--adopt=${adopt}`] : REBUILD;
@@ -119,7 +126,7 @@ async function rebuildVolumes(
   if (failed.length === 0) return runs;
   const needsReview = failed.some((run) => run.member === primary && hasJournalDamage(run));
   const reviewed = needsReview ? await onJournal("review", "repair") : [];
-  // The next attempt repeats only what has no pod.
+  // The next attempt skips each step whose pod still exists. So delete the pods of the steps that it must repeat.
   await deletePods(cluster, [...accepted, ...failed, ...reviewed].map(podName));
   throw new UserError(failed.map((run) => failureOf(run, stopped.archive, members)).join("\n"));
 }
@@ -155,7 +162,7 @@ async function finish(cluster: Cluster, archive: KubeObject, hasAllFiles: boolea
   const hold = holdOf(archive);
   if (hold !== undefined) return print(hold);
   await waitUntilServing(cluster, name);
-  // A cache may have the last copy of a lost file.
+  // If files are missing, the cache replicas are not replaced, because a cache may have the last copy.
   for (const pod of hasAllFiles ? caches : []) {
     await replaceCache(cluster, pod);
     print(`${pod} is replaced.`);

@@ -8,7 +8,7 @@ import { conditionOf, isOutdated } from "../conditions.ts";
 import type { StoppedArchive } from "./volume-pod.ts";
 import { waitFor } from "./wait.ts";
 
-/** Flux removes the fields of managers whose name begins with `kubectl`. */
+/** The name must not begin with `kubectl`, because Flux removes the fields of such managers. */
 const MANAGER = "--field-manager=archivestream-rebuild";
 
 export const isSuspended = ({ spec }: KubeObject): boolean => spec?.["suspend"] === true;

@@ -4,7 +4,10 @@ import type { KubeObject } from "../cluster.ts";
 
 export const CONTAINER = "archive-node";
 export const COMPONENT = "rebuild";
-/** Identifies the stop during which a pod ran. Its result says nothing about a volume that has been used since. */
+/**
+ * Records on a pod during which stop of the archive it ran. The result of a pod from an earlier stop is ignored, because
+ * the archive has used the volume since.
+ */
 export const STOP_ANNOTATION = `${GROUP}/stop`;
 
 export interface StoppedArchive {
@@ -27,7 +30,7 @@ interface Template {
   };
 }
 
-/** Each start or stop of the pods raises the generation. */
+/** Identifies one stop of the archive by its StatefulSet, whose generation rises with each start or stop of the pods. */
 export const stopId = ({ metadata }: KubeObject): string => `${metadata.uid}/${metadata.generation}`;
 export const claimName = (member: string): string => `data-${member}`;
 export const podName = ({ member, step }: VolumeTask): string => `${member}-${step}`;
@@ -52,7 +55,7 @@ export function volumePod({ archive, statefulSet }: StoppedArchive, task: Volume
     spec: {
       ...spec,
       restartPolicy: "Never",
-      // The commands do not handle SIGTERM, and can be repeated after a kill.
+      // The pod is killed almost at once, because the commands ignore SIGTERM and are safe to repeat.
       terminationGracePeriodSeconds: 1,
       // The pod needs the archive's labels for its NetworkPolicy. This gate never opens, so Services send it no requests.
       readinessGates: [{ conditionType: `${GROUP}/serves` }],

@@ -38,7 +38,11 @@ export async function deletePods(cluster: Cluster, names: readonly string[]): Pr
   if (names.length > 0) await cluster.run("delete", "pods", ...names, "--ignore-not-found", "--timeout=10m");
 }
 
-/** Runs the tasks at the same time. A task that was begun during the same stop is not begun again. @throws {UserError} */
+/**
+ * Runs the tasks at the same time. If a task already has a pod from this stop of the archive, that pod's result is used.
+ *
+ * @throws {UserError}
+ */
 export async function runOnVolumes(
   cluster: Cluster,
   stopped: StoppedArchive,

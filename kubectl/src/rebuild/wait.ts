@@ -4,7 +4,7 @@ import { UserError } from "../cluster.ts";
 import { print } from "../terminal.ts";
 
 const POLL_MS = 2_000;
-/** Applies to pods that stop or start. The rebuild itself has no limit. */
+/** The time limit for pods to stop or start. The rebuild itself has no limit. */
 const WAIT_MS = 10 * 60_000;
 
 /** @param pending - returns what is still missing, or undefined at the end @throws {UserError} after the time limit */

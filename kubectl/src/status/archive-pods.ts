@@ -6,7 +6,10 @@ import { listAll } from "../listing.ts";
 /** The pods that serve an ArchiveNode; undefined if they could not be read. */
 export type PodsOf = (archive: KubeObject) => readonly KubeObject[] | undefined;
 
-/** The names of the pods that the operator last wanted. With files in a bucket or on a share, the replicas are readers. */
+/**
+ * The names of the pods that the operator last wanted. If the files are in a bucket or on a share, the replicas are named
+ * `NAME-reader-N`.
+ */
 export function wantedPods(archive: KubeObject): readonly string[] {
   const { metadata, spec, status } = archive as KubeObject & ArchiveNode;
   const hasReaders = (spec.storage?.objectStore ?? spec.storage?.filesVolume) !== undefined;
@@ -20,7 +23,7 @@ export function podsAmong(objects: readonly KubeObject[]): PodsOf {
   return (archive) => wantedPods(archive).flatMap((name) => byName.get(`${archive.metadata.namespace}/${name}`) ?? []);
 }
 
-/** A curator may get pods but not list them, so they are then read by name. */
+/** Lists the pods of the archives. If listing is forbidden, it reads them by name, because a curator may have only `get`. */
 export async function readPods(
   cluster: Pick<Cluster, "list" | "run">,
   objects: readonly KubeObject[],

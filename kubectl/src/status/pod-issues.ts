@@ -1,4 +1,7 @@
-/** Compares the status of an ArchiveNode with its pods, because the operator may have failed with the same machine. Pure. */
+/**
+ * Compares the status of an ArchiveNode with its pods. The status can be out of date, because the operator may have run on
+ * the machine that failed. Pure.
+ */
 import { isMachineDown, machineRemedy } from "@archivestream/crds";
 import type { KubeObject } from "../cluster.ts";
 import { conditionOf } from "../conditions.ts";
@@ -6,7 +9,7 @@ import { primaryPod } from "../promote.ts";
 import { wantedPods } from "./archive-pods.ts";
 import type { Issue } from "./issue.ts";
 
-/** A running operator calls a start too long after the same time. */
+/** How long a new pod may be unready before that is reported. The operator uses the same time. */
 const START_MS = 60_000;
 
 export const machineOf = (pod: KubeObject): string | undefined => pod.spec?.["nodeName"] as string | undefined;
@@ -46,7 +49,7 @@ function effectOf(readyPods: number, hasPrimary: boolean): string {
   return hasPrimary ? "" : ", and uploads wait";
 }
 
-/** `deletionTimestamp` is the end of the grace period. */
+/** Whether the pod is starting or terminating within its usual time. `deletionTimestamp` is the end of the grace period. */
 function isBeingReplaced(
   { metadata: { creationTimestamp = "", deletionTimestamp } }: KubeObject,
   nowMs: number,
@@ -56,7 +59,10 @@ function isBeingReplaced(
   );
 }
 
-/** For an object of an archive whose status is out of date. All that such an object says comes from the primary. */
+/**
+ * Warns that the status of an object such as a peer may be out of date. That status comes from the archive's primary, and
+ * the pods show that the primary is down.
+ */
 export function dependentIssue(archive: KubeObject, pods: readonly KubeObject[], nowMs: number): Issue | undefined {
   const primary = pods.find(({ metadata }) => metadata.name === primaryPod(archive));
   if (primary !== undefined && conditionOf(primary, "Ready")?.status === "True") return undefined;

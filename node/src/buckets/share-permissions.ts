@@ -21,7 +21,8 @@ export function permissionsWarning(folder: string, top: Ownership, secret: Owner
   const hasFsGroup = (secret.mode & SET_GROUP_ID) !== 0;
   if (!hasFsGroup || top.isSetByMount) return undefined;
   if (top.group === secret.group && (top.mode & EXPECTED_MODE) === EXPECTED_MODE) return undefined;
-  // The kubelet would have changed such a folder, or failed to mount it. So its driver ignores `fsGroup`.
+  // This folder keeps another group although it is mounted, so its driver ignores `fsGroup`. Otherwise the kubelet would
+  // have changed the group, or failed to mount it.
   if (top.user === 0 && top.mode === EXPECTED_MODE) return undefined;
   return (
     `${folder} has group ${top.group} and mode ${top.mode.toString(8)}, so Kubernetes may change all its files or fail to mount it: ` +
@@ -40,7 +41,7 @@ export function watchSharePermissions(config: NodeConfig, state: Pick<NodeState,
   const inspect = async (folder: string): Promise<void> => {
     warnings.set(folder, permissionsWarning(folder, await ownership(folder), await ownership(secret)));
   };
-  // Other problems report a folder that is missing or hangs.
+  // Failures are ignored, because other checks report a folder that is missing or hangs.
   const inspectAll = (): void => void Promise.allSettled([...folders].map(inspect));
   let timer: NodeJS.Timeout | undefined;
   return {

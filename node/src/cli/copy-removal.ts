@@ -12,7 +12,7 @@ import { ask } from "./question.ts";
 
 export const YES = { "--yes": "Do not ask in a terminal before promised or last copies are removed." } as const;
 
-/** The codes of refusals that the change itself would get too. */
+/** If the preview fails with one of these codes, the change would fail too, so the user is not asked. */
 const WRONG_REQUEST: ReadonlySet<string> = new Set([
   "auth-required",
   "bad-request",
@@ -25,7 +25,7 @@ const WRONG_REQUEST: ReadonlySet<string> = new Set([
   "role-too-low",
 ]);
 
-/** A `call` that previews each change, and makes it only with the user's consent if it may remove such copies. */
+/** Wraps `call`, so that each change is previewed first. If it may remove promised or last copies, the user is asked. */
 export function askingFirst(call: Call, send: CallIfRunning, askUser: typeof ask = ask): Call {
   return async (name, input): Promise<never> => {
     const change = () => call(name, input) as Promise<never>;
@@ -45,11 +45,12 @@ async function questionBefore(name: OperationName, input: unknown, send: CallIfR
   }
   if (preview !== undefined) {
     const { code, message } = (await errorDocument(preview.error)).error;
-    // Neither case has a code of its own. Every removal has a preview, but not in earlier releases.
+    // Two cases are recognised by their messages, because they have no codes. An operation without a preview removes
+    // nothing. An earlier release may not know the preview of a removal at all.
     if (message.includes("has no preview")) return undefined;
     if (WRONG_REQUEST.has(code) && !message.includes("no such operation")) throw preview.error;
   }
-  // The kubectl plugin does not include the operations.
+  // The kubectl plugin does not bundle the operations, so `mayRemove` fails there, and the user is asked.
   if (!(await mayRemove(name, preview === undefined).catch(() => true))) return undefined;
   const reason = preview?.error.message ?? "the node is stopped";
   return `Could not check for promised and last copies: ${reason}\nContinue anyway?`;
@@ -57,9 +58,9 @@ async function questionBefore(name: OperationName, input: unknown, send: CallIfR
 
 async function mayRemove(name: OperationName, isStopped: boolean): Promise<boolean> {
   const { OPERATIONS } = await import("../features/operations.ts");
-  // `archive-node call` accepts any name.
+  // The name may be unknown, because `archive-node call` accepts any.
   const operation = OPERATIONS[name] as AnyOperation | undefined;
-  // Without `whenStopped`, the change itself reports that it needs a running node.
+  // On a stopped node, an operation without `whenStopped` needs no question, because it fails anyway.
   return operation?.removes !== undefined && !(isStopped && operation.whenStopped === undefined);
 }
 

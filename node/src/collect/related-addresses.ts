@@ -15,7 +15,7 @@ import { EMPTY_DIGEST, openCapture } from "../replay/raw-capture.ts";
 import { referencesOf } from "./capture-references.ts";
 
 const LIMITS = {
-  /** These two apply to each kind. */
+  /** `addresses` and `searchMs` apply separately to each kind of related address. */
   addresses: 30,
   searchMs: 3_000,
   ownCaptures: 1_000,
@@ -26,7 +26,10 @@ const LIMITS = {
 const INDEX_NAMES = ["index.html", "index.htm", "index.php", "default.aspx"];
 const MEDIA = /^(?:image|audio|video)\//i;
 
-/** The captures of the page count even if they are hidden, so that a withdrawn page can be erased with its images. */
+/**
+ * Lists the addresses related to a page. The page's own captures are used even if they are hidden, so that a page that is
+ * already withdrawn can be erased with its images.
+ */
 export async function relatedAddresses(
   deps: LossDeps,
   collection: string,
@@ -46,7 +49,7 @@ export async function relatedAddresses(
     isCut ||= own.push(capture) > LIMITS.ownCaptures;
     if (isCut) break;
   }
-  // Redirects and error pages have the same bytes all over a site.
+  // Only captures with status 200 are compared, because redirects and error pages have the same bytes all over a site.
   const oldestFirst = own
     .filter(({ status = 200 }) => status === 200)
     .sort((a, b) => Number(a.timestamp) - Number(b.timestamp));
@@ -65,7 +68,10 @@ export async function relatedAddresses(
     );
   }
 
-  /** No index has the digests, so this reads the collection's captures for as long as it may. */
+  /**
+   * Finds other addresses with the same bytes. Digests are not indexed, so this scans the collection's captures until the
+   * time limit.
+   */
   async function* sameContent(signal: AbortSignal) {
     const digests = [...versions.keys()].filter((one) => one !== EMPTY_DIGEST && parseDigest(one) !== undefined);
     if (digests.length === 0) return;
@@ -95,7 +101,7 @@ export async function relatedAddresses(
   }
 
   async function* mediaAt(url: string, signal: AbortSignal) {
-    // A revisit has no type of its own.
+    // A revisit has no media type, so it counts as media once an earlier capture of the URL did.
     let isMedia = false;
     for await (const capture of capturesIn([{ ...onlyKey(surt(url)), ...ALL_TIMES }], signal)) {
       isMedia ||= MEDIA.test(capture.mime);
@@ -109,7 +115,7 @@ export async function relatedAddresses(
   async function add(kind: RelatedAddress["kind"], captures: AsyncIterable<StoredCapture>): Promise<void> {
     const most = found.size + LIMITS.addresses;
     for await (const { url, timestamp } of captures) {
-      // A final `*` would make it a prefix.
+      // A final `*` is escaped, because a withdrawal would read the address as a prefix.
       const address = withoutTracking(url).replace(/\*$/, "%2A").replaceAll(" ", "%20");
       if (!isNew(surt(address), timestamp)) continue;
       isCut ||= !isOnePage(address) || found.size === most;
@@ -124,7 +130,7 @@ export async function relatedAddresses(
     ["image", images],
   ] as const) {
     await add(kind, search(anySignal([caller, AbortSignal.timeout(LIMITS.searchMs)]))).catch(() => {
-      // Neither a large collection nor a damaged file may prevent a takedown.
+      // A timeout or a damaged file only marks the list as incomplete, because neither may prevent a takedown.
       caller.throwIfAborted();
       isCut = true;
     });

@@ -24,11 +24,14 @@ export const FencingSchema = Type.Object({
 });
 export type Fencing = Static<typeof FencingSchema>;
 
-/** Every member that supports fencing reports this, even if it is empty. What it reports is on its volume, and in effect. */
+/**
+ * A member's report on fencing. Every member that supports fencing sends one, even an empty one. It reports only what is
+ * stored on its volume and in effect.
+ */
 export const FencingReportSchema = Type.Object({
-  /** The choice in the member's assignment. From the primary, this acknowledges the successor. */
+  /** The `choice` in the member's assignment. By reporting it, the primary acknowledges that successor. */
   choice: Type.Optional(Type.Integer({ minimum: 1 })),
-  /** From the successor, this acknowledges that it confirms this term no more. */
+  /** By reporting this, the successor acknowledges that it no longer confirms this term. */
   isRevoked: Type.Optional(Type.Boolean()),
   /** From the successor: the primary has not asked for a confirmation for half of {@link CONFIRMATION_MS}. */
   isPrimarySilent: Type.Optional(Type.Boolean()),

@@ -1,4 +1,7 @@
-/** Replaces the regular expression in a validator's message, which does not tell people what to change. Pure. */
+/**
+ * Gives the advice that a validator's message has in place of a regular expression, which would not tell people what to
+ * change. Pure.
+ */
 
 /** BCP 47: a language, with an optional script and region. */
 export const LANGUAGE_TAG_PATTERN = "^[a-z]{2,3}(-[A-Z][a-z]{3})?(-[A-Z]{2}|-[0-9]{3})?$";

@@ -15,14 +15,17 @@ export interface Site {
 }
 
 export const SITE_HOST = { pattern: "^([-_.a-z0-9]+|\\[[.:0-9a-f]+\\])(:[0-9]{1,5})?$", maxLength: 260 } as const;
-/** With collection and host, a path must fit the key of a journal edit. */
+/** A path's length is limited, because with the collection and the host it must fit the key of a journal edit. */
 export const SITE_PATH = { pattern: "^/[!-~]+$", maxLength: 512 } as const;
 export const SITE_URL = { minLength: 1, maxLength: 2_048 } as const;
 
 const HOST = new RegExp(SITE_HOST.pattern);
-/** A path alone, or what spreadsheets have in place of an address. A URL parser reads `12` as `0.0.0.12`. */
+/**
+ * Texts that are refused although a URL parser would accept them: a path alone, or a placeholder in a spreadsheet, such as
+ * `n/a` or `12`, which would become `0.0.0.12`.
+ */
 const NO_ADDRESS = /^(?:[-/.]|\d+(?:\.\d+){0,2}$|n\/a$)/i;
-/** Other last segments are folders, such as `/~j.doe` and `/v1.2`. */
+/** A last segment with one of these extensions is a page. Any other is a folder, such as `/~j.doe` and `/v1.2`. */
 const PAGE = /\.(?:[sxp]?html?|php\d?|aspx?|jspx?|cfm|cgi|pdf|txt|xml|rss|atom|docx?|odt)$/;
 const FRONT_PAGE = /\/(?:index|default|home)\.(?:[sxp]?html?|php\d?|aspx?|jspx?|cfm|cgi)$/;
 /** Parameters that come with copied links, and select no content. */
@@ -96,7 +99,7 @@ function comparable(text: string): string {
   return unescaped.toLowerCase();
 }
 
-/** Whether the URL lies in the site. A longer site may have it too: see `siteFinder`. */
+/** Whether the URL lies in the site. It may also lie in a more specific site; `siteFinder` chooses between them. */
 export function isInSite(site: Site, url: string): boolean {
   return siteFinder([site])(url) !== undefined;
 }
@@ -104,7 +107,10 @@ export function isInSite(site: Site, url: string): boolean {
 /** @returns a function that finds the longest of the sites that has a URL, without trying each site */
 export function siteFinder<S extends Site>(sites: Iterable<S>): (url: string) => S | undefined {
   const plain = new Map<string, S>();
-  /** By page and one parameter. Sites that share their first parameters are spread over the later ones. */
+  /**
+   * The sites with a query, each under its page and one of its parameters. A parameter that is not a key yet is preferred,
+   * so that the lists stay short.
+   */
   const withQuery = new Map<string, { readonly site: S; readonly wanted: readonly string[] }[]>();
   for (const site of sites) {
     const [page = "", query] = addressOfSite(site).split(/\?(.*)/s);

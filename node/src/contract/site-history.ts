@@ -38,9 +38,12 @@ export const SiteHistorySchema = Type.Object({
   /** Sketches of the start page: the one that runs are compared with, and that of the last run if it differs. */
   goodSketch: Type.Optional(Type.String()),
   otherSketch: Type.Optional(Type.String()),
-  /** The start of the first of the latest runs that were all losses, or all incomplete. */
+  /**
+   * Since when the site has had its present trouble: the start of the first run in the latest series of lost, or of
+   * incomplete, runs.
+   */
   sinceMs: Type.Optional(Type.Number()),
-  /** The start of a run that has not ended, and whose start page is not the site's. */
+  /** Set while a run that has not ended has found a start page that is not the site's: the time at which that run began. */
   doubtedMs: Type.Optional(Type.Number()),
   /** When a curator asked for a run. */
   requestedMs: Type.Optional(Type.Number()),
@@ -81,7 +84,10 @@ interface Finding {
   readonly cause?: StateCause;
 }
 
-/** These pages often lie on another host, which does not mean that the site has moved. */
+/**
+ * The pages that stand between a visitor and a site. They often lie on another host, so a redirect to one does not mean
+ * that the site has moved.
+ */
 const GATES: ReadonlyMap<string | undefined, StateCause> = new Map([
   ["login", "login"],
   ["bot-check", "bot-check"],
@@ -116,7 +122,10 @@ export function findingOf(run: SiteRun): Finding {
 export const lastFindingOf = ({ runs: [last] }: SiteHistory): Finding =>
   last === undefined ? { state: "new" } : findingOf(last);
 
-/** Nearly every site has a dead link or a missing picture, so only a large share counts. */
+/**
+ * Why a run counts as incomplete, if it does. Nearly every site has a dead link or a missing picture, so only a large share
+ * of failures counts.
+ */
 function gapOf(run: SiteRun): StateCause | undefined {
   const { problem, pages, failedPages, scriptPages, resources, failedResources, missingResources } = run;
   if (problem === "not-shown") return "browser-failed";
@@ -130,7 +139,10 @@ function gapOf(run: SiteRun): StateCause | undefined {
 /** Whether the archive does not get the site at all. */
 export const isLost = (state: SiteState): boolean => state !== "new" && state !== "fine" && state !== "incomplete";
 
-/** An acceptance covers later runs with the same key. A dead site fails in changing ways, which are all one finding. */
+/**
+ * Identifies a finding, so that a curator's acceptance covers later runs with the same key. A dead site fails in changing
+ * ways, which all have one key.
+ */
 export function findingKey(run: SiteRun): string {
   const { state, cause } = findingOf(run);
   if (state === "moved") return `${cause} ${URL.parse(run.movedTo ?? "")?.host}`;
@@ -141,7 +153,8 @@ export function findingKey(run: SiteRun): string {
 export function withRun(before: SiteHistory, run: SiteRun, sketch: string | undefined, frequency: string): SiteHistory {
   const { state } = findingOf(run);
   const isBack = state === "fine" || (!isLost(state) && before.accepted?.startsWith("incomplete") !== true);
-  // The shell of an application says less about the site than an earlier page does.
+  // Later runs are compared with this start page only if it had no problem, because the empty shell of an application says
+  // less about the site than an earlier page.
   const isModel = !isLost(state) && (run.problem === undefined || before.goodSketch === undefined);
   return withLastGood({
     ...before,
@@ -163,7 +176,10 @@ function troubleSinceMs(before: SiteHistory, state: SiteState, begunMs: number):
   return (isLost(state) ? isLost(previous) : state === previous) ? before.sinceMs : begunMs;
 }
 
-/** Other content becomes the site's content. Any other finding stays, and no longer needs a person. */
+/**
+ * Applies a curator's acceptance. If the site was replaced, the new content becomes its normal content. Any other finding
+ * stays, but no longer needs a person.
+ */
 export function withAcceptance(before: SiteHistory): SiteHistory {
   const [last] = before.runs;
   if (last === undefined || findingOf(last).state === "fine" || before.accepted === findingKey(last)) return before;

@@ -29,7 +29,10 @@ export function startUrlOf({ host, path = "/", url }: Site & Pick<SiteCrawl, "ur
   return url ?? `https://${host}${path}`;
 }
 
-/** As for crawls: steps can change a site, and private networks are inside the archive's own. */
+/**
+ * Whether only an administrator may set this crawl, as for other crawls: it ignores robots.txt, has steps, which can change
+ * a site, or reaches private networks.
+ */
 export function needsAdministrator({ ignoreRobots, networks = "public", steps = [] }: SiteCrawl): boolean {
   return ignoreRobots === true || steps.length > 0 || (networks !== "public" && networks.length > 0);
 }

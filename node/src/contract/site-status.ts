@@ -86,14 +86,17 @@ export function siteStatusOf(site: Cared, history: SiteHistory, nowMs: number): 
 const hasAcceptedState = ({ runs: [last], accepted }: SiteHistory): boolean =>
   accepted !== undefined && last !== undefined && accepted === findingKey(last);
 
-/** Two losses in a row, or two incomplete runs with at most a loss between them. */
+/**
+ * Whether the trouble is confirmed: by two lost runs in a row, or by two incomplete runs with at most one lost run between
+ * them.
+ */
 function hasLastingTrouble({ runs, accepted }: SiteHistory): boolean {
   const [last, ...earlier] = runs.map((run) => ({ run, state: findingOf(run).state }));
   if (last === undefined || last.state === "fine") return false;
   const previous = isLost(last.state) ? earlier[0] : earlier.find(({ state }) => !isLost(state));
   if (previous === undefined || previous.state === "fine" || isLost(previous.state) !== isLost(last.state))
     return false;
-  // What a curator has accepted confirms no new trouble.
+  // An earlier finding that a curator has accepted does not count as the first of the two runs of a new trouble.
   return findingKey(previous.run) !== accepted || findingKey(last.run) === accepted;
 }
 
@@ -102,7 +105,7 @@ export function nextCrawlMs({ frequency = "never", addedAt }: Cared, history: Si
   const { requestedMs, crawled, sinceMs } = history;
   if (requestedMs !== undefined) return Math.min(requestedMs, nowMs);
   if (frequency === "never") return undefined;
-  // The last run may have been dated by a clock that was ahead.
+  // The site is due if it was never crawled, or if its last run lies in the future because the clock was ahead then.
   if (crawled === undefined || crawled.atMs > nowMs + DAY_MS)
     return Math.min(Date.parse(addedAt ?? "") || nowMs, nowMs);
   if (frequency === "once" && crawled.frequency !== "once") return Math.min(crawled.atMs, nowMs);
@@ -127,6 +130,6 @@ export function trustedUntilMs(history: SiteHistory): number | undefined {
   const { state } = lastFindingOf(history);
   const isInDoubt = isLost(state) && !(state === "moved" && hasAcceptedState(history));
   const doubtedMs = isInDoubt ? history.sinceMs : history.doubtedMs;
-  // Captures are dated in whole seconds.
+  // One second is subtracted, because captures are dated in whole seconds.
   return doubtedMs === undefined ? undefined : Math.min(history.lastGood?.endedMs ?? Infinity, doubtedMs - 1_000);
 }

@@ -1,6 +1,6 @@
 /** Recognizes the refusal of a request that breaks the protocol, which is a fault of the sender's program. Pure. */
 
-/** The messages in the log. Tests of whole nodes fail when they appear. */
+/** The log messages for such requests. Tests of whole nodes fail when one of them appears. */
 export const MALFORMED_LOG = {
   sent: "a peer refused a request of this node as malformed: report this to the developers",
   received: "another member of this archive sent a malformed request: report this to the developers",
@@ -16,10 +16,13 @@ const CODES: ReadonlySet<string> = new Set([
   "uri-too-long",
 ]);
 
-/** A violation of a schema begins with its place. Other `bad-query` problems are about what a user searched for. */
+/**
+ * `bad-query` is a fault of the sender only if it reports a violation of the schema, which begins with one of these words.
+ * Otherwise it is about what a user searched for.
+ */
 const SCHEMA_VIOLATION = /^(?:body|querystring|params|headers)\b/;
 
-/** A proxy that forwards plain HTTP causes this refusal, and not the sender. */
+/** This refusal is not the sender's fault: it is caused by a proxy that forwards plain HTTP. */
 export const HANDSHAKE_NEEDS_TLS = "handshakes need TLS";
 
 export function isMalformed({ code, detail }: { readonly code: string; readonly detail: string }): boolean {

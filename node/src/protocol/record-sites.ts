@@ -15,14 +15,14 @@ type WireNote = Static<typeof AnyNote>;
 
 export const RecordSitesSchema = Type.Object({
   sites: Type.Optional(Type.Array(HostNote, { maxItems: LIMITS.sites.count })),
-  /** Prefixes, and the hosts for which `sites` has no room. */
+  /** The notes on parts of hosts, and those on hosts for which `sites` has no room. */
   more_sites: Type.Optional(Type.Array(AnyNote, { maxItems: LIMITS.more_sites.count })),
   /** How many notes fit into neither. */
   omitted_sites: Type.Optional(Type.Integer({ minimum: 1, maximum: 1e9 })),
 });
 type RecordSites = Static<typeof RecordSitesSchema>;
 
-/** Names each member, so that nothing else leaves or enters the archive. */
+/** Copies the public fields one by one, so that no other field can leave the archive or enter it. */
 function publicFields(note: SiteNote): SiteNote {
   const fields: SiteNote = {};
   for (const name of ["featured", "unlisted"] as const) if (note[name]) fields[name] = true;
@@ -34,7 +34,10 @@ function publicFields(note: SiteNote): SiteNote {
   return fields;
 }
 
-/** A record is derived again after each new file, and the list of notes stays the same object until one changes. */
+/**
+ * Caches the result for each list of notes. A record is derived again after each new file, whereas the list stays the same
+ * object until a note changes.
+ */
 const derived = new WeakMap<readonly SiteSetting[], Map<string, RecordSites>>();
 
 /** @param notes - of all collections */
@@ -48,7 +51,10 @@ export function wireSites(notes: readonly SiteSetting[], collection: string): Re
 /** A note with only a host changes nothing for readers. */
 const saysSomething = (note: WireNote): boolean => Object.keys(note).length > 1;
 
-/** Notes that unlist or feature a site are the last to be left out. */
+/**
+ * Distributes the notes over the two lists, as far as they fit. Notes that unlist or feature a site are the last to be left
+ * out.
+ */
 function fittingNotes(notes: readonly SiteSetting[]): RecordSites {
   const ranked = notes
     .map((note): WireNote => ({ host: note.host, ...(note.path && { path: note.path }), ...publicFields(note) }))
@@ -79,9 +85,10 @@ function fittingNotes(notes: readonly SiteSetting[]): RecordSites {
 }
 
 /**
- * Each site once. A path that this version cannot read is skipped, so that it does not hold back the rest of the record.
+ * Reads the notes of a record, one for each site. A path that this version cannot read is skipped, so that it does not hold
+ * back the rest of the record.
  *
- * @param collection - its name at this archive
+ * @param collection - the name of the mirror at this archive
  */
 export function recordSiteNotes(
   { sites = [], more_sites = [] }: RecordSites,

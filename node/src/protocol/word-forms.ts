@@ -6,12 +6,18 @@ import type { SearchRequestMessage } from "./search-messages.ts";
 
 export const WORD_FORMS_FEATURE = "word-forms";
 
-/** Whether the caller would take a hit that it cannot find by stems for a false claim. Only features are verified. */
+/**
+ * Whether the caller verifies hits by stems alone, and so would take a hit that matches only as written for a false claim.
+ * Only callers that ask for `features` verify hits.
+ */
 export function expectsStems({ features, word_forms: hasWordForms }: SearchRequestMessage): boolean {
   return features === true && hasWordForms !== true;
 }
 
-/** The request for a node without the feature, which might search for the `=` or count it towards its limits. */
+/**
+ * Removes the marks of written forms (`=`) for a node without the feature, which might search for them or count them
+ * towards its limits.
+ */
 export function withoutWordForms({ word_forms: _forms, ...message }: SearchRequestMessage): SearchRequestMessage {
   const { query, condition } = message;
   return { ...message, query: withoutMarks(query), ...(condition && { condition: condition.map(withoutMarks) }) };
@@ -20,7 +26,7 @@ export function withoutWordForms({ word_forms: _forms, ...message }: SearchReque
 /** A phrase, with the name of a filter before it if it has one, or a word. */
 const PART = /(-?(?:host|site|url|type|lang|year|tag):)?"([^"]*)"?|[^\s"]+/giu;
 
-/** The value of a filter may begin with `=` too. */
+/** Removes the `=` at the start of phrases. The value of a filter keeps it, because there it is part of the value. */
 function withoutMarks(text: string): string {
   return text.replace(PART, (part, filter?: string, phrase?: string) =>
     filter === undefined && phrase?.startsWith("=") === true ? part.replace('"=', '"') : part,

@@ -31,7 +31,7 @@ interface Parts extends RevisitParts {
 
 const REVISITS_PER_PAGE = 500;
 const EXAMPLES = 20;
-/** This many hollow revisits of a collection are checked again when it gets a file. */
+/** The most hollow revisits that are remembered for a collection. They are checked again when it gets a file. */
 const MAX_KNOWN = 200;
 const CHECK_MS = 60_000;
 /** After this long, a search saves its progress and pauses. */
@@ -82,7 +82,7 @@ export class HollowRevisits implements HollowRevisitService {
     return { captures: hollow.map(({ revisit }) => revisit), next };
   };
 
-  /** Captures under an embargo count, because they are shown later. */
+  /** The captures that are searched. Those under an embargo are included, because they will be shown later. */
   #scopeOf(config: CollectionConfig): AccessScope {
     return scopeOf({ ...config, embargoSeconds: 0 }, new Date(), this.#parts.withdrawnPages.hiddenIn(config.name));
   }
@@ -124,12 +124,15 @@ export class HollowRevisits implements HollowRevisitService {
     return lookUp !== undefined && (await lookUp(index, scope, () => false)) === undefined;
   }
 
-  /** A mirror may hold only a part of its collection, and only the owner can repair it. */
+  /**
+   * Searches only this archive's own collections. A mirror may hold only a part of its collection, and only the owner can
+   * repair it.
+   */
   async #run(signal: AbortSignal): Promise<number> {
     const { collectionList, withdrawnPages, fileEvents, logger } = this.#parts;
     const begunMs = performance.now();
     const state = { fileEvent: fileEvents.next, rules: [collectionList.digest, withdrawnPages.digest, month()].join() };
-    // The catalog's threads stay idle while nothing changes.
+    // Nothing is searched while no file or rule has changed, so that the catalog's threads stay idle.
     if (this.#completeFor?.fileEvent === state.fileEvent && this.#completeFor.rules === state.rules) return CHECK_MS;
     const owned = collectionList.all().filter(({ mirror }) => mirror === undefined);
     const names = new Set(owned.map(({ name }) => name));
@@ -167,7 +170,8 @@ export class HollowRevisits implements HollowRevisitService {
     do {
       const end = (await this.#lastFile(name, signal))?.sequence ?? 0;
       const { hollow, next } = await this.#page(scope, search.after, signal);
-      // The page may include a file that has just arrived, which would then be counted twice.
+      // A file has arrived meanwhile, and the page may include it. Repeat the step later, or the file would be counted
+      // twice.
       if (next === undefined && (await this.#lastFile(name, signal))?.sequence !== end) return false;
       search.found = withMore(search.found, hollow);
       search.after = next === undefined ? { file: end, id: END_OF_FILE } : { ...next };
@@ -197,11 +201,12 @@ export class HollowRevisits implements HollowRevisitService {
     const anew = { collection, losses, lastFile, after: { file: 0, id: END_OF_FILE }, found: NOTHING, reported };
     if (before === undefined || before.losses !== losses) return anew;
     if (isDeepStrictEqual(before.lastFile, lastFile)) return { ...before };
-    // After a restore, the same numbers may refer to other files.
+    // Start anew if the last file has another sequence now, because after a restore the same numbers may refer to other
+    // files.
     const { hash, sequence } = before.lastFile;
     if ((await this.#parts.index.read("sequenceOf", { collection, hash }, signal)) !== sequence) return anew;
     const found = await this.#checkedAgain(before.found, this.#scopeOf(config), signal);
-    // Nothing is reported without an example that proves it.
+    // Start anew if all known examples are repaired, because a count is never reported without an example that proves it.
     const isProven = found.latest > 0 ? latestAmong(found.known) > 0 : found.total === 0 || found.known.length > 0;
     return isProven ? { ...before, lastFile, found } : anew;
   }
@@ -216,7 +221,10 @@ export class HollowRevisits implements HollowRevisitService {
     return createHash("sha256").update(JSON.stringify(losses)).digest("hex");
   }
 
-  /** New files can repair earlier revisits, but never break them. */
+  /**
+   * Checks whether the known hollow revisits are still hollow. Others need no check, because new files can repair revisits,
+   * but never break them.
+   */
   async #checkedAgain(
     { total, latest, known }: HollowFindings,
     scope: AccessScope,

@@ -12,13 +12,13 @@ const KNOWN = Type.Object({
 const FINDINGS = Type.Object({ total: Type.Number(), latest: Type.Number(), known: Type.Array(KNOWN) });
 const SEARCH = Type.Object({
   collection: Type.String(),
-  /** A digest of the collection's rules and withdrawals. */
+  /** A digest of the collection's rules and withdrawals. When it changes, the search starts anew. */
   losses: Type.String(),
   /** The newest file when the known revisits were last checked. */
   lastFile: Type.Object({ sequence: Type.Number(), hash: Type.String() }),
   after: Type.Object({ file: Type.Number(), id: Type.Number() }),
   found: FINDINGS,
-  /** From when a search last reached the end of the collection. */
+  /** The findings at the time when a search last reached the end of the collection. */
   reported: FINDINGS,
 });
 const isSearches = lazyValidator(Type.Array(SEARCH));
@@ -32,7 +32,7 @@ export async function readSearches(dataDir: string): Promise<readonly HollowSear
     const saved: unknown = JSON.parse((await readIfExists(dataFiles(dataDir).hollowRevisits)) ?? "[]");
     return isSearches(saved) ? saved : [];
   } catch {
-    // The collections are searched again.
+    // An unreadable file is ignored, and the collections are searched again.
     return [];
   }
 }

@@ -90,7 +90,10 @@ export class UsableOriginals implements OriginalService {
     return [last?.sequence, ...restrictions, integrity.damaged.size].join(" ");
   };
 
-  /** A participant that may not hold the collection gets no feed, so it knows neither the owner's files nor its withdrawals. */
+  /**
+   * Whether this archive crawls for a collection that it may not hold. It then gets no feed, and knows neither the owner's
+   * files nor its withdrawals.
+   */
   #lacksWithdrawals(collection: string): boolean {
     const state = this.#parts.mirrorStates.all.get(collection);
     return isMirror(state) && state.fileSum === undefined;
@@ -105,10 +108,11 @@ export class UsableOriginals implements OriginalService {
   }
 
   /**
-   * Only custodians get a file with hidden captures, so other holders lack all its originals, and any collection may get such
-   * holders later. A plain embargo does not count, because it releases earlier files first.
+   * Whether some holders would not get this file, so that a revisit must not refer to it. Only custodians get a file with
+   * hidden captures, and any collection may get other holders later. A plain embargo does not count, because it releases
+   * earlier files first.
    *
-   * @param hash - absent: the catalog does not have the file yet, so it may contain anything
+   * @param hash - absent if the catalog does not have the file yet, so that it may contain anything
    */
   async #isKeptFromHolders(hash: string | undefined, { collection }: PlannedRevisit): Promise<boolean> {
     const { index, collectionList, withdrawnPages } = this.#parts;
@@ -118,7 +122,7 @@ export class UsableOriginals implements OriginalService {
     const config = collectionList.all().find(({ name }) => name === collection);
     if (config === undefined) return true;
     const rules = ruleSetOf(config, new Date());
-    // What such rules hide today does not tell which files are refused later.
+    // Rules with an age hide other captures as time passes, so any file may be refused later.
     if (rules.isMoving) return true;
     const captures = [...rules.ranges(), ...(withdrawnPages.hiddenIn(collection)?.ranges() ?? [])];
     if (captures.length === 0) return false;
@@ -165,7 +169,10 @@ export class UsableOriginals implements OriginalService {
     return undefined;
   }
 
-  /** Reads the whole payload: damage may not have been noticed yet, and a peer's record may state a false digest. */
+  /**
+   * Verifies an original by hashing its whole payload. The stated digest is not enough, because damage may not have been
+   * noticed yet, and a peer's record may state a false digest.
+   */
   async #verified(
     { hash, place, url }: StoredCapture,
     { digest, isResults }: PlannedRevisit,
@@ -183,7 +190,10 @@ export class UsableOriginals implements OriginalService {
   }
 }
 
-/** A record inside a shared gzip member does not count, because reading it decodes all records before it. */
+/**
+ * Whether a capture can serve as an original. One inside a shared gzip member cannot, because reading it decodes all
+ * records before it.
+ */
 function hasContent({ type, status, original, method, place }: StoredCapture): boolean {
   const isWhole = type === "response" && status !== 206 && status !== 304;
   return isWhole && original === undefined && method === undefined && place.skip === 0;

@@ -13,7 +13,7 @@ interface AllHitsDeps {
 
 type ParsedSearch = ExportedSearch & { readonly parsed: ParsedQuery };
 
-/** A list has no titles, so each batch of its pages is searched for again. */
+/** The list of matches has no titles, so its pages are searched for again, this many at a time. */
 const PAGES_PER_SEARCH = 500;
 
 /** @param needsAllWords - whether pages that lack a word are left out, however few remain. @throws {SearchError} */
@@ -25,7 +25,8 @@ export async function* allHits(
 ): AsyncGenerator<HitBatch, void> {
   const typed = parseQuery(search.q, search);
   const parsed = needsAllWords ? withAllWords(typed) : typed;
-  // A list by date has a single part, in which an engine may list several texts of a page.
+  // A list by date comes in a single part, in which an engine may list several texts of one page. Only other lists are
+  // asked for by page.
   const isByPage = parsed.order === undefined;
   for await (const part of deps.matches({ ...search, parsed, isFirstPerPage: true, isByPage }, signal)) {
     const lacksForms = part.isInexact === true && mayLoseHitsByStems(parsed);
@@ -53,7 +54,10 @@ async function batchOf(
   return { hits, lacksMatches: hits.length < pages.length };
 }
 
-/** A batch is divided if its search presents fewer pages than it counts. */
+/**
+ * Searches for a batch of pages. If the search returns fewer hits than it counts, each half of the batch is searched
+ * separately.
+ */
 async function hitsOf(
   deps: AllHitsDeps,
   search: ParsedSearch,

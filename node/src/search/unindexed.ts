@@ -1,16 +1,19 @@
 /**
- * Finds the collections for which this archive answers for nobody: those without full text, and mirrors whose index is
- * catching up. A mirror that has just received a file is not among them. Its inventory lacks that file, so callers ask
- * another archive for that part.
+ * Finds the collections that other archives must not rely on this one to search: those without full text, and mirrors whose
+ * index is catching up. A mirror that has only just received a file is not among them, because its inventory lacks that
+ * file, so callers ask another archive for that part.
  */
 import type { LeafSearchService } from "../archive/archive.ts";
 import type { CaptureIndex } from "../archive/catalog/capture-index.ts";
 import type { TextPlan } from "../archive/collections/text-plan.ts";
 import { unlessAborted } from "../platform/lifecycle/unless-aborted.ts";
 
-/** A file may wait this long. Readers are told that copies may lack the pages of the last few minutes. */
+/**
+ * A mirror counts as catching up once a file has waited this long. Readers are told that copies may lack the pages of the
+ * last few minutes.
+ */
 export const GRACE_MS = 120_000;
-/** Each search of a peer asks, so the catalog is read only this often. */
+/** The result is cached for this long, because every search of a peer needs it. */
 const TTL_MS = 2_000;
 
 export interface UnindexedDeps {

@@ -13,7 +13,7 @@ interface FencedState {
   readonly state: NodeState;
   /** Absent if the archive has one process. */
   readonly successor: Successor | undefined;
-  /** Only on the primary of such an archive. */
+  /** Set only on the primary of an archive with several processes. */
   readonly confirmations: Confirmations | undefined;
 }
 
@@ -36,7 +36,8 @@ export function createFencedState({ assigned, member }: Role, identity: NodeIden
   state.check("primary-unconfirmed", () => {
     const { standing, failure } = confirmations;
     if (standing === "replaced") return "another pod is taking over as the primary, so this one accepts no changes";
-    // A primary that has just started is unconfirmed until its first question is answered.
+    // Nothing is reported before a question has failed, because a primary that has just started is unconfirmed until its
+    // first answer.
     if (standing !== "unconfirmed" || failure === undefined) return undefined;
     return `changes are refused, because neither the operator nor the successor confirms this primary (${failure})`;
   });

@@ -10,27 +10,32 @@ import { forgetPrimary, formerPrimary, rememberPrimary } from "../search/opensea
 import { memberCredentials } from "./control/member-proof.ts";
 
 export interface AwaitedLedger {
-  /** Of the former primary. */
+  /** The address of the former primary. */
   readonly url: string;
   /** False if this member has been the primary of this term before. */
   readonly isFirstStart: boolean;
 }
 
-/** Call it at the start of a replica. */
+/**
+ * Records which primary this replica follows, so that it knows where to fetch the ledger if it is promoted. Call this at
+ * the start of a replica.
+ */
 export async function followLedger(config: NodeConfig, { state, url }: PrimaryAssignment): Promise<void> {
-  // A replica with a full volume still serves. Without the record, its promotion rebuilds the index.
+  // A failure is ignored, so that a replica with a full volume still serves. Without the record, its promotion rebuilds the
+  // index.
   if (config.openSearch !== undefined && state === "Active")
     await rememberPrimary(config.dataDir, url).catch(() => undefined);
 }
 
-/** Call it at the start of a primary, before it records its term. */
+/** Says from which member the ledger is expected, if any. Call this at the start of a primary, before it records its term. */
 export async function expectLedger(
   { dataDir, openSearch }: NodeConfig,
   assignment: PrimaryAssignment,
 ): Promise<AwaitedLedger | undefined> {
   const url = await formerPrimary(dataDir);
   const { joined } = await readTerm(dataDir);
-  // Without the operator, a term is active at once, and nothing says whether the promotion was planned.
+  // Without the operator, a term is active at once, and nothing says whether the promotion was planned. So that does not
+  // count as a failover.
   const isFailover = joined !== assignment.term && assignment.state === "Starting" && assignment.isLossless !== true;
   if (openSearch !== undefined && url !== undefined && url !== assignment.url && !isFailover)
     return { url, isFirstStart: joined !== assignment.term };

@@ -16,14 +16,17 @@ import type { PrimaryForwarding } from "../web/requests/primary-forwarding.ts";
 import type { Role } from "./role.ts";
 import type { Node } from "./running-node.ts";
 
-/** An operator that is evicted together with the primary is replaced within this time, even if it kept its Lease. */
+/**
+ * How long a stopping primary waits for an operator. One that is evicted together with it is replaced within this time,
+ * even if it kept its Lease.
+ */
 const LATE_OPERATOR_MS = 20_000;
 /** An operator that runs, and has begun no switchover within this time, has decided against one. */
 const DECISION_MS = 5_000;
 /** Time for the Service to follow, and for clients with a kept connection to be told that it ends. */
 const LINGER_MS = 2_000;
 const CHECK_MS = 50;
-/** Long transfers leave this much of the delay of the stop to the successor. */
+/** Long transfers must end this long before the stop's time limit, which leaves that time to the successor. */
 const HANDOVER_MS = 20_000;
 const SHORT_TRANSFER_MS = 1_000;
 /** Replicas begin to copy an upload within this time. */
@@ -112,19 +115,19 @@ export class DelayedStop implements Disposable {
     const [served, assignment] = [this.#served, this.#assignment()];
     if (served === undefined || assignment === undefined || this.signal.aborted) return false;
     if (this.#ledger?.isWanted === true) return true;
-    // A successor that was evicted while it started may have to hand the role on.
+    // A new primary lingers longer, because if it was evicted while it started, it may have to hand the role on.
     const lingerMs = served.isPrimary ? DECISION_MS : LINGER_MS;
     if (isUnderWay(assignment) || this.isSwitching || performance.now() < served.switchedAtMs + lingerMs) return true;
-    // A named successor shows that the mode is automatic, and that a replica runs on another machine. An unconfirmed
-    // primary reaches neither that replica nor the operator.
+    // The primary waits for a switchover only if one is possible. A named successor shows that the mode is automatic, and
+    // that a replica runs on another machine. An unconfirmed primary reaches neither that replica nor the operator.
     const hasSuccessor = assignment.fencing !== undefined && this.#mayWrite();
     return served.isPrimary && hasSuccessor && this.#waitedMs < this.#patienceMs;
   }
 }
 
 /**
- * A released primary keeps its role, and accepts further uploads, while long transfers end. These include the copies that
- * the replicas make of a long upload, for which all uploads would otherwise wait.
+ * Waits for long transfers before a released primary gives up its role. Meanwhile it accepts further uploads. The transfers
+ * include the replicas' copies of a long upload, for which all uploads would otherwise wait after the switch.
  */
 export async function awaitLongTransfers(work: RunningWork, leftMs: number, signal: AbortSignal): Promise<void> {
   const limit = anySignal([signal, AbortSignal.timeout(Math.max(0, leftMs - HANDOVER_MS))]);
@@ -136,7 +139,10 @@ export async function awaitLongTransfers(work: RunningWork, leftMs: number, sign
   }
 }
 
-/** Every switchover ends by recreating each replica's node, and the next node reaches a primary or is one. */
+/**
+ * Holds a replica's read that needs the primary until the switchover ends. Every switchover ends by recreating each
+ * replica's node, and the next node reaches a primary or is one.
+ */
 export function switchoverWait(
   { assigned }: Role,
   identity: NodeIdentity,

@@ -42,7 +42,7 @@ export class AppRequests {
     };
     this.#running.set(response, performance.now());
     response.once("close", release);
-    // The app rewrites both.
+    // The URL and the method are saved for the next app, because this app rewrites both.
     const { url, method } = request;
     postponements.set(response, () => {
       const next = this.#nextApp();
@@ -55,8 +55,8 @@ export class AppRequests {
   };
 
   /**
-   * Terminates each write and each download once it is long. A download cannot outlive its node, which checks every chunk
-   * against new restrictions.
+   * Cuts off each write and each download once it has run for `LONG_REQUEST_MS`. A download cannot be passed to the next
+   * node, because its own node checks every chunk against new restrictions.
    */
   cutLongRequests(): Disposable {
     const timer = setInterval(() => {

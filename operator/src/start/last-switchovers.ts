@@ -12,7 +12,7 @@ interface Leader {
   readonly archives: () => Iterable<{ readonly metadata: Pick<ArchiveNode["metadata"], "annotations"> }>;
 }
 
-/** The rest of the pod's grace period is for running reconciles. */
+/** The longest wait for switchovers. The rest of the pod's grace period is for running reconciles. */
 const LIMIT_MS = 10_000;
 const CHECK_MS = 200;
 

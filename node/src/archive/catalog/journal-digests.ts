@@ -8,7 +8,7 @@ import { hash } from "node:crypto";
 import { closeSync, constants, fstatSync, fsyncSync, ftruncateSync, openSync, readSync, writeSync } from "node:fs";
 import { crc32 } from "node:zlib";
 
-/** From `start` up to, and without, `end`. */
+/** `start` is included, and `end` is not. */
 export interface ByteRange {
   readonly start: number;
   readonly end: number;
@@ -48,7 +48,7 @@ export function recordsOf(lines: Uint8Array, first: Pick<DigestRecord, "start" |
   return records;
 }
 
-/** Bytes that the file lacks, or that the disk cannot read, are zeros. */
+/** Reads a range of a file. Bytes that the file lacks, or that the disk cannot read, are returned as zeros. */
 export function readRange(file: number, { start, end }: ByteRange): Buffer {
   const bytes = Buffer.alloc(end - start);
   try {
@@ -64,7 +64,7 @@ export function writeAt(file: number, bytes: Uint8Array, position: number): void
   for (let at = 0; at < bytes.length; ) at += writeSync(file, bytes, at, bytes.length - at, position + at);
 }
 
-/** Open it for one task, so that a deleted file is created again. */
+/** Reads and writes the file of digests. Open a new instance for each task, so that it notices if the file was deleted. */
 export class JournalDigests implements Disposable {
   readonly #path: string;
   readonly #file: number | undefined;
@@ -82,7 +82,7 @@ export class JournalDigests implements Disposable {
     return this.#file === undefined ? 0 : Math.floor(fstatSync(this.#file).size / RECORD_BYTES);
   }
 
-  /** The intact records among some consecutive ones. */
+  /** Reads `count` records from `index` on, and leaves out the damaged ones. */
   read(index: number, count: number): DigestRecord[] {
     if (this.#file === undefined) return [];
     const bytes = readRange(this.#file, { start: index * RECORD_BYTES, end: (index + count) * RECORD_BYTES });
@@ -97,7 +97,7 @@ export class JournalDigests implements Disposable {
   /** The last intact record that ends at or before an offset. */
   lastWithin(bytes: number): DigestRecord | undefined {
     let found: DigestRecord | undefined;
-    // Begins with the last record, which is nearly always the one.
+    // A binary search that tries the last record first, because that is nearly always the answer.
     for (let low = 0, high = this.#count - 1, middle = high; low <= high; middle = Math.floor((low + high) / 2)) {
       let record: DigestRecord | undefined;
       for (let at = middle; at >= low && record === undefined; at -= 1) [record] = this.read(at, 1);
@@ -118,7 +118,10 @@ export class JournalDigests implements Disposable {
     }
   }
 
-  /** @param records - consecutive ones @param isFlushed - needed where they replace intact records */
+  /**
+   * @param records - consecutive records
+   * @param isFlushed - must be set when the records replace intact ones
+   */
   write(records: readonly DigestRecord[], isFlushed = false): void {
     const [first] = records;
     if (first === undefined) return;
@@ -147,13 +150,16 @@ export class JournalDigests implements Disposable {
 
 export const indexAfter = (record: DigestRecord | undefined): number => (record?.index ?? -1) + 1;
 
-/** Call it before the journal is cut to this length, and with 0 before it is replaced. */
+/**
+ * Removes the digests of the lines after `bytes`. Call this before you cut the journal to that length, and with 0 before
+ * you replace the journal.
+ */
 export function truncateDigests(journal: string, bytes: number): void {
   using digests = new JournalDigests(journal);
   digests.truncate(bytes);
 }
 
-/** Depends on the index, so that a block that the disk has written to the wrong place is not accepted. */
+/** The checksum includes the record's index, so that a block which the disk has written to the wrong place is not accepted. */
 const checksumOf = (record: Buffer, index: number): number => crc32(record.subarray(0, AT.checksum), index);
 
 function encode({ index, start, end, digest, isLate }: DigestRecord): Buffer {

@@ -1,6 +1,7 @@
 /**
- * A capture whose URL has tracking parameters is hidden with the page without them. Its key lies outside the ranges of that
- * page, so an index that is read by ranges must look such keys up. Uses SQL on an open database.
+ * Finds the captures whose URL is that of a hidden page plus tracking parameters, such as `?fbclid=`. They are hidden too,
+ * but their keys lie outside the page's key ranges, so an index that is read by ranges must look them up. Uses SQL on an
+ * open database.
  */
 import type { DatabaseSync } from "node:sqlite";
 import { TRACKING_STARTS, withoutTracking } from "../captures/tracking-parameters.ts";
@@ -12,8 +13,8 @@ import { type KeyRange, onlyKey } from "./key-ranges.ts";
 export type NextKey = (from: string) => string | undefined;
 
 /**
- * The beginnings of keys after which a tracking parameter can move a key out of one of the ranges. A prefix that ends before
- * the query has none, because it covers every query.
+ * The key prefixes, each ending in `?` or `&`, after which an inserted tracking parameter would move a key out of one of
+ * the ranges. A range for a whole path prefix yields none, because it already covers every query.
  */
 export function trackingPositions(ranges: readonly KeyRange[]): ReadonlySet<string> {
   const positions = new Set<string>();
@@ -25,7 +26,10 @@ export function trackingPositions(ranges: readonly KeyRange[]): ReadonlySet<stri
   return positions;
 }
 
-/** A page without queries takes one seek. Other queries, such as a forum's million topics, are skipped. */
+/**
+ * Yields the index's keys that have a tracking parameter at one of these positions. It seeks to each parameter's name, so
+ * it does not read other queries, such as a forum's million topics.
+ */
 export function* trackedKeys(ranges: readonly KeyRange[], nextKey: NextKey): Generator<string, void> {
   for (const position of trackingPositions(ranges)) {
     let key = nextKey(position);
@@ -37,7 +41,10 @@ export function* trackedKeys(ranges: readonly KeyRange[], nextKey: NextKey): Gen
   }
 }
 
-/** One range for each of the keys and each period in which the ranges hide its page, but not the key itself. */
+/**
+ * Returns the further ranges that hide these keys: one for each period in which `ranges` hide the key without its tracking
+ * parameters, but not the key itself.
+ */
 export function variantRanges(ranges: readonly HiddenCaptures[], keys: Iterable<string>): readonly HiddenCaptures[] {
   const distinct = [...new Set(keys)];
   if (distinct.length === 0) return [];
@@ -57,18 +64,18 @@ export function nextKeyBy(database: DatabaseSync, query: string, collection: str
 export interface VariantsInput {
   readonly collection: string;
   readonly ranges: readonly HiddenCaptures[];
-  /** Includes the captures of files that have left the collection. Holders may have these. */
+  /** Also covers the captures of files that have left the collection, because holders may still have these files. */
   readonly withFormer?: boolean;
 }
 
 const OF_COLLECTION = "collection = (SELECT id FROM collections WHERE name = ?)";
 export const NEXT_KEY = `SELECT urlkey FROM captures INDEXED BY captures_by_key
   WHERE ${OF_COLLECTION} AND urlkey >= ? ORDER BY urlkey LIMIT 1`;
-/** The keys of all collections are in one order, so the upper bound keeps a seek within one path. */
+/** This table orders the keys of all collections together. Without the upper bound, a seek could scan far beyond the path. */
 const NEXT_FORMER_KEY = `SELECT urlkey FROM withdrawn_captures CROSS JOIN withdrawn ON sequence = withdrawal
   WHERE ${OF_COLLECTION} AND urlkey >= ? AND urlkey < ? ORDER BY urlkey LIMIT 1`;
 
-/** The `variantRanges` of the keys in the catalog. */
+/** Looks up the tracking variants of the hidden pages in the catalog, and returns the ranges that hide them. */
 export function storedVariants(database: DatabaseSync, input: VariantsInput): readonly HiddenCaptures[] {
   const { collection, ranges, withFormer = false } = input;
   const nextFormer: NextKey = (from) => {

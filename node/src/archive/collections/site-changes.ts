@@ -16,7 +16,7 @@ import {
   startUrlOf,
 } from "../../contract/site-record.ts";
 
-/** Adds the site if the collection does not have it. */
+/** A change of one site's record. It adds the site if the collection does not have it. */
 export interface SiteChange {
   readonly site: Site;
   readonly set: SitePatch;
@@ -30,7 +30,7 @@ export interface SiteEffect {
   readonly changed: readonly SiteField[];
 }
 
-/** Records are kept in memory, and each part must fit a line of the journal. */
+/** A record's size is limited because all records are kept in memory, and each part must fit a line of the journal. */
 const MAX_RECORD_BYTES = 64 * 1024;
 const CARE_MEMBERS = [...PRIVATE_SITE_FIELDS, "addedAt", "contact", "delayMs"] as const;
 const FIELDS = [...PUBLIC_SITE_FIELDS, ...PRIVATE_SITE_FIELDS];
@@ -65,7 +65,7 @@ export function effectOf(
   };
 }
 
-/** @returns `undefined` for a value that is not stored */
+/** Trims texts, and drops empty members and repeated items. @returns `undefined` for an empty value, which is not stored */
 function tidied(value: unknown): unknown {
   if (value === null || value === false) return undefined;
   if (typeof value === "string") return value.replaceAll("\r\n", "\n").trim() || undefined;
@@ -90,7 +90,10 @@ function partOf(entry: Entry, fields: readonly (keyof Entry)[]): Entry {
   return part as Entry;
 }
 
-/** Takes only its own fields from each part. Otherwise a note with a `frequency`, even a peer's, would start crawls. */
+/**
+ * Joins the public note and the private part of a site. Each contributes only its own fields. Otherwise a note with a
+ * `frequency`, even one from a peer, would start crawls.
+ */
 export function joinedRecord(note: SiteSetting | undefined, care: SiteCareSetting | undefined): SiteRecord | undefined {
   const site = care ?? note;
   if (site === undefined) return undefined;
@@ -120,7 +123,10 @@ export function partProblem({ kind, value }: SitePart): FieldProblem | undefined
   };
 }
 
-/** As for a crawl: every contributor can stop it, and other changes need the role that creating it needs. */
+/**
+ * Whether the change needs an administrator. It does if it changes a crawl that only an administrator may create, except
+ * that every contributor may stop such a crawl.
+ */
 export function isForAdministrators({ before, after, changed }: SiteEffect): boolean {
   const isStop = (field: SiteField) => field === "frequency" && after.frequency === undefined;
   const changesCrawl = changed.some((field) => SITE_CRAWL_FIELDS.includes(field) && !isStop(field));

@@ -1,4 +1,7 @@
-/** Keeps the history of each site in the journal, so that replicas and backups have it. A history outlives its record. */
+/**
+ * Keeps the history of each site in the journal, so that replicas and backups have it. The history stays when the site's
+ * record is removed.
+ */
 
 import { siteEntryKey } from "../../contract/settings/sites.ts";
 import type { Site } from "../../contract/site-address.ts";
@@ -23,12 +26,12 @@ export class SiteHistories {
   readonly #edits: Pick<EditService, "write">;
   readonly #nowMs: () => number;
   readonly #histories = new Map<string, SiteHistory>();
-  /** By collection. */
+  /** Caches the results of `goodUntilIn`, by collection. */
   readonly #goodUntil = new Map<string, ReadonlyMap<string, string>>();
   readonly #listeners: (() => void)[] = [];
   readonly #writing = new Semaphore();
 
-  /** Must be created before the archive starts. */
+  /** Must be called before the archive starts, because edits cannot be cached later. */
   constructor(edits: Pick<EditService, "cached" | "write">, nowMs: () => number) {
     this.#edits = edits;
     this.#nowMs = nowMs;
@@ -47,14 +50,14 @@ export class SiteHistories {
     return this.#histories.get(historyKey(site)) ?? NO_HISTORY;
   }
 
-  /** For the staff. */
+  /** The state of the site's crawls, which only staff may see. */
   statusOf(record: SiteRecord): SiteStatus {
     return siteStatusOf(record, this.of(record), this.#nowMs());
   }
 
   /**
-   * For each site with captures in doubt, by address: the last timestamp from which its card may take a title and a
-   * picture. The same map until one changes.
+   * Maps the address of each site whose latest captures are in doubt, as after a takeover, to the last timestamp from which
+   * its card may take a title and a picture. Returns the same map until one of these times changes.
    */
   readonly goodUntilIn = (collection: string): ReadonlyMap<string, string> => {
     const known = this.#goodUntil.get(collection);
@@ -68,7 +71,7 @@ export class SiteHistories {
     return times;
   };
 
-  /** Also called on read replicas. */
+  /** The listener is also called on read replicas. */
   onChange(listener: () => void): void {
     this.#listeners.push(listener);
   }

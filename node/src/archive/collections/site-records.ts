@@ -24,7 +24,10 @@ import {
 
 export interface Curator {
   readonly author: string;
-  /** The operation checks that the caller may write to the collection; the service, what needs an administrator. */
+  /**
+   * The operation has already checked that the caller may write to the collection. This service checks only whether a
+   * change needs an administrator.
+   */
   readonly caller: Caller;
   readonly changes: Pick<AuditLogService, "record">;
 }
@@ -35,7 +38,7 @@ export interface PlannedSite extends SiteEffect {
 }
 
 const KINDS = ["sites", "siteCare"] as const;
-/** Records are kept in memory. */
+/** Limits the records of one collection, because they are kept in memory. */
 const MAX_LIST_BYTES = 32 * 1024 ** 2;
 const sizeOf = (value: object = {}): number => Buffer.byteLength(JSON.stringify(value));
 const NONE: readonly SiteRecord[] = [];
@@ -59,12 +62,12 @@ export class SiteRecords {
   #recordAt(key: string): SiteRecord | undefined {
     const [note, care] = KINDS.map((kind) => this.#settings.get(kind, key)?.value);
     const record = joinedRecord(note, care);
-    // A site keeps its date when a manifest takes it over.
+    // When a manifest begins to declare a site that users had added, the site keeps the date on which they added it.
     const addedAt = record?.addedAt ?? this.#settings.of("user", "siteCare")?.get(key)?.addedAt;
     return record && addedAt !== undefined ? Object.assign(record, { addedAt }) : record;
   }
 
-  /** Sorted by address. The same array until a record changes. */
+  /** The collection's records, sorted by address. Returns the same array until a record changes. */
   list(collection: string): readonly SiteRecord[] {
     const of = KINDS.map((kind) => this.#settings.entries(kind));
     if (this.#joined === undefined || this.#joined.of.some((entries, at) => entries !== of[at])) {
@@ -140,7 +143,7 @@ export class SiteRecords {
     });
   }
 
-  /** Captures stay. @returns the records that existed */
+  /** Removes the records of the sites, and keeps their captures. @returns the records that existed */
   remove(collection: string, sites: readonly Site[], curator: Curator): Promise<readonly SiteRecord[]> {
     return this.#inTurn(async () => {
       const distinct = new Map(sites.map((site) => [addressOfSite(site), site]));
@@ -169,7 +172,7 @@ export class SiteRecords {
     return this.#settings.write(entries, author);
   }
 
-  /** A change builds on the stored record, so it waits for the previous one. */
+  /** Runs writes one after another, because each builds on the record that the previous one has stored. */
   #inTurn<T>(write: () => Promise<T>): Promise<T> {
     const result = this.#writing.then(write, write);
     this.#writing = result.then(

@@ -1,6 +1,6 @@
 /**
- * Decides which collections get no full text: those that have it switched off, and copies that nobody can search here.
- * Their files wait in the indexer's backlog, so a collection that leaves this list is caught up without a further step.
+ * Decides which collections get no full text: those that have it switched off, and mirrors that nobody can search here.
+ * Their files wait in the indexer's backlog, so they are indexed by themselves once the reason ends.
  */
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { Settings } from "../settings/settings.ts";
@@ -10,10 +10,10 @@ import { isClosedBriefly, type MirrorStates } from "./mirror-states.ts";
 export type NoTextReason = "switched-off" | "unsearchable";
 
 /**
- * Only a public mirror has readers; see `mayRead`. That includes one that is hidden on this archive's site, because
- * peers still search it. Pure.
+ * Says why a collection gets no full text. A mirror that is not public has no readers (see `mayRead`), so it is not
+ * indexed. A public mirror is indexed even if this archive's site hides it, because peers still search it. Pure.
  *
- * @param isBrief - whether it is closed only for a moment. Its index then stays complete for the time after
+ * @param isBrief - the mirror is closed only for a moment, so it is indexed as if it were open
  */
 export function whyNoText({ fullText, mirror, access }: CollectionConfig, isBrief: boolean): NoTextReason | undefined {
   if (fullText === false) return "switched-off";
@@ -27,7 +27,7 @@ interface TextPlanParts {
 }
 
 interface Plan {
-  /** What it was derived from. */
+  /** The values from which the plan was derived. The plan is made again when one of them is replaced. */
   readonly inputs: readonly unknown[];
   readonly reasons: ReadonlyMap<string, NoTextReason>;
   readonly names: readonly string[];
@@ -52,12 +52,16 @@ export class TextPlan {
     return this.#current().names;
   }
 
-  /** The same list until a collection changes. */
+  /** The names of the mirrors that have full text. Returns the same array until a collection changes. */
   indexedMirrors(): readonly string[] {
     return this.#current().indexedMirrors;
   }
 
-  /** Calls only when `list` has changed, because each call may start the indexer's thread. @returns a function that ends it */
+  /**
+   * Calls the listener only when `list` has changed, because each call may start the indexer's thread.
+   *
+   * @returns a function that removes the listener
+   */
   onChange(call: () => void): () => void {
     const { settings, mirrorStates } = this.#parts();
     let before = this.list().join();

@@ -31,10 +31,11 @@ const WITHDRAWN = `SELECT c.name, w.hash, w.withdrawn_at, max(w.sequence) FROM w
   GROUP BY w.collection, w.hash`;
 
 /**
- * Leaves out the subjects of lines that are not applied yet.
+ * Lists the restrictions on which the catalog and the journal differ. A subject is skipped while its last line has not
+ * reached the catalog.
  *
  * @param journal - a file descriptor
- * @param kinds - of the values that restrict
+ * @param kinds - the kinds of edit that are restrictions
  */
 export function catalogDifferences(database: DatabaseSync, journal: number, kinds: ReadonlySet<string>): Difference[] {
   const applied = journalBytes(database);
@@ -44,7 +45,7 @@ export function catalogDifferences(database: DatabaseSync, journal: number, kind
   const files = new Map<string, JournalLine>();
   for (const line of linesOf(journal, kinds)) {
     const { edit, entry, withdrawal } = line;
-    // SQLite stores no lone surrogates.
+    // SQLite cannot store lone surrogates, so the key is changed as it would be in the catalog.
     if (edit !== undefined) values.set(editKey(edit).toWellFormed(), line);
     const file = entry ?? withdrawal;
     if (file === undefined) continue;
@@ -102,7 +103,7 @@ function* fileDifferences(
   }
 }
 
-/** A line without a cause would turn a freed or trashed file into a takedown. */
+/** Adds the cause from the catalog's history to a withdrawal. Without it, a freed or trashed file would count as taken down. */
 function withCause(database: DatabaseSync, line: Withdrawal): Withdrawal {
   const { collection, hash } = line;
   if (prepared(database, "SELECT 1 FROM meta WHERE name = 'history_bytes'").get() === undefined) return line;
@@ -113,7 +114,7 @@ function withCause(database: DatabaseSync, line: Withdrawal): Withdrawal {
   return withdrawal === undefined ? line : withdrawalLine({ ...withdrawal, collection, hash });
 }
 
-/** The files of the catalog that no line names. Backups would leave them out. */
+/** The files that the catalog has but no journal line names. Backups follow the journal, and would leave them out. */
 export function unlistedFiles(database: DatabaseSync, journal: number): JournalEntry[] {
   const listed = new Set<string>();
   for (const { entry, withdrawal } of linesOf(journal, ONLY_FILES))

@@ -32,7 +32,7 @@ export function* mismatches(journal: string, range: ByteRange): Generator<Digest
       chunk = { ...next, bytes: journalRange(journal, next) };
     }
     if (lineDigest(chunk.bytes.subarray(start - chunk.start, end - chunk.start)) === digest) continue;
-    // Both are read again, because the writer may just have rolled the line back.
+    // The line and its digest are read again, because the writer may just have rolled the line back.
     if (lineDigest(journalRange(journal, record)) !== digest && digests.read(index, 1)[0]?.digest === digest)
       yield record;
   }

@@ -13,10 +13,10 @@ import { dropOutdatedDigests } from "./outdated-digests.ts";
 
 export interface Inspection {
   readonly bytes: number;
-  /** Of lines that got no digest when they were written. */
+  /** The total size of the lines that got no digest when they were written. */
   readonly unverifiedBytes: number;
   readonly damaged: readonly DigestRecord[];
-  /** Differences that a damaged or unverified line can explain. */
+  /** The differences from the catalog that a damaged or unverified line can explain. */
   readonly differences: readonly Difference[];
   /** The number of the other differences, for which the catalog must be at fault. */
   readonly catalogFaults: number;
@@ -27,7 +27,7 @@ export interface Inspection {
 }
 
 export interface InspectionInput extends CatalogFiles {
-  /** Of the values that restrict. */
+  /** The kinds of edit that are restrictions. */
   readonly kinds: ReadonlySet<string>;
 }
 
@@ -50,7 +50,8 @@ export function inspectJournal({ journal, database, kinds }: InspectionInput): I
     const entries = unlisted.map((inCatalog): Difference => ({ inCatalog, inJournal: undefined }));
     return { appliedBytes: applied, lostBytes: 0, all: [...entries, ...catalogDifferences(catalog, file, kinds)] };
   }) ?? {};
-  // Accepting lost lines would blank them, whereas `rebuild` keeps their restrictions.
+  // Lines lost from the journal's end are not offered for review. Accepting them would replace them with spaces, whereas
+  // `rebuild` keeps their restrictions.
   const damaged = mismatched.filter(({ end }) => lostBytes === 0 || end <= bytes);
   const doubtfulEnd = Math.max(unverified.end, damaged.at(-1)?.end ?? 0);
   const differences = all.filter(({ inJournal }) => doubtfulEnd > 0 && (inJournal?.end ?? 0) <= doubtfulEnd);
@@ -58,7 +59,11 @@ export function inspectJournal({ journal, database, kinds }: InspectionInput): I
   return { bytes, unverifiedBytes: unverified.bytes, damaged, differences, catalogFaults, appliedBytes, lostBytes };
 }
 
-/** Counts the unverified bytes, and replaces damaged records by late ones. @returns also where the last of the bytes end */
+/**
+ * Counts the unverified bytes, and gives new digests to lines whose records are damaged.
+ *
+ * @returns the count, and the offset after the last unverified byte
+ */
 function surveyDigests(journal: string, file: number, bytes: number): { readonly bytes: number; readonly end: number } {
   using digests = new JournalDigests(journal);
   let [verified, end] = [0, 0];
@@ -77,7 +82,7 @@ function surveyDigests(journal: string, file: number, bytes: number): { readonly
   return { bytes: bytes - verified, end: (before?.end ?? 0) < bytes ? bytes : end };
 }
 
-/** Does for the folder of a stopped node what the catalog's writer does at a start. */
+/** Brings the digests of a stopped node up to date, as the catalog's writer does at a start. */
 export function prepareStoppedJournal({ journal, database }: CatalogFiles): void {
   withCatalog(database, (catalog) => dropOutdatedDigests(catalog, journal));
   new Journal(journal, { keepsDigests: true }).close();

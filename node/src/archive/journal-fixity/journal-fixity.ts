@@ -24,7 +24,7 @@ interface Parts {
   readonly diverged: string;
   readonly copies: readonly JournalCopies[];
   readonly restate: (restatement: Restatement) => Promise<void>;
-  /** For a read replica, whose journal is only a copy. */
+  /** Repair damage without being asked. Set on a read replica, whose journal is only a copy. */
   readonly repairsItself?: boolean;
   readonly logger: Pick<Logger, "warn" | "error">;
 }
@@ -35,10 +35,13 @@ export interface JournalCheck extends Pick<Inspection, "bytes" | "unverifiedByte
   readonly lostBytes?: number;
 }
 
-/** A start checks only the digests, which needs no thread. */
+/** The first comparison with the catalog waits this long, because it needs a thread. A start checks only the digests. */
 const FIRST_COMPARISON_MS = 10 * 60_000;
 const RETRY_MS = 10 * 60_000;
-/** Replicas repeat their requests every few seconds, and each repair reads the whole journal. */
+/**
+ * The pause after a failed repair. Replicas repeat their requests every few seconds, and each repair reads the whole
+ * journal.
+ */
 const REPAIR_PAUSE_MS = 30_000;
 
 export class JournalFixity {
@@ -70,12 +73,12 @@ export class JournalFixity {
     return this.#last;
   }
 
-  /** Set if a repair has found no intact copy for the present damage: why some copies could not be read. */
+  /** Says why some copies of the journal could not be read. Set only if a repair of the present damage has failed. */
   get repairFailures(): readonly string[] | undefined {
     return this.#failedRepair?.id === this.#last?.damage?.id ? this.#failedRepair?.failures : undefined;
   }
 
-  /** They are tried before those that were added earlier. */
+  /** Adds places to repair from. They are tried before those that were added earlier. */
   addCopies(copies: JournalCopies): void {
     this.#copies.unshift(copies);
   }
@@ -108,7 +111,11 @@ export class JournalFixity {
     if (check.lostBytes !== undefined) throw lostEndError(this.#parts.files.journal);
   }
 
-  /** @returns also the state of the journal afterwards */
+  /**
+   * Repairs the damaged lines of which an intact copy exists.
+   *
+   * @returns what was repaired, and the state of the journal afterwards
+   */
   async repair(signal: AbortSignal): Promise<JournalCheck & Repair> {
     using _turn = await this.#lock.acquire();
     return await this.#repair(signal);
@@ -120,10 +127,10 @@ export class JournalFixity {
     const damaged = await damagedLines(journal, range, signal);
     const isTooSoon = this.#failedRepair !== undefined && performance.now() - this.#failedRepair.atMs < REPAIR_PAUSE_MS;
     if (damaged.length === 0 || isTooSoon) return damaged;
-    // Does not wait, because two damaged members may be asking each other.
+    // If a repair is running, do not wait for it: two members with damaged journals may be waiting for each other's lines.
     const turn = this.#lock.tryAcquire();
     if (turn !== undefined) {
-      // Outlives the caller, because a member's request may end sooner than a large journal is read.
+      // The repair goes on if the caller gives up, because a member's request may time out before a large journal is read.
       const repair = this.#repair(this.#lifetime.signal).finally(() => turn[Symbol.dispose]());
       this.#rangeRepair = repair.catch(() => undefined);
       await unlessAborted(repair, signal);
@@ -132,9 +139,9 @@ export class JournalFixity {
   }
 
   /**
-   * Ends damage of which no intact copy exists. What the catalog knows is written to the journal again.
+   * Accepts damaged lines of which no intact copy exists, and writes what the catalog knows to the journal again.
    *
-   * @param id - of the damage that was reviewed
+   * @param id - identifies the damage that the administrator has reviewed
    * @returns `undefined` if the journal has other damage by now, or none
    */
   async accept(id: string, signal: AbortSignal): Promise<(JournalCheck & { readonly restated: number }) | undefined> {
@@ -143,7 +150,8 @@ export class JournalFixity {
     await this.#repair(signal);
     const { inspection } = await this.#inspect(signal);
     const lines = restatedLines(inspection, new Date().toISOString());
-    // First, so that the damage is still reported after a crash in between.
+    // The catalog's lines are appended before the damaged ones are accepted, so that a crash in between leaves the damage
+    // reported.
     if (lines.length > 0) await this.#parts.restate({ lines, since: inspection.appliedBytes });
     acceptLines(this.#parts.files.journal, inspection.damaged);
     return { ...(await this.#inspect(signal)).check, restated: lines.length };
@@ -217,7 +225,7 @@ export class JournalFixity {
   }
 }
 
-/** Names no content, because it appears in logs and conditions. */
+/** Describes the damage without quoting the journal, because this text appears in logs and conditions. */
 export function damageText({ lineCount, differenceCount, lines }: JournalDamage): string {
   return lineCount > 0
     ? `changed lines: ${lineCount}, from byte ${lines[0]?.start}`

@@ -1,6 +1,6 @@
 /**
- * For a rebuild: if the journal has lost its end, appends the restrictions that only the catalog has.
- * Otherwise the line that created a token would outlast the token's revocation.
+ * Before a rebuild, appends the restrictions that only the catalog has to a journal that has lost its end. Otherwise a
+ * token whose revocation was among the lost lines, for example, would be valid again.
  */
 import { closeSync, fstatSync, openSync } from "node:fs";
 import { Journal } from "../catalog/journal.ts";
@@ -14,12 +14,14 @@ export function restateLostEnd({ journal, database, kinds }: InspectionInput, ed
   const file = opened.adopt(openSync(journal, "r"), closeSync);
   const lines = withCatalog(database, (catalog) => {
     if (lacksValues(catalog) || journalBytes(catalog) <= fstatSync(file).size) return undefined;
-    // The rebuild itself takes over only stored files, and a node may start after an interrupted one.
+    // The restrictions go into the journal now, because the rebuild takes only stored files from the old catalog, and a
+    // node may start after an interrupted rebuild.
     const differences = catalogDifferences(catalog, file, kinds);
     const withdrawn = new Set(
       differences.flatMap(({ inCatalog }) => ("withdrawnAt" in inCatalog ? inCatalog.hash : [])),
     );
-    // First, so that a withdrawal does not erase a file that is in the trash or in another collection.
+    // The lines that add these files come first, so that a withdrawal does not erase a file that is also in the trash or in
+    // another collection.
     const kept = unlistedFiles(catalog, file).filter(({ hash }) => withdrawn.has(hash));
     return [...kept, ...restatedLines({ damaged: [], differences }, editedAt)];
   });

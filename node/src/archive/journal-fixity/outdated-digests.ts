@@ -1,7 +1,8 @@
 /**
- * Releases without digests can cut the journal and continue it differently, as after a promotion or a restore. The digests
- * that they leave behind must not be taken for damage. So the catalog records how far a program with digests has applied
- * the journal. If the catalog has got further, another program has been at work.
+ * Drops the digests that an earlier release has made obsolete. A release without digests can cut the journal and continue
+ * it differently, as after a promotion or a restore, and the old digests would then look like damage. So the catalog
+ * records how far a release with digests has applied the journal. If the catalog has got further, an earlier release has
+ * run since.
  */
 import type { DatabaseSync } from "node:sqlite";
 import { journalBytes } from "../catalog/journal-bytes.ts";
@@ -9,7 +10,10 @@ import { truncateDigests } from "../catalog/journal-digests.ts";
 import { prepared } from "../storage/database.ts";
 import { mismatches, WHOLE_JOURNAL } from "./damaged-lines.ts";
 
-/** Includes the epoch, which changes when a copy of the catalog is prepared for another journal. */
+/**
+ * The name of that record in the catalog. It includes the catalog's epoch, which changes when a copy of the catalog is
+ * prepared for another journal.
+ */
 const NAME = "'digested_bytes ' || (SELECT value FROM meta WHERE name = 'epoch')";
 const NOTE = `INSERT INTO meta VALUES (${NAME}, ?) ON CONFLICT (name) DO UPDATE SET value = excluded.value`;
 

@@ -8,7 +8,7 @@ import { journalRange } from "./damaged-lines.ts";
 /** Another copy of the journal. It need not be trusted, or even be of this history: only bytes with the right digest are used. */
 export interface JournalCopy {
   readonly name: string;
-  /** The bytes from `start` on. There may be more or fewer than were asked for. */
+  /** Returns the copy's bytes from `range.start` on. There may be more or fewer than were asked for. */
   readonly read: (range: ByteRange) => Promise<Uint8Array | undefined>;
 }
 
@@ -20,7 +20,7 @@ export interface Repair {
   readonly failures: readonly string[];
 }
 
-/** Trying each bit of a line takes quadratic time, so the bytes that are hashed for it are limited. */
+/** Limits the bytes that are hashed in the search for a flipped bit, because trying each bit of a line takes quadratic time. */
 const SEARCH_BYTES = 128 * 1024 ** 2;
 const READ_AHEAD_BYTES = 256 * 1024;
 
@@ -69,7 +69,10 @@ export async function repairLines(
   return { repaired, failures };
 }
 
-/** Lines since the last backup may have no copy, but the digest tells which single bit has changed. */
+/**
+ * Flips each bit in turn until the line matches its digest. This can repair a line since the last backup, which may have no
+ * copy.
+ */
 function withBitCorrected(bytes: Buffer, digest: string): Buffer | undefined {
   for (const [at, byte] of bytes.entries()) {
     for (let bit = 0; bit < 8; bit += 1) {
@@ -81,14 +84,15 @@ function withBitCorrected(bytes: Buffer, digest: string): Buffer | undefined {
   return undefined;
 }
 
-/** Gives up the former content of damaged lines: the unreadable ones become spaces, and all get new digests. */
+/** Accepts damaged lines as they are now: the unreadable ones become spaces, and all get new digests. */
 export function acceptLines(journal: string, damaged: readonly DigestRecord[]): void {
   using digests = new JournalDigests(journal);
   for (const run of adjacentRuns(damaged)) {
     const [{ start }, { end, index }] = [run[0] as DigestRecord, run.at(-1) as DigestRecord];
     const bytes = journalRange(journal, { start, end });
     const [next] = digests.read(index + 1, 1);
-    // Without its line feed, a line would take the next one with it. After an insertion by hand, lines end elsewhere.
+    // Restore the final line feed, because without it the next line would be unreadable too. Skip that if the next line is
+    // not where its digest says, as after an insertion by hand.
     const following = next === undefined ? "" : journalRange(journal, next).toString();
     if (following.trim() !== "" && isReadable(following)) bytes.write("\n", bytes.length - 1);
     for (let from = 0, to = bytes.indexOf("\n"); to !== -1; from = to + 1, to = bytes.indexOf("\n", from))

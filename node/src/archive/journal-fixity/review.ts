@@ -7,20 +7,20 @@ import { journalRange } from "./damaged-lines.ts";
 import type { Inspection } from "./inspect-journal.ts";
 
 export interface JournalDamage {
-  /** Changes with what there is to review. */
+  /** A hash of the damage, so that an acceptance applies only to what was reviewed. */
   readonly id: string;
   readonly lineCount: number;
   readonly differenceCount: number;
   readonly lines: readonly { readonly start: number; readonly end: number; readonly text: string }[];
   readonly differences: readonly { readonly journal: string; readonly catalog: string }[];
-  /** Whether the catalog knows what the lines have restricted. */
+  /** Whether the catalog has applied the damaged lines, and so still knows their restrictions. */
   readonly hasCatalog: boolean;
 }
 
 const LISTED = 100;
 const SHOWN_CHARS = 2_000;
 
-/** Damage can produce any control character. */
+/** Makes a line safe to show, because damage can produce any control character. */
 const shown = (text: string): string => text.trimEnd().slice(0, SHOWN_CHARS).replace(/\p{C}/gu, "\ufffd");
 
 export function describeDamage(
@@ -46,14 +46,17 @@ export function describeDamage(
   };
 }
 
-/** Where digests prove damage, the catalog is right. Otherwise either may be wrong, and the stricter value applies. */
+/**
+ * The lines to append when an administrator accepts the damage. If digests prove that the journal is damaged, the catalog's
+ * value applies. Otherwise either may be wrong, and the stricter value applies.
+ */
 export function restatedLines(
   { damaged, differences }: Pick<Inspection, "damaged" | "differences">,
   editedAt: string,
 ): readonly Line[] {
   return differences.map(({ inCatalog, inJournal }) => {
     if (!("kind" in inCatalog)) return inCatalog;
-    // The catalog does not know when a value was removed.
+    // A removal gets the present time, because the catalog does not record when a value was removed.
     const own = inCatalog.value === null ? { ...inCatalog, author: "", editedAt } : inCatalog;
     if (damaged.length > 0 || inJournal?.edit === undefined) return own;
     return restrictedEdits([own], [inJournal.edit])[0] ?? own;

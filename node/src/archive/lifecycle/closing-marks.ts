@@ -10,7 +10,10 @@ import type { ClosingReason } from "./closing-reasons.ts";
 
 const LOST_RECORD = "collection-lost-record";
 const ROLLBACK = "collection-rollback";
-/** `isSettled`: the record was restored, or an administrator has decided to go on without it. */
+/**
+ * Marks that the archive has lost this version of its own signed record. `isSettled`: the record was restored, or an
+ * administrator has decided to go on without it.
+ */
 const LostRecordSchema = Type.Object({ version: Type.Integer(), isSettled: Type.Boolean() });
 const isLostRecord = lazyValidator(LostRecordSchema);
 
@@ -21,10 +24,10 @@ export class ClosingMarks {
   readonly #edits: Pick<EditService, "write">;
   readonly #lost: CachedEdits;
   readonly #rollbacks: CachedEdits;
-  /** Holders respond concurrently, and the latest version must win. */
+  /** Serialises the writes for each collection, because holders respond concurrently and the latest version must win. */
   readonly #locks = new Semaphore();
 
-  /** @param edits - of an archive that has not started */
+  /** @param edits - the archive must not have started yet, because a kind of edit cannot be cached later */
   constructor(edits: Pick<EditService, "write" | "cached">) {
     this.#edits = edits;
     this.#lost = edits.cached(LOST_RECORD);
@@ -43,7 +46,7 @@ export class ClosingMarks {
     return reasons;
   }
 
-  /** Set while the collection is closed because its holders may have later rules. */
+  /** Why the collection waits for its holders, which may have later rules. `undefined` if it does not wait. */
   rollbackOf(collection: string): RollbackCause | undefined {
     const value = this.#rollbacks.get(collection)?.value;
     return value === "restore" || value === "promotion" ? value : undefined;
@@ -51,7 +54,7 @@ export class ClosingMarks {
 
   /** @throws {StorageError} */
   async awaitHolders(collections: readonly string[], cause: RollbackCause): Promise<void> {
-    // A restore needs more responses than a promotion that follows it.
+    // A mark of a restore is never replaced by that of a promotion, because a restore waits for more holders.
     const changed = collections.filter((name) => this.rollbackOf(name) !== "restore");
     if (changed.length > 0) await this.#edits.write(...changed.map((name) => internalEdit(ROLLBACK, name, cause)));
   }
@@ -61,7 +64,7 @@ export class ClosingMarks {
     if (this.rollbackOf(collection) !== undefined) await this.#edits.write(internalEdit(ROLLBACK, collection, null));
   }
 
-  /** The version of the record for which the collection is closed. */
+  /** The version of the lost record that the closed collection waits for, if any. */
   awaitedVersion(collection: string): number | undefined {
     const value = this.#lost.get(collection)?.value;
     return value !== undefined && isLostRecord(value) && !value.isSettled ? value.version : undefined;
@@ -73,7 +76,12 @@ export class ClosingMarks {
     return isLostRecord(value) && value.isSettled && value.version >= version;
   }
 
-  /** Closes the collection, unless this version or a later one was settled. @throws {StorageError} */
+  /**
+   * Closes the collection until this version of its record is back. Does nothing if this version or a later one is marked
+   * already.
+   *
+   * @throws {StorageError}
+   */
   async awaitRecord(collection: string, version: number): Promise<void> {
     using _held = await this.#locks.acquire(collection);
     const value = this.#lost.get(collection)?.value;
@@ -81,7 +89,7 @@ export class ClosingMarks {
     await this.#edits.write(internalEdit(LOST_RECORD, collection, { version, isSettled: false }));
   }
 
-  /** @param upTo - the newest version that is settled @throws {StorageError} */
+  /** Ends the wait for a lost record, unless the awaited version is later than `upTo`. @throws {StorageError} */
   async settle(collection: string, upTo = Number.POSITIVE_INFINITY): Promise<void> {
     using _held = await this.#locks.acquire(collection);
     const version = this.awaitedVersion(collection);

@@ -20,9 +20,9 @@ const upgrade = (): string => "upgrade this archive";
 const REASONS = {
   /** After a restore or a failover, holders may have later rules than the owner. */
   rollback: { effect: "private", step: reopen },
-  /** The owner has signed a later record than the one that it has now. */
+  /** This archive has signed a later record of its collection than the one that it has now. */
   "lost-record": { effect: "private", step: reopen },
-  /** A new owner hides more than the one that the mirror follows. */
+  /** The collection has a new owner, which hides more than the former owner that the mirror still follows. */
   overtaken: { effect: "hidden", step: () => "consent to following it" },
   /** The owner is no longer a member or a peer, so its takedowns would not arrive. */
   parted: { effect: "hidden", step: () => "add each other as peers" },

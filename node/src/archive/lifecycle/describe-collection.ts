@@ -21,11 +21,14 @@ export type Lifecycle = { readonly reasons: readonly ClosingReason[] } & (
   | { readonly is: "absent" } // no entry has the name, although files may
 );
 
-/** Both members can be set, because a former owner can take its collection back. */
+/** A change of owner in progress. Both members can be set, because a former owner can take its collection back. */
 interface Handover {
-  /** The offer of this archive. Signing it turns the collection into a mirror. */
+  /** Set while this archive offers its collection to another. Signing the offer turns the collection into a mirror here. */
   readonly giving: "offered" | "signed" | undefined;
-  /** The name that the mirror will get, once an administrator has accepted its owner's offer. */
+  /**
+   * Set once an administrator has accepted the owner's offer: the name that the mirror will get as this archive's
+   * collection.
+   */
   readonly takingAs: string | undefined;
 }
 
@@ -65,7 +68,10 @@ export function describeCollection(stored: StoredCollection): CollectionState {
   };
 }
 
-/** For a mirror, the result follows the record that is applied, so read replicas derive it too. */
+/**
+ * Derives the lifecycle from the journal alone, so read replicas get the same result. For a mirror, it reflects the owner's
+ * record that is applied, which may not be the newest.
+ */
 export function collectionLifecycle(stored: Omit<StoredCollection, "handover">): Lifecycle {
   const { entry, hasTombstone, trashedAt, marks, mirror } = stored;
   if (trashedAt !== undefined)
@@ -78,7 +84,10 @@ export function collectionLifecycle(stored: Omit<StoredCollection, "handover">):
   return closedFor(areClosed(entry) ? [...reasons, "unknown"] : reasons);
 }
 
-/** The status of a mirror passes the newest record, which can say more than the one that is applied. */
+/**
+ * Derives the lifecycle of a mirror from its state and a record of its owner. The mirror's status passes the newest record,
+ * which can say more than the one that is applied.
+ */
 export function mirrorLifecycle(state: MirrorState | undefined, record: RecordFacts): Lifecycle {
   const reasons = [...mirrorReasons(state)];
   if (record.isRevoked === true) reasons.push("revoked");

@@ -11,23 +11,29 @@ const NodeId = Type.Unsafe<RecordedId<"state">>(Type.String());
 const MirrorStateSchema = Type.Object({
   /** The owner's node id when the mirror was added. */
   owner: NodeId,
-  /** Its node id since it changed its identity. */
+  /** The owner's new node id, if the owner has changed its identity since. */
   movedTo: Type.Optional(Type.String()),
   collection: Type.String(),
-  /** Of the record that is completely applied. */
+  /** The version of the owner's record that is completely applied. */
   version: Type.Optional(Type.Integer()),
   feedHead: Type.Optional(Type.String()),
-  /** Of the files that it lists as current. See `sumWith`. */
+  /** A checksum of the files that this record lists as current. See `sumWith`. */
   fileSum: Type.Optional(Type.Integer()),
-  /** It shows files that the owner has replaced, because it lacks the longer ones. */
+  /** The mirror still shows files that the owner has replaced, because it lacks their longer versions. */
   isReplacing: Type.Optional(Type.Boolean()),
-  /** The node id that signed it, unless that is `owner`. */
+  /** The node id that signed the applied record, unless that is `owner`. */
   signer: Type.Optional(Type.String()),
-  /** The owner's rules, and earlier ones that it lifted without consent. Absent before the first record. */
+  /**
+   * The owner's rules, plus the restrictions that the owner has lifted but the holder has not consented to lifting. Absent
+   * before the first record.
+   */
   rules: Type.Optional(CollectionRulesSchema),
   /** See `LayeredRules`. */
   layers: Type.Optional(Type.Array(CollectionRulesSchema)),
-  /** Those of the entry. They still apply when it is gone, or has not reached a starting pod yet. */
+  /**
+   * The holder's own restrictions, copied from the mirror's entry. They still apply when the entry is gone, or has not
+   * reached a starting pod yet.
+   */
   localRules: Type.Optional(CollectionRulesSchema),
   custodians: Type.Optional(Type.Array(NodeId)),
   holders: Type.Optional(Type.Array(NodeId)),
@@ -37,30 +43,33 @@ const MirrorStateSchema = Type.Object({
   /** See `MirrorOrigin`. */
   contributors: Type.Optional(Type.Array(NodeId)),
   copies: MirrorStatusSchema.properties.copies,
-  /** As in the entry. */
+  /** Copied from the mirror's entry. */
   isDivided: Type.Optional(Type.Boolean()),
-  /** The last entry has switched off the full text. */
+  /** The mirror's last entry has switched off the full text. */
   isTextOff: Type.Optional(Type.Boolean()),
-  /** As in the last entry. */
+  /** Copied from the mirror's last entry. */
   show: Type.Optional(Type.Enum(["Listed", "Unlisted", "Hidden"])),
-  /** As in the entry when the first record arrived. */
+  /** Copied from the mirror's entry when the first record arrived. */
   isIndexOnly: Type.Optional(Type.Boolean()),
   /** Closes the collection while many withdrawals are applied. */
   isHiding: Type.Optional(Type.Boolean()),
-  /** The record that is applied is that of a deletion. */
+  /** The applied record says that the owner has erased the collection. */
   isDeleted: Type.Optional(Type.Boolean()),
   /** The version of the last applied record in which the collection was neither deleted nor in the trash. */
   liveVersion: Type.Optional(Type.Integer()),
-  /** The accepted terms and all later restrictions, while the mirror is closed because its owner trashed the collection. */
+  /**
+   * Set while the owner has the collection in its trash. Keeps the terms that the holder had accepted, with all later
+   * restrictions, so that the mirror can reopen under them.
+   */
   beforeTrash: Type.Optional(
     Type.Object({
       owner: NodeId,
       rules: CollectionRulesSchema,
       layers: Type.Optional(Type.Array(CollectionRulesSchema)),
       custodians: Type.Array(NodeId),
-      /** By this archive's clock. */
+      /** When the mirror learnt of the deletion, by this archive's clock. */
       sinceMs: Type.Number(),
-      /** The last one in which it was in the trash. */
+      /** The version of the last record that had the collection in the trash. */
       version: Type.Integer(),
     }),
   ),
@@ -68,7 +77,10 @@ const MirrorStateSchema = Type.Object({
   isOvertaken: Type.Optional(Type.Boolean()),
   /** The adoption that an administrator has confirmed, until the mirror follows it. The adopter may copy all files. */
   adopter: Type.Optional(Type.Object({ owner: Type.String(), collection: Type.String() })),
-  /** Its new owner may lack its restrictions. No consent in advance applies until nothing waits for consent. */
+  /**
+   * The new owner may lack restrictions of the former one. So no consent in advance applies until an administrator has
+   * decided on every pending change.
+   */
   needsReview: Type.Optional(Type.Boolean()),
   ownFilesIn: Type.Optional(Type.String()),
   // The stored form of `Transition` and `OwnerTie`, which read replicas of all releases understand.
@@ -80,18 +92,18 @@ const MirrorStateSchema = Type.Object({
 });
 type StoredState = Readonly<Static<typeof MirrorStateSchema>>;
 
-/** A change between a collection of this archive and a mirror. */
+/** A collection of this archive is turning into a mirror, or a mirror into such a collection. */
 type Transition =
-  /** Until the files that the owner lacks have left the local collection, which had these rules. */
+  /** A local collection is becoming the mirror, and still has files that the owner lacks. `rules` are its former rules. */
   | { readonly type: "taking-over"; readonly rules: CollectionRules }
   /** This archive has handed the collection over, and no record of the new owner is applied yet. */
   | { readonly type: "handing-over" }
-  /** It is a collection of this archive now. */
+  /** The mirror has become a collection of this archive. */
   | { readonly type: "adopted" };
 
 /**
- * For an owner that is or was in a group with this archive. `parted`: it is no longer a member or a peer, so its
- * restrictions would not arrive. `unchecked`: it has succeeded such an owner.
+ * How this archive is connected to an owner that is or was in a group with it. `partner`: the owner is still a member or a
+ * peer. `parted`: it is neither, so its restrictions would not arrive. `unchecked`: it has taken over from such an owner.
  */
 export type OwnerTie = "partner" | "parted" | "unchecked";
 
@@ -138,7 +150,10 @@ const isState = lazyValidator(MirrorStateSchema);
 /** Stands for a state that a newer version has written. */
 const UNREADABLE: MirrorState = { owner: "0".repeat(64), collection: "", rules: CLOSED_RULES };
 
-/** The state of an adopted mirror stays, but its collection belongs to this archive. */
+/**
+ * Whether the state is that of a present mirror. An adopted mirror keeps its state, although the collection is now this
+ * archive's own.
+ */
 export function isMirror(
   state: MirrorState | undefined,
 ): state is MirrorState & { readonly transition?: Exclude<Transition, { type: "adopted" }> } {
@@ -148,8 +163,8 @@ export function isMirror(
 export const decodeMirror = (value: unknown): MirrorState => (isState(value) ? fromStored(value) : UNREADABLE);
 
 /**
- * How the owner has deleted the collection, as far as the mirror's state tells. `beforeTrash` outlasts the trash while the
- * return waits for consent, so it counts only until a later record is applied.
+ * Whether the owner has trashed or erased the collection, as far as the mirror's state tells. `beforeTrash` stays set while
+ * a return from the trash waits for consent, so it means "trashed" only until a later record is applied.
  */
 export function ownersDeletion(state: MirrorState): "trashed" | "deleted" | undefined {
   const { isDeleted, beforeTrash, owner, version = 0 } = state;

@@ -1,4 +1,4 @@
-/** The journals of the other members of an archive, for repairing this one. Members of every release serve them. */
+/** Reads the journals of an archive's other members, to repair this member's journal. Members of every release serve them. */
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { journalPosition } from "../catalog/journal-page.ts";
 import type { JournalCopy } from "../journal-fixity/repair-lines.ts";

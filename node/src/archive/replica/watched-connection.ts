@@ -13,7 +13,10 @@ import { background } from "../../platform/scheduling/background.ts";
 
 const PROBE = { method: "GET", path: "/healthz", headers: {} };
 const PAUSE_MS = 5_000;
-/** Shorter than the time limit for connecting, so that a probe notices the silence itself. */
+/**
+ * The time limit of a probe. It is shorter than that for connecting, so that a silent primary makes the probe time out, and
+ * not fail.
+ */
 const RESPONSE_MS = 4_000;
 const MISSED_PROBES = 4;
 
@@ -52,7 +55,8 @@ export class WatchedConnection extends MemberConnection {
         await (await super.request(PROBE, timeout)).body.dump();
         return false;
       } catch {
-        // A primary that is stopping refuses new connections, and still completes its running requests.
+        // A first probe that is refused is no silence: a stopping primary refuses new connections, but still completes its
+        // running requests.
         if (missed === 0 && !timeout.aborted) return false;
       }
     }

@@ -17,21 +17,28 @@ export interface PlannedRevisit {
   readonly date: string;
   /** As in `WARC-Payload-Digest`: `sha1:` and base 32. */
   readonly digest: string;
-  /** The results of a site's search are not indexed, so they and other captures never refer to each other. */
+  /**
+   * The response is a page of results of the site's own search. Such pages are not indexed, so a revisit never links one of
+   * them with an ordinary capture.
+   */
   readonly isResults: boolean;
   /** Where the crawl last saw this content. `isPending`: in a file that the crawl has not handed over yet. */
   readonly candidate?: (OriginalRef & { readonly isPending: boolean }) | undefined;
   /** The revisit goes into the file of the candidate, so nobody gets one without the other. */
   readonly isInSameFile?: boolean;
-  /** If the candidate is unusable, the captures of the URL in the files of this crawl are tried. */
+  /** The name of a crawl. If the candidate is unusable, that crawl's earlier captures of the URL are tried. */
   readonly crawl?: string | undefined;
 }
 
 // A type, not an interface: the crawl thread calls it, so it must fit the index signature of calls.
 export type OriginalService = {
-  /** An original that is intact, and shown whenever the revisit is. `undefined`: the content has to be stored. */
+  /**
+   * Finds an original that is intact, and visible whenever the revisit is.
+   *
+   * @returns `undefined` if the content has to be stored
+   */
   readonly originalFor: (revisit: PlannedRevisit) => Promise<OriginalRef | undefined>;
-  /** Changes when captures of the collection may have been withdrawn, hidden or damaged. */
+  /** Returns a value that changes when captures of the collection may have been withdrawn, hidden or damaged. */
   readonly lossVersion: (collection: string) => Promise<string>;
 };
 
@@ -46,7 +53,10 @@ export interface HollowRevisit {
   readonly isLatest: boolean;
 }
 
-/** If there are very many, the numbers may include some that later files have repaired. */
+/**
+ * Counts the hollow revisits of a collection. If there are very many, the counts may include some that later files have
+ * repaired.
+ */
 export interface HollowSummary {
   readonly total: number;
   /** How many are the latest capture of their URL. */
@@ -54,7 +64,7 @@ export interface HollowSummary {
   readonly examples: readonly HollowRevisit[];
 }
 
-/** As a component, it keeps the summaries current. Only the primary starts it. */
+/** Finds hollow revisits. While it is started, it keeps the summaries current. Only the primary starts it. */
 export interface HollowRevisitService extends Component {
   /** Searches the next part of the collection now. A page may be empty although more follow. */
   page(

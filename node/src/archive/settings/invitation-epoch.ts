@@ -1,8 +1,9 @@
 /**
- * A backup or a promoted replica may lack the line that used or revoked an invitation. So an invitation is open only in
- * the epoch that issued it, which ends with the loss of its file, and with every promotion that may have lost lines.
+ * Ends open invitations when the journal may have lost lines, because a backup or a promoted replica may lack the line that
+ * used or revoked one. An invitation is valid only in the epoch that issued it. The epoch ends when its file is lost, and
+ * with every promotion that may have lost lines.
  *
- * The file has a random value. After lossless promotions, it also has the first and the last of the terms that they connect.
+ * The file has a random value. After lossless promotions, it also has the first and the last term of the epoch.
  */
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";

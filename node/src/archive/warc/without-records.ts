@@ -20,11 +20,14 @@ interface Segment {
   readonly records: MarkedRecord[];
 }
 
-/** A record that is compressed again is held in memory. */
+/** Limits the size of a record that has to be compressed again, because it is held in memory. */
 const MAX_RECORD_MIB = 256;
 const MAGIC_BYTES = 4;
 
-/** A dictionary is made from the file's records, so it may quote any of them. */
+/**
+ * Whether the file has a zstd dictionary. Such a file cannot be cleaned, because its dictionary may quote any of its
+ * records.
+ */
 export async function hasDictionary(source: ByteSource): Promise<boolean> {
   const start = await new SourceWindow(source, MAGIC_BYTES).view(0, MAGIC_BYTES);
   return looksLikeZstd(start) && !zstdCodec().startsAt(start);
@@ -88,7 +91,10 @@ async function* compressedAgain(source: ByteSource, segment: Segment): AsyncIter
   yield compress(Buffer.concat(parts));
 }
 
-/** The decoded bytes of a segment, each with the index of its record. Line ends before the first record have -1. */
+/**
+ * Yields the decoded bytes of a segment, each part with the index of its record. Line ends before the first record get the
+ * index -1.
+ */
 async function* recordParts(window: SourceWindow, codec: MemberCodec, segment: Segment) {
   let index = -1;
   for await (const { offset, skip, bytes } of decodedChunks(window, codec, segment)) {
@@ -116,7 +122,10 @@ async function* decodedChunks(window: SourceWindow, codec: MemberCodec, { start,
   }
 }
 
-/** In an undamaged file, only a line end between two members cannot be opened. */
+/**
+ * The bytes that a member takes in the file. The file is undamaged, so what cannot be opened is one byte of a line end
+ * between members.
+ */
 function storedLength(member: MemberOutcome): number {
   if (member.kind === "damaged") return 1;
   return member.kind === "streamed" ? member.member.length : member.length;

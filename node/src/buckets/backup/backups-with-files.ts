@@ -9,7 +9,10 @@ import type { Inspected } from "./inspect-bucket.ts";
 import { heldFiles } from "./journal-lines.ts";
 
 export interface BackupsWithFiles {
-  /** Also true for a file that no backup lists, as after an interrupted backup or expiry. */
+  /**
+   * Whether the bucket has any of the files. This can be true although no backup lists them, as after an interrupted backup
+   * or expiry.
+   */
   readonly isInBucket: boolean;
   readonly names: readonly string[];
 }

@@ -1,6 +1,6 @@
 /**
- * The lines that are added to a backup carry their own digests, because two objects cannot be replaced in one step. Every
- * release skips the further member. Pure.
+ * Gives each line that is added to a backup its own digest, as the member `lineDigest`. A separate object for the digests
+ * would not work, because two objects cannot be replaced in one step. Earlier releases ignore the member. Pure.
  */
 import { lineDigest } from "../../archive/catalog/journal-digests.ts";
 

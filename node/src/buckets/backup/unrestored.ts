@@ -1,4 +1,7 @@
-/** Names the backups that an archive has left alone when it starts empty, because one of them may be its own. */
+/**
+ * Names the backups of other node ids that an archive has not restored when it starts empty, because one of them may be its
+ * own.
+ */
 import type { BackupReader } from "./backup-reader.ts";
 import { qualifiedName } from "./summary.ts";
 

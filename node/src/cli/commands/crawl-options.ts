@@ -19,7 +19,11 @@ export function crawlOptionsOf(
   return options;
 }
 
-/** An empty value often comes from a shell variable that is not set. @throws {StartError} `BAD_USAGE` */
+/**
+ * Refuses an empty value for these options, because it often comes from a shell variable that is not set.
+ *
+ * @throws {StartError} `BAD_USAGE`
+ */
 export function requireValues(typed: CrawlFields, fields: readonly (keyof CrawlFields)[]): void {
   const empty = fields.find((field) => typed[field] === "");
   if (empty !== undefined) throw badUsage(`--${crawlOptionOf(empty).name}: expected a value`);

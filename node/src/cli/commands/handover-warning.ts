@@ -9,7 +9,7 @@ export async function warnOfLostSites(
   name: "group-hand-over" | "group-leave",
   input: object,
 ): Promise<void> {
-  // The change itself reports a refusal, and an earlier release may have no preview.
+  // A failed preview is ignored: the change itself reports a refusal, and an earlier release may have no preview.
   const preview: unknown = await call(`${name}${PREVIEW_SUFFIX}` as never, input as never).catch(() => undefined);
   const notes = (preview as Effects | undefined)?.notes ?? [];
   const losses = notes.filter(({ code }) => code === "site-care-ends" || code === "site-descriptions-lost");

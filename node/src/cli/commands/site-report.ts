@@ -1,4 +1,7 @@
-/** `archive-node site report` and `site dublin-core`: what a library takes from the list of sites. */
+/**
+ * The commands `archive-node site report` and `site dublin-core`, which report on a collection's sites and export their
+ * descriptions.
+ */
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand, partsOf } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";

@@ -52,7 +52,7 @@ function flag<T>(on: T, off: T, isOn = (value: T): boolean => value === on): Kin
   return { ...single(parse, "true or false", (value) => String(isOn(value))), shape: "flag" };
 }
 
-/** `10000`, `10,000`, `10_000`, `10k`, `2M`. */
+/** Reads counts such as `10000`, `10,000`, `10_000`, `10k` and `2M`. */
 function parseCount(text: string): number | undefined {
   const [, digits, unit = ""] = /^(\d{1,15}|\d{1,3}(?:[,_]\d{3}){1,4}) ?([km]?)$/i.exec(text) ?? [];
   if (digits === undefined) return undefined;
@@ -134,7 +134,10 @@ export function crawlOptionOf(field: CrawlField): { readonly name: string; reado
   return { name: field.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`), shape: FIELDS[field].shape };
 }
 
-/** The texts of the options that are set. `withCrawlFields` reads them as the same values, except a list of networks. */
+/**
+ * Writes the options that are set as texts. `withCrawlFields` reads these texts back as the same values, except for a list
+ * of networks.
+ */
 export function crawlFieldsOf(options: CrawlOptions): { readonly [F in CrawlField]?: string } {
   const texts = CRAWL_FIELDS.flatMap((field) => {
     const { path, format }: Field = FIELDS[field];

@@ -1,4 +1,4 @@
-/** The parts from which the readers of typed settings are built. Pure. */
+/** Small parts that the parsers of settings typed by people have in common. Pure. */
 
 /** Why a text is refused, in English. */
 export class Refused {

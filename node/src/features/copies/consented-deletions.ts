@@ -13,7 +13,10 @@ interface Parts {
   readonly logger: Logger;
 }
 
-/** Asks no holder, since none lists a withdrawn file. Gives only hashes, since the mirror may be a dark copy. Never rejects. */
+/**
+ * Records the deletion of files, and never rejects. It names only hashes, because the mirror may be a dark copy. It does
+ * not ask the holders for other copies, because none of them lists a withdrawn file.
+ */
 export async function recordConsentedDeletion(
   { sync, changes, logger }: Parts,
   collection: string,

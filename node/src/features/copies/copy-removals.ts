@@ -31,7 +31,10 @@ interface Listed {
   ) => AsyncIterable<readonly StoredFile[]> | Iterable<Promise<readonly StoredFile[]>>;
 }
 
-/** A removal from an own collection can be a takedown. */
+/**
+ * The time limits of the check. That for this archive's own collections is shorter, because a removal there can be a
+ * takedown.
+ */
 const LIMIT_MS = { own: 3_000, mirror: 10_000 } as const;
 const MAX_NAMED = 20;
 const PAGE = 1_000;
@@ -43,15 +46,20 @@ export class CopyRemovals {
     this.#parts = parts;
   }
 
-  /** For a preview. Never rejects. @returns `undefined` if there are no such copies */
+  /**
+   * Finds the promised and last copies that the removals would delete, for a preview. Never rejects.
+   *
+   * @returns `undefined` if there are none
+   */
   assess(removals: readonly Removal[], signal: AbortSignal): Promise<RemovedCopies | undefined> {
     return this.#check(removals.map(this.#listed), true, signal);
   }
 
   /**
-   * Makes a change, and finds the copies that it removes. This archive stops listing its copies before it asks for those of
-   * others, so two holders never count each other's. Single files are checked afterwards, so that a takedown does not wait.
-   * A whole collection is checked first, because its copy map goes with it.
+   * Makes a change, and finds the promised and last copies that it removes. This archive stops listing its copies before it
+   * asks for those of others, so that two holders that delete at once do not rely on each other. Single files are checked
+   * after the change, so that a takedown does not wait. A whole collection is checked before it, because its copy map is
+   * deleted with it.
    */
   async during<Result>(
     removals: readonly Removal[],
@@ -63,13 +71,14 @@ export class CopyRemovals {
       for (const { collection, files } of removals) {
         if (files !== "all") continue;
         leaving.use(this.#parts.copyMap.leave(collection));
-        // A promise that is given after the check would be broken unreported.
+        // No new promises are given meanwhile, because one given after the check would be broken without a report.
         leaving.use(this.#parts.sync.keeping.stopPromising(collection));
       }
       const removed = await this.#check(removals.map(this.#listed), false, signal);
       return { removed, result: await change() };
     }
-    // The catalog forgets a file's origin with the file. The check reports a failure to read it.
+    // The files are read before the change, because the catalog forgets a file's origin with the file. If that read fails,
+    // the check reports it.
     const read = removals.map(({ collection, files }) => {
       const page = this.#stored(collection, files, signal);
       return { collection, pages: () => [page] };
@@ -119,7 +128,10 @@ export class CopyRemovals {
     }
   }
 
-  /** Leaves out the files that a staying collection has too, and this archive's originals unless they are promised. */
+  /**
+   * Yields the copies that a removal deletes. It skips files that a remaining collection has too, and this archive's own
+   * files unless they are promised to a peer.
+   */
   async *#copiesOf(
     removal: Listed & { readonly isPreview: boolean },
     promises: ReadonlyMap<string, number>,

@@ -9,7 +9,7 @@ import type { Notice } from "../notifications/notices.ts";
 
 const KIND = "copy-notice";
 const MAX_NOTICES = 100;
-/** A destination that is added later gets no older notices. */
+/** Unsent notices expire, so that a destination that is added later does not get old ones. */
 const MAX_AGE_MS = 7 * DAY_MS;
 
 interface Parts {
@@ -31,7 +31,7 @@ export class DroppedCopyLog {
   /** The unsent notices. They are in the journal, under keys that sort by time. */
   async notices(): Promise<readonly Notice[]> {
     const after = new Date(Date.now() - MAX_AGE_MS).toISOString();
-    // A failing catalog must not hold up the notifications that report it.
+    // A failure is ignored, because a failing catalog must not hold up the notifications that report that failure.
     const stored = await this.#parts.edits.list({ kind: KIND, after, limit: MAX_NOTICES }).catch(() => []);
     const texts = new Map(this.#unstored);
     for (const { key, value } of stored) if (typeof value === "string") texts.set(key, value);

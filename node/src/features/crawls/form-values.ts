@@ -37,11 +37,11 @@ const IN_FORMS: { readonly [F in CrawlField]?: { readonly name: string; readonly
 };
 
 const formName = (field: CrawlField): string => IN_FORMS[field]?.name ?? field;
-/** A schedule has several controls. */
+/** The fields that have one control each. A schedule has several, and is read separately. */
 const PLAIN_FIELDS = CRAWL_FIELDS.filter((field) => field !== "schedule" && field !== "timeZone");
 export const CRAWL_FORM_NAMES = PLAIN_FIELDS.map(formName);
 
-/** A box cannot list networks. */
+/** `networks` has only two values, because a form has a checkbox for it and no list. */
 type FormOptions = Omit<CrawlOptions, keyof Scheduled> & Scheduled & { readonly networks: "public" | "private" };
 
 /** @param refusal - makes the error that is thrown for an invalid field */

@@ -14,7 +14,10 @@ const TEXTS = catalog("hollowRevisits");
 
 const listCommand = (collection: string): string => `archive-node collection hollow-revisits ${collection}`;
 
-/** Only the latest captures count: the content of earlier ones may be gone for good, as an erasure intends. */
+/**
+ * Reports hollow revisits only if they are the latest capture of their URL. The content of earlier ones may be gone for
+ * good, as an erasure intends.
+ */
 export const hollowRevisitProblems: ProblemSource<Pick<ArchiveServices, "collectionList" | "hollowRevisits">> = (
   { collectionList, hollowRevisits },
   { language },

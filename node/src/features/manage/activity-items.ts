@@ -16,7 +16,7 @@ import { notesPath } from "../site-list/paths.ts";
 const TEXTS = catalog("manage");
 const SHOWN = { current: 6, others: 3 } as const;
 
-/** Only what the user may see. */
+/** The crawls, campaigns and sites that the user may see. */
 export interface Activity {
   readonly crawls: readonly CrawlStatus[];
   readonly campaigns: readonly CampaignStatus[];
@@ -51,7 +51,11 @@ function siteItems(sites: readonly ActiveSite[], language: Language): readonly H
   });
 }
 
-/** @param failedFirst - for users who are not shown the archive's problems */
+/**
+ * The last results and the next runs.
+ *
+ * @param failedFirst - lists failed crawls first, for users who are not shown the archive's problems
+ */
 export function otherCrawls({ crawls }: Activity, failedFirst: boolean, language: Language): Html {
   const t = TEXTS[language];
   const ended = crawls

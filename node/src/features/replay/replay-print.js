@@ -3,10 +3,10 @@
 // frame gets the height of its content. The framed page is untrusted: only a bounded number is used.
 (() => {
   const frame = /** @type {HTMLIFrameElement} */ (document.getElementById("archived"));
-  /** Browsers shrink this width to fit A4 and Letter. Chromium cuts off a wider frame. */
+  /** The widest frame that is printed. Browsers shrink this width to fit A4 and Letter, and Chromium cuts off a wider frame. */
   const MAX_WIDTH_PX = 1024;
   const MAX_HEIGHT_PX = 1_000_000;
-  /** The page's styles for paper and for narrow windows cannot be measured. */
+  /** Extra height, because the page's styles for paper and for narrow windows cannot be measured in advance. */
   const HEIGHT_RESERVE = 1.15;
   const askForSize = () => frame.contentWindow?.postMessage({ archivestream: "measure", width: MAX_WIDTH_PX }, "*");
   frame.addEventListener("load", askForSize);

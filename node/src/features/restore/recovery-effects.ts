@@ -8,7 +8,7 @@ import { shownEffects } from "../previews/shown-effects.ts";
 
 export type ReasonNeeds = Pick<FeatureOptions, "history" | "withdrawals">;
 
-/** No notes for a file that was only tidied up, without a reason. */
+/** The notes that say why a file was withdrawn. A file that was only tidied up, without a reason, has none. */
 export async function reasonNotes({ history, withdrawals }: ReasonNeeds, file: FileName): Promise<Previewed> {
   const { mayCopyElsewhere } = await history.state(file);
   const { reason, author, filename = file.hash } = (await withdrawals.reasons.of(file)) ?? {};
@@ -22,7 +22,8 @@ export async function recoveryEffects(
   { name: collection, files }: { readonly name: string; readonly files?: readonly string[] | undefined },
   { caller, signal }: Call,
 ): Promise<Previewed> {
-  // The last rules of an erased collection are known only once the backups and holders have been asked.
+  // The preview of a whole collection has no counts, because its last rules are known only once the backups and holders
+  // have been asked.
   if (files === undefined)
     return { notes: [{ code: "collection-returns", subject: collection }, { code: "more-visible" }], canUndo: true };
   const entry = needs.access.manageable(caller, collection);

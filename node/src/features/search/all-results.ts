@@ -12,7 +12,7 @@ export interface BestHits {
 }
 
 /**
- * The best hits, and then those of `own` that are not among them. Only the best are remembered.
+ * Yields the best hits, and then the hits of `own` that are not among them. Only the best hits are kept in memory.
  *
  * @returns whether the hits are all matches
  */
@@ -21,7 +21,8 @@ export async function* allResults(
   own: AsyncIterable<HitBatch>,
   self: string,
 ): AsyncGenerator<readonly FederatedHit[], boolean> {
-  // The responses to a form share an address. Archives differ in their collections and captures of a page.
+  // Identifies a page in both lists. The first capture tells apart the responses to a form, which share an address. With
+  // hits of peers, only the address counts, because archives differ in their collections and captures.
   const pageOf = ({ url, collection, captures }: HitBatch["hits"][number]): string =>
     best.isMerged ? surt(url) : `${collection} ${captures.first} ${surt(url)}`;
   const sent = Map.groupBy(best.hits, pageOf);

@@ -3,7 +3,7 @@ import type { Search } from "../../archive/reader.ts";
 import type { MatchingSite } from "../../archive/services/site-list.ts";
 import { MAX_MATCHING_SITES } from "../../contract/search-results.ts";
 
-/** Never rejects: the search of pages reports an invalid query. */
+/** Never rejects, because the search of pages already reports an invalid query. */
 export async function matchingSites(
   search: Search,
   signal: AbortSignal,

@@ -1,13 +1,16 @@
 /**
- * Recognises the old pages that feeds and watches find only because of the upgrade to written forms. A query can match more
- * pages now. It can also match fewer, which makes room for older ones in a limited list. So a page from before the
- * upgrade counts only if the earlier version would list it too.
+ * Keeps feeds and watches from reporting old pages as new after the upgrade to written forms. Since that upgrade, a query
+ * can match more pages, or fewer, which makes room for older ones in a limited list. So a page from before the upgrade is
+ * reported only if the earlier version would list it too.
  */
 import type { ParsedQuery } from "../../archive/archive.ts";
 import type { MatchedPages } from "../../archive/services/watch-service.ts";
 import { matchedByStems } from "../../search/syntax/query-clauses.ts";
 
-/** PDFs in these scripts are read differently now, so the index cannot tell what the earlier version found. */
+/**
+ * Hebrew, Arabic, Indic and South-East Asian scripts. PDFs in these are read differently now, so the index cannot tell what
+ * the earlier version found.
+ */
 const SCRIPTS_WITH_MARKS = /[\u0590-\u109f\u1780-\u17ff]/;
 
 interface GuardedList {

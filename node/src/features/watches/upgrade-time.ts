@@ -1,6 +1,6 @@
 /**
- * When the archive first ran with written forms, if it had an index without them. The time is kept in the journal, because
- * feeds need it on every member, and after the indexes have been rebuilt.
+ * Records when the archive first ran with written forms, if it had an older index without them. The time is kept in the
+ * journal, because feeds need it on every member, and after the indexes have been rebuilt.
  */
 import type { EditService } from "../../archive/edits/edits.ts";
 import { wasIndexedByStems } from "../../search/index/stem-only-documents.ts";
@@ -21,12 +21,15 @@ export class UpgradeTime {
     this.#startedMs = startedMs - (startedMs % 1_000);
   }
 
-  /** Epoch milliseconds. A read replica can be upgraded before the primary, and then goes by its own start. */
+  /**
+   * The time of the upgrade, in epoch milliseconds. A read replica that is upgraded before the primary uses its own start
+   * until the primary has stored a time.
+   */
   async ms(signal: AbortSignal): Promise<number | undefined> {
     return (await this.#stored(signal)) ?? this.#own();
   }
 
-  /** Only for the primary. */
+  /** Stores the time, unless the journal has one. Call this only on the primary. */
   async store(signal: AbortSignal): Promise<void> {
     const value = this.#own();
     if (value !== undefined && (await this.#stored(signal)) === undefined)

@@ -10,8 +10,9 @@ import type { MappedCollection } from "./mapped-collection.ts";
 const RESPONSE_MS = { own: 2_000, mirror: 3_000 } as const;
 
 /**
- * A holder that has just failed or removed its copy is still current in the map, so only holders that respond now count. An own
- * collection relies on the map for its mirrors, which follow the removal, and in a preview, which can precede a takedown.
+ * Asks the holders which files they keep now. The copy map is not enough, because it still lists a holder that has just
+ * failed or removed its copy. For this archive's own collection, the map is used in two cases: for its mirrors, which
+ * follow the removal anyway, and in a preview, which must not delay a takedown.
  *
  * @param nowMs - monotonic
  */

@@ -4,11 +4,14 @@ import { DOMAINS, type Domain } from "../../contract/domains.ts";
 import { guardKey } from "../../contract/signature.ts";
 import type { WriteFence } from "../../platform/lifecycle/write-fence.ts";
 
-/** Connections and reads need these signatures, and none of them decides or promises anything. */
+/**
+ * The signatures that an unconfirmed primary may still make. Connections and reads need them, and none decides or promises
+ * anything.
+ */
 const UNFENCED: ReadonlySet<Domain> = new Set([
   DOMAINS.handshakeAnswer,
   DOMAINS.handshakeProof,
-  // `OwnRecord` signs one only if no handshake would be possible without it.
+  // While unconfirmed, `OwnRecord` signs a peer record only if no handshake would be possible without it.
   DOMAINS.peerRecord,
   DOMAINS.suspicion,
   DOMAINS.pieceList,

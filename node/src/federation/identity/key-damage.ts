@@ -32,7 +32,7 @@ export async function readIdentityKey(folder: string): Promise<KeyObject | undef
   if (key.asymmetricKeyType !== "ed25519") throw new IdentityError("BAD_KEY_FILE", { file, reason: "is not Ed25519" });
   const nodeId = nodeIdOf(createPublicKey(key));
   if (expected === undefined || nodeId === expected) return key;
-  // After a move, the delegation is written last.
+  // A move to a new key writes the delegation last. So the key is also right if the last move leads to it.
   const move = (await readOwnMoves(folder)).at(-1);
   if (move !== undefined && endsOf(move).new === nodeId) return key;
   throw damage(file, `is damaged or was replaced: it is not the key of the node id ${expected}`);
@@ -72,7 +72,7 @@ function isIntactMove(move: unknown): boolean {
   return isMoveSigned(move, signer && recoveryKeyHash(signer));
 }
 
-/** The file of the sealing keys, with their digest in a last line, which readers of the keys skip. */
+/** Returns the text of the file of sealing keys, with their digest in a last line. Code that reads the keys skips that line. */
 export function withDigest(sealingKeys: string): string {
   const lines = parseSealingKeys(sealingKeys).map((key) => `${key.toString("hex")}\n`);
   return `${lines.join("")}sha256:${hash("sha256", lines.join(""))}\n`;
@@ -81,7 +81,8 @@ export function withDigest(sealingKeys: string): string {
 async function checkSealingKeys(folder: string): Promise<void> {
   const file = join(folder, KEY_FILES.sealingKeys);
   const text = (await readKeyFile(file)) ?? "";
-  // Earlier releases and the operator write no digest, so a line may be absent, but none may be unexpected.
+  // Earlier releases and the operator write no digest. So the digest may be absent, but a wrong one, or any other line, is
+  // damage.
   const expected = new Set(withDigest(text).split("\n"));
   if (!text.split(/\s+/).every((line) => expected.has(line))) throw damage(file, "is damaged");
 }
@@ -104,7 +105,11 @@ export async function findKeyDamage(folder: string): Promise<ReadonlyMap<string,
   return found;
 }
 
-/** For an export or a rotation, which would pass damage on as intact. @throws {IdentityError} */
+/**
+ * Throws if a key file is damaged. Call this before an export or a rotation, which would pass the damage on as intact.
+ *
+ * @throws {IdentityError}
+ */
 export async function refuseKeyDamage(folder: string): Promise<void> {
   const [first] = (await findKeyDamage(folder)).values();
   if (first !== undefined) throw first;

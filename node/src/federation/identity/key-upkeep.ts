@@ -18,7 +18,8 @@ export function createKeyUpkeep(
   { state, logger, now }: { readonly state: NodeState; readonly logger: Logger; readonly now: () => Date },
 ): KeyUpkeep {
   const report = state.reporter("key-damaged");
-  // A folder that was emptied looks like that of a new archive, and a renewal would create another identity in it.
+  // Keys are not renewed in a folder that was emptied. It looks like that of a new archive, so a renewal would create
+  // another identity in it.
   const isEmptied = async () => (await localNodeId(folders.keys)) === undefined;
   const verify = async () => {
     const causes = Array.from((await findKeyDamage(folders.keys)).values(), ({ message }) => message);

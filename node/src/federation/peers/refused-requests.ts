@@ -14,7 +14,7 @@ const REPEAT_MS = 60_000;
 export class RefusedRequests {
   readonly #logger: Pick<Logger, "warn">;
   readonly #monotonicMs: () => number;
-  /** By the method and the first segment of the path. */
+  /** When each kind of call was last logged, by its method and the first segment of its path. */
   readonly #loggedMs = new Map<string, number>();
 
   constructor(logger: Pick<Logger, "warn">, monotonicMs: () => number) {
@@ -31,7 +31,7 @@ export class RefusedRequests {
   ): Promise<OutgoingResponse> {
     const { status, headers } = response;
     if (!MALFORMED_STATUSES.has(status) || isFromRoot === true || !isOwnProblem(headers)) return response;
-    // The rest of a path can name a page that a user has asked for.
+    // Only the first segment is logged, because the rest of a path can name a page that a user has asked for.
     const call = `${method} ${/^\/[^/?]*/.exec(path)?.[0]}`;
     const bytes = await readUpTo(response.body, PROBLEM_BYTES).catch((cause: unknown) => {
       signal.throwIfAborted();
@@ -48,7 +48,10 @@ export class RefusedRequests {
   }
 }
 
-/** An archived response has the status and type of its site, and a proxy sends no problem document. */
+/**
+ * Whether the peer's program itself has refused the request. The status does not tell, because it can also come from an
+ * archived response or from a proxy.
+ */
 function isOwnProblem(headers: OutgoingResponse["headers"]): boolean {
   const isProblem = headers["content-type"]?.startsWith("application/problem+json") === true;
   return isProblem && headers["memento-datetime"] === undefined && Number(headers["content-length"]) <= PROBLEM_BYTES;

@@ -13,12 +13,12 @@ import type { Leaf } from "./leaf-response.ts";
 export interface PeerClaims {
   readonly nodeId: string;
   readonly isTrusted: boolean;
-  /** It has searched, or is known to add nothing. */
+  /** The peer has searched, or is known to have nothing to add. */
   readonly hasAnswered: boolean;
   /** The names of collections that the search has for this peer. `undefined`: all collections. */
   readonly filter: readonly string[] | undefined;
   readonly unindexed: readonly OriginMessage[];
-  /** Its mirrors that have all files of their owner. */
+  /** The peer's mirrors that have all files of their owner. */
   readonly copies: readonly OriginMessage[];
 }
 
@@ -32,7 +32,7 @@ export interface SearchedCopies {
   readonly isDecidedHere: (origin: OriginMessage, peer: string) => boolean;
 }
 
-/** Of the peers' claims, so that they cannot fill a page. */
+/** Limits how many collections from the claims of peers are listed, so that peers cannot fill a page. */
 const MAX_LISTED = 20;
 
 const originKey = ({ owner, collection }: OriginMessage): string => `${owner}/${collection}`;
@@ -40,7 +40,10 @@ const originKey = ({ owner, collection }: OriginMessage): string => `${owner}/${
 const passes = (filter: PeerClaims["filter"], origin: OriginMessage): boolean =>
   filter === undefined || filter.includes(origin.name) || filter.includes(copyNameOf(origin));
 
-/** A response is newer than a summary, but describes only the collections that its request selected. */
+/**
+ * The collections that a peer has not indexed. Its response is newer than its summary, but covers only the collections that
+ * the request selected, so the summary supplies the others.
+ */
 export function unindexedAt(
   leaf: Pick<Leaf, "collections" | "unindexed"> | undefined,
   summarized: readonly OriginMessage[] = [],
@@ -52,7 +55,8 @@ export function unindexedAt(
 export function missingCollections({ self, withoutText, peers, isDecidedHere }: SearchedCopies): FoundCollection[] {
   const local = withoutText.filter(({ owner }) => owner !== self);
   const isAnswered = answeredBy(peers);
-  // A stranger must not put a notice on every search. An owner without full text is mentioned only when asked for.
+  // Unless the search names the collection, two claims are ignored: that of an untrusted peer, which could put a notice on
+  // every search, and that of an owner about its own collection.
   const claimed = peers.flatMap(({ nodeId, isTrusted, filter, unindexed }) =>
     unindexed
       .filter((one) => (filter === undefined ? isTrusted && one.owner !== nodeId : passes(filter, one)))
@@ -74,7 +78,10 @@ export function missingCollections({ self, withoutText, peers, isDecidedHere }: 
   ];
 }
 
-/** The owner or a trusted holder of all files must have answered, for a search that selects the collection there. */
+/**
+ * Returns a test of whether a collection was searched elsewhere: by its owner, or by a trusted holder of all its files,
+ * with a request that selected it.
+ */
 function answeredBy(peers: readonly PeerClaims[]): (origin: OriginMessage) => boolean {
   const owners = new Map<string, (origin: OriginMessage) => boolean>();
   const searchedInCopies = new Set<string>();

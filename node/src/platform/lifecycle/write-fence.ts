@@ -17,7 +17,7 @@ export const FenceError = errorKind(
     NOT_CONFIRMED: () => CAUSE,
     CHANGE_REFUSED: ({ mayRestrict }: Change) =>
       `this request changed nothing${mayRestrict ? ", and any page that it would withdraw or restrict is still visible" : ""}: ${CAUSE}; try again soon`,
-    /** The confirmation ended while the change was being made. */
+    /** The primary's confirmation ran out while the change was being made. */
     CHANGE_UNACKNOWLEDGED: ({ mayRestrict }: Change) =>
       `the change may be stored here, but cannot be acknowledged${mayRestrict ? ", and any page that it withdraws or restricts may still be visible" : ""}: ${CAUSE}; check the result when changes resume, and repeat it if necessary`,
   },
@@ -29,15 +29,24 @@ export const FenceError = errorKind(
 );
 
 export interface WriteFence {
-  /** Reads the clock, so the result is right directly after the process was frozen. */
+  /**
+   * Whether the primary may write now. Each call reads the clock, so the result is right even directly after the process
+   * was frozen.
+   */
   readonly mayWrite: () => boolean;
-  /** For work that somebody waits for. @throws {FenceError} unless `mayWrite` */
+  /** Fails at once if the primary may not write. Use this for work that somebody waits for. @throws {FenceError} */
   readonly check: () => void;
-  /** For background work, which pauses. Resolves as soon as `mayWrite`. @throws the signal's reason, or {@link FenceError} when the node stops */
+  /**
+   * Resolves as soon as the primary may write. Use this for background work, which can pause.
+   *
+   * @throws the signal's reason, or {@link FenceError} when the node stops
+   */
   readonly whenWritable: (signal?: AbortSignal) => Promise<void>;
   /**
-   * Waits for a confirmation that counts from after this call, which takes some seconds. Unlike `mayWrite`, that proves
-   * even after the clocks stood still that no successor had taken over. @throws the signal's reason
+   * Waits for a new confirmation, which takes some seconds. This proves that no successor had taken over at the time of the
+   * call. `mayWrite` does not prove that if the machine's clocks have stood still.
+   *
+   * @throws the signal's reason
    */
   readonly whenConfirmedAgain: (signal: AbortSignal) => Promise<void>;
 }

@@ -25,9 +25,9 @@ export interface TableLimits {
 }
 
 const SAMPLE = { rows: 200, columns: 256 };
-/** The error of a formula, such as `#REF!`, is no comment. */
+/** A row that begins with `#` is a comment, unless it begins with the error of a formula, such as `#REF!`. */
 const COMMENT = /^#(?!N\/?[AV]\b|[A-Z]+[!?])/;
-/** For titles, headers and comments. */
+/** The rows that a file may have beyond the limit, for titles, headers and comments. */
 const SPARE_ROWS = 1_000;
 
 /** @throws an error that says what to do, if the file is of another kind, damaged or too large */
@@ -65,7 +65,8 @@ function rowNumbersByLine(rows: readonly Row[]): ReadonlyMap<number, number> {
 function tableOfSheet({ name, rows = [] }: Sheet): UrlTable {
   const linked = rows.map((row) => withLinks(row, []));
   const table = tableOf(name, linked, layoutOfRows(linked));
-  // A linked title stays a title.
+  // Only the column of addresses uses the targets of hyperlinks. Other cells keep their text, so that a linked title stays
+  // a title.
   const shown = new Map(rows.map(({ line, cells }) => [line, cells]));
   const withLabels = (row: Row): Row => ({
     ...row,
@@ -76,7 +77,10 @@ function tableOfSheet({ name, rows = [] }: Sheet): UrlTable {
   return { ...table, rows: table.rows.map(withLabels) };
 }
 
-/** A layout takes the last plausible header above the first address, which may be the row of a club with "no website". */
+/**
+ * Finds the header row. The layout's guess is the last plausible header above the first address, which can be a data row,
+ * such as a club with "no website". So an earlier row with an exact heading is preferred.
+ */
 function headerOf(all: readonly Row[], { header, columns: [urlColumn] }: Layout): Row | undefined {
   if (header === undefined) return undefined;
   if (urlColumn === undefined) return header.cells.some((cell) => urlsIn(cell, true).some(isUrl)) ? undefined : header;

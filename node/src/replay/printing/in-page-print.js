@@ -2,7 +2,10 @@
  * Makes a page printable from the archive's page around it (`features/replay/replay-print.js`). Runs in the browser, on
  * the replay host and in rewritten pages.
  */
-/** No event reports every change of the height, and a message at the start of printing would come too late. */
+/**
+ * The height is polled, because no event reports every change of it, and measuring at the start of printing would be too
+ * late.
+ */
 const MEASURE_MS = 1000;
 
 const documentHeight = () => (document.scrollingElement ?? document.documentElement)?.scrollHeight ?? 0;
@@ -21,7 +24,7 @@ const contentHeight = (central) => {
  */
 const heightAtWidth = (width, central) => {
   if (innerWidth <= width) return contentHeight(central);
-  // A shorter page would lose its scroll position.
+  // The page keeps its height meanwhile, because a shorter page would lose its scroll position.
   const size = { maxWidth: `${width}px`, minHeight: `${documentHeight()}px` };
   const animation = document.documentElement.animate([size, size], { fill: "both" });
   const height = contentHeight(central);
@@ -30,8 +33,9 @@ const heightAtWidth = (width, central) => {
 };
 
 /**
- * The printed frame is as high as the page. A banner of `100vh` would grow with it, and push the rest out. Such heights
- * are noted in advance, because a frame in its own process has already grown when printing begins.
+ * Notes the elements whose height must stay as it is in print. The printed frame is as high as the page, so a banner of
+ * `100vh` would grow with it and push the rest out. The heights are noted in advance, because a frame in its own process
+ * has already grown when printing begins.
  */
 const heightsToKeep = () => {
   if (documentHeight() <= innerHeight) return [];

@@ -1,4 +1,7 @@
-/** Tells from the text around it what a script does with a part of an address. A guess, since nothing is parsed. Pure. */
+/**
+ * Guesses from the surrounding text what a script does with a part of an address, such as `location.hostname`. The script
+ * is not parsed. Pure.
+ */
 
 /** An expression, and the text on both sides. */
 export interface Surroundings {
@@ -13,7 +16,10 @@ export function surroundingsOf(script: string, from: number, to: number): Surrou
   return { before: script.slice(Math.max(0, from - CONTEXT_CHARS), from), after: script.slice(to, to + CONTEXT_CHARS) };
 }
 
-/** The nearby part of the block around an offset. Minified functions reuse the names of their neighbours. */
+/**
+ * The nearby part of the block around an offset. It ends at the block's braces, because minified functions reuse the names
+ * of their neighbours.
+ */
 export function blockAround(script: string, at: number): { readonly from: number; readonly text: string } {
   const inTemplate = /\$\{[^{}]*$/.test(surroundingsOf(script, at, at).before);
   const from = blockEdge(script, at, -1, Number(inTemplate));
@@ -31,7 +37,10 @@ function blockEdge(script: string, start: number, step: 1 | -1, openBraces: numb
 }
 
 const AFTER_LITERAL = /(?:["'`]\s*[=!]==?\s*|switch\s*\(\s*|\/[a-z]*\.test\(\s*|\]\.(?:includes|indexOf)\(\s*)$/;
-/** A literal that begins a longer string, as in ``origin === `${protocol}//${host}` ``, does not count. */
+/**
+ * Matches a comparison with a string literal. A literal that only begins a longer string, as in
+ * ``origin === `${protocol}//${host}` ``, does not count.
+ */
 const BEFORE_LITERAL = /^\s*(?:\.toLowerCase\(\)\s*)?(?:[=!]==?\s*|\.\w+\(\s*)(?!`[^`]*\$\{|""\.concat)["'`/]/;
 
 export function meetsLiteral({ before, after }: Surroundings): boolean {
@@ -86,13 +95,16 @@ function isSearchedInAddress(use: Surroundings, block: string): boolean {
   return REAL_ADDRESS.test(searched) || [...block.matchAll(ADDRESS_VARIABLE)].some((names) => names.includes(searched));
 }
 
-/** On the same line, because the line before may end in a comment. */
+/** Matches an operator before the expression. It must be on the same line, because the line before may end in a comment. */
 const AFTER_OPERATOR = /(?:[=!]=|[^+]\+|\$\{|switch\s*\(|\.\w+\(|\breturn|[\w$](?<!\b(?:var|let|const))\[)[ \t]*$/;
-/** A list of parameters would be followed by a body. */
+/** Matches the end of a call. A list of parameters does not match, because a body would follow it. */
 const ENDS_CALL = /^\s*\)\s*[;,)&|?]/;
 const ENDS_OPERAND = /^\s*(?:[)\]},;:]|(?:&&|\|\|)(?!=)|\+(?![+=])|\?(?!\?=)|$)/;
 
-/** Whether a call may replace a variable. It may not where the variable is declared or assigned, or may not exist. */
+/**
+ * Whether the variable is only read here, so that the rewriter may replace it with a call. That is not so where it is
+ * declared or assigned, or tested with `typeof`.
+ */
 export function isOnlyRead({ before, after }: Surroundings): boolean {
   if (/(?:\+\+|--|\btypeof\s*\(?)\s*$/.test(before)) return false;
   if (/[\w$]\([ \t]*$/.test(before) && ENDS_CALL.test(after)) return true;

@@ -32,7 +32,7 @@ export function returnMarks(glyphs: readonly Glyph[], texts: string[]): void {
     .filter(([, { object, isGuessed, text }]) => object !== 0 && !isGuessed && text !== "" && text !== "\n")
     .toSorted(([, a], [, b]) => a.object - b.object);
   const objectsWithLetters = new Set(glyphs.filter(({ text }) => LETTER.test(text)).map(({ object }) => object));
-  /** The last glyph drawn that is not a mark, and the place where its marks end. */
+  /** `letter` is the last glyph drawn that is not a mark, and `end` is the place after which its next mark belongs. */
   let letter: Glyph | undefined;
   let end = -1;
   const placeOf = (mark: Glyph, at: number): number | undefined => {
@@ -49,7 +49,7 @@ export function returnMarks(glyphs: readonly Glyph[], texts: string[]): void {
   }
 }
 
-/** A space that was added after either glyph stays behind the mark. */
+/** Moves a mark to the place `to`. A space that the library has added after either glyph stays behind the mark. */
 function move(texts: string[], from: number, mark: Glyph, to: number | undefined): void {
   const source = texts[from] ?? "";
   if (to === undefined || !source.startsWith(mark.text)) return;
@@ -57,7 +57,7 @@ function move(texts: string[], from: number, mark: Glyph, to: number | undefined
   texts[to] = (texts[to] ?? "").replace(/ ?$/, (space) => mark.text + space);
 }
 
-/** A mark at the very start of a letter belongs to the letter before. */
+/** Whether the mark stands on this letter. A mark in the first quarter of a letter belongs to the letter before. */
 function standsOn(mark: Glyph, { text, x, right, size }: Glyph): boolean {
   return text !== " " && mark.x > x + (right - x) / 4 && mark.x < right + size * MAX_OVERHANG;
 }
@@ -67,7 +67,11 @@ function isSameLine(glyphs: readonly Glyph[], one: number, other: number): boole
   return !glyphs.slice(Math.min(one, other), Math.max(one, other)).some(({ text }) => text === "\n");
 }
 
-/** For a mark that is not drawn directly after its letter. `undefined` if it can stay. */
+/**
+ * Finds the letter of a mark that is not drawn directly after its letter.
+ *
+ * @returns `undefined` if the mark can stay where it is
+ */
 function letterToTheLeft(
   glyphs: readonly Glyph[],
   texts: readonly string[],
@@ -83,7 +87,10 @@ function letterToTheLeft(
   return base < start || base >= at - 2 || glyphs[base]?.text === "\n" ? undefined : base;
 }
 
-/** Right-to-left text is drawn in either direction, so only the position tells. Marks begin near a letter's left edge. */
+/**
+ * Finds the letter of a mark in right-to-left text. Such text is drawn in either direction, so only the position tells.
+ * Marks begin near a letter's left edge.
+ */
 function nearestLetter(glyphs: readonly Glyph[], at: number, mark: Glyph): number | undefined {
   let nearest: number | undefined;
   let least = mark.size * MAX_OVERHANG;

@@ -3,7 +3,7 @@
  * depends on their weights, which another archive computes from the statistics of all. Pure.
  */
 
-/** With more texts that are each better in some word, the page's weakest ones are left out. */
+/** The most rivals that are kept for a page. If more texts are each better in some word, the weakest are left out. */
 const MAX_RIVALS = 8;
 
 export interface TextScores {

@@ -9,10 +9,11 @@ export interface TextCapture {
 }
 
 /**
- * A revisit is hidden when all captures that hold its payload are, even if another payload has the same text. A borrowed
- * text has no such capture.
+ * Leaves out the hidden captures. A revisit is also hidden when all captures that hold its payload are, even if another
+ * payload has the same text. That does not apply to a borrowed text, which has no such capture.
  *
- * @param isHidden - by a rule; an embargo or a requested period hides no revisits
+ * @param isHidden - whether a rule hides this time. An embargo or a requested period must not count, because they hide no
+ *   revisits
  */
 export function withoutHidden<C extends TextCapture>(captures: readonly C[], isHidden: (time: number) => boolean): C[] {
   const hasShownHolder = new Map<string, boolean>();

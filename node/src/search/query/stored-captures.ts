@@ -31,7 +31,7 @@ type Row = [timestamp: number, digest: string, text: number, blob: number];
 
 const OF_DOC = "docs d CROSS JOIN sightings s ON s.page = d.page AND timestamp BETWEEN first AND last AND s.doc = d.id";
 
-/** For one query, because the database may be migrated before the next. */
+/** Create one for each query, because the database may be migrated before the next. */
 export class StoredCaptures {
   readonly #database: DatabaseSync;
   #ofDoc: StatementSync | undefined;

@@ -24,7 +24,10 @@ export interface IndexWords {
 
 export const typedUse = (term: string): TermUse => ({ term, languages: undefined, isTyped: true });
 
-/** A page matches if it has any of these sequences. For a prefix, they are only those of the word itself. */
+/**
+ * The sequences of words that a clause stands for. A page matches if it has any of them. For a prefix, these cover only the
+ * typed word itself; `expansionsOf` adds the longer ones.
+ */
 export function sequencesOf(clause: Clause, { languages, lastStemOnlyDoc }: IndexWords): WordSequence<TermUse>[] {
   const readings = readingsOf(clause, languages);
   const sequences = readings.map((reading) => usesOf(reading, readings));
@@ -41,7 +44,7 @@ export function sequencesOf(clause: Clause, { languages, lastStemOnlyDoc }: Inde
 
 function usesOf({ terms, of, languages, isTyped }: Reading, all: readonly Reading[]): WordSequence<TermUse> {
   const inflected = of === "forms" ? inflectedFormTerm : inflectedStemTerm;
-  // A word that is its own stem is read once, as the typed form.
+  // If the stem equals the typed word, the typed reading already covers that term, so it is left out here.
   const isTypedToo =
     !isTyped && terms.length === 1 && all.some((other) => other.isTyped && other.terms.join() === terms[0]);
   return terms.map((term) =>
@@ -86,21 +89,25 @@ export function keepUsed(
     const isWanted = (kind: number): boolean => languages.has(columns.kinds[kind]?.language);
     const last = use.isForStemOnly === true ? lastStemOnlyDoc : columns.maxDoc;
     const count = keepKinds(list, lowerBound(list.docs, last + 1), columns, isWanted);
-    // A document with only stems may well have the typed form.
+    // Impacts are lowered only in documents with written forms, because one with only stems may well have the typed form.
     const first = lowerBound(list.docs.subarray(0, count), lastStemOnlyDoc + 1);
     if (!use.isTyped) lowerImpacts(list.impacts.subarray(first, count));
     return count;
   };
 }
 
-/** A plain loop, because it runs for most words of a query. @param end - documents from this index on are dropped */
+/**
+ * Keeps the documents of the wanted kinds. A plain loop, because it runs for most words of a query.
+ *
+ * @param end - documents from this index on are dropped
+ */
 function keepKinds(
   { docs, impacts, places }: Parameters<ListPart["keep"]>[0],
   end: number,
   { kind, kinds }: DocColumns,
   isWanted: (kind: number) => boolean,
 ): number {
-  // 0: not tested yet.
+  // For each kind: 1 if it is wanted, -1 if not, and 0 if it is not tested yet.
   const results = new Int8Array(kinds.length);
   let count = 0;
   for (let at = 0; at < end; at += 1) {

@@ -1,7 +1,7 @@
 /**
- * The ranges of ids that have documents. Ids are never reused, so an upgrade leaves as many unused ids as there are
- * documents. The system provides memory only for the parts of an array that are written, so an array by id takes memory
- * only for these ranges if nothing else is copied or cleared. Pure.
+ * Finds the ranges of ids that have documents, so that arrays by id take memory only for these. Ids are never reused, so an
+ * upgrade leaves as many unused ids as there are documents. The system provides memory only for the parts of an array that
+ * are written, so the unused parts must be neither copied nor cleared. Pure.
  */
 import type { DocSet } from "./doc-sets.ts";
 
@@ -36,7 +36,7 @@ export function columnMover(ranges: readonly IdRange[], size: number): MoveColum
     const moved = column instanceof Uint32Array ? new Uint32Array(size) : new Uint8Array(size);
     for (const [from, end] of ranges) {
       const part = column.subarray(from, end);
-      // Some columns have values for few documents.
+      // A part with only zeros is not written, because some columns have values for few documents.
       if (!isAllZero(part)) moved.set(part, from);
     }
     return moved as typeof column;

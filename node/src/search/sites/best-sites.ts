@@ -24,7 +24,7 @@ interface Scored<T> {
   readonly score: number;
 }
 
-/** Descriptions that are matched without a break. */
+/** This many descriptions are matched before other work gets a turn. */
 const STEP = 250;
 
 const bestFirst = (one: Scored<unknown>, other: Scored<unknown>): number => other.score - one.score;

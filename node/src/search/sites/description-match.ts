@@ -17,7 +17,7 @@ type Test = (site: Searched) => boolean;
 
 /** These scripts have no spaces between words, so each character counts as one. */
 const UNSPACED = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}]/gu;
-/** Shorter words begin too many others. */
+/** Only a word of at least this length also matches as a prefix, because shorter ones begin too many others. */
 const MIN_PREFIX_CHARS = 4;
 
 const spaced = (text: string): string =>

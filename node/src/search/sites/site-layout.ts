@@ -9,7 +9,7 @@
 import { surt } from "../../archive/captures/surt.ts";
 import type { Site } from "../../contract/site-address.ts";
 
-/** A site that has a record. A change of any member has its host counted again. */
+/** A site that has a record. When any of its fields changes, the captures of its host are counted again. */
 export interface RecordedSite extends Site {
   /** 14 digits. Later captures may show other content, and do not describe the site. */
   readonly goodUntil?: string | undefined;

@@ -47,7 +47,10 @@ export class ViewInputs {
     return grouped.get(name) ?? NONE;
   }
 
-  /** A record may lack its public note. Only the address is taken from the private part. */
+  /**
+   * The collection's recorded sites, as JSON. The private parts are read too, because a record may lack its public note,
+   * but only their addresses are used.
+   */
   #layoutOf(config: CollectionConfig): string {
     const entries = [this.notesIn(config.name), this.#entriesIn("siteCare", config.name)];
     const times = this.#sources.goodUntilIn(config.name);

@@ -20,8 +20,8 @@ export function needsWrittenForms(query: Clauses): boolean {
 }
 
 /**
- * Whether an index of stems may lack hits of the query. For a quoted word it finds too many pages, so it also excludes
- * too many. A prefix may be longer than the stems of its words.
+ * Whether an index of stems may miss hits of the query. That happens with an excluded quoted word, whose stem excludes too
+ * many pages, and with a prefix, which may be longer than the stems of its words.
  */
 export function mayLoseHitsByStems(query: Clauses): boolean {
   return signedClauses(query).some(({ clause, negated }) => clause.asWritten && (negated || clause.kind === "prefix"));

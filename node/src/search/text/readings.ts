@@ -17,16 +17,20 @@ export interface Reading {
   readonly isTyped: boolean;
 }
 
-/** A page that has only other forms, however often, counts about as much as one that has the typed form once. */
+/**
+ * The weight of forms that were not typed. With it, a page that has only other forms, however often, counts about as much
+ * as one that has the typed form once.
+ */
 export const OTHER_FORM_FACTOR = 0.5;
 
 /** The impact that a page gets from forms that were not typed. It is 0 only for hidden words. */
 export const otherFormImpact = (impact: number): number => Math.ceil(impact * OTHER_FORM_FACTOR);
 
 /**
- * The typed readings come first. A query is too short to detect its language, so it is read in each one.
+ * The readings of a word or phrase, the typed ones first. A query is too short to detect its language, so it is read in
+ * each one.
  *
- * @param languages - those of the pages
+ * @param languages - the languages of the pages
  */
 export function readingsOf(
   { text, asWritten, byStems }: Pick<Clause, "text" | "asWritten" | "byStems">,

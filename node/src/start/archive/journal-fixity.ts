@@ -56,7 +56,7 @@ export function stoppedJournalFixity(
 ): JournalFixity {
   const files = catalogFiles(dataDir);
   prepareStoppedJournal(files);
-  // The next start applies the lines.
+  // Only the journal is written. The next start applies the lines to the catalog.
   const restate = async ({ lines }: Restatement): Promise<void> => {
     using opened = new DisposableStack();
     const journal = opened.adopt(new Journal(files.journal, { keepsDigests: true }), (one) => one.close());

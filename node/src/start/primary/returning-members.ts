@@ -1,7 +1,7 @@
 /**
- * Repairs what a former primary did outside the archive after it was replaced. A machine whose clocks stood still wakes with
- * a valid confirmation, so it can sign records for some seconds. A primary that an administrator has confirmed also makes
- * backups. See docs/internals/fencing.md.
+ * Repairs what a former primary did to records and backups after it was replaced. A machine whose clocks stood still wakes
+ * with a valid confirmation, so it can sign records for some seconds. A primary that an administrator has confirmed also
+ * makes backups. See docs/internals/fencing.md.
  */
 import type { ReturningMembers } from "../../features/primary-services.ts";
 import { versionIn } from "../../federation/mirrors/owner/known-versions.ts";

@@ -34,7 +34,8 @@ export function fenceChanges(app: FastifyInstance, fence: WriteFence): void {
       (request, reply, payload, done) => {
         const earlier = running.get(request);
         if (earlier === undefined || fence.mayWrite()) return done(null, payload);
-        // Headers such as `Upload-Offset` are acknowledgements too. A logout still deletes its cookie.
+        // Remove the headers that the handler has set, because some, such as `Upload-Offset`, are acknowledgements too.
+        // `Set-Cookie` stays, so that a logout still deletes its cookie.
         for (const name of Object.keys(reply.getHeaders()))
           if (!earlier.includes(name) && name !== "set-cookie") reply.removeHeader(name);
         return done(new FenceError("CHANGE_UNACKNOWLEDGED", change));

@@ -43,7 +43,7 @@ interface Watch {
 }
 
 const PERIOD_MS = 10_000;
-/** Longer than the period, and shorter than the 15 s for which nodes keep a connection. */
+/** How long an idle connection is kept: longer than the period, and shorter than the 15 s for which nodes keep it. */
 export const CONFIRMER_KEEP_ALIVE_MS = 13_000;
 const RETRY_MS = 2_000;
 const SUCCESSOR_PERIOD_MS = 1_000;
@@ -102,7 +102,7 @@ export class Confirmer {
     const { term, ticket, ended } = watch;
     watch.ticket = undefined;
     const archive = this.#archiveOf(watch);
-    // A silence continues when the pod is removed, so that tainting its machine starts no second delay.
+    // `silentSince` is kept when the pod is removed, so that tainting its machine does not start the delay again.
     if (archive === undefined || archive.primary === "absent") return false;
     const calledAt = wholeSeconds(new Date(clock.now()));
     const note = (hasAnswered: boolean): void => {
@@ -141,7 +141,11 @@ export class Confirmer {
     watch.isWatchingSuccessor = false;
   }
 
-  /** @returns whether it may be promoted. That takes a response after the wait, because it may have died meanwhile. */
+  /**
+   * Asks the successor whether it has stopped confirming the revoked term.
+   *
+   * @returns whether it may be promoted. That needs a response after the wait, because it may have died meanwhile
+   */
   async #callSuccessor(watch: Watch, { successor, revokedChoice }: FencedArchive): Promise<boolean> {
     const { clock, pollNow } = this.#deps;
     if (successor === undefined) return false;
@@ -157,7 +161,10 @@ export class Confirmer {
     return askedMs - watch.acknowledgedMs >= EXPIRY_MS;
   }
 
-  /** Has the pod polled if its published report is outdated, because routine polls are a minute or more apart. */
+  /**
+   * Asks a pod for its role. If that differs from its published report, a poll is triggered, because routine polls are a
+   * minute or more apart.
+   */
   async #roleOf({ node, ended }: Watch, pod: FencedPod): Promise<RoleReport | undefined> {
     const { client, facts, pollNow, failed } = this.#deps;
     const response = await client.status(pod, undefined, ended.signal).catch((error: unknown) => {

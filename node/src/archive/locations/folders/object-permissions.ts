@@ -1,5 +1,5 @@
 /**
- * Who may use what the node writes into a folder that serves as a bucket. A file share compares user numbers, which differ
+ * Sets and explains the permissions in a folder that serves as a bucket. A file share compares user numbers, which differ
  * between servers, so access goes through the group of the top folder.
  */
 
@@ -9,10 +9,16 @@ import { shellWord } from "../../../platform/shell-word.ts";
 
 const { R_OK, W_OK, X_OK } = constants;
 const SET_GROUP_ID = 0o2000;
-/** SMB and FAT take owners and modes from the mount, and a user cannot choose a group of which it is no member. */
+/**
+ * The errors that are ignored when a group or mode is set. SMB and FAT take both from the mount, and a user cannot choose a
+ * group of which it is no member.
+ */
 const REFUSALS: readonly unknown[] = ["EPERM", "EACCES", "EINVAL", "ENOTSUP", "EOPNOTSUPP", "ENOSYS"];
 
-/** Others get nothing, because restricted collections are not for every user of the machine. */
+/**
+ * A file is for its owner and the top folder's group. Other users get no access, because it may be of a restricted
+ * collection.
+ */
 export const fileMode = (top: Stats): number => 0o600 | (top.mode & 0o060);
 export const folderMode = (top: Stats): number => 0o700 | (top.mode & 0o070);
 
@@ -22,7 +28,8 @@ export function shareWithGroup(fd: number, top: Stats): void {
   const made = fstatSync(fd);
   const mode = made.isDirectory() ? folderMode(top) : fileMode(top);
   if (made.gid !== top.gid || (made.mode & 0o777) === mode) return;
-  // systemd's RestrictSUIDSGID refuses any mode with the set-group-ID bit, even if the folder has inherited it.
+  // Try again without the set-group-ID bit, because systemd's RestrictSUIDSGID refuses any mode with it, even an inherited
+  // one.
   if (!isAllowed(() => fchmodSync(fd, mode | (made.mode & SET_GROUP_ID)))) isAllowed(() => fchmodSync(fd, mode));
 }
 
@@ -30,7 +37,7 @@ export interface Ownership {
   readonly user: number;
   readonly group: number;
   readonly mode: number;
-  /** Whether these are options of the mount, which the file server cannot change. */
+  /** Whether the user, group and mode come from options of the mount, so that the file server cannot change them. */
   readonly isSetByMount: boolean;
 }
 
@@ -73,7 +80,7 @@ export function denialOf(
 export function denialText({ folder, path, owner, user, group }: Denial): string {
   const cause = `${path} denies access to the node's user ${user} (owner ${owner.user}, group ${owner.group}, mode ${owner.mode})`;
   if (group === undefined) return `${cause}: run as root: chmod a+x ${shellWord(path)}`;
-  // With the slash, the commands follow a symbolic link.
+  // The final slash makes the suggested commands follow a symbolic link.
   const top = shellWord(`${folder}/`);
   return group.isMember
     ? `${cause}: run as root: chgrp -R ${group.id} ${top} && chmod -R ug+rwX,o-rwx ${top}`

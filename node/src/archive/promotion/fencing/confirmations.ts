@@ -76,7 +76,7 @@ export class Confirmations implements Component, WriteFence {
     this.#resumeWork();
   }
 
-  /** Called with each request of the operator, which shows that one is running. */
+  /** Called for each request of the operator. Such a request shows that an operator is running. */
   onOperator: (() => void) | undefined;
 
   readonly fromOperator = (request: ConfirmationRequest): ConfirmationResponse => {

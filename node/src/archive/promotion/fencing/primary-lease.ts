@@ -4,7 +4,10 @@ import { CONFIRMATION_MS, type ConfirmationRequest, type ConfirmationResponse } 
 import type { PrimaryAssignment } from "../../../contract/primary-assignment.ts";
 import type { SuccessorAnswer } from "./successor.ts";
 
-/** A monotonic clock stands still while its machine is suspended, and a wall clock can be set back. So both are read. */
+/**
+ * A time on two clocks. Both are needed, because a monotonic clock stands still while its machine is suspended, and a wall
+ * clock can be set back.
+ */
 export interface Moment {
   readonly monotonicMs: number;
   readonly wallMs: number;
@@ -22,7 +25,10 @@ export class PrimaryLease {
   readonly #term: number;
   #assignment: PrimaryAssignment;
   #confirmedAt: Moment | undefined;
-  /** Only the latest ticket is valid, and none survives a restart. */
+  /**
+   * The ticket that the operator must return to confirm this primary. Only the latest is valid, and none survives a
+   * restart.
+   */
   #ticket: { readonly id: string; readonly issuedAt: Moment } | undefined;
   #isOverridden = false;
   #isRefusedBySuccessor = false;
@@ -57,9 +63,10 @@ export class PrimaryLease {
     return this.standing === "confirmed" ? (this.#confirmedAt?.monotonicMs ?? 0) > monotonicMs : this.mayWrite;
   }
 
-  /** Must be called before the new assignment is reported to the operator. */
+  /** Takes a new assignment. Must be called before that assignment is reported to the operator. */
   assign(next: PrimaryAssignment): void {
-    // Naming the first successor pauses nothing: the operator's wait cannot begin before this primary has acknowledged it.
+    // The first choice of a successor counts as a confirmation, so that writes do not pause. This is safe, because the
+    // operator cannot begin to replace this primary before it has acknowledged the choice.
     if (this.standing === "unfenced") this.#confirm(this.now());
     if (next.fencing?.choice !== this.#assignment.fencing?.choice) this.#isRefusedBySuccessor = false;
     this.#assignment = next;

@@ -4,7 +4,10 @@ import type { PrimaryAssignment } from "../../../contract/primary-assignment.ts"
 
 export interface SuccessorQuestion {
   readonly term: number;
-  /** The member that the primary means to ask. All members have the same key, and an address can pass from one to another. */
+  /**
+   * The name of the member that the primary means to ask. It is needed because all members have the same key, and an
+   * address can pass from one to another.
+   */
   readonly successor: string;
 }
 
@@ -19,7 +22,10 @@ interface SuccessorParts {
   readonly monotonicMs: () => number;
 }
 
-/** Every member has one, because a promoted successor tells the former primary that it was replaced. */
+/**
+ * Every member has an instance, whatever its role: a promoted successor must still tell the former primary that it was
+ * replaced.
+ */
 export class Successor {
   readonly #parts: SuccessorParts;
   #askedMs: number;
@@ -29,7 +35,10 @@ export class Successor {
     this.#askedMs = parts.monotonicMs();
   }
 
-  /** The primary may learn of the operator's choice first, so a member also confirms before it knows that it was chosen. */
+  /**
+   * A member confirms the primary even if it does not know yet that it is the successor, because the primary may learn of
+   * the operator's choice first.
+   */
   answer(question: SuccessorQuestion): SuccessorAnswer {
     const { self, assignment, monotonicMs } = this.#parts;
     const { term, fencing } = assignment();

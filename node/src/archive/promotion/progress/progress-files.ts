@@ -13,10 +13,17 @@ const PLAIN_NAME = /^[^./\0][^/\0]*$/;
 const TEMPORARY = /\.db-(wal|shm|journal)$|\.\d+\.new$/;
 const STATS_PER_TURN = 100;
 
-/** The list of a source is named after its collection, which may be called `db`. */
+/**
+ * In a subfolder, `.db` alone does not mark a database: a source's list is named after its collection, which may be called
+ * `db`.
+ */
 export const isDatabase = (path: string): boolean => path.endsWith(path.includes("/") ? "+contents.db" : ".db");
 
-/** Subfolders are not part of an entry. @param path - relative to the data folder */
+/**
+ * Whether a file belongs to an entry of the data folder. Files in subfolders of the entry do not.
+ *
+ * @param path - relative to the data folder
+ */
 export function isPartOf({ file }: FileState, path: string): boolean {
   if (!file.endsWith("/")) return path === file;
   return path.startsWith(file) && PLAIN_NAME.test(path.slice(file.length)) && !TEMPORARY.test(path);
@@ -32,14 +39,17 @@ export async function progressFiles(dataDir: string, entry: FileState): Promise<
     const stats = statsOf(path);
     if (stats?.isFile() !== true) continue;
     const log = isDatabase(path) ? statsOf(`${path}-wal`) : undefined;
-    // Reading a database creates an empty write-ahead log, which is no change.
+    // An empty write-ahead log does not count as a change, because merely reading a database creates one.
     const modifiedMs = Math.round(Math.max(stats.mtimeMs, log?.size ? log.mtimeMs : 0));
     if (files.push({ path, sizeBytes: stats.size, modifiedMs }) % STATS_PER_TURN === 0) await nextTurn();
   }
   return files;
 }
 
-/** Removes a file or a folder. A database goes before its write-ahead log, without which it may be damaged. */
+/**
+ * Removes a file or a folder. A database is removed before its write-ahead log, because a database without its log may be
+ * damaged.
+ */
 export async function removeProgress(dataDir: string, path: string): Promise<void> {
   for (const suffix of isDatabase(path) ? ["", "-wal", "-shm"] : [""])
     await rm(join(dataDir, path + suffix), { recursive: true, force: true });

@@ -45,22 +45,22 @@ interface Parts {
 const ROUND_MS = 5_000;
 const HURRIED = { roundMs: 200, forMs: 30_000 } as const;
 const JOURNAL_POLL_MS = 250;
-/** Files are copied whole, so a large entry rests between copies: 4 s for each megabyte, and for each 200 files. */
+/** After a copy, an entry is not copied again for 4 s per megabyte and per 200 files, because its files are copied whole. */
 const REST = { msPerByte: 0.004, msPerFile: 20, longestMs: 3_600_000 } as const;
 
 export class ProgressFollower implements Component {
   readonly name = "progress of the primary";
   readonly #parts: Parts;
   readonly #drafts: string;
-  /** Monotonic times. */
+  /** When each entry may be copied again, by the monotonic clock. */
   readonly #restsUntilMs = new Map<FileState, number>();
   #hurriesUntilMs = 0;
-  /** Consecutive failures. */
+  /** How often in a row the copy of each entry has failed. */
   readonly #failures = new Map<FileState, number>();
   readonly #rounds = new Scheduler({
     schedule: {},
     run: (signal) => this.#round(signal).then(() => this.#pauseMs),
-    // The follower of the journal reports a primary that cannot be reached.
+    // Logged only for debugging, because the follower of the journal already reports an unreachable primary.
     onError: (err) => {
       this.#parts.logger.debug({ err }, "cannot list the progress of the primary");
       return this.#pauseMs;
@@ -108,7 +108,7 @@ export class ProgressFollower implements Component {
         signal.throwIfAborted();
         const failures = (this.#failures.get(entry) ?? 0) + 1;
         this.#failures.set(entry, failures);
-        // One failure is usual when the primary stops.
+        // Only the second failure in a row is logged, because one is usual when the primary stops.
         if (failures === 2)
           this.#parts.logger.warn({ err, file: entry.file }, "cannot copy the progress of the primary; will retry");
       }
@@ -147,18 +147,26 @@ export class ProgressFollower implements Component {
     }
   }
 
-  /** The copy gets the time of the original, by which both are compared, also after a restart or a promotion. */
+  /**
+   * Downloads a file, and gives it the modification time of the original. That time tells whether the copy is current, also
+   * after a restart or a promotion.
+   */
   async #download({ path, modifiedMs }: ProgressFile, draft: string, signal: AbortSignal): Promise<void> {
     const content = await this.#get(`/file?path=${encodeURIComponent(path)}`, signal);
     await pipeline(content, createWriteStream(draft, { flush: true, mode: 0o600 }), { signal });
     if (isDatabase(path)) {
-      // After a promotion, this change would have to wait for a replica that is copying the database.
+      // Switch to write-ahead logging now. After a promotion, the switch would have to wait for any replica that is copying
+      // the database.
       enableWal(draft);
     }
     await utimes(draft, new Date(modifiedMs), new Date(modifiedMs));
   }
 
-  /** Waits until the journal is that long. @returns false if the primary has another journal */
+  /**
+   * Waits until this replica's journal has reached the position.
+   *
+   * @returns false if the journal differs from the primary's there
+   */
   async #reaches({ bytes, mark }: JournalPosition, signal: AbortSignal): Promise<boolean> {
     const { journal, dataDir } = this.#parts;
     while ((await journal.place(signal)).bytes < bytes) await background.pause(JOURNAL_POLL_MS, { signal });
@@ -172,7 +180,7 @@ export class ProgressFollower implements Component {
     for (const [path, draft] of [...drafts].reverse()) {
       signal.throwIfAborted();
       const file = join(dataDir, path);
-      // A write-ahead log from this member's own term as the primary would be applied to the copy.
+      // Remove a write-ahead log from this member's own time as the primary, because SQLite would apply it to the new copy.
       if (isDatabase(path) && existsSync(`${file}-wal`)) await removeProgress(dataDir, path);
       await mkdir(dirname(file), { recursive: true });
       await rename(draft, file);

@@ -23,9 +23,12 @@ interface Services {
   readonly intake: Pick<IntakeService, "checkRoom">;
 }
 
-/** Copying a database of this size takes less time than starting a thread. */
+/** A database up to this size is copied without a thread, because that takes less time than starting one. */
 const SMALL_BYTES = 1024 ** 2;
-/** A file can change twice within one tick of its clock, and a transaction shows only after it is flushed. */
+/**
+ * For this long after a change, a file's time is unreliable: the file can change twice within one tick of its clock, and a
+ * transaction shows only after it is flushed.
+ */
 const SETTLED_MS = 2_000;
 
 /** A file that has just changed is listed with a slightly wrong time, so that replicas copy it once more. */

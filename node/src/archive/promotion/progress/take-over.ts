@@ -6,7 +6,8 @@ import { syncFolder } from "../../../platform/files/folder-sync.ts";
 import { PROGRESS, removeProgress } from "./progress-files.ts";
 
 /**
- * Makes copied progress the own. A replica's folder can also become a primary's without a promotion, if somebody copies it.
+ * Turns the progress that a replica has copied into that of a primary. This is also needed without a promotion, if somebody
+ * starts a primary on a copy of a replica's folder.
  *
  * @param isLossless - the former primary has stepped down, and this member has its whole journal
  */
@@ -20,7 +21,7 @@ export async function takeOverProgress(dataDir: string, isLossless: boolean): Pr
   await rm(progressCopied);
 }
 
-/** Call before lines are cut from the journal. */
+/** Removes the progress that assumes certain files to be stored. Call this before lines are cut from the journal. */
 export async function discardProgressOnFiles(dataDir: string): Promise<void> {
   for (const { file, impliesFiles } of PROGRESS) if (impliesFiles) await removeProgress(dataDir, file);
 }

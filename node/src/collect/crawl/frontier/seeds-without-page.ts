@@ -9,8 +9,9 @@ const OF_SEED = "FROM urls INDEXED BY seed_urls WHERE seed = start.id";
 const IS_REFUSAL = "coalesce(problem, '') IN ('bot-check', 'login', 'session-expired')";
 
 /**
- * `cause` is the URL at which the seed's redirects ended. A seed that only redirects to the page of another seed has none.
- * A page without bytes is what the size limit leaves of a response.
+ * Selects the seeds without a page. `cause` is the URL at which a seed's redirects ended; a seed that only redirects to
+ * another seed's page has no `cause`, and is not listed. A page of zero bytes does not count as a page, because the size
+ * limit has cut it off.
  */
 const WITHOUT_PAGE = `
   SELECT coalesce(start.url, start.key) AS url, count(*) OVER () AS seeds,

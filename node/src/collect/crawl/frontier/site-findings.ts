@@ -28,9 +28,15 @@ export interface SiteFindings {
   readonly counts: SiteCounts | undefined;
 }
 
-/** Not a migration, so that an earlier version can still open the database. `run` is the start of the run. */
+/**
+ * This table is created on demand and not by a migration, so that an earlier version can still open the database. `run` is
+ * the run's start time.
+ */
 const SKETCHES = "CREATE TABLE IF NOT EXISTS sketches (run INTEGER PRIMARY KEY, sketch TEXT NOT NULL)";
-/** SQL. Many sites lack their icon, and no reader misses it. */
+/**
+ * An SQL condition for the resources of pages. `favicon.ico` is left out, because many sites lack it and no reader misses
+ * it.
+ */
 const IS_RESOURCE = "level > 0 AND sent IS NULL AND origin IS NOT 'unused' AND key NOT LIKE '%/favicon.ico'";
 const IS_FAILED = "(state = 'failed' OR coalesce(status, 0) >= 500 OR status IS 429)";
 
@@ -39,7 +45,7 @@ export function keepSketch(database: DatabaseSync, sketch: string): void {
   prepared(database, "INSERT OR REPLACE INTO sketches SELECT begun_ms, ? FROM run").run(sketch);
 }
 
-/** For a run with one seed. */
+/** Reads the findings from the database of a run that has exactly one seed. */
 export function siteFindings(database: DatabaseSync, hasEnded: boolean): SiteFindings {
   database.exec(SKETCHES);
   const seed = Number(prepared(database, "SELECT min(id) AS id FROM urls").get()?.["id"]);
@@ -51,7 +57,12 @@ export function siteFindings(database: DatabaseSync, hasEnded: boolean): SiteFin
   };
 }
 
-/** @returns `undefined` while it waits, and if the seed only redirects to URLs that the run already had */
+/**
+ * Follows the seed's redirects to its start page.
+ *
+ * @returns `undefined` while that page is not fetched yet, and if the seed only redirects to URLs that the run already
+ *   had
+ */
 export function startPageOf(database: DatabaseSync, seed: number): StartPage | undefined {
   const row = prepared(
     database,
@@ -68,7 +79,10 @@ export function startPageOf(database: DatabaseSync, seed: number): StartPage | u
   };
 }
 
-/** Only pages get a problem for their status, so no problem counts these. */
+/**
+ * Counts the seed's resources that got an error status. The run's problems omit them, because only pages get a problem for
+ * their status.
+ */
 export function countResourceErrors(database: DatabaseSync, seed: number): number {
   const count = `SELECT count(*) AS n FROM urls WHERE seed = ? AND ${IS_RESOURCE} AND status >= 400 AND problem IS NULL`;
   return Number(prepared(database, count).get(seed)?.["n"]);

@@ -1,12 +1,21 @@
-/** Decides which host of a run has the next turn, and for what, so that no seed uses up the limits of the others. */
+/**
+ * Decides which host of a run is fetched from next, and whether for a start page, a resource or another URL. The turns keep
+ * one seed from using up the run's limits before the others have begun.
+ */
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import type { Frontier } from "../frontier/frontier.ts";
 import type { Stage } from "../frontier/queue-order.ts";
 import type { QueuedTarget } from "../frontier/targets.ts";
 
-/** While more start pages wait, resources get every other turn. Otherwise they would come hours after their pages. */
+/**
+ * Start pages normally go first. While more than this many wait, resources get every other turn, because they would
+ * otherwise be fetched hours after their pages.
+ */
 const LONG_LIST = 1_000;
-/** Counting takes longer the more start pages wait, so a count is reused for one turn per this many. */
+/**
+ * Counting the waiting start pages is slow for long lists. So a count is reused for one further turn per this many start
+ * pages.
+ */
 const STARTS_PER_REUSE = 100;
 
 const LANES = ["start", "resources", "others"] as const;
@@ -62,7 +71,7 @@ export class HostRotation {
 
   /** @param running - the number of requests in progress */
   next(isReady: (host: string) => boolean, running: number): HostTurn | undefined {
-    // Called ten times a second, possibly with thousands of hosts, so nothing is copied.
+    // This runs ten times a second, possibly with thousands of hosts, so the sets are not copied.
     for (const lane of this.#openLanes(running)) {
       for (const host of this.#hosts[lane]) {
         if (!isReady(host)) continue;
@@ -89,7 +98,10 @@ export class HostRotation {
     return this.#frontier.has(host, this.#stages[lane] ?? []);
   }
 
-  /** A seed that waits for a slow or busy host keeps one page of the limit, and an equal share of the bytes. */
+  /**
+   * The lanes that may have the next turn, in order. Each seed that still waits for a slow or busy host has one page of the
+   * limit reserved, and an equal share of the bytes.
+   */
   #openLanes(running: number): readonly Lane[] {
     const starts = "start" in this.#stages ? this.#countOpenStarts() : 0;
     if (starts === 0) return LANES;

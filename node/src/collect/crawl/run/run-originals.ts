@@ -13,14 +13,17 @@ import type { CrawlTask } from "./crawl-calls.ts";
 export interface RunOriginalsParts {
   readonly folder: string;
   readonly frontier: Frontier;
-  /** Absent: everything is stored in full. */
+  /** Confirms originals. Without it, every response is stored in full. */
   readonly archive?: OriginalService | undefined;
 }
 
 export interface Revisit {
   readonly planned: PlannedRevisit;
   readonly original: Original;
-  /** From before the original was confirmed. */
+  /**
+   * The collection's `lossVersion` just before the original was confirmed. If it has changed since, the original is checked
+   * again.
+   */
   readonly lossVersion: string;
 }
 
@@ -30,7 +33,10 @@ interface Recorded {
   readonly revisit: Revisit | undefined;
 }
 
-/** Responses are remembered until their URL settles, which some never do, such as robots.txt. */
+/**
+ * Limits the memory for recent responses. They are needed until their URL is finished, and some, such as robots.txt, never
+ * are.
+ */
 const RECENT_BYTES = 16 * 1024 ** 2;
 
 export class RunOriginals {
@@ -57,7 +63,8 @@ export class RunOriginals {
     const { name, collection, campaign, isFull, round } = this.#config;
     if (archive === undefined || page.isCut || page.body.size === 0) return undefined;
     const known = frontier.original(payloadKey(page));
-    // The earlier files of a campaign may not have reached its owner, so only its orders name earlier content.
+    // A campaign does not search its earlier files for originals, because these files may not have reached its owner. It
+    // uses only the originals that its orders name.
     const crawl = campaign !== undefined || isFull === true || round === 1 ? undefined : name;
     if (known === undefined && crawl === undefined) return undefined;
     const content = { digest: sha1Field(page.payloadSha1), isResults: page.isResults === true };
@@ -72,7 +79,7 @@ export class RunOriginals {
       const file = url === known?.url && date === known.date ? known.file : undefined;
       return { planned, lossVersion, original: { digest: payloadKey(page), url, date, file } };
     } catch {
-      // The node is stopping, or its catalog fails, which is reported there.
+      // The response is stored in full. The node is stopping, or its catalog has failed and reports that itself.
       return undefined;
     }
   }
@@ -83,11 +90,16 @@ export class RunOriginals {
     this.#recent.set(`${payloadKey(page)} ${page.date.toISOString()}`, recorded, urlChars);
   }
 
-  /** @returns the originals for the crawl's table. Until a URL settles, a crash can still remove its records */
+  /**
+   * Called when a URL is finished.
+   *
+   * @returns its originals, which only now go into the crawl's table, because until then a crash could remove their
+   *   records
+   */
   settle({ target, payload, loaded }: Settled): readonly Original[] {
     const payloads = [payload, ...loaded.map((one) => one.payload)];
     const all = payloads.flatMap((one) => (one && this.#recent.get(`${one.digest} ${one.date}`)) ?? []);
-    // A browser lists a cached response for each page that uses it.
+    // Skip the responses that are settled already, because a browser lists a cached response for each page that uses it.
     const fresh = all.filter((one) => !this.#settled.has(one));
     for (const one of fresh) {
       this.#settled.add(one);
@@ -97,8 +109,8 @@ export class RunOriginals {
   }
 
   /**
-   * Requeues the URLs whose revisits in the open file have lost their originals since they were written. The preview of a
-   * withdrawal cannot count them.
+   * Queues again the URLs whose revisits in the open file have lost their originals since they were written. The preview of
+   * a withdrawal cannot warn of these, because the file is not stored yet.
    *
    * @returns whether there were any
    */
@@ -116,7 +128,7 @@ export class RunOriginals {
         if (found === undefined) hollow.push({ id, url: planned.url });
       }
     } catch {
-      // The node is stopping. Its search for revisits without content reports those that remain.
+      // The node is stopping. Revisits that stay without content are later found and reported by `HollowRevisitService`.
     }
     frontier.fetchAgain(hollow);
     return hollow.length > 0;

@@ -4,12 +4,12 @@ import type { QueuedTarget } from "../frontier/targets.ts";
 import type { SiteTask } from "./site-orders.ts";
 
 interface LeftOfTurn {
-  /** Of the order. */
+  /** The key of the order that began this turn. */
   readonly key: string;
   readonly untilMs: number;
   pages: number;
   bytes: number;
-  /** Even the shortest turn has one request. */
+  /** Whether the turn has made a request. A turn never ends before its first one. */
   hasBegun: boolean;
 }
 
@@ -36,7 +36,12 @@ export class SiteTurns {
     }
   }
 
-  /** Takes the target and its like out of the queue, if the turn of their site is over. @returns whether it was */
+  /**
+   * If the turn of the target's site is over, takes the site's waiting pages out of the queue, and its resources too if the
+   * time or bytes are used up.
+   *
+   * @returns whether the turn was over
+   */
   deferIfOver(target: QueuedTarget): boolean {
     const left = this.#left.get(target.site);
     if (left?.hasBegun !== true) return false;

@@ -4,21 +4,27 @@ import { NO_LIMIT } from "../../../contract/settings/campaign.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
 import { crawlSettingsOf, ownTermsOf } from "./own-terms.ts";
 
-/** An entry for each later turn could fill the log of reports. */
+/**
+ * Only the turns before this one are handed over in files of their own, because an entry for every later turn could fill
+ * the log of reports.
+ */
 const HANDED_OVER_TURNS = 3;
 
-/** Bytes that the collection may still take. Infinite without a quota; `owner` also at the owner itself. */
+/**
+ * The bytes that the collection's quota still allows, here and at the owner. Infinite without a quota. At the owner itself,
+ * `owner` is infinite too.
+ */
 interface QuotasLeft {
   readonly own: number;
   readonly owner: number;
 }
 
 /**
- * The first two turns have half an equal share each, because the last response of a turn can exceed it. Then the turns
- * double, so that a large site needs few.
+ * The budget of a site's turn. Each of the first two turns has half of an equal share of the limits, because the last
+ * response of a turn can exceed its budget. Later turns double, so that a large site needs few.
  *
- * The owner's quota stops no participant, but refuses whole files. So the early turns are handed over in files of their own,
- * even if all sites are crawled at once.
+ * The owner's quota does not stop a participant's crawl, but makes the owner refuse whole files. So the early turns are
+ * handed over in files of their own, even if all sites are crawled at once.
  *
  * @returns `undefined` if sites need not take turns
  */

@@ -1,6 +1,7 @@
 /**
- * Holders of earlier releases hide only the address that they are given, and would confirm a takedown while they show the
- * page with `?fbclid=`. So the feed withdraws each such stored address, for as long as its page is withdrawn or excluded.
+ * Adds the tracking variants of hidden pages to the collection's feed. Holders of earlier releases hide only the address
+ * that they are given, and would confirm a takedown while they still show the page with `?fbclid=`. So the feed withdraws
+ * each such stored address, for as long as its page is withdrawn or excluded.
  */
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { surt } from "../../../archive/captures/surt.ts";
@@ -46,7 +47,10 @@ export async function variantEntries(
   ];
 }
 
-/** The catalog keeps only the keys of freed files. A key that is too long for an address becomes a prefix. */
+/**
+ * Rebuilds an address from a key, because the catalog has only the keys of freed files. A key that is too long for an
+ * address becomes a prefix.
+ */
 export function addressOfKey(key: string): string | undefined {
   const [, labels = "", port = "", rest = ""] = /^(.*?)(:\d+)?\)(.*)$/s.exec(key) ?? [];
   // Keys have IPv6 addresses without brackets, so the last group can look like a port.
@@ -59,7 +63,11 @@ export function addressOfKey(key: string): string | undefined {
   return [...exact, prefix].find((address) => addressProblem({ address }) === undefined);
 }
 
-/** The longest beginning of a bound that is a date, which can only widen the period. `undefined` for an open end. */
+/**
+ * Shortens a bound of a period until it is a valid date, which can only widen the period.
+ *
+ * @returns `undefined` for an open end
+ */
 function dateOf(bound: string, padded: (digits: string) => string): string | undefined {
   if (padded(bound) === padded("")) return undefined;
   return [14, 12, 10, 8, 6, 4].map((end) => bound.slice(0, end)).find((from) => !hasInvalidDate({ address: "", from }));

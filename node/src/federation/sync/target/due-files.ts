@@ -22,9 +22,9 @@ const READ_AHEAD = 2 * BLOB_BATCH.files;
 const GROUP_BYTES = 4 * 1024 ** 2;
 
 /**
- * Pages are ordered by due time. Within a page, the rarest files come first and each node starts at a random offset, so
- * that nodes copying the same files soon have different ones to exchange. A file that becomes due again immediately, or
- * that another target is fetching, waits for the next pass.
+ * Reads the due files in pages, ordered by due time. Within a page, the rarest files come first, and each node starts at a
+ * random offset, so that nodes copying the same files soon have different ones to exchange. A file that becomes due again
+ * immediately, or that another target is fetching, waits for the next pass.
  */
 export class DueFiles {
   readonly #parts: DueFilesParts;

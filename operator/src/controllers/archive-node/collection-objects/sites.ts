@@ -33,7 +33,10 @@ export interface ObjectSites {
   readonly refusals: readonly CollectionRefusal[];
 }
 
-/** A condition's message is limited, and a list can have the same mistake a thousand times. */
+/**
+ * Only this many refusals are reported, because a condition's message is limited, and a list can have the same mistake a
+ * thousand times.
+ */
 const MAX_REFUSALS = 5;
 
 export function objectSites(node: EffectiveNode, collection: string, { spec }: DeclaredObject): ObjectSites {
@@ -102,7 +105,10 @@ function invalidCare(entry: SiteCareSetting, index: number): CollectionRefusal |
   return { reason: "InvalidSpec", message };
 }
 
-/** Also for a site without a frequency, because a contributor can crawl it by hand, with these settings. */
+/**
+ * Refuses a crawl that the ArchiveNode does not allow. A site without a frequency is checked too, because a contributor can
+ * crawl it by hand with these settings.
+ */
 function forbiddenCrawl(node: EffectiveNode, entry: SiteCareSetting, item: Item): CollectionRefusal | undefined {
   if (entry.frequency === undefined && item.ignoreRobots !== true && item.privateNetworks !== true) return undefined;
   const { allowInCollections, allowInCrawls: { networks = [], ignoreRobots = [] } = {}, capabilities } = node.spec;

@@ -20,7 +20,10 @@ export class CurrentRecords {
     this.#read = read;
   }
 
-  /** Asks the API server once for each archive with replicas. From then on, only this process changes the record. */
+  /**
+   * Whether the cached record of the primary is current. The API server is asked once for each archive with replicas,
+   * because from then on only this process changes the record.
+   */
   async isCurrent(key: ObjectKey, cached: ArchiveNode | undefined, signal: AbortSignal): Promise<boolean> {
     if (cached === undefined) this.#checked.delete(keyText(key));
     if (cached === undefined || this.#checked.has(keyText(key))) return true;

@@ -20,7 +20,10 @@ import {
 import { type PromotionInput, type PromotionStep, release, waitingStep } from "./promotion-step.ts";
 
 const DEFAULT_DELAY = "2m";
-/** Covers the time until a failure is seen, even if the operator ran on the same machine. */
+/**
+ * How long before the failure a replica must have been in sync. This covers the time until a failure is noticed, even if
+ * the operator ran on the same machine.
+ */
 const MAX_LAG_MS = 15 * 60_000;
 
 export function failover(input: PromotionInput): PromotionStep {
@@ -45,7 +48,10 @@ export function failover(input: PromotionInput): PromotionStep {
   );
 }
 
-/** A successor that has restarted since the primary fell silent cannot tell how far it is behind, so the record counts. */
+/**
+ * The successor, if it is current enough to be promoted. One that has restarted since the primary fell silent cannot tell
+ * how far it is behind, so `wasCurrentAt` in the record counts instead.
+ */
 function currentSuccessor(input: PromotionInput, { successor, wasCurrentAt }: RecordedFencing): Member | undefined {
   const member = memberAt(input.node, input.observed, successor);
   const wasCurrent = wasCurrentAt !== undefined && wasCurrentAt === silentSinceOf(input);
@@ -90,8 +96,11 @@ function delayed(input: PromotionInput, problem: string, { pod }: Member): Promo
 }
 
 /**
+ * The choice of a successor, if the primary is known to obey it. A new pod of the primary may run another version, so it
+ * has to acknowledge the choice again, unless it was created after the primary was released.
+ *
  * @returns the choice of a successor if the primary is known to obey it. A later pod of the primary may run another
- * version, so it has to acknowledge the choice again, unless it was created after the release.
+ *   version, so it has to acknowledge the choice again, unless it was created after the release.
  */
 export function bindingFencing(input: PromotionInput): RecordedFencing | undefined {
   const { fencing, uninformedPod } = input.node.primary;
@@ -101,7 +110,10 @@ export function bindingFencing(input: PromotionInput): RecordedFencing | undefin
   return uid === undefined || uid === fencing.acknowledgedBy || isInformed ? fencing : undefined;
 }
 
-/** The operator's own connection may be at fault, so Kubernetes or the successor must agree. */
+/**
+ * Whether the primary counts as unreachable. Kubernetes or the successor must agree with the operator, whose own connection
+ * may be at fault.
+ */
 function isUnreachable(input: PromotionInput, fencing: RecordedFencing | undefined): boolean {
   const { node, observed } = input;
   if (fencing === undefined || silentSinceOf(input) === undefined) return false;
@@ -124,12 +136,16 @@ export function revoke(
   };
 }
 
-/** A replica that was not nearly current may be months behind, so only a user may choose it. The most complete is first. */
+/**
+ * The replicas that were nearly current when the primary failed, the most complete first. Any other may be months behind,
+ * so only a user may promote it.
+ */
 export function currentCandidates(input: PromotionInput): readonly Member[] {
   const { node, observed, stored } = input;
-  // The pod of a machine that failed may be replaced days later, so the age of its replacement is only a bound.
+  // The failure is dated by the earlier of two times, because the pod of a failed machine may be replaced days later.
   const sinceMs = Math.min(failedSinceMs(input), timeOrNever(unreadySinceOf(node, stored))) - MAX_LAG_MS;
-  // `behind` is from the last contact, however long ago. A replica that has not noticed the failure reports no position.
+  // `completeUntil` is preferred, because `behind` is from the last contact, however long ago that was. A replica that has
+  // not noticed the failure yet reports no position.
   const wasFollowing = ({ status, role: { completeUntil, journalBytes } }: Member) =>
     completeUntil === undefined
       ? status.behind === 0 || journalBytes === undefined

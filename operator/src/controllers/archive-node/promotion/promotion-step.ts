@@ -10,7 +10,7 @@ export interface PromotionInput {
   /** Value of the annotation by which users request a promotion: `POD@TERM`. */
   readonly request: string | undefined;
   readonly stored: ArchiveNodeStatus["primary"];
-  /** From the previous step. */
+  /** The `unfitSinceMs` that the previous step returned. */
   readonly unfitSinceMs?: number | undefined;
   readonly now: Date;
 }
@@ -22,7 +22,10 @@ export interface PromotionStep {
   readonly replace?: ObservedPod;
   readonly waiting?: { readonly reason: ArchiveNodeReason<"Promoted">; readonly message: string };
   readonly recheckMs?: number;
-  /** Since when the successor could not be promoted. Kept in memory, so that a restart of that pod causes no write. */
+  /**
+   * Since when the successor has been unfit for promotion. This is kept in memory and not in the record, so that a restart
+   * of that pod causes no write.
+   */
   readonly unfitSinceMs?: number;
 }
 

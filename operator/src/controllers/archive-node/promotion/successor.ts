@@ -8,12 +8,19 @@ import type { PromotionInput, PromotionStep } from "./promotion-step.ts";
 /** A successor keeps its place through a restart or a short lag. This spans two routine polls. */
 const GRACE_MS = 120_000;
 
-/** @returns the record without its successor; undefined if it has none, or is revoked, which only a new term ends */
+/**
+ * Removes the successor from the record.
+ *
+ * @returns `undefined` if there is none, or if the term is revoked, because only a new term ends that
+ */
 export function withoutFencing({ fencing, ...rest }: PrimaryRecord): PrimaryRecord | undefined {
   return fencing === undefined || fencing.isRevoked ? undefined : rest;
 }
 
-/** Cache replicas do not count, because they cannot be promoted. */
+/**
+ * Whether the archive should have a successor. Cache replicas do not count as replicas here, because they cannot be
+ * promoted.
+ */
 function wantsFencing({ spec }: EffectiveNode): boolean {
   return spec.failover?.mode !== "Manual" && replicasOf(spec) > 1;
 }
@@ -26,7 +33,8 @@ export function correctFencing(input: PromotionInput): PrimaryRecord | undefined
   if (!wantsFencing(node) || hasOlderPod(input)) return withoutFencing(primary);
   const { acknowledgedBy, ...choice } = primary.fencing;
   const member = memberAt(node, observed, primary.ordinal);
-  // A released operator keeps the record, but removes the successor from both the document and the status.
+  // A successor in the status shows that this choice is still in force: an operator of an earlier release keeps the record,
+  // but removes the successor from both the document and the status.
   if (member === undefined && input.stored?.successor !== undefined) return undefined;
   const hasChoice = member?.role.term === primary.term && member.role.fencing?.choice === choice.choice;
   const uid = hasChoice ? member.pod.uid : undefined;
@@ -39,7 +47,10 @@ function hasOlderPod({ observed }: PromotionInput): boolean {
   return podResponses(observed).some(({ report }) => report.status.role?.fencing === undefined);
 }
 
-/** A silent primary cannot acknowledge a change, and without that it could not be replaced. */
+/**
+ * Whether the successor may be chosen or changed now. Not while the primary is silent: it could not acknowledge the change,
+ * and then could not be replaced.
+ */
 function mayChoose(input: PromotionInput): boolean {
   const { node, observed } = input;
   if (node.primary.state !== "Active" || !wantsFencing(node) || silentSinceOf(input) !== undefined) return false;
@@ -73,7 +84,8 @@ export function chooseSuccessor(input: PromotionInput): PromotionStep {
   }
   const [chosen] = fit;
   if (chosen === undefined) return fencing === undefined ? {} : { next: primary };
-  // The sequence of the primary's document keeps the numbers apart even if the record was lost.
+  // The number is also above the sequence of the primary's document, so that none is used twice even if the record was
+  // lost.
   const choice = Math.max(primary.lastChoice ?? 0, current.status.federation.sequence) + 1;
   return { next: { ...primary, lastChoice: choice, fencing: { choice, successor: chosen.ordinal } } };
 }

@@ -34,7 +34,10 @@ export function terminatingPrimary({ node, observed }: Archive): LeavingPod | un
   return observed.leavingPods.find(({ name }) => name === primaryPod(node));
 }
 
-/** The ordinals of the replicas that may replace the chosen one. A new leader must first hear from all that are ready. */
+/**
+ * The ordinals of the replicas that could stand in for the chosen one. Ready pods that have not reported yet are included,
+ * because a new leader must first hear from them.
+ */
 export function standIns(archive: Archive): readonly number[] {
   const { node, observed } = archive;
   const unpolled = Array.from({ length: node.replicas }, (_none, ordinal) => ordinal).filter((ordinal) => {
@@ -44,12 +47,15 @@ export function standIns(archive: Archive): readonly number[] {
   return [...possibleSuccessors(archive).map(({ ordinal }) => ordinal), ...unpolled];
 }
 
-/** Without the ledger, a promotion rebuilds the index in OpenSearch, which takes longer than a restart. */
+/**
+ * Whether a member can take part in a switchover. With OpenSearch it must be able to hand over the ledger, because
+ * rebuilding the index takes longer than a restart.
+ */
 function canSwitch(node: EffectiveNode, role: Member["role"] | undefined): boolean {
   return role?.hasSwitchover === true && (!enabledOpenSearch(node) || role.canHandOverLedger === true);
 }
 
-/** A replica reports the length of its journal only while it gets no new files. */
+/** Whether a replica follows the primary. It reports the length of its journal only while it does not. */
 function isFollowing({ role }: Member): boolean {
   return role.state === "Active" && role.journalBytes === undefined;
 }

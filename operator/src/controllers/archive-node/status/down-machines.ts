@@ -10,7 +10,11 @@ interface Archive {
   readonly observed: ObservedState;
 }
 
-/** The primary comes first, because uploads wait for it. @returns undefined if no pod is on a machine that is down */
+/**
+ * Describes one pod whose machine is down, preferably the primary, because uploads wait for it.
+ *
+ * @returns `undefined` if there is no such pod
+ */
 export function downMachineText({ node, observed }: Archive): string | undefined {
   const down = [...observed.pods, ...observed.leavingPods].filter(({ isMachineDown }) => isMachineDown);
   const { name, machine } = down.find((pod) => pod.name === primaryPod(node)) ?? down[0] ?? {};
@@ -27,7 +31,10 @@ export function downMachineText({ node, observed }: Archive): string | undefined
   return `${fact}; its successor takes over by itself after spec.failover.delay, unless the Promoted condition names an obstacle; to get this pod back, ${machineRemedy(machine)}`;
 }
 
-/** The operator may notice before Kubernetes does, but cannot tell a dead machine from a NetworkPolicy. */
+/**
+ * Describes a primary that does not respond. The text is cautious, because the operator may notice before Kubernetes does,
+ * but cannot tell a dead machine from a NetworkPolicy.
+ */
 export function silentPrimaryText({ node, observed }: Archive): string | undefined {
   const pod = observed.pods.find(({ name }) => name === primaryPod(node));
   if (pod?.machine === undefined || reportOf(observed, pod)?.state !== "unreachable") return undefined;
