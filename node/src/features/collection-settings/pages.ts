@@ -10,6 +10,7 @@ import { PAGE_NAMES } from "../../contract/page-names.ts";
 import { IMAGE_LIMITS, IMAGE_TYPES } from "../../contract/raster-image.ts";
 import { catalog, type Texts } from "../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, successNotice } from "../../web/ui/elements.ts";
+import { hiddenFields } from "../../web/ui/form-controls.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
@@ -118,14 +119,14 @@ function overriddenNotice(
   if (asDeclared === undefined) return undefined;
   const t = TEXTS[language].description;
   const { title, text, isFeatured, isSilent } = asDeclared;
-  const fields = Object.entries({
+  const fields = hiddenFields({
     name,
     title,
     text,
     ...(isFeatured && { featured: "on" }),
     ...(isSilent && { silent: "on" }),
   });
-  return html`<form method="post" action="${COLLECTION_SETTINGS_PATH}">${formTokenField(formToken)}${fields.map(([field, value]) => html`<input type="hidden" name="${field}" value="${value}">`)}
+  return html`<form method="post" action="${COLLECTION_SETTINGS_PATH}">${formTokenField(formToken)}${fields}
 <p class="notice">${t.overridden}</p><p><button class="minor">${t.restore}</button></p></form>`;
 }
 

@@ -5,7 +5,7 @@ import { parseBytes } from "../../contract/size-input.ts";
 import { DAY_SECONDS } from "../../contract/time-units.ts";
 import { errorNotice, formTokenField } from "../../web/ui/elements.ts";
 import { advancedFields, notSavedNotice } from "../../web/ui/entries.ts";
-import { checkbox, selectField, textField } from "../../web/ui/form-controls.ts";
+import { checkbox, hiddenFields, selectField, textField } from "../../web/ui/form-controls.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
@@ -74,11 +74,14 @@ export function fieldsOf(setting: GroupSetting, graceSeconds: number): Fields {
   };
 }
 
-export function form(path: string, { formToken }: FormState, hidden: Fields, content: Part, style = "fields"): Html {
-  const inputs = Object.entries(hidden).map(
-    ([name, value]) => html`<input type="hidden" name="${name}" value="${value}">`,
-  );
-  return html`<form class="${style}" method="post" action="${path}">${formTokenField(formToken)}${inputs}${content}</form>`;
+export function form(
+  path: string,
+  { formToken }: FormState,
+  hidden: Readonly<Record<string, string>>,
+  content: Part,
+  style = "fields",
+): Html {
+  return html`<form class="${style}" method="post" action="${path}">${formTokenField(formToken)}${hiddenFields(hidden)}${content}</form>`;
 }
 
 export function spaceInput(fields: Fields, language: Language): Html {

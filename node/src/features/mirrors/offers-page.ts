@@ -4,7 +4,7 @@ import { withoutOwner } from "../../contract/copy-name.ts";
 import type { MirrorOffer } from "../../contract/mirror-status.ts";
 import type { MirrorFields } from "../../contract/settings/mirror-fields.ts";
 import { formTokenField, joined } from "../../web/ui/elements.ts";
-import { checkbox, textField } from "../../web/ui/form-controls.ts";
+import { checkbox, hiddenFields, textField } from "../../web/ui/form-controls.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../web/ui/layout.ts";
@@ -100,8 +100,4 @@ ${mirrorInputs(fields, language, false, more)}<button>${t.form.create}</button><
 <p>${t.follows(collection, html`<bdi>${page.peerName(peer)}</bdi>`)}</p>${page.mayAdd ? form : html`<p>${t.forbidden}</p>`}
 <p><a href="${OFFERS_PATH}">${t.offers.link}</a></p>`;
   return pageOf({ language, title: t.form.newMirror, main, query: "" });
-}
-
-function hiddenFields(values: Readonly<Record<string, string>>): readonly Html[] {
-  return Object.entries(values).map(([name, value]) => html`<input type="hidden" name="${name}" value="${value}">`);
 }

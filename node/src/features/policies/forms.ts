@@ -2,7 +2,7 @@
 
 import { POLICY_FIELDS, type PolicyField, type PolicyFields } from "../../contract/settings/policy-fields.ts";
 import { catalog, type Texts } from "../../web/ui/catalog.ts";
-import { checkbox, textField } from "../../web/ui/form-controls.ts";
+import { checkbox, selectField, textField } from "../../web/ui/form-controls.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 
@@ -70,8 +70,5 @@ function input(name: PolicyField, fields: PolicyFields, language: Language): Htm
   const [label, value, choices] = [t.labels[name], fields[name], choicesOf(name, language)];
   if (choices === undefined)
     return textField({ name, label, value, hint: hints[name], isMultiline: name === "window" });
-  const options = Object.entries(choices).map(
-    ([word, text]) => html`<option value="${word}"${word === value ? html` selected` : undefined}>${text}</option>`,
-  );
-  return html`<label for="${name}">${label}</label><select id="${name}" name="${name}">${options}</select>`;
+  return selectField({ name, label }, Object.entries(choices), { [name]: value });
 }

@@ -3,6 +3,7 @@
 import type { RemovedCopies } from "../../contract/effects.ts";
 import type { Texts } from "../../web/ui/catalog.ts";
 import { formTokenField } from "../../web/ui/elements.ts";
+import { hiddenField } from "../../web/ui/form-controls.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
@@ -34,7 +35,7 @@ export function reviewPage(page: ReviewPage, language: Language): string {
   const t = PREVIEW_TEXTS[language];
   const [question, { subject }] = [t.questions[page.question], page];
   const title = typeof subject === "string" ? question(subject) : naming(question, subject.collection);
-  const fields = page.fields.map(([name, value]) => html`<input type="hidden" name="${name}" value="${value}">`);
+  const fields = page.fields.map(([name, value]) => hiddenField(name, value));
   const main = html`<h1>${title}</h1>${effectsSection(page.effects, language)}${page.alternatives?.(language)}
 <form class="fields" method="post" action="${page.action}">${formTokenField(page.formToken)}${fields}${page.choices?.(language)}
 <button class="danger">${t.confirm}</button></form><p><a href="${page.back}">${t.cancel}</a></p>`;

@@ -3,6 +3,7 @@
 import type { GroupView } from "../../contract/group-view.ts";
 import type { Texts } from "../../web/ui/catalog.ts";
 import { formTokenField, urlText } from "../../web/ui/elements.ts";
+import { hiddenFields } from "../../web/ui/form-controls.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
@@ -42,9 +43,7 @@ export function groupsSection(
       ? []
       : html`<fieldset class="choices"><legend>${t.question(name)}</legend>${boxes}</fieldset>`;
   });
-  const typed = Object.entries(retry ?? {}).map(
-    ([name, value]) => html`<input type="hidden" name="${name}" value="${value}">`,
-  );
+  const typed = hiddenFields(retry ?? {});
   const form = html`<form class="fields" method="post" action="${APPROVE_PATH}">${formTokenField(formToken)}${typed}${questions}<p class="hint">${t.hint}</p><button>${t.approve}</button></form>`;
   return html`<section><h2>${t.heading}</h2>${states}${missing.map((name) => html`<p><strong>${t.missing(name)}</strong></p>`)}${questions.length === 0 ? undefined : form}</section>`;
 }

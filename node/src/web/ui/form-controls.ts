@@ -1,4 +1,4 @@
-/** The labelled controls of forms. Pure. */
+/** The controls of forms. Pure. */
 import { type Html, html, type Part } from "./html.ts";
 
 /** What a form shows or has sent, by the name of the field. An unticked box is absent. */
@@ -63,6 +63,15 @@ export function checkboxField(
   values: FormValues,
 ): Html {
   return tickBox(html`name="${name}"`, label, values[name] !== undefined);
+}
+
+export function hiddenField(name: string, value: string | number | boolean): Html {
+  return html`<input type="hidden" name="${name}" value="${String(value)}">`;
+}
+
+/** One hidden field for each value that is not `undefined`. */
+export function hiddenFields(values: Readonly<Record<string, string | number | boolean | undefined>>): Part {
+  return Object.entries(values).map(([name, value]) => (value === undefined ? undefined : hiddenField(name, value)));
 }
 
 function tickBox(attributes: Html, label: Part, isTicked: boolean): Html {
