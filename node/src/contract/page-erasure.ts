@@ -14,7 +14,7 @@ const ErasedFileSchema = Type.Object({
   takenDownAt: optionalText("When this archive erased the original. Absent until then"),
 });
 
-/** The original waits until these have the copy. */
+/** The obstacles that name who must have the copy before the original is erased. */
 export const ERASURE_WAITS = ["replica", "backup", "holder"] as const;
 /** Why a file cannot be rewritten. */
 const REFUSALS = ["damaged", "growing", "in-place", "freed", "unsupported"] as const;

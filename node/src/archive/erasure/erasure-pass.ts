@@ -1,6 +1,7 @@
 /**
- * One pass over all erasures: finds the files with their pages, takes the next step for each, and tells what is left. Passes
- * never overlap, so the erasures from one file run in turn. Every start searches all files again.
+ * One pass over all erasures: finds the files that have their pages, takes the next step for each file, and reports what is
+ * left. Passes never overlap, so two erasures never rewrite one file at the same time. After a start of the node, the first
+ * pass searches all files again.
  */
 import { messageOf } from "../../contract/coded-error.ts";
 import type { ErasureObstacle } from "../../contract/page-erasure.ts";
@@ -25,22 +26,22 @@ export interface PassParts extends StepParts {
   readonly logger: Pick<Logger, "warn">;
 }
 
-/** Has an entry for each erasure that is not complete, by its key. An empty list means that the next pass goes on. */
+/** Maps the key of each incomplete erasure to its obstacles. An empty list means that only another pass is needed. */
 export type Findings = Map<string, readonly ErasureObstacle[]>;
 
 type Found = FileWithPages<Erasure>;
 
-/** An attempt to rewrite a file reads all of it. */
+/** How long a failed rewrite waits for its next attempt. The pause is long, because each attempt reads the whole file. */
 const RETRY_MS = 10 * 60_000;
 
 export class ErasurePass {
   readonly #parts: PassParts;
-  /** The keys of the erasures for which the files up to `sequence` were searched. */
+  /** How far the search has come: the files up to `sequence` were searched for the erasures with these `keys`. */
   #searched = { keys: "", sequence: 0 };
-  /** These two are by `fileKey`. */
+  /** The files that have an erased page, and below, the failed rewrites. Both maps use `fileKey`. */
   readonly #found = new Map<string, Found>();
   readonly #failures = new Map<string, { readonly obstacle: ErasureObstacle; readonly untilMs: number }>();
-  /** The unstored file in which the page of an erasure was seen, by the erasure's key. */
+  /** Maps an erasure's key to the file of a crawl, not stored yet, in which its page was seen. */
   readonly #inCrawl = new Map<string, string>();
   /** The rewrites for which this process has found nothing left to do. */
   readonly #finished = new WeakSet<Rewrite>();
@@ -56,7 +57,7 @@ export class ErasurePass {
   async run(active: readonly Erasure[], signal: AbortSignal): Promise<Findings> {
     await this.#settle(signal);
     await this.#search(active, signal);
-    // All copies are made first, so that one backup takes them.
+    // All copies are made before any original is taken down, so that one backup covers all of them.
     const refused = await this.#eachOwn((...file) => this.#copy(...file, signal), signal);
     await this.#search(active, signal);
     const waiting = await this.#eachOwn(
@@ -89,7 +90,7 @@ export class ErasurePass {
     this.#searched = { keys, sequence };
   }
 
-  /** The erasures that apply to a file, with their present values. */
+  /** The active erasures of the file's own collection whose pages it has, read anew from the store. */
   #ownErasures(file: Found | undefined): readonly Erasure[] {
     const { erasureStore } = this.#parts.services;
     const own = file?.pages.filter((one) => one.collection === file.collection && erasureStore.isActive(one)) ?? [];
@@ -139,9 +140,11 @@ export class ErasurePass {
   async #takeDown(original: CatalogBlob, erasures: readonly Erasure[], signal: AbortSignal) {
     const copy = await copyOf(this.#parts, original, signal);
     if (copy === undefined) return [];
-    // Ordinary holders do not get a copy that has the page of a later erasure. The original waits for the copy of that copy.
+    // If the copy has the page of a later erasure, holders that are no custodians do not get it. So the original stays
+    // until that copy has been rewritten too.
     if (copy !== "empty" && this.#ownErasures(this.#found.get(fileKey(copy))).length > 0) return [];
-    // The earlier copy stays as long as its original, because it is needed again if the later erasure is ended.
+    // A file that is itself a copy stays as long as its own original does, because it is needed again if the later erasure
+    // is ended.
     const { erasureStore, pageFiles } = this.#parts.services;
     for (const file of this.#found.values()) {
       const isOrigin = file.collection === original.collection && erasureStore.isCopyOf(file, original.hash);
@@ -163,7 +166,7 @@ export class ErasurePass {
     return findings;
   }
 
-  /** Adds the files that still have a page. @param waiting - by `fileKey` */
+  /** Adds to `findings` each file that still has an erased page. @param waiting - the obstacles of files, by `fileKey` */
   async #addFiles(findings: Findings, waiting: Findings, signal: AbortSignal): Promise<void> {
     for (const [key, { collection, hash, filename: subject, pages }] of this.#found) {
       const state = await this.#parts.services.history.state({ collection, hash }, signal);
@@ -176,7 +179,11 @@ export class ErasurePass {
     }
   }
 
-  /** @returns `undefined` for a file that the erasure works on */
+  /**
+   * Says where a file lies that the erasure cannot change, such as in a mirror or the trash.
+   *
+   * @returns `undefined` if the erasure can rewrite the file
+   */
   #placeOf({ collection, isHeld, hasBytes }: KnownFile, erasure: Erasure): ErasureObstacle["kind"] | undefined {
     const { collectionList } = this.#parts.services;
     if (collectionList.all().some(({ name, mirror }) => name === collection && mirror !== undefined)) return "mirror";
@@ -192,7 +199,7 @@ export class ErasurePass {
     for (const file of files) {
       const unseen = erasures.filter((one) => !isSeen(one));
       if (unseen.length === 0) break;
-      // A file that was renamed meanwhile counts until the next pass.
+      // A file that cannot be read, as after a rename, is assumed to have the pages until the next pass.
       const found = await this.#parts.services.pageFiles.read(file, unseen, signal).catch(() => unseen);
       for (const one of found) this.#inCrawl.set(erasureKey(one), file.path);
     }

@@ -17,30 +17,30 @@ const REWRITTEN_FILE = "rewritten-file";
 const { address, from, to, reason } = PageWithdrawalSchema.properties;
 const ErasureSchema = Type.Object({
   collection: Type.String(),
-  /** That of the page's withdrawal. */
+  /** The id of the withdrawal that hides the page. */
   id: Type.String(),
   ...{ address, from, to, reason },
   author: Type.String(),
   requestedAt: Type.String(),
   skipsHolders: Type.Boolean(),
   completedAt: Type.Optional(Type.String()),
-  /** The withdrawal was lifted. A later withdrawal of the page only hides it. */
+  /** The withdrawal was lifted, which ends the erasure. If the page is withdrawn again, it is only hidden. */
   isEnded: Type.Optional(Type.Boolean()),
 });
 export type Erasure = Static<typeof ErasureSchema>;
 
 const RewriteSchema = Type.Object({
   collection: Type.String(),
-  /** The original. */
+  /** The hash of the original file. */
   hash: Sha256Hex,
   filename: Type.Optional(Type.String()),
-  /** Absent if no record is left. */
+  /** The hash of the copy. Absent if the original had no other record. */
   copy: Type.Optional(Sha256Hex),
   records: Type.Integer(),
   /** The ids of the erasures whose pages the original has. */
   erasures: Type.Array(Type.String()),
   takenDownAt: Type.Optional(Type.String()),
-  /** An erasure ended before the takedown, so the original stays and the copy went into the trash. */
+  /** The erasure was ended before the original was taken down. So the original stays, and the copy went into the trash. */
   isUndone: Type.Optional(Type.Boolean()),
 });
 export type Rewrite = Static<typeof RewriteSchema>;
@@ -58,7 +58,7 @@ export class ErasureStore {
   readonly #withdrawals: CachedEdits;
   readonly #turns = new Semaphore();
 
-  /** @param edits - of an archive that has not started */
+  /** @param edits - the archive must not have started yet, because a kind of edit cannot be cached later */
   constructor(edits: Pick<EditService, "write" | "cached">) {
     this.#edits = edits;
     this.#erasures = edits.cached(PAGE_ERASURE);
@@ -97,7 +97,10 @@ export class ErasureStore {
     await this.#write({ ...erasure, author, requestedAt, skipsHolders: skipsHolders || erasure.skipsHolders });
   }
 
-  /** Call it before the withdrawal is lifted, so that a later withdrawal of the page cannot revive the erasure. */
+  /**
+   * Ends an erasure. Call this before the withdrawal is lifted, so that a later withdrawal of the page cannot revive the
+   * erasure.
+   */
   end(name: ErasureName): Promise<void> {
     return this.update(name, (stored) => (stored.isEnded ? undefined : { ...stored, isEnded: true }));
   }
@@ -120,7 +123,7 @@ export class ErasureStore {
     return isRewrite(value) ? value : undefined;
   }
 
-  /** The rewrite of a file, that of its copy, and so on. */
+  /** Follows a file through repeated erasures: returns its rewrite, then the rewrite of its copy, and so on. */
   chainOf({ collection, hash }: FileName): readonly Rewrite[] {
     const chain: Rewrite[] = [];
     for (let next = this.rewriteOf({ collection, hash }); next && !next.isUndone && !chain.includes(next); ) {

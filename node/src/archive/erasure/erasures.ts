@@ -1,4 +1,4 @@
-/** Runs the erasures of pages in the background, and tells their status. Only the primary has it. */
+/** Runs the erasures of pages in the background, and reports their status. Runs only on the primary. */
 import { messageOf } from "../../contract/coded-error.ts";
 import { ERASURE_WAITS, type ErasureObstacle, type ErasureStatus } from "../../contract/page-erasure.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
@@ -12,17 +12,20 @@ interface ErasureParts extends PassParts {
   readonly nextChange: () => Promise<void>;
 }
 
-/** The requests of one form arrive within this time, so that a file is rewritten once for all of them. */
+/** A pass waits this long for the other requests of the same form, so that a file is rewritten once for all of them. */
 const GATHER_MS = 2_000;
 const MAX_POLL_MS = 60_000;
 const STALLED_MS = 3_600_000;
 
-/** These end by themselves. */
+/** The obstacles that go away without a person. */
 const PASSING: ReadonlySet<ErasureObstacle["kind"]> = new Set([...ERASURE_WAITS, "index", "object-store"]);
-/** These are problems at once. */
+/** The obstacles that are reported as problems at once. */
 const URGENT: ReadonlySet<ErasureObstacle["kind"]> = new Set(["damaged", "failed"]);
 
-/** Only its owner can change a mirror, and a missing copy is a problem of its own. */
+/**
+ * The obstacles that never make an erasure count as stalled. Only the owner can change a mirror, and a missing copy is
+ * reported as a problem of its own.
+ */
 const UNREPORTED: ReadonlySet<ErasureObstacle["kind"]> = new Set(["mirror", "copy-missing"]);
 
 export class Erasures implements Component {
@@ -41,9 +44,12 @@ export class Erasures implements Component {
     },
   });
   #findings: Findings = new Map();
-  /** The keys of the erasures that the last pass has covered. A stored completion alone proves nothing after a restore. */
+  /**
+   * The keys of the erasures that the last pass has checked. Only these can be reported as complete, because a restore may
+   * have brought back a file since the completion was stored.
+   */
   #checked: ReadonlySet<string> = new Set();
-  /** Since when this process knows each erasure as incomplete, in epoch milliseconds. */
+  /** For each incomplete erasure, when this process first found it incomplete, in epoch milliseconds. */
   #openSince: ReadonlyMap<string, number> = new Map();
   #pollMs = GATHER_MS;
   #isWatching = false;
@@ -64,7 +70,7 @@ export class Erasures implements Component {
     return this.#scheduler.stop();
   }
 
-  /** Call it once the page is withdrawn. Durable when it resolves. */
+  /** Requests the erasure of a page that is already withdrawn. The request is on disk when the promise resolves. */
   async request(erasure: Omit<Erasure, "requestedAt">): Promise<ErasureStatus> {
     await this.#store.request({ ...erasure, requestedAt: new Date().toISOString() });
     this.#pass.retryFailures();
@@ -104,7 +110,10 @@ export class Erasures implements Component {
     };
   }
 
-  /** The copies whose originals are taken down, and that a restore has not brought back. Their erasures may be unknown. */
+  /**
+   * The rewritten copies that the archive lacks although their originals are taken down, as after the restore of an older
+   * backup. They are listed apart from the erasures, which the archive may no longer know.
+   */
   missingCopies(): readonly ErasureObstacle[] {
     const missing = [...this.#findings.values()].flat().filter(({ kind }) => kind === "copy-missing");
     return [...new Map(missing.map((one) => [`${one.collection}/${one.hash}`, one])).values()];
@@ -141,7 +150,8 @@ export class Erasures implements Component {
   async #run(signal: AbortSignal): Promise<number | undefined> {
     const store = this.#store;
     this.#watchFiles();
-    // An earlier release lifts a withdrawal without ending its erasure.
+    // Ends the erasures whose withdrawals are gone, because an earlier release lifts a withdrawal without ending its
+    // erasure.
     for (const one of store.all())
       await store.update(one, (now) => (now.isEnded || store.isActive(now) ? undefined : { ...now, isEnded: true }));
     const active = store.all().filter(store.isActive);
@@ -153,7 +163,7 @@ export class Erasures implements Component {
       const isComplete = !findings.has(erasureKey(one));
       if (isComplete === (one.completedAt !== undefined)) continue;
       await store.update(one, ({ completedAt: _before, ...open }) =>
-        // Skipping the holders was decided for the files of that time.
+        // `skipsHolders` is reset, because it was decided for the files found so far and not for those that arrive later.
         isComplete ? { ...open, skipsHolders: false, completedAt: new Date().toISOString() } : open,
       );
     }

@@ -18,7 +18,10 @@ export interface CopyQuery {
   readonly original: FileName;
   readonly copy: CatalogBlob;
   readonly skipsHolders: boolean;
-  /** False for a file that arrived after the request. Otherwise a crawl could make the older backups expire one by one. */
+  /**
+   * Whether a backup may be started for the copy. False for a file that arrived after the request, because a repeated crawl
+   * of the page would otherwise start backup after backup, and so make the older ones expire.
+   */
   readonly startsBackup: boolean;
 }
 
@@ -39,7 +42,10 @@ export interface StepParts {
 const isWanted = ({ services }: StepParts, { collection, erasures }: Rewrite): boolean =>
   erasures.every((id) => services.erasureStore.isActive({ collection, id }));
 
-/** Nothing is changed in a mirror, in the trash, or while the collection's history is in doubt. */
+/**
+ * Whether an erasure may rewrite files of the collection. It may not in a mirror, in the trash, or while the collection is
+ * closed.
+ */
 export const isChangeable = ({ services: { collectionList } }: Pick<StepParts, "services">, name: string): boolean =>
   collectionList.own().some((one) => one.name === name) && collectionList.lifecycleOf(name).is === "open";
 
@@ -55,7 +61,10 @@ export async function copyOf(
   return last.copy === undefined ? "empty" : parts.services.pageFiles.held({ ...file, hash: last.copy }, signal);
 }
 
-/** A shorter version goes with the longer one, whose copy has all its other captures. */
+/**
+ * Whether a longer version has replaced the file. Such a file needs no copy: it is taken down with the longer version,
+ * whose copy has all its other captures.
+ */
 export function hasLongerVersion({ services }: Pick<StepParts, "services">, file: FileName): Promise<boolean> {
   return services.withdrawals.checkLongest(file.collection, file.hash, true).then(
     () => false,
@@ -66,7 +75,10 @@ export function hasLongerVersion({ services }: Pick<StepParts, "services">, file
   );
 }
 
-/** The copy is recorded before it is stored, so that no copy is ever taken for an unrelated file. */
+/**
+ * Writes the copy of a file, and adds it to the collection. The rewrite is recorded before the copy is stored, so that the
+ * copy is never mistaken for an unrelated file.
+ */
 export async function addCopy(
   { services, intake }: StepParts,
   file: CatalogBlob,
@@ -85,14 +97,15 @@ export async function addCopy(
     };
     await erasureStore.saveRewrite({ ...rewrite, ...(copy && { copy: copy.hash }) });
     if (copy === undefined) return;
-    // The original still shows all that the copy has. So only a takedown of the copy keeps it out.
+    // The original still shows everything that is in the copy. So a copy that had left the collection is added again,
+    // unless it was taken down.
     const { mayCopyElsewhere: again } = await history.state({ collection, hash: copy.hash }, signal);
     await intake.take({ ...copy, path }, { collection, filename, origin, again, isExempt: true });
   };
   await pageFiles.rewrite(file, erasures, store, signal);
 }
 
-/** Takes the original down if its copy is safe. @returns what it waits for */
+/** Takes the original down once replicas, the backup and holders have its copy. @returns what the takedown still waits for */
 export async function takeDownOriginal(
   parts: StepParts,
   { original, copy }: { readonly original: CatalogBlob; readonly copy: CatalogBlob | "empty" },
@@ -148,7 +161,11 @@ export async function settleRewrite(
   return isMissing ? { kind: "copy-missing", collection, hash: last, subject: filename } : undefined;
 }
 
-/** @returns the place that may still have the text, if any */
+/**
+ * Records the takedown of an original as complete, once its text has left the index and its object the store.
+ *
+ * @returns the place that may still have the text, if any
+ */
 async function recordTakedown(
   parts: StepParts,
   rewrite: Rewrite,
@@ -158,7 +175,7 @@ async function recordTakedown(
   const { collection, hash, filename = hash, copy } = rewrite;
   const withdrawn = await parts.withdraw(collection, hash, signal, { cause: "takedown", unlessHeld: true });
   if (withdrawn?.isTextOut !== true) return "index";
-  // Another collection that keeps the object is an obstacle of its own.
+  // If another collection has the same file, its object stays in the store. That is reported as a separate obstacle.
   const isUnused = !(await withdrawals.isAnyStored([hash], signal));
   if (isUnused && (await parts.isInObjectStore(hash, signal).catch(() => true))) return "object-store";
   await erasureStore.saveRewrite({ ...rewrite, takenDownAt: withdrawn.withdrawnAt });
@@ -179,7 +196,10 @@ async function moveTags({ services }: StepParts, { collection, hash }: FileName,
   );
 }
 
-/** The copies go into the trash and are not erased, because another history may have taken the original down. */
+/**
+ * Undoes a rewrite whose erasure was ended. The copies go into the trash and are not erased, because the original may have
+ * been taken down in another history, such as that of a former primary.
+ */
 async function undo(parts: StepParts, original: Rewrite, signal: AbortSignal): Promise<void> {
   const { erasureStore, stored } = parts.services;
   const { collection } = original;

@@ -37,7 +37,7 @@ interface PageFileParts {
   readonly stored: Pick<StoredFiles, "damaged" | "sourceOf" | "check">;
   readonly scopeOf: (collection: string) => AccessScope | undefined;
   readonly lossOf: (change: Readonly<Record<"before" | "after", AccessScope>>, signal: AbortSignal) => Promise<Loss>;
-  /** A folder on the volume of the stored files, which each start empties. */
+  /** A folder for the copies while they are written. It is on the volume of the stored files, and each start empties it. */
   readonly incoming: string;
 }
 
@@ -46,7 +46,7 @@ export interface FileWithPages<Page> extends FileName {
   readonly pages: readonly Page[];
 }
 
-/** A call can read all index rows of its files, and lookups wait meanwhile. */
+/** Keeps each call to the index short, because it can read all rows of its files, and lookups wait meanwhile. */
 const FILES_PER_CALL = 20;
 const BATCH = 1_000;
 
@@ -58,10 +58,11 @@ export class PageFiles {
   }
 
   /**
-   * Searches the files that were committed after a sequence, also those in the trash or waiting for consent.
+   * Finds the files that have any of the pages, among those committed after the sequence `after`. Includes files in the
+   * trash, and files that wait for consent.
    *
-   * @param only - a collection. Default: all
-   * @returns also the sequence after which the next search continues
+   * @param only - limits the search to one collection
+   * @returns the files, and the sequence after which the next search continues
    */
   async search<Page extends AddressInTime>(
     pages: readonly Page[],
@@ -79,7 +80,10 @@ export class PageFiles {
     }
   }
 
-  /** The files that the collection has freed, and that have the pages or whose captures are not known. */
+  /**
+   * Finds the files whose local copies the collection has freed, and that have any of the pages. A freed file whose
+   * captures are unknown counts too.
+   */
   async freed<Page extends AddressInTime>(
     collection: string,
     pages: readonly Page[],
@@ -126,13 +130,17 @@ export class PageFiles {
     return false;
   }
 
-  /** Hidden captures count too, because they could be shown again. @param erased - the pages that go anyway */
+  /**
+   * Counts what the erasure of a page would destroy. Hidden captures count too, because they could be shown again.
+   *
+   * @param erased - pages that are erased anyway, and so are not counted
+   */
   lossOf(collection: string, page: AddressInTime, erased: readonly AddressInTime[], signal: AbortSignal) {
     const [before, after] = [scopeWithout(erased, collection), scopeWithout([...erased, page], collection)];
     return this.#parts.lossOf({ before, after }, signal);
   }
 
-  /** Writes a copy without the pages, which exists for the duration of `store`. */
+  /** Writes a copy without the pages to a temporary file, passes it to `store`, and then removes it. */
   async rewrite(
     { collection, hash, size, origin }: CatalogBlob,
     pages: readonly AddressInTime[],
@@ -141,7 +149,7 @@ export class PageFiles {
   ): Promise<void> {
     const { blobs, stored, parser, incoming } = this.#parts;
     await blobs.checkRoom(size);
-    // The copy gets a hash of its own, which would vouch for unnoticed damage.
+    // The original is verified first. Otherwise unnoticed damage would pass into the copy, whose new hash would then match.
     if (!(await stored.check(hash, signal, true)))
       throw new ErasureError("REWRITE_FAILED", { reason: "it is damaged" });
     const hasVersions =
@@ -154,14 +162,17 @@ export class PageFiles {
     }
   }
 
-  /** A takedown would keep all later versions of the file out, with their new captures. */
+  /**
+   * Whether a source may still append to the file. Such a file is not rewritten, because its takedown would also keep out
+   * all later versions, with their new captures.
+   */
   async #isGrowing({ collection, hash, filename, origin, receivedAt }: CatalogBlob): Promise<boolean> {
     if (origin?.kind !== "source" || Date.now() - Date.parse(receivedAt) > DAY_MS) return false;
     const replacements = await this.#parts.ingest.withdrawnFiles.replacementsIn(collection);
     return filename?.endsWith(".open") === true || [...replacements.values()].includes(hash);
   }
 
-  /** @param name - of the collection or shelf that has the files */
+  /** Finds those of the files that have any of the pages. @param name - the collection or shelf that has the files */
   async #among<Page extends AddressInTime>(
     name: string,
     blobs: readonly CatalogBlob[],
@@ -174,7 +185,7 @@ export class PageFiles {
     const files: FileWithPages<Page>[] = [];
     for (const { hash, size, filename, damaged } of blobs) {
       const possible = listed.get(hash) ?? [];
-      // The trash is not indexed. A file that cannot be read stays suspect.
+      // Files in the trash are not indexed, so they are read. A file that cannot be read is assumed to have the pages.
       const mustRead = !isIndexed(name) && possible.length > 0;
       const own = mustRead ? await this.read({ hash, size }, possible, signal).catch(() => possible) : possible;
       const isInDamage = (page: Page) =>
@@ -185,7 +196,10 @@ export class PageFiles {
     return files;
   }
 
-  /** The pages that the index lists, or has listed, for each file. Few files have any, so all pages are tried at once first. */
+  /**
+   * For each file, the pages that the index lists or has listed in it. Few files have any, so one query for all pages
+   * narrows down the files first.
+   */
   async #listed<Page extends AddressInTime>(
     collection: string,
     among: readonly string[],

@@ -20,9 +20,9 @@ import { ErasureError } from "./errors.ts";
 import { scopeWithout } from "./page-scope.ts";
 
 export interface Rewritten {
-  /** Records that the copy lacks. */
+  /** The number of records that were left out of the copy. */
   readonly records: number;
-  /** Absent if no record is left. */
+  /** Absent if the file had no other record. */
   readonly copy?: { readonly hash: string; readonly size: number };
 }
 
@@ -45,11 +45,11 @@ export async function findPages(source: ByteSource, pages: readonly AddressInTim
 }
 
 /**
- * The same file and pages always give the same bytes.
+ * Writes a copy of the file without the pages. The same file and pages always give the same bytes.
  *
- * @param path - of the copy, which is flushed when the call returns. The caller removes it after a failure
- * @param hasVersions - the file may have grown. Without its last records it could equal a shorter version, which a takedown
- *   erases with the original. So such a copy is padded
+ * @param path - where to write the copy. It is flushed when the call returns; after a failure, the caller removes it
+ * @param hasVersions - the file may have shorter versions. The copy is then padded, because without its last records it
+ *   could equal one of them, and the takedown of the original erases those too
  * @throws {ErasureError} `REWRITE_FAILED`
  */
 export async function rewriteFile(
@@ -79,8 +79,9 @@ export async function rewriteFile(
 }
 
 /**
- * A capture goes if the withdrawal hides it. A request or note follows its capture, whose date can be on the other side of the
- * period's end. Without a capture, its own address and date decide.
+ * Finds the records to leave out. A capture is left out if it belongs to one of the pages. A request or metadata record
+ * shares the fate of its capture, because its own date can lie just across the end of the period. A record without a
+ * capture is judged by its own address and date.
  */
 async function recordsOfPages(source: ByteSource, pages: readonly AddressInTime[]): Promise<ReadonlySet<string>> {
   const [scope, atAnyTime] = [scopeWithout(pages), scopeWithout(pages.map(({ address }) => ({ address })))];

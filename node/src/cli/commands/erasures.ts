@@ -70,6 +70,6 @@ async function statusText({ address, state, files, obstacles }: ErasureStatus): 
     ]),
     ...obstacles.map((one) => obstacleText(one, "en")),
   ];
-  // Peers choose the names of files.
+  // Line breaks are replaced, because a peer chooses the names of its files and could fake further lines.
   return lines.map((line) => line.replaceAll(/\s/g, " ")).join("\n");
 }

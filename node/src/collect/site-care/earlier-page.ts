@@ -27,7 +27,7 @@ export async function earlierPage(
     const { url, contentType = "", body } = page;
     return { url, contentType, body, capturedMs: epochSecondsOf(found.timestamp) * 1_000 };
   } catch {
-    // Damage is reported where it is found, and must not keep the site from being crawled.
+    // A capture that cannot be read must not keep the site from being crawled. The reader has already reported any damage.
     signal.throwIfAborted();
     return undefined;
   }

@@ -15,7 +15,10 @@ interface Traits {
   readonly links: ReadonlySet<string>;
 }
 
-/** Sketches are stored in the journal, which cannot be erased. Countless words share each hash of 12 bits. */
+/**
+ * Each word is kept only as a hash of 12 bits, which countless words share. The text must not be recoverable, because
+ * sketches are stored in the journal, which cannot be erased.
+ */
 export const HASH_CHARS = 2;
 
 /** Whether the current page has kept nothing that identified the last good one. */
@@ -26,7 +29,7 @@ export function seemsReplaced(lastGood: string, current: string): boolean {
   const subject = overlap(before.subject, now.subject);
   const links = overlap(before.links, now.links);
   const name = Math.max(shareOfName(before, now), shareOfName(now, before));
-  // Each trait can show alone that the site lives on, and weaker signs add up.
+  // The site lives on if one trait reaches its threshold, or if several weaker ones add up to 1.
   return name / 0.6 + subject / 0.35 + links / 0.5 < 1;
 }
 
@@ -35,11 +38,11 @@ function shareOfName(one: Traits, other: Traits): number {
   // Two pages that are titled "Home" have their names only in their openings.
   const name = one.name.size + other.name.size === 0 ? one.opening : one.name;
   const found = [...name].filter((word) => other.name.has(word) || other.opening.has(word)).length;
-  // A long title is a name and a slogan or headline, of which only the name stays.
+  // At most three words must match, because a long title is a name plus a slogan or headline, and only the name stays.
   return found / Math.max(1, Math.min(name.size, 3));
 }
 
-/** The share of the smaller set that is also in the other. One common member can be chance. */
+/** The share of the smaller set that is also in the other. The first common member is not counted, because it can be chance. */
 function overlap(one: ReadonlySet<string>, other: ReadonlySet<string>): number {
   const common = [...one].filter((member) => other.has(member)).length;
   return Math.max(0, common - 1) / Math.max(4, Math.min(one.size, other.size));

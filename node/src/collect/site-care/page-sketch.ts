@@ -27,7 +27,10 @@ const COMMONPLACE: ReadonlySet<string> = new Set(
 const COMMON_PATH =
   /^(?:$|wp-(?!content\/uploads)|(?:about|apple-touch|blog|comments\/feed|contact|datenschutz|favicon|feed|impressum|index|kontakt|news|privacy)[^/?]*\/?$)|\.(?:css|js)(?:\?|$)/i;
 
-/** A document that is not HTML has no traits, so it differs from every page and from no other document. */
+/**
+ * The sketch of a response. A document that is not HTML has no traits, so it differs from every page, and equals every
+ * other such document.
+ */
 export function bodySketch({ url, contentType, body }: PageBody): string {
   const isHtml = contentType === "" || isHtmlType(contentType);
   return pageSketch(isHtml ? decodeText(body.subarray(0, MAX_HTML_CHARS), contentType, true).text : "", url);
@@ -54,7 +57,10 @@ interface Word {
   readonly isLong: boolean;
 }
 
-/** Leaves out the host's name, because a page that offers the domain for sale repeats it. */
+/**
+ * The words of a text, without the host's name. That name proves nothing, because a page that offers the domain for sale
+ * repeats it.
+ */
 function wordsOf(text: string, { hostname }: URL): readonly Word[] {
   const host = plainHost(hostname);
   const rest = text
@@ -70,7 +76,10 @@ function wordsOf(text: string, { hostname }: URL): readonly Word[] {
   return words;
 }
 
-/** Only paths below the page's folder, because clubs on one host share the host's menu. */
+/**
+ * The links that lead below the page's folder. Others are ignored, because several sites on one host, such as clubs, share
+ * the host's menu.
+ */
 function ownPaths(links: readonly string[], page: URL): readonly string[] {
   const folder = page.pathname.slice(0, page.pathname.lastIndexOf("/") + 1);
   return links.flatMap((link) => {

@@ -11,7 +11,10 @@ import { firstSeedUrls } from "../crawl/frontier/seed-list.ts";
 import type { StartPage } from "../crawl/frontier/site-findings.ts";
 import type { CrawlProgress } from "../crawl/run/crawl-calls.ts";
 
-/** The same for all runs, which is how a run finds the content that earlier ones stored. No entry's name has a dot. */
+/**
+ * The name of a site's crawl. It is the same for all runs, so that a run finds the content that earlier ones stored. The
+ * dots keep it from colliding with a configured crawl.
+ */
 const siteCrawlName = ({ collection, address }: SiteRecord): string =>
   `site.${address.replace(/[^a-z0-9]+/g, "_").slice(0, 40)}.${hash("sha256", `${collection}/${address}`).slice(0, 16)}`;
 
@@ -43,11 +46,15 @@ export function siteCrawlSettings(record: SiteRecord): CrawlSettings {
   };
 }
 
-/** A record does not say whether `https` was typed. So the seed has no scheme, which tries HTTP after HTTPS. */
+/**
+ * The seed of a site's crawl. It normally has no scheme, so that the crawler tries HTTP after HTTPS, because a record does
+ * not say whether `https` was typed.
+ */
 function seedOf(record: SiteRecord): string {
   const url = new URL(startUrlOf(record)).href;
   const short = url.replace(/^https:\/\//, "");
-  // Steps may type a password, and some hosts are not recognised without a scheme.
+  // The scheme stays if the site has steps, which may type a password, and if the crawler would not recognise the host
+  // without it.
   return record.steps === undefined && firstSeedUrls({ seeds: [short] })[0] === url ? short : url;
 }
 
@@ -65,9 +72,9 @@ export function siteRunOf(site: Site, { begunMs, endedMs, state, findings }: Cra
   };
 }
 
-/** Of the detail, only codes are kept, because the rest can quote the site. */
+/** What the start page says about the site. Only codes are taken from `detail`, because its other text can quote the site. */
 function startFacts(site: Site, { url, problem, detail = "", ...page }: StartPage): Partial<SiteRun> {
-  // A site that is down as a whole already fails at its robots.txt.
+  // If the whole site is down, the request for robots.txt fails first, and only `detail` has its status.
   const status = page.status ?? Number(/ responded with status (\d{3});/.exec(detail)?.[1]);
   const connection = problem === "unreachable" ? /^([a-z-]{1,40}): /.exec(detail)?.[1] : undefined;
   const answered = status === 429 ? "rate-limited" : "error";

@@ -1,6 +1,7 @@
 /**
- * Crawls the sites that are due. Each gets an ordinary run with its own settings, but no entry and no record: its result
- * goes into the site's history. A site stays due until then, so a restart or a failover continues its run.
+ * Crawls the sites that are due. Each gets an ordinary run with its own settings, but no crawl entry or crawl record: the
+ * result goes into the site's history. A site stays due until its result is stored, so a restart or a failover continues
+ * its run.
  */
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { plainHost } from "../../contract/site-address.ts";
@@ -34,11 +35,11 @@ export interface ActiveSite extends Pick<SiteRecord, "collection" | "address"> {
 }
 
 interface Run {
-  /** As it was when the run began. */
+  /** The site's record when the run began. */
   readonly site: SiteRecord;
   readonly definition: CrawlDefinition;
   readonly round: number;
-  /** The request of a curator that the run fulfils. A later one gets another run. */
+  /** The time of the curator's request that this run fulfils. A later request gets another run. */
   readonly requestedMs: number | undefined;
   progress?: CrawlProgress | undefined;
   obstacle?: CrawlObstacle | undefined;
@@ -55,7 +56,7 @@ export class SiteRuns {
   /** By the name of the crawl. */
   readonly #runs = new Map<string, Run>();
   readonly #ended = new Set<string>();
-  /** Requested runs first, and then the earliest. */
+  /** The planned runs: those that a curator has requested first, and then by due time. */
   #plan: readonly PlannedRun[] | undefined;
   #plannedMs = 0;
   /** Collections whose sites wait for their quota. */
@@ -66,7 +67,7 @@ export class SiteRuns {
     this.#tasks = new CrawlTasks(parts, "sites");
   }
 
-  /** A record, a history or a collection has changed. */
+  /** Call this when a site's record, its history or a collection has changed, so that the runs are planned again. */
   changed(): void {
     this.#plan = undefined;
   }
@@ -81,7 +82,10 @@ export class SiteRuns {
     return this.#ended.has(name);
   }
 
-  /** When the next site becomes due, epoch milliseconds. Those that are due already wait for a run to end. */
+  /**
+   * When the next site becomes due, in epoch milliseconds. Sites that are due already do not count, because they wait for a
+   * run to end.
+   */
   get nextMs(): number {
     return this.#plan?.find(({ dueMs }) => dueMs > this.#plannedMs)?.dueMs ?? Number.POSITIVE_INFINITY;
   }
@@ -136,7 +140,10 @@ export class SiteRuns {
     });
   }
 
-  /** To be called before the files of these runs are stored, so that no card ever shows a doubtful page. */
+  /**
+   * Marks the sites whose start page suggests that the site is lost. Call this before the files of these runs are stored,
+   * so that no card ever shows a doubtful page.
+   */
   async noteDoubts(polled: readonly CrawlProgress[]): Promise<void> {
     const known = this.#reported(polled).filter(({ progress }) => progress.findings?.start !== undefined);
     await this.#parts.services.siteHistories.update(known, (history, site) => {
@@ -172,7 +179,10 @@ export class SiteRuns {
     this.#ended.add(name);
   }
 
-  /** Other edits wait for the next run, but a site that is stopped or removed is left alone at once. */
+  /**
+   * Whether a run should go on. It ends at once if its site is stopped or removed, whereas other edits wait for the next
+   * run.
+   */
   #isWanted(site: SiteRecord): boolean {
     const { services, nowMs } = this.#parts;
     const record = this.crawlsInto(site.collection) && services.siteRecords.get(site.collection, site);
@@ -202,7 +212,10 @@ export class SiteRuns {
     return full;
   }
 
-  /** The sites of one host take turns, because they share its delay and would only hold up the other sites. */
+  /**
+   * Chooses the due sites to begin now. Only one site of a host runs at a time, because they share the host's delay, and
+   * more would only take places from other hosts.
+   */
   #toBegin(due: readonly SiteRecord[]): readonly SiteRecord[] {
     const hasRoom = ({ collection }: SiteRecord) => !this.#full.has(collection);
     const busy = [...this.#runs.values()].map(({ site }) => site).filter(hasRoom);

@@ -91,7 +91,7 @@ export const SITE_CARE: EntryKind<SiteCareSetting> = {
   keyOf: SITES.keyOf,
   collectionOf: ({ collection }) => collection,
   problemOf: (care) => sitePathProblem(care) ?? startProblem(care) ?? patternsProblem(care.exclude ?? []),
-  // The invalid entry may have been meant to narrow the crawl.
+  // While an entry is invalid, the site is not crawled, because the change may have been meant to narrow the crawl.
   fallback: (lastValid) => lastValid && { ...lastValid, frequency: "never" },
 };
 

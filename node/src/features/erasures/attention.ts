@@ -9,7 +9,7 @@ import { ERASURE_TEXTS, obstacleText } from "./obstacle-items.ts";
 type Needs = Pick<FeatureOptions, "erasures">;
 
 const MAX_NAMED = 5;
-/** The limit of `collection-recover`. */
+/** The most files that one call of `collection-recover` accepts. */
 const MAX_RECOVERED = 1_000;
 
 const pathOf = (collection: string): string => `/withdraw-page?collection=${encodeURIComponent(collection)}`;

@@ -12,7 +12,7 @@ import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 
 interface WaitParts {
   readonly services: Pick<ArchiveServices, "withdrawnPages" | "collectionList">;
-  /** New connections to the members that may exist. */
+  /** Opens connections to the other members of this archive, including pods that may not exist. */
   readonly replicas: () => readonly ReplicaSource[];
   /** Absent if no backup is configured. */
   readonly backups: Pick<BackupsOnDemand, "begin" | "progress"> | undefined;
@@ -31,7 +31,7 @@ interface Wait {
 }
 
 const REPLICA_MS = 10_000;
-/** A holder announces a new file within this time. */
+/** The copy map is trusted only this long after the wait began, because holders need that time to announce a new file. */
 const LISTED_MS = 10_000;
 
 export const listersOf = (file: FileCopies | undefined): readonly string[] =>
@@ -62,7 +62,8 @@ export class CopyWaits {
     const { collection, hash, receivedAt } = copy;
     const { ended, last, running } = backups.progress();
     if (running !== undefined) return false;
-    // The object alone may be left from a backup that failed before it wrote its journal.
+    // The backup must also have succeeded after the copy arrived, because the object alone may be left from a backup that
+    // failed before it wrote its journal.
     const isAfter = last.result === "Succeeded" && Date.parse(last.lastSuccess ?? "") >= Date.parse(receivedAt);
     if (isAfter && wait.inBackup?.ended !== ended) {
       const found = await backupSource.find({ collections: [collection], hashes: [hash] }, signal);
@@ -91,7 +92,8 @@ export class CopyWaits {
     const map = await copyMap.map(collection, signal);
     const isKnown =
       map !== undefined && map.summary.state !== "Unknown" && performance.now() - wait.sinceMs > LISTED_MS;
-    // The hash of a file decides which holders of a divided collection keep it.
+    // In a divided collection, a file's hash decides who keeps it, so the copy has other holders than the original. It is
+    // enough that it has as many.
     if (isKnown && isDivided(collection) && withCopy.length >= withOriginal.length) return [];
     const isUnread = (id: string) =>
       !isKnown || map.holders.some((one) => one.nodeId === id && one.state === "reading");
@@ -105,14 +107,14 @@ export class CopyWaits {
     await using opened = new AsyncDisposableStack();
     for (const replica of this.#parts.replicas().map((one) => opened.adopt(one, one.close))) {
       const within = anySignal([signal, AbortSignal.timeout(REPLICA_MS)]);
-      // A pod that does not exist has no name.
+      // A replica whose host name does not resolve has no pod, and is not waited for.
       if (!(await serves(replica, hash, within).catch(isNameUnknown))) lacking.push(replica.url);
     }
     return lacking;
   }
 }
 
-/** A replica verifies a file when it stores it, so the first bytes are enough. */
+/** Whether a replica serves the file. The first bytes are enough, because a replica verifies a file when it stores it. */
 async function serves(replica: ReplicaSource, hash: string, signal: AbortSignal): Promise<boolean> {
   const body = await replica.file(hash, signal);
   if (body === undefined || "places" in body) return false;

@@ -5,7 +5,7 @@ import type { Language } from "../../web/ui/language.ts";
 
 export const ERASURE_TEXTS = catalog("erasures");
 
-/** A command may talk to a later release, whose kinds are then shown as they are. */
+/** The sentence for an obstacle. An unknown kind is shown by its name, because a command may talk to a later release. */
 export function obstacleText({ kind, collection, hash, subject }: ErasureObstacle, language: Language): string {
   const { obstacles, unnamedFile } = ERASURE_TEXTS[language];
   const place = hash && `${collection}/${hash}`;

@@ -40,7 +40,7 @@ export const ERASURE_OPERATIONS = {
     }),
     output: ErasureStatusSchema,
     ...adminOf("collection"),
-    // It searches all files of the collection first.
+    // The time limit is long, because the operation first searches all files of the collection.
     timeoutMs: 5 * 60_000,
     run: async (needs, { loseRevisits, skipHolders: skipsHolders = false, ...input }, call) => {
       const { collection } = input;
@@ -106,7 +106,10 @@ export const ERASURE_OPERATIONS = {
   }),
 };
 
-/** A withdrawal with a doubtful date hides all that it can have meant. An erasure must not guess. */
+/**
+ * Refuses an ambiguous date. A withdrawal can simply hide every period that the date might mean, but an erasure must not
+ * guess.
+ */
 function checkedPage({ collectionList }: FeatureOptions, input: AddressInTime & { readonly collection: string }) {
   collectionList.checkOwn(input.collection);
   const page = { address: input.address, ...(input.from && { from: input.from }), ...(input.to && { to: input.to }) };
@@ -117,7 +120,7 @@ function checkedPage({ collectionList }: FeatureOptions, input: AddressInTime & 
   return page;
 }
 
-/** Names neither the collections that the caller does not manage, nor their files. */
+/** Removes from the status the names of collections that the caller does not manage, and of their files. */
 function shownTo({ caller }: Call, status: ErasureStatus): ErasureStatus {
   const obstacles = status.obstacles.map((one) =>
     hasRole(caller, "administrator", one.collection ?? status.collection) ? one : { kind: one.kind },

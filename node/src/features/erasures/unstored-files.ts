@@ -10,7 +10,7 @@ interface UnstoredFile {
 
 const ARCHIVE_FILE = /\.warc\.gz(?:\.open|\.rejected)?$/;
 
-/** Crawls rename and remove files at any time. */
+/** Ignores a missing file, because crawls rename and remove their files at any time. */
 function unlessGone(error: unknown): undefined {
   if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
 }

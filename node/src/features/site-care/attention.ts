@@ -1,4 +1,7 @@
-/** The one decision and the one notification for all sites that need a person. They are no problem of the archive. */
+/**
+ * Gathers all sites that need a person into one decision and one notification. They are not reported as a problem of the
+ * archive.
+ */
 
 import { hash } from "node:crypto";
 import type { SiteHistories } from "../../archive/collections/site-histories.ts";

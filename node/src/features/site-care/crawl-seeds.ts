@@ -46,7 +46,10 @@ export function frequencyOf(
   return UP_TO_DAYS.find(([, most]) => days <= most)?.[0] ?? "yearly";
 }
 
-/** A seed gets all that its scope covers on its host, unless another seed shares that: ten clubs stay ten sites. */
+/**
+ * Turns seeds into sites. A site covers all that its seed's scope covers on its host. If several seeds would become the
+ * same site, such as ten clubs on one host, each keeps its own address.
+ */
 export function sitesOfSeeds(settings: CrawlSettings, frequency: SiteFrequency): readonly SiteChange[] {
   const parsed = settings.seeds.map(parseSite).flatMap((seed) => (seed.site === undefined ? [] : seed));
   const distinct = [...Map.groupBy(parsed, ({ site }) => addressOfSite(site)).values()].flatMap(

@@ -31,11 +31,11 @@ interface Selection {
 }
 
 interface SiteAction {
-  /** The last segment of its path. */
+  /** The last segment of the operation's HTTP path. */
   readonly name: string;
   readonly summary: string;
   readonly description: string;
-  /** Absent if the entry for the changed records says it all. */
+  /** The action in the audit log. Absent if the log's entry for the changed records is enough. */
   readonly loggedAs?: ChangeAction;
   /** @returns the sites that it has changed */
   readonly run: (needs: Needs, selection: Selection, call: Call) => Promise<Records>;
@@ -104,7 +104,8 @@ function successorOf({ siteRecords, siteHistories }: Needs, record: SiteRecord):
   const known = siteRecords.get(record.collection, site);
   if ((known?.frequency ?? "never") !== "never") return { site, set: {} };
   const { ignoreRobots: _ignoreRobots, steps: _steps, networks, ...kept } = record;
-  // Whoever controls the old site chooses the new address, which may lie in the archive's own network.
+  // Private networks stay allowed only on the same host, because whoever controls the old site chooses the new address, and
+  // could point it into the archive's own network.
   const allowed = plainHost(site.host) === plainHost(record.host) ? { networks } : {};
   return { site, set: { ...kept, ...allowed, url, ...known, frequency: record.frequency ?? "once" } };
 }
@@ -201,14 +202,15 @@ export const SITE_CARE_OPERATIONS = {
         .filter(({ site }) => (siteRecords.get(collection, site)?.frequency ?? "never") === "never")
         .map(({ site, set }) => ({ site, set: inBrowser.has(site) ? { ...set, browser: true } : set }));
       const atMs = crawl.isOver ? crawl.begunMs : Date.now();
-      // Before the records, because a site without a history is due at once.
+      // The histories are written before the records, because a site without a history would be crawled at once.
       if (atMs !== undefined && siteRecords.plan(collection, wanted, call.caller).every(({ problem }) => !problem)) {
         const sites = wanted.map(({ site }) => ({ ...site, collection }));
         await siteHistories.update(sites, (history) => ({ ...history, crawled: { atMs, frequency } }), call.author);
       }
       await save(needs, collection, wanted, call);
       if (settings.schedule !== undefined) await crawls.change(id, { action: "schedule" }, call.author);
-      // A crawl that has not run with its present settings begins when it loses its schedule.
+      // The crawl is stopped, because one that has not run with its present settings would begin when it loses its
+      // schedule.
       if (crawl.isOver) await crawls.change(id, { action: "stop" }, call.author);
       await changes.record(call.author, { action: "crawl-to-sites", collection, subject: crawlName(crawl) });
       return { collection, sites: all.map(({ site }) => addressOfSite(site)) };

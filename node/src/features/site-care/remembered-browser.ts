@@ -17,7 +17,10 @@ export async function browserSeeds({ crawls }: BrowserNeeds, { id, begunMs }: Cr
   };
 }
 
-/** Sites that the caller may not change, such as declared ones, stay as they are. */
+/**
+ * Sets `browser` for the sites of these seeds. Sites that the caller may not change, such as declared ones, stay as they
+ * are.
+ */
 export async function rememberBrowser(
   { siteRecords, changes }: BrowserNeeds,
   collection: string,

@@ -4,7 +4,7 @@ import type { Download } from "../downloads.ts";
 import { dublinCore } from "./dublin-core.ts";
 import { SiteListError } from "./errors.ts";
 
-/** A catalogue would take a missing record for a deleted one, so a list that may be incomplete is refused. */
+/** Refuses while the list of sites may be incomplete, because a catalogue would take a missing record for a deleted one. */
 export async function openDublinCore(
   reader: Reader,
   collection: string,

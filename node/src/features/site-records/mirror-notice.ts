@@ -5,7 +5,7 @@ import type { Language } from "../../web/ui/language.ts";
 import { COPY_TEXTS } from "../copies/map-items.ts";
 import type { FeatureOptions } from "../options.ts";
 
-/** Only on the primary. */
+/** A notice about the descriptions that mirrors lack. Call this only on the primary. */
 export function lackingDescriptions(
   { settings, mirrors }: Pick<FeatureOptions, "settings" | "mirrors">,
   collection: string,

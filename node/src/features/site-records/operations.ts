@@ -33,7 +33,7 @@ function shownRecord(record: SiteRecord, { caller }: Call): Static<typeof ShownR
     ...fields,
     url: startUrlOf(record),
     frequency: record.frequency ?? "never",
-    // Steps may type a password.
+    // Only administrators see the steps, because a step may type a password.
     ...(steps && hasRole(caller, "administrator") && { steps }),
   };
 }

@@ -39,7 +39,11 @@ export function siteFigures(
   };
 }
 
-/** One failed run is no loss, unless the curator has stopped the crawls after it. @returns an empty text without a loss */
+/**
+ * The day since which a site is lost. One failed run is no loss, unless the curator has stopped the crawls after it.
+ *
+ * @returns an empty text if the site is not lost
+ */
 function dayOfLoss({ record: { frequency = "never" }, status: { state, isConfirmed, sinceMs } }: KnownSite): string {
   const isGone = isLost(state) && (isConfirmed || frequency === "never");
   return isGone && sinceMs !== undefined ? new Date(sinceMs).toISOString().slice(0, 10) : "";

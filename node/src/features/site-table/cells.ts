@@ -27,7 +27,7 @@ export type Column = (typeof COLUMNS)[number];
 type Field = Column | "step";
 export type Cells = Readonly<Partial<Record<Field, string>>>;
 
-/** Both a `SitePatch` and an item of `site-record-change`. */
+/** A change that can be used both as a `SitePatch` and as an item of `site-record-change`. */
 export type TypedPatch = Omit<SiteFields, "depth" | "limits"> & {
   depth?: number | null;
   limits?: Partial<Record<"pages" | "bytes" | "seconds", number | null>>;
@@ -55,7 +55,7 @@ export const plainWord = (text: string): string =>
 
 export const headingOf = (field: string): string => field.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 
-/** The cell `url`, which is read as this site again. */
+/** The value for the cell `url`. It is the start page, unless an import would read that as another site. */
 export function siteUrlOf(record: SiteRecord): string {
   if (record.url === undefined) return startUrlOf(record);
   const { site } = parseSite(record.url);
@@ -90,14 +90,15 @@ export function* csvLinesOf(records: readonly SiteRecord[]): Generator<string, v
   }
 }
 
-/** What is left of a text after a way through a spreadsheet. */
+/** Normalises a text as a round trip through a spreadsheet would, so that an unedited cell compares as equal. */
 const comparable = (text: string): string =>
   tidied(text)
     .replace(/^['\s]+/, "")
     .trim();
 
 /**
- * A cell that is as it was shown changes nothing, even if it cannot express the value, such as a subject with a semicolon.
+ * Turns the edited cells into a change. A cell that still has the text that was shown changes nothing, even if that text
+ * cannot express the stored value, such as a subject with a semicolon.
  *
  * @param url - where crawls start if no start page is given
  * @returns the change, or why a cell is invalid

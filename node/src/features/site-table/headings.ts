@@ -3,7 +3,10 @@ import type { UrlTable } from "../../platform/url-lists/spreadsheets.ts";
 import { isWrittenAsUrl } from "../../platform/url-lists/tables.ts";
 import { COLUMNS, type Column, plainWord } from "./cells.ts";
 
-/** Besides the name of the field, the best first. Remarks of unknown purpose stay private. */
+/**
+ * Other headings that are accepted for each field, the best first. Columns of remarks become the private note, because
+ * their purpose is unknown.
+ */
 const OTHER_NAMES: Readonly<Partial<Record<Column, string>>> = {
   title: "titel titre sitetitle websitetitle sitename websitename name bezeichnung site website",
   description: "beschreibung sitedescription shortdescription kurzbeschreibung summary abstract",
@@ -24,7 +27,10 @@ export interface ReadColumn {
   readonly field?: Column | "url";
 }
 
-/** Leaves out columns that have neither a heading nor a value. Only subjects may have several columns. */
+/**
+ * Assigns a field to each column. Columns with neither a heading nor a value are left out. Only subjects may come from
+ * several columns.
+ */
 export function columnsOf({ headings, urlColumn, rows }: UrlTable): readonly ReadColumn[] {
   const hasUrls = (at: number) => rows.some(({ cells }) => isWrittenAsUrl(cells[at] ?? ""));
   const words = headings.map((heading, at) => {

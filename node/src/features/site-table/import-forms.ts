@@ -96,7 +96,10 @@ function columnSummary({ columns, ignoredSheets }: ImportReport, language: Langu
 ${line(t.ignored, ignored, html`<p class="facts">${t.ignoredHint}</p>`)}${line(t.ignoredSheets, ignoredSheets)}</ul>`;
 }
 
-/** A copied link such as `choir.example/start.html` often stands for the whole site. */
+/**
+ * Lists the new rows that cover only one page, such as `choir.example/start.html`, because such a link was often meant as
+ * the whole site.
+ */
 function singlePages(report: ImportReport, language: Language): Html | undefined {
   const { singlePage: t, import: labels, columns } = TABLE_TEXTS[language];
   const all = report.rows.filter(({ result, address }) => result === "added" && isSinglePage(address));

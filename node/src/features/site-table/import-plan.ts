@@ -12,7 +12,10 @@ import { type Cells, COLUMNS, type Column, cellsOf, headingOf, patchOf, siteUrlO
 import { columnsOf, type ReadColumn } from "./headings.ts";
 import type { ImportedRow, ImportReport } from "./schemas.ts";
 
-/** For new sites whose rows do not say it. A stopped site stays stopped when its list is imported again. */
+/**
+ * Values for new sites whose rows lack them. They do not apply to existing sites, so a stopped site stays stopped when its
+ * list is imported again.
+ */
 export interface ImportDefaults {
   readonly frequency?: SiteFrequency | undefined;
   readonly privateNetworks?: boolean | undefined;
@@ -27,7 +30,7 @@ type Place = Pick<ImportedRow, "sheet" | "line">;
 interface ReadRow {
   readonly place: Place;
   readonly typed: string;
-  /** Or why the row is invalid. */
+  /** The row's change, or a text that says why the row is invalid. */
   readonly change: SiteChange | string;
 }
 
@@ -74,7 +77,7 @@ export function planImport(tables: readonly UrlTable[], defaults: ImportDefaults
   return { report, changes: wanted.filter((change) => effects.get(change)?.problem === undefined) };
 }
 
-/** Shifted cells could publish a private note as another field. */
+/** Refuses a row with more cells than the header, because shifted cells could publish a private note as another field. */
 function shiftProblem({ cells }: Row, { headings, needsQuotes }: UrlTable): string | undefined {
   const isShifted = needsQuotes && headings.length > 0 && cells.slice(headings.length).some(Boolean);
   return isShifted

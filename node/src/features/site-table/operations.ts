@@ -19,7 +19,7 @@ import { type RecordRow, viewedRows } from "./table-view.ts";
 
 const PATH = "/api/v1/collections/:collection";
 const IMPORTING = { ...contributorOf("collection"), maxInputBytes: 1.5 * MAX_IMPORT_BYTES, timeoutMs: 60_000 };
-/** After this time, the table is shown without sizes. */
+/** The longest wait for the sizes of the sites. After that, the table is shown without them. */
 const USAGE_MS = 3_000;
 const PART_CHARS = 256 * 1024;
 
@@ -140,7 +140,8 @@ export const SITE_TABLE_OPERATIONS = {
     ...contributorOf("collection"),
     allowsMirrors: true,
     open: async ({ siteRecords, settings }, { collection }, _call, csvStart?: string) => {
-      // A mirror's notes may be restricted, so it exports only the sites that this archive kept as the former owner.
+      // The notes of a mirror may be restricted. So a mirror exports only the sites for which this archive, as the former
+      // owner, still has a private part.
       const isMirror = settings.get("collections", collection)?.value.mirror !== undefined;
       const sites = siteRecords
         .list(collection)

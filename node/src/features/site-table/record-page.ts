@@ -39,7 +39,7 @@ export interface SiteForm extends StaffPlace {
   /** Absent for a site that is not in the list yet. */
   readonly status: SiteStatus | undefined;
   readonly values: Cells;
-  /** Absent for a part that is not saved. */
+  /** Who owns the public and the private part of the record. `undefined` for a part that is not saved yet. */
   readonly owners: Readonly<Record<"sites" | "siteCare", SettingOwner | undefined>>;
   readonly isAdministrator: boolean;
   readonly refusal: string | undefined;

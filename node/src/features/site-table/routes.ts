@@ -42,7 +42,7 @@ const Query = Type.Object({
   done: Type.Optional(Type.Integer({ minimum: 0 })),
   after: Type.Optional(Type.Enum(SITE_ACTIONS)),
 });
-/** Also has a field for each ticked row. */
+/** The sites to which a button applies. The form also has a field for each ticked row. */
 const Selection = Type.Object({
   ...View.properties,
   /** Addresses, separated by spaces. */
@@ -51,7 +51,7 @@ const Selection = Type.Object({
 });
 const Action = Type.Enum([...SITE_ACTIONS, ...SITE_FREQUENCIES, ...SHOWN]);
 const Change = Type.Object({ ...Selection.properties, do: Action });
-/** The operation checks the lengths, so that the form can be shown again. */
+/** Lengths are left to the operation, so that a text that is too long shows the form again instead of an error page. */
 const Form = Type.Object({
   ...Object.fromEntries([...COLUMNS, "step"].map((name) => [name, Type.Optional(Type.String())])),
   collection: CollectionName,
@@ -63,7 +63,7 @@ const OfCrawl = Type.Object({ id: Type.String({ maxLength: 63 }), frequency: Vie
 
 const WRITING = contributorIn("body.collection");
 const ANYWHERE = contributorIn("any-collection");
-/** A confirmed removal names each site. */
+/** The body can be large, because the confirmation of a removal lists each site. */
 const REMOVAL_BYTES = 16 * 1024 ** 2;
 
 function viewOf({ q, state, frequency, sort, reverse }: Static<typeof View>): TableView {
@@ -157,7 +157,7 @@ export const siteTableRoutes: Routes = async (app, options) => {
       addresses,
     });
     const subject = addresses.slice(0, 3).join(", ") + (addresses.length > 3 ? ` (+${addresses.length - 3})` : "");
-    // The filter may match other sites by the time of the confirmation.
+    // The confirmation lists the sites themselves, because the filter may match others by then.
     return sendReview(
       reply,
       { effects, question: "remove", subject, back: backTo(body) },
@@ -219,7 +219,7 @@ async function changeSites(
   const { collection } = selection;
   const frequency = SITE_FREQUENCIES.find((one) => one === action);
   const set = frequency ? { frequency } : { featured: action === "featured", unlisted: action === "unlisted" };
-  // A change would add a site again that a colleague has just removed.
+  // Sites that are no longer listed are skipped, because the change would add again one that a colleague has just removed.
   const listed = new Set(options.siteRecords.list(collection).map(({ address }) => address));
   const sites = selection.sites.flatMap((address) => (listed.has(address) ? { address, ...set } : []));
   return sites.length === 0 ? 0 : (await call(options, request, "site-record-change", { collection, sites })).changed;

@@ -69,7 +69,10 @@ export function stateWithEvidence(
 <p class="facts site-evidence">${joined(notes, " ")}</p>`;
 }
 
-/** The usual one first. Someone who cannot hide other content, or has hidden it, is not led to accept it. */
+/**
+ * The buttons for a site, the usual one first. If the user cannot hide replaced content, or has hidden it already, "stop"
+ * comes first, so that they are not led to accept it.
+ */
 export function remediesFor(
   { address, status: { remedies } }: SiteState,
   { mayHide, hidden }: StaffPlace,

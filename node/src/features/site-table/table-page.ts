@@ -32,7 +32,10 @@ import {
 } from "./state-items.ts";
 
 export const ROWS_PER_PAGE = 50;
-/** Begins the name of a row's box. A parsed form has one value for each name. */
+/**
+ * The prefix of the name of a row's checkbox. Each row needs its own name, because a parsed form has one value for each
+ * name.
+ */
 export const TICKED = "site:";
 export const SITE_ACTIONS = ["crawl", "browser", "follow", "accept", "stop"] as const;
 
@@ -121,7 +124,7 @@ function row(site: TableRow, page: TablePage, language: Language): Html {
   const { address, title, status, bytes } = site;
   const shown = readableAddress(address);
   const [usual] = status.needsPerson ? remediesFor(site, page) : [];
-  // The crawl that is due may close the gaps, as after "Use a browser".
+  // "Accept" is not offered while a crawl is due, because that crawl may close the gaps, as after "Use a browser".
   const remedy = usual === "accept" && (status.nextCrawlMs ?? Infinity) <= page.nowMs ? undefined : usual;
   const scope = isSinglePage(address) ? html`<p class="facts site-evidence">${t.singlePage.note}</p>` : undefined;
   const cell = (column: keyof typeof t.columns, content: Part) =>

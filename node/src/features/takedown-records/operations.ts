@@ -130,7 +130,7 @@ async function backupsOf(
     return { state: isInBucket ? "kept" : "none", names: [...names] };
   } catch (error) {
     signal.throwIfAborted();
-    // The cause can name the bucket, which the administrator of a collection need not know.
+    // The error is only logged, because it can name the bucket, which the administrator of a collection need not know.
     logger.warn({ err: error }, "cannot search the backups for the record of a takedown");
     return { state: "unknown", names: [] };
   }

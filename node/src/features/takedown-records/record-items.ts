@@ -14,7 +14,7 @@ export interface RecordSection {
   readonly notes: readonly string[];
 }
 
-/** The same in every language, because the record may be handed to others. */
+/** Formats a time in the same way in every language, because the record may be handed to others. */
 export const exactTime = (time: string): string => `${new Date(time).toISOString().slice(0, 19).replace("T", " ")} UTC`;
 
 export function recordSections(
@@ -74,7 +74,7 @@ function itemSection(item: TakedownItem, language: Language): RecordSection {
 
 export function recordText(record: TakedownRecord): string {
   const sections = recordSections(record, "en").map(({ heading, facts, notes }) =>
-    // Peers choose their names, and those of files.
+    // Line breaks are replaced, because peers choose their own names and those of files, and could fake further lines.
     [heading, ...facts.map((fact) => fact.join(": ")), ...notes]
       .map((line) => line.replaceAll(/\s/g, " "))
       .join("\n  "),

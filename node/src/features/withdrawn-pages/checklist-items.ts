@@ -24,7 +24,10 @@ export function checklist({ related, isCut }: RelatedAddresses, language: Langua
   return html`${groups.length === 0 ? undefined : html`<p>${t.introduction}</p>`}${groups}${isCut ? html`<p class="hint">${t.cut}</p>` : undefined}`;
 }
 
-/** The operations check the names, the addresses and the caller's role. */
+/**
+ * Reads the ticked addresses from the form. They are not validated here: the operations check the names, the addresses and
+ * the caller's role.
+ */
 export function tickedIn(form: object): readonly Pick<RelatedAddress, "collection" | "address">[] {
   return Object.entries(form).flatMap(([name, value]) => {
     const [collection = "", address = ""] = String(value).split(/ (.*)/s);

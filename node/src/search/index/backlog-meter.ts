@@ -3,7 +3,7 @@ import type { TextBacklog } from "../../contract/text-backlog.ts";
 import { type BacklogState, backlogAfter, type IsOff, waitingIn } from "./backlog-state.ts";
 
 const WINDOW_MS = 10 * 60_000;
-/** The first moments say more about starting threads than about the files. */
+/** No estimate is made before this time, because the first moments say more about starting threads than about the files. */
 const MIN_ELAPSED_MS = 5_000;
 /** Opening a file takes about as long as indexing this many bytes. */
 const BYTES_PER_FILE = 10_000;
@@ -16,7 +16,7 @@ class Pace {
   #samples: { readonly atMs: number; readonly work: number }[] = [];
 
   note(work: number, nowMs: number): void {
-    // A new thread counts from zero.
+    // Less work than before means that a new thread counts from zero.
     if (work < (this.#samples.at(-1)?.work ?? work)) this.reset();
     while ((this.#samples[1]?.atMs ?? nowMs) < nowMs - WINDOW_MS) this.#samples.shift();
     this.#samples.push({ atMs: nowMs, work });

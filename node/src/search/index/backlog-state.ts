@@ -1,10 +1,10 @@
-/** Says which files an index still lacks. Files are indexed in any order, so one sequence number is not enough. Pure. */
+/** Says which files an index still lacks. Files are indexed in any order, so a single sequence number cannot say that. Pure. */
 
 export interface CollectionBacklog {
   readonly files: number;
-  /** Their size, without the parts that are indexed. */
+  /** The size of the waiting files, without the parts that are indexed. */
   readonly bytes: number;
-  /** The lowest sequence number among them. */
+  /** The lowest sequence number of a waiting file. */
   readonly first: number;
 }
 

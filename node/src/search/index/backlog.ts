@@ -1,6 +1,7 @@
 /**
- * The files that wait for the indexer, each with the position inside it. A file up to `listed` that has no row here is
- * indexed or set aside. Rows change in the writer's transaction, so they agree with the documents after a crash.
+ * The table of files that wait for the indexer, each with how far it has been indexed. A file up to `listed` that has no
+ * row here is indexed or set aside. Rows change in the writer's transaction, so they agree with the documents after a
+ * crash.
  */
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../archive/storage/database.ts";
@@ -11,9 +12,9 @@ export interface WaitingBlob {
   readonly sequence: number;
   readonly collection: string;
   readonly size: number;
-  /** Captures at its start that are committed. */
+  /** How many captures at the start of the file are indexed and committed. */
   readonly ordinal: number;
-  /** 1 if the index may have outdated texts of it. */
+  /** 1 if the index may have outdated texts of the file. */
   readonly renews: number;
 }
 
@@ -55,7 +56,8 @@ const statements = (database: DatabaseSync) => ({
   all: database.prepare(
     "SELECT collection, total(size) AS bytes, json_group_array(blob) AS blobs FROM backlog GROUP BY collection",
   ),
-  // The current attempt also counts for the new position, which stays before a document that could crash the thread.
+  // `attempts` restarts at 1 and not at 0, because the current attempt goes on from the new position, and may still crash
+  // the thread there.
   advance: database.prepare("UPDATE backlog SET ordinal = ?2, attempts = 1 WHERE blob = ?1 AND ordinal <> ?2"),
   count: database.prepare("UPDATE backlog SET attempts = max(0, attempts + ?2) WHERE blob = ?1 RETURNING attempts"),
   discount: database.prepare(`UPDATE backlog SET attempts = max(0, attempts - 1) WHERE ${IS_BEGUN}`),
@@ -72,7 +74,7 @@ export class Backlog {
   readonly #sql: ReturnType<typeof statements>;
   /** Positions that the next commit stores. */
   readonly #ordinals = new Map<number, number>();
-  /** These two mirror the table, because summing up a million rows after each commit would take too long. */
+  /** `#totals` and `#bits` mirror the table, because summing up a million rows after each commit would take too long. */
   readonly #totals = new Map<string, Amount>();
   #bits = new Uint8Array();
   readonly #done: Amount = { files: 0, bytes: 0 };
@@ -147,7 +149,7 @@ export class Backlog {
     this.#ordinals.set(sequence, ordinal);
   }
 
-  /** Call it before each commit. */
+  /** Writes the noted positions into the open transaction. Call this before each commit. */
   storePositions(): void {
     for (const [sequence, ordinal] of this.#ordinals) {
       if (this.#sql.advance.run(sequence, ordinal).changes > 0) this.#hasChanged = true;
@@ -156,9 +158,9 @@ export class Backlog {
   }
 
   /**
-   * Counts an attempt at a file, or discounts one. The count survives a crash, unless a batch is open.
+   * Counts an attempt at a file, or takes one back. The count survives a crash, unless a batch is open.
    *
-   * @returns the attempts that began at its position and have not ended
+   * @returns how many attempts began at the file's present position and have not ended
    */
   countAttempt(sequence: number, step: 1 | -1): number {
     return Number(this.#sql.count.get(sequence, step)?.["attempts"] ?? 0);
@@ -180,7 +182,7 @@ export class Backlog {
     this.#done.bytes += size;
   }
 
-  /** Call it after a rollback. */
+  /** Reads the totals from the table again. Call this after a rollback. */
   reload(): void {
     this.#ordinals.clear();
     this.#totals.clear();
@@ -193,7 +195,7 @@ export class Backlog {
     }
   }
 
-  /** The state, if it has changed since the last call. No batch may be open. */
+  /** Returns the state if it has changed since the last call. Call this only while no batch is open. */
   takeReport(isOff: IsOff): (BacklogState & { readonly sequence: number }) | undefined {
     const off = this.collections.filter(isOff);
     if (!this.#hasChanged && off.join() === this.#reportedOff.join()) return undefined;
@@ -207,7 +209,7 @@ export class Backlog {
     return this.#reportedOff.includes(collection);
   }
 
-  /** No batch may be open. */
+  /** Read this only while no batch is open. */
   get state(): BacklogState {
     const { listed } = this;
     const read = Map.groupBy(this.#sql.read.all(), (row) => row["collection"]);

@@ -1,4 +1,7 @@
-/** Compares rendered texts again with the own texts of their pages, after those have changed. See `rendered-texts.ts`. */
+/**
+ * Checks again whether a rendered text adds anything to its page's own text, after that own text has changed. See
+ * `rendered-texts.ts`.
+ */
 import { setImmediate } from "node:timers/promises";
 import { messageOf } from "../../contract/coded-error.ts";
 import { timestampText } from "../../contract/timestamp.ts";
@@ -15,7 +18,7 @@ import { blobAt, type SourceBlob } from "./source.ts";
 
 /** Retry interval for a text that could not be read. Its bucket may recover, or the file may be repaired. */
 const RETRY_MS = 15 * 60_000;
-/** A blob that interrupts other work leaves the rest to that work. */
+/** The most texts that are compared for a blob that has interrupted other work. The rest is left for later. */
 const MAX_URGENT_TEXTS = 256;
 
 /** Handles the texts that are due. The caller commits. */
@@ -76,7 +79,7 @@ async function readRecord(
       shownUrl: url,
     })) {
       if (capture.isShownText !== true || capture.revisit || capture.digest !== digest) continue;
-      // Leaving the loop closes the record.
+      // The capture is read here, because leaving the loop closes the record.
       const read = await readCapture({ ...capture, urlkey }, pages);
       return { blob, read };
     }
@@ -87,7 +90,10 @@ async function readRecord(
   }
 }
 
-/** `undefined` if the text adds nothing at the time of this capture. */
+/**
+ * The document for a rendered text at the time of this capture. `undefined` if the text then adds nothing to the page's
+ * own.
+ */
 async function documentAt(
   { extractionOf }: RevisitDeps,
   { blob, read }: ReadRecord,

@@ -23,12 +23,17 @@ export interface FailureDeps {
   readonly lastEnd: string | undefined;
 }
 
-/** Sources that were waited for in vain. One may stay away for good, and must not hold up the files behind its own. */
+/**
+ * The sources that were waited for in vain. They are not waited for again, because one may stay away for good, and must not
+ * hold up other files.
+ */
 export type AwaySources = Set<string | undefined>;
 
 /**
+ * Decides whether a blob has crashed the thread too often.
+ *
  * @param crashes - earlier attempts that did not end
- * @returns why the blob is not to be tried again, if that is so
+ * @returns the reason to set the blob aside, or `undefined` to try again
  */
 export function crashReason({ lastEnd }: FailureDeps, crashes: number): string | undefined {
   if (crashes < (lastEnd === undefined ? ATTEMPTS_ACROSS_RESTARTS : ATTEMPTS)) return undefined;

@@ -1,7 +1,7 @@
 /**
- * The numbers by which OpenSearch orders files (`first-file.ts`). They are the sequence numbers until a ledger moves to
- * another member, which numbers its files differently. The exported documents are not rewritten then, so the known files
- * keep their places, and all others come after them.
+ * Gives each file a place: the number by which OpenSearch orders files (see `first-file.ts`). Normally that is its sequence
+ * number. When a ledger moves to another member, which numbers its files differently, the exported documents are not
+ * rewritten. So the known files keep their places, and all others come after them.
  */
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../archive/storage/database.ts";
@@ -9,14 +9,18 @@ import { prepared } from "../../archive/storage/database.ts";
 export const FILE_PLACES = "CREATE TABLE IF NOT EXISTS file_places(blob INTEGER PRIMARY KEY, place INTEGER NOT NULL)";
 const OFFSET = "coalesce((SELECT value + 0 FROM meta WHERE key = 'file_offset'), 0)";
 
-/** @param blob - 0 stays 0 */
+/** @param blob - the file's sequence number. 0 stands for no file, and has the place 0 */
 export function placeOfFile(database: DatabaseSync, blob: number): number {
   if (blob === 0) return 0;
   const sql = `SELECT coalesce((SELECT place FROM file_places WHERE blob = ?1), ?1 + ${OFFSET}) AS place`;
   return Number(prepared(database, sql).get(blob)?.["place"]);
 }
 
-/** Call it before the columns named `blob` are renumbered. @param kept - SQL that selects the files which stay, as `blob` */
+/**
+ * Stores the present places of the files. Call this before the columns named `blob` are renumbered.
+ *
+ * @param kept - SQL that selects the files which stay, as `blob`
+ */
 export function keepFilePlaces(database: DatabaseSync, kept: string): void {
   database.exec(`${FILE_PLACES};
     DELETE FROM file_places WHERE blob NOT IN (${kept});

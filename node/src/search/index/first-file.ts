@@ -5,13 +5,13 @@
 import type { DatabaseSync } from "node:sqlite";
 import { lastStemOnlyDoc } from "./schema.ts";
 
-/** A borrowed text has no holder, and arrives with its first revisit. */
+/** A text that is borrowed from another page has no file that holds it, so the file of its first revisit counts. */
 const FIRST_FILE = `(SELECT coalesce(min(iif(s.text, s.blob, NULL)), min(s.blob), 0) FROM sightings s
   WHERE s.page = d.page AND s.timestamp BETWEEN d.first AND d.last AND s.doc = d.id)`;
 
 /**
- * The SQL for that number of the document `d`. The number is 0 for the documents of released programs and their
- * replacements, so the upgrade does not reorder them. Those programs indexed files in the order of their arrival.
+ * The SQL for the first file of the document `d`. It is 0 for the documents of released programs and their replacements, so
+ * that the upgrade does not reorder them: those programs indexed files in the order of their arrival.
  */
 export function firstFileIn(database: DatabaseSync): string {
   const last = lastStemOnlyDoc(database);

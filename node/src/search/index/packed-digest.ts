@@ -1,4 +1,7 @@
-/** The payload digest of a capture as the table `sightings` stores it. It is most of what a repeated crawl adds. Pure. */
+/**
+ * Packs the payload digest of a capture for the table `sightings`. Its size matters, because it is most of what a repeated
+ * crawl adds to the index. Pure.
+ */
 import { isUsualDigest, parseDigest, toBase32 } from "../../archive/warc/digest.ts";
 
 /** The bytes of a digest, whose length tells the algorithm. Any other value stays a string. */

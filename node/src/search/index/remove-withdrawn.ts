@@ -7,10 +7,13 @@ import { setImmediate } from "node:timers/promises";
 import { BLOBS_PER_LISTING, type CommitDeps, commit, reportSetAside } from "./commits.ts";
 import type { FailureDeps } from "./failed-blobs.ts";
 
-/** Purging gives way after this time, and other work gets as long. */
+/** Purging pauses after this time, and lets other work run for as long. */
 const PURGE_SLICE_MS = 5_000;
 
-/** Call it often. It may commit, and leave words for a later call. */
+/**
+ * Takes the next step in removing withdrawn blobs. Call this often, because one call may leave words to purge. It may
+ * commit.
+ */
 export async function removeWithdrawn(deps: CommitDeps, signal: AbortSignal): Promise<void> {
   const { writer, nowMs } = deps;
   if (nowMs() < writer.purges.restsUntilMs) await removePages(deps, signal);
@@ -21,8 +24,8 @@ export async function removeWithdrawn(deps: CommitDeps, signal: AbortSignal): Pr
 }
 
 /**
- * The work before a thread is ready. After a failure it completes all withdrawals, because on a full volume indexing would
- * fail again before they get their turn.
+ * Removes withdrawn blobs before a new thread is ready. If the last thread failed, it completes all withdrawals, because on
+ * a full volume indexing would fail again before they get their turn.
  */
 export async function removeAtStart(
   deps: CommitDeps & Pick<FailureDeps, "lastEnd">,
@@ -54,7 +57,7 @@ export async function purgeWithdrawn(deps: CommitDeps, signal: AbortSignal): Pro
   writer.purges.restsUntilMs = nowMs() + PURGE_SLICE_MS;
 }
 
-/** Yields to commands and the heartbeat after each step. */
+/** Removes the pages of all withdrawn blobs, and yields to commands and the heartbeat after each step. */
 async function removePages(deps: CommitDeps, signal: AbortSignal): Promise<void> {
   const { source, writer } = deps;
   for (;;) {

@@ -1,7 +1,8 @@
 /**
- * Keeps track of rendered texts, inside the writer's transaction. Such a text is indexed from the first capture on at
- * which it adds something to the page's own text of that time. Files are indexed in any order, and can be withdrawn, so
- * that own text may change afterwards. The rendered text is then due to be compared again (`compare-rendered.ts`).
+ * Keeps track of rendered texts, which a browser saw during a crawl, inside the writer's transaction. Such a text is
+ * indexed only if it adds something to the page's own text of that time, and from the first capture at which it does. Files
+ * are indexed in any order, and can be withdrawn, so the own text may change afterwards. The rendered text is then due to
+ * be compared again (`compare-rendered.ts`).
  */
 import type { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
@@ -21,7 +22,7 @@ export interface ComparedCapture extends RenderedCapture {
   readonly adds: boolean | undefined;
 }
 
-/** The capture of a page that has its own text at some time. */
+/** The capture that supplies a page's own text, as opposed to a rendered one, at some time. */
 export interface OwnCapture {
   readonly doc: number;
   readonly timestamp: number;
@@ -30,11 +31,11 @@ export interface OwnCapture {
   readonly mime: string;
 }
 
-/** Stands for the time of a page's own capture if it has none. */
+/** The value of `ownTime` for a page that has no capture with its own text. */
 const NEVER = 10 ** 14;
 const OF_TEXT = "collection = :collection AND urlkey = :urlkey AND digest = :digest";
 const OF_PAGE = "(collection, urlkey) = (SELECT collection, urlkey FROM pages WHERE id = :page)";
-/** The revisit of a rendered text is not the page's own. */
+/** Selects the captures with a page's own text. Revisits count too, except those of a rendered text. */
 const OWN = `SELECT doc, timestamp, coalesce(digest, (SELECT digest FROM docs WHERE id = doc)) AS payload,
     (SELECT mime FROM docs WHERE id = doc) AS mime FROM sightings s
   WHERE page = (SELECT id FROM pages WHERE collection = ?1 AND urlkey = ?2) AND (text = 1 OR text = 0 AND NOT EXISTS (
@@ -74,7 +75,10 @@ const statements = (database: DatabaseSync) => ({
   forget: database.prepare("DELETE FROM rendered_texts WHERE blob = ?"),
 });
 
-/** Not the digest itself, of which no trace may stay after a withdrawal. */
+/**
+ * Identifies the own text with which a rendered one was compared. Only a checksum is stored, because no trace of the digest
+ * may stay after a withdrawal.
+ */
 const ownHashOf = (own: OwnCapture | undefined): number => crc32(own === undefined ? "" : `${own.digest} ${own.mime}`);
 
 export class RenderedTexts {
@@ -95,7 +99,10 @@ export class RenderedTexts {
     return { doc, timestamp, digest: unpackDigest(row["payload"]), mime: String(row["mime"]) };
   }
 
-  /** Records a capture that the indexer has just met. The text is due unless its captures arrive in their order. */
+  /**
+   * Records a capture of a rendered text that the indexer has just met. If it arrives out of the order of time, the text
+   * becomes due to be compared again.
+   */
   noteCapture(text: TextKey, capture: ComparedCapture): void {
     const { timestamp, blob, adds } = capture;
     this.#hasAny = true;
@@ -107,16 +114,20 @@ export class RenderedTexts {
     if (!isInOrder) this.#sql.dueOne.run({ ...text, timestamp, blob });
   }
 
-  /** Call it when a page gets or loses an own capture. @param time - absent if any of them may be gone */
+  /**
+   * Call this when a page gets or loses a capture with its own text.
+   *
+   * @param time - the time of that capture. Absent if any of the page's captures may be gone
+   */
   notePageChanged(page: number, time?: number): void {
     if (!this.#hasAny) return;
     if (time === undefined) this.#sql.dueOfPage.run({ page });
     else this.#sql.dueByCapture.run({ page, time });
   }
 
-  /** @param nowMs - since 1970 */
+  /** @param nowMs - epoch milliseconds */
   nextDue(nowMs: number): TextKey | undefined {
-    // The columns are those of the type.
+    // The cast is safe, because the query's columns are the members of the type.
     return this.#hasAny ? (this.#sql.next.get(nowMs) as TextKey | undefined) : undefined;
   }
 
@@ -138,7 +149,7 @@ export class RenderedTexts {
     this.postpone(text, undefined);
   }
 
-  /** @param dueMs - since 1970 */
+  /** @param dueMs - epoch milliseconds. `undefined` if the text is no longer due */
   postpone(text: TextKey, dueMs: number | undefined): void {
     this.#sql.postpone.run({ ...text, dueMs: dueMs ?? null });
   }

@@ -10,12 +10,18 @@ import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../archive/storage/database.ts";
 import { isDamage, isDatabaseError, removeSetAside } from "./schema.ts";
 
-/** `VACUUM` holds a copy in memory, and blocks the writer. */
+/** Only a database up to this size is rewritten, because `VACUUM` holds a copy in memory, and blocks the writer. */
 const MAX_REWRITTEN_BYTES = 32 * 1024 ** 2;
 const PAGES_PER_STEP = 8_192;
-/** A file that grows is withdrawn with each new version, so scrubbing gets only a share of the time. */
+/**
+ * After a step, scrubbing rests for a multiple of the step's duration. Otherwise a growing file, which is withdrawn with
+ * each new version, could keep it busy.
+ */
 const REST = { factor: 20, longestMs: 60_000, afterFailureMs: 10_000 };
-/** Enough for searches to end. A snapshot reads for much longer. */
+/**
+ * How long a checkpoint waits for readers. That is enough for searches to end, but not for a snapshot, so the step is then
+ * repeated later.
+ */
 const READERS_MS = 200;
 /** SQLite keeps this many bytes of a value in its row if the rest fills whole overflow pages. */
 const INLINE_BYTES = 1_000;
@@ -26,7 +32,7 @@ export class Scrubber {
   readonly #maxRewrittenBytes: number;
   /** The last withdrawal that is scrubbed; 0 before the first. */
   #done: number;
-  /** The withdrawal for which only the log is left. */
+  /** The withdrawal for which the database file is clean, so that only the write-ahead log is left to empty. */
   #cleaned = 0;
   /** Before the first scrubbing, free pages may come from a program that did not overwrite them. */
   #freePages: "unknown" | "filled" | "clean";
@@ -50,7 +56,7 @@ export class Scrubber {
     return !this.isDone(withdrawal) && nowMs() >= this.#restsUntilMs;
   }
 
-  /** Call it outside of transactions whenever it is due. One step is usually enough. */
+  /** Scrubs for a short time. Call this outside of transactions whenever `isDue`. One step is usually enough. */
   step(withdrawal: number, nowMs: () => number): void {
     const beganMs = nowMs();
     let hasAdvanced = false;
@@ -87,13 +93,16 @@ export class Scrubber {
     return bytes <= this.#maxRewrittenBytes && 4 * bytes <= bavail * bsize;
   }
 
-  /** Fills some free pages with rows of zeros. Once none is left, it deletes one of these rows. */
+  /**
+   * Overwrites free pages, some in each call: first it fills them with rows of zeros, and once none is left, it deletes
+   * these rows one at a time.
+   */
   #overwriteFreePages(): void {
     const database = this.#database;
     if (this.#freePages === "unknown") {
       database.exec("CREATE TABLE IF NOT EXISTS filler(zeros BLOB)");
       const pages = Math.min(PAGES_PER_STEP, this.#pragma("freelist_count"));
-      // An overflow page begins with the number of the next one.
+      // An overflow page holds 4 bytes less than its size, because it begins with the number of the next one.
       database.exec(`INSERT INTO filler VALUES (zeroblob(${INLINE_BYTES + pages * (this.#pragma("page_size") - 4)}))`);
       if (pages === PAGES_PER_STEP) return;
       this.#freePages = "filled";

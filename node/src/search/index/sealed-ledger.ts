@@ -1,7 +1,7 @@
 /**
- * The two ends of a ledger's way to a promoted primary. Each member numbers its files itself, so the former primary
- * seals the ledger with the list of its files, and the new one translates the numbers. Nothing else may have the ledger
- * open. These functions take minutes for a large ledger, so call them in a thread.
+ * Prepares the ledger of OpenSearch for its move to a promoted primary, and adopts it there. Each member numbers its files
+ * itself, so the former primary seals the ledger with the list of its files, and the new one translates the numbers.
+ * Nothing else may have the ledger open. These functions take minutes for a large ledger, so call them in a thread.
  */
 import { randomUUID } from "node:crypto";
 import { statSync } from "node:fs";
@@ -23,9 +23,9 @@ interface LedgerPlace {
   readonly catalog: string;
 }
 
-/** What the index must hold if a ledger is its record. */
+/** What the index in OpenSearch must hold if this ledger really describes it. */
 interface ExpectedDocuments {
-  /** Of all documents except the pending ones. */
+  /** The totals of all documents except the pending ones. */
   readonly totals: Totals;
   /** Ids of the documents whose last change may or may not have reached the index. */
   readonly pending: readonly number[];
@@ -33,7 +33,10 @@ interface ExpectedDocuments {
 
 const FILES_PER_STEP = 1_000;
 
-/** The same file can give other captures when it is read again. */
+/**
+ * Pairs the files of the two members. The number of captures must match too, because a file can give other captures when it
+ * is read again.
+ */
 const MATCH_FILES = `
 CREATE TABLE numbers(former INTEGER PRIMARY KEY, own INTEGER NOT NULL UNIQUE);
 INSERT INTO numbers SELECT f.sequence, o.sequence FROM sealed_files f JOIN own_files o USING (collection, hash, captures)`;
@@ -49,7 +52,10 @@ export function readIdentity(file: string): LedgerIdentity {
   return identityOf(database);
 }
 
-/** Safe to repeat. The seal lasts until the ledger is opened for indexing, even if the catalog is rebuilt meanwhile. */
+/**
+ * Adds the list of this member's files to the ledger. Safe to repeat. The seal lasts until the ledger is opened for
+ * indexing, even if the catalog is rebuilt meanwhile.
+ */
 export function sealLedger({ file, catalog }: LedgerPlace): OfferedLedger {
   using database = openKnown(file);
   const stored = () => database.prepare("SELECT value FROM meta WHERE key = 'seal'").get()?.["value"];
@@ -92,7 +98,7 @@ export function checkLedger(file: string): Pick<OfferedLedger, "epoch"> & Ledger
 }
 
 /**
- * Makes a sealed ledger that of this member's catalog. Files that the catalog lacks are removed like withdrawn ones, and
+ * Translates a sealed ledger to this member's catalog. Files that the catalog lacks are removed like withdrawn ones, and
  * files that the ledger lacks wait to be indexed. An interruption leaves the ledger unusable.
  */
 export function adoptLedger(input: LedgerPlace & Pick<LedgerIdentity, "source" | "writer">): void {
@@ -117,7 +123,10 @@ export function adoptLedger(input: LedgerPlace & Pick<LedgerIdentity, "source" |
   checkpoint(database, file);
 }
 
-/** Opening replaces a damaged database, and one of an unknown version, with an empty one. */
+/**
+ * Opens a ledger, and refuses an empty one: `openWriter` replaces a damaged database, or one of an unknown version, with an
+ * empty one.
+ */
 function openKnown(file: string): DatabaseSync {
   const database = openWriter(file);
   if (database.prepare("SELECT 1 FROM sqlite_master WHERE name = 'export'").get() !== undefined) return database;
@@ -125,7 +134,7 @@ function openKnown(file: string): DatabaseSync {
   throw new FullTextError("LEDGER_UNUSABLE", { reason: "it is damaged, or another version has written it" });
 }
 
-/** Only the database file travels, so no change may stay in the write-ahead log. */
+/** Empties the write-ahead log, because only the database file is sent to the new primary. */
 function checkpoint(database: DatabaseSync, file: string): void {
   if (database.prepare("PRAGMA wal_checkpoint(TRUNCATE)").get()?.["busy"] !== 0)
     throw new FullTextError("LEDGER_UNUSABLE", { reason: `${file} is in use` });
@@ -152,9 +161,12 @@ function copyFileList(
   return { epoch, lastSequence };
 }
 
-/** Changes only the rows whose number differs. They are negative in between, because two files may swap their numbers. */
+/**
+ * Gives the files their new numbers, in the rows where these differ. The numbers are negative in between, because two files
+ * may swap theirs.
+ */
 function renumber(database: DatabaseSync): void {
-  // A document that has only revisits left keeps the number of a withdrawn file.
+  // A document that has only revisits left may still have the number of a withdrawn file, which has no new number.
   database.exec("UPDATE docs SET blob = 0 WHERE blob NOT IN (SELECT former FROM numbers)");
   const last = Number(
     database.prepare("SELECT coalesce(max(max(former, own)), 0) AS last FROM numbers").get()?.["last"],
@@ -172,7 +184,8 @@ function renumber(database: DatabaseSync): void {
     const settle = database.prepare(
       `UPDATE ${table} SET ${column} = -${column} WHERE ${column} < -:after AND ${column} >= -:upTo`,
     );
-    // SQLite keeps the keys of all rows of such an update in memory, and `sightings` has a row for each capture.
+    // `sightings` is updated in parts, because it has a row for each capture, and SQLite keeps the keys of all updated rows
+    // in memory.
     const step = table === "sightings" ? Math.ceil(last / FILES_PER_STEP) : last;
     for (const update of [mark, settle])
       for (let after = 0; after < last; after += step) update.run({ after, upTo: after + step });
@@ -183,7 +196,7 @@ function renumber(database: DatabaseSync): void {
 function carryProgress(database: DatabaseSync, lastSequence: number): void {
   const notUpTo = (position: string): string =>
     `FROM own_files WHERE sequence NOT IN (SELECT own FROM numbers WHERE former <= (SELECT sequence FROM ${position}))`;
-  // See `Backlog.unmeasured`.
+  // The files are added without their sizes, which the indexer fills in: see `Backlog.unmeasured`.
   database.exec(`INSERT OR IGNORE INTO backlog(blob, collection, captures, renews)
     SELECT sequence, collection, -1, sequence IN (SELECT blob FROM blob_stats) ${notUpTo("cursor")}`);
   database.prepare("UPDATE cursor SET sequence = :lastSequence, withdrawn = :lastSequence").run({ lastSequence });
@@ -196,7 +209,8 @@ function carryProgress(database: DatabaseSync, lastSequence: number): void {
     .prepare(`SELECT coalesce(min(own) - 1, 0) AS done, coalesce(max(own), 0) AS last FROM numbers
       WHERE former > :done AND former <= :last`)
     .get({ done: renewal.done, last: renewal.last });
-  // The last steps of a renewal, which concern no file, are due until `last` is 0.
+  // If no file is left, `last` must still not be 0, because that would skip the renewal's final steps, which concern no
+  // file.
   const [done, last] = unread?.["last"] === 0 && renewal.last > 0 ? [1, 1] : [unread?.["done"], unread?.["last"]];
   storeRenewalState(database, { ...renewal, done: Number(done), last: Number(last), attempts: 0 });
 }

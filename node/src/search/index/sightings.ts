@@ -30,14 +30,17 @@ export interface StoredSighting {
 interface Remainder {
   readonly first: number;
   readonly last: number;
-  /** A blob that holds one of its payloads; `undefined` when only revisits are left. */
+  /** A blob that holds one of the document's payloads; `undefined` when only revisits are left. */
   readonly holder: number | undefined;
 }
 
-/** With this many captures, a scan takes about 50 µs. */
+/** A page with more captures gets hints. Up to this many, a scan takes about 50 µs. */
 const MAX_SCANNED = 256;
 
-/** The times limit the scan, because a page may have thousands of other texts. */
+/**
+ * Selects the captures of one document. Its first and last time limit the scan, because a page may have thousands of other
+ * texts.
+ */
 const OF_DOC = `page = :page AND doc = :doc
   AND timestamp BETWEEN (SELECT first FROM docs WHERE id = :doc) AND (SELECT last FROM docs WHERE id = :doc)`;
 
@@ -90,7 +93,7 @@ const statements = (database: DatabaseSync) => ({
 
 export type DocumentPlace = Pick<HeldPayload, "page" | "doc">;
 
-/** Learns of changed captures of a page, with which its rendered texts are compared. */
+/** Is told when the captures of a page change, because the page's rendered texts must then be compared again. */
 interface PageObserver {
   notePageChanged(page: number, timestamp?: number): void;
 }
@@ -121,7 +124,7 @@ export class Sightings {
     return shared && { page, doc: Number(shared["doc"]), stored };
   }
 
-  /** The caller keeps the times of the document up to date. */
+  /** Adds a capture. The caller must update the document's first and last time. */
   add({ page, doc, stored }: HeldPayload, { timestamp, blob, text }: StoredSighting, isNewPage = false): void {
     this.#sql.add.run(page, timestamp, doc, blob, text, stored);
     if (text !== RENDERED_TEXT) this.#rendered.notePageChanged(page, timestamp);
@@ -175,7 +178,7 @@ export class Sightings {
       stored !== null && this.#sql.hasHints.get(page)
         ? this.#sql.takeHinted.all({ page, doc, stored, hint: crc32(stored) })
         : this.#sql.take.all({ page, doc, stored });
-    // The columns are those of the type.
+    // The cast is safe, because the query's columns are the members of the type.
     const captures = rows as unknown as StoredSighting[];
     for (const { timestamp, text } of captures)
       if (text !== RENDERED_TEXT) this.#rendered.notePageChanged(page, timestamp);
@@ -192,7 +195,7 @@ export class Sightings {
     return { first, last: Number(last), holder: (holder ?? undefined) as number | undefined };
   }
 
-  /** @param text - the highest value in that column */
+  /** @param text - only captures whose column `text` is at most this count */
   #payloads({ page, doc }: DocumentPlace, text: number): readonly NamedPayload[] {
     return this.#sql.payloads.all({ page, doc, text }).map((row) => ({
       page,

@@ -67,16 +67,19 @@ export class StemOnlyDocuments {
 
   /** `undefined` if the document was removed. */
   row(doc: number): StoredRow | undefined {
-    // The columns are those of the type.
+    // The cast is safe, because the query's columns are the members of the type.
     return prepared(this.#database, ROW).get(doc) as StoredRow | undefined;
   }
 
-  /** Empty in a ledger. */
+  /** The stored text of a document. Empty in a ledger, whose texts are in OpenSearch. */
   passages(doc: number): readonly PackedPassage[] {
     return prepared(this.#database, PASSAGES_OF_DOCUMENT).all(doc * PASSAGE_IDS) as unknown as PackedPassage[];
   }
 
-  /** Reads the whole segment of a group, because nothing else lists the terms of a document. */
+  /**
+   * The stored words of a group of documents. This reads their whole segment, because nothing else lists the terms of a
+   * document.
+   */
   wordsOf(group: readonly number[]): ReadonlyMap<number, StoredWords> {
     const stems = new Map(group.map((doc): [number, string[]] => [doc, []]));
     const range = { from: group[0] ?? 0, to: group.at(-1) ?? 0 };
@@ -94,7 +97,10 @@ export class StemOnlyDocuments {
     return new Map(group.map((doc) => [doc, { body: textOrNothing(this.passages(doc)), stems: stems.get(doc) ?? [] }]));
   }
 
-  /** Has the payload of a document, and of its replacement, read by the next retry of its file or the next renewal. */
+  /**
+   * Marks a document as outdated, so that the next retry of its file, or the next renewal, reads its payload again. Its
+   * replacement inherits the mark.
+   */
   markOutdated(doc: number): void {
     prepared(this.#database, "UPDATE docs SET reader = 0 WHERE id = ?").run(doc);
   }

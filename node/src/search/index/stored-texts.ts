@@ -1,6 +1,6 @@
 /**
- * Makes a document with written forms of what an earlier version stored, without its payload. The title and the body
- * are stored, but not the headings, the hidden words or the variants. Pure.
+ * Builds a document with written forms from what an earlier version stored, without reading its payload. That version
+ * stored the title and the body, but not the headings, the hidden words or the variants. Pure.
  */
 import { isDocument } from "../../archive/captures/document-formats.ts";
 import type { Omission } from "../../contract/text-omissions.ts";
@@ -32,8 +32,8 @@ export interface StoredWords {
 }
 
 /**
- * The checksum cannot reveal a hidden word whose stem the visible text also has. Markup often has such words, and is cheap
- * to parse.
+ * Markup is always read again from its payload. It often has hidden words, which the checksum cannot reveal if the visible
+ * text has the same stems, and it is cheap to parse.
  */
 const MARKUP = /html|[/+]xml$|wml$|^multipart\/|^message\/|mimearchive/;
 
@@ -41,13 +41,17 @@ const MARKUP = /html|[/+]xml$|wml$|^multipart\/|^message\/|mimearchive/;
 export const mayBeProven = ({ mime, checksum, omission }: StoredRow): boolean =>
   checksum !== null && !MARKUP.test(mime) && omission !== "too-slow" && omission !== "no-space";
 
-/** The document that a new reading gives, if the checksum shows that the stored text is all that was extracted. */
+/**
+ * Builds the document from the stored text, if the checksum proves that reading the payload again would give the same.
+ * Otherwise returns `undefined`.
+ */
 export function provenDocument(row: StoredRow, passages: readonly PackedPassage[]): IndexDocument | undefined {
   if (!mayBeProven(row)) return undefined;
   const body = textOrNothing(passages);
   // Earlier versions misplaced combining marks in PDFs, which other documents may embed.
   if (isDocument(row.mime) && /\p{M}/u.test(row.title + body)) return undefined;
-  // Formats without superscripts have variants that follow from the text.
+  // The variants were not stored. In formats without superscripts they follow from the text, so both possibilities are
+  // tried.
   for (const variants of new Set(["", unnumberedWords(body)])) {
     const document = documentOf(row, body, variants);
     if (releasedChecksum(document, passages) === row.checksum) return document;

@@ -3,7 +3,10 @@ import { SMALL_BYTES } from "./turns.ts";
 
 /** Work gives way after this time, and new blobs get as long. */
 export const SLICE_MS = 2_000;
-/** The slice while the backlog is short. A short backlog is then usually done in its order. */
+/**
+ * The slice while the backlog is short. It is longer, so that a short backlog is usually done in its order, without
+ * interruptions.
+ */
 const LONG_SLICE_MS = 10_000;
 /** A blob that is not small may interrupt one that is this many times larger. */
 const SIZE_RATIO = 8;
@@ -12,7 +15,7 @@ const SIZE_RATIO = 8;
 export interface Interruptible {
   /** The size of the blob that is being read. */
   readonly size?: number | undefined;
-  /** A crash during the interruption must not count against this work. */
+  /** Takes the work's attempt back during the interruption, so that a crash meanwhile does not count against this work. */
   readonly countAttempt?: (step: 1 | -1) => unknown;
 }
 

@@ -7,15 +7,18 @@ import type { IsOff } from "./backlog-state.ts";
 import type { SourceBlob } from "./source.ts";
 
 const MIB = 1024 ** 2;
-/** Long enough for reading ahead to pay off. A larger file is a turn of its own. */
+/** The size of one turn, which is large enough for reading ahead to pay off. A larger file is a turn of its own. */
 const TURN = { files: 500, bytes: 32 * MIB };
-/** A file up to this size takes seconds. */
+/** A file up to this size counts as small, because indexing it takes only seconds. */
 export const SMALL_BYTES = 8 * MIB;
 /** Each interruption commits twice, so a collection that keeps receiving files interrupts at most this often. */
 const REST_MS = 10_000;
-/** A new thread does not know what has just arrived, and assumes that of this many files. */
+/** A new thread does not know which files have just arrived, so it treats this many of the last ones as new. */
 const RECENT_FILES = 16;
-/** During an import into the same collection, an upload usually stands out in one of these orders. */
+/**
+ * The orders in which new files are looked for. During an import into the same collection, an upload usually comes first in
+ * one of them.
+ */
 const ARRIVAL_ORDERS = ["newest", "smallest", "lastCrawled"] as const;
 const ARRIVALS_PER_ORDER = 64;
 

@@ -7,7 +7,7 @@ import type { StoredRow } from "./stored-texts.ts";
 /** After this many documents, yield to commands and the heartbeat, and check for withdrawals. */
 const DOCUMENTS_PER_YIELD = 16;
 
-/** It needs the stemmers, which an idle thread does not load. */
+/** Loaded on demand, because that module needs the stemmers, which an idle thread does not load. */
 const loadStoredTexts = () => import("./stored-texts.ts");
 
 /** Replaces the documents of a file for which the stored text gives the same result as the payload. */
@@ -18,7 +18,7 @@ export async function upgradeFromStoredTexts(
   signal: AbortSignal,
 ): Promise<void> {
   const { stemOnly } = deps.writer;
-  // The checksums of a ledger are of another encoding, and its texts are in OpenSearch.
+  // A ledger is skipped, because its checksums have another encoding, and its texts are in OpenSearch.
   const docs = deps.exportedWords === undefined ? stemOnly.ofFile(blob) : [];
   if (docs.length === 0) return;
   const { mayBeProven, provenDocument } = await loadStoredTexts();

@@ -19,14 +19,14 @@ export interface CaptureFields {
   readonly captures?: readonly string[];
 }
 
-/** Oldest first. */
+/** The captures of a hit that the query may show, oldest first. */
 export function shownCaptures({ collection, keys, times, digest, captures }: CaptureFields, bounds: Bounds) {
   const all =
     captures?.map(parseCapture) ?? times.map((timestamp) => ({ timestamp, digest: digest[0], isRevisit: false }));
   return shownOf(all, { collection: collection[0], keys }, bounds);
 }
 
-/** The same for a document that was read. */
+/** Like `shownCaptures`, for a document that was read whole. */
 export function shownSightings(
   document: Pick<StoredDocument, "collection" | "keys" | "digest" | "sightings">,
   bounds: Bounds,

@@ -4,7 +4,7 @@ import type { OpenSearchRequest } from "./client.ts";
 import type { StoredDocument } from "./documents.ts";
 import { OpenSearchError } from "./errors.ts";
 
-/** A document can have several megabytes. */
+/** Few documents are read at a time, because one can have several megabytes. */
 const DOCUMENTS_PER_REQUEST = 20;
 /** See `tokenOf`. */
 const ESCAPED = /_(\d+)_/g;

@@ -6,7 +6,10 @@ import type { Hit, Query, SearchSession } from "./requests.ts";
 import { type DocumentRef, readDocuments } from "./stored-documents.ts";
 import { appliesTo, byPlace, documentsOf, HAS_FORMS, type Term, type Unit } from "./terms.ts";
 
-/** A document with only stems may well have the typed form, so its impacts are not lowered. */
+/**
+ * Lowers the impact of forms that were not typed. Documents with only stems are exempt, because they may well have the
+ * typed form.
+ */
 const LOWERING = [{ filter: HAS_FORMS, weight: OTHER_FORM_FACTOR }];
 
 type ScoredHit = Hit<never, { readonly has_forms?: readonly [boolean] }>;
@@ -35,7 +38,7 @@ function highestImpact(terms: readonly Term[], name: string): readonly Query[] {
   return queries.length === 0 ? [] : [{ dis_max: { queries, _name: name } }];
 }
 
-/** OpenSearch cannot round the impacts of other forms up, so its scores are lower by at most this. */
+/** How much lower than the rough score OpenSearch's score can be, because it cannot round the impacts of other forms up. */
 export function scoreShortfall(units: readonly Unit[], weights: Float64Array): number {
   const rounded = weights.filter((_weight, unit) => units[unit]?.terms.some(({ place }) => !place.isTyped));
   return rounded.reduce((sum, weight) => sum + weight, 0) / IMPACT_MAX;
@@ -55,14 +58,17 @@ export function impactsOf(hit: ScoredHit, units: number): readonly number[] {
   return namedImpacts(hit, units).map(({ typed, other }) => Math.max(typed, other));
 }
 
-/** Whether OpenSearch has computed the rough score. It neither rounds impacts nor lowers a hit that lacks words. */
+/**
+ * Whether OpenSearch's score equals the rough score. It may not if the hit has a word only in other forms or lacks one,
+ * because OpenSearch neither rounds impacts nor lowers such a hit.
+ */
 export function hasExactScore(hit: ScoredHit, units: number): boolean {
   return namedImpacts(hit, units).every(({ typed, other }) => typed > other);
 }
 
 /**
- * A match has no impact for a prefix if its word is not in the sample. Other archives would refuse such a hit, so the
- * impact is read from the document while there is time.
+ * Fills in the impacts for a prefix where the matching word was not in the sample of terms. Other archives would refuse a
+ * hit without that impact, so it is read from the document while there is time.
  */
 export async function withUnsampledImpacts<M extends DocumentRef & { readonly impacts: readonly number[] }>(
   session: SearchSession,

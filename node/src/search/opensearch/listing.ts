@@ -47,7 +47,8 @@ export async function listMatches(
     ...session.timeout,
   });
   const part = hits.hits.map(({ fields }) => fields);
-  // In an order by date, the caller chooses among the texts of a page.
+  // Several texts of a page are thinned out only in the order of arrival. In an order by date, the caller chooses among
+  // them.
   const isByArrival = query.order === undefined && query.isByPage !== true;
   const isThinned = hasRepeats && query.isFirstPerPage === true && isByArrival;
   const found = (isThinned ? await firstOfPages(session, query, part, matching) : part).map((fields) => ({
@@ -65,7 +66,10 @@ export async function listMatches(
   };
 }
 
-/** A read replica can search an index before the primary has added `first_file` to its mapping. */
+/**
+ * The sort by arrival. `unmapped_type` is needed because a read replica can search an index before the primary has added
+ * `first_file` to its mapping.
+ */
 function byArrival({ isByFile }: IndexQuery, order: "asc" | "desc"): readonly object[] {
   return [...(isByFile ? [{ first_file: { order, missing: 0, unmapped_type: "long" } }] : []), { doc: order }];
 }
@@ -74,7 +78,7 @@ async function shownMatches(session: SearchSession, query: IndexQuery, matching:
   return all([matching, await withoutOrphans(session, query, { permitted: permittedDocuments(query), matching })]);
 }
 
-/** The documents of a part that arrived first among the matches of their pages. So the caller's limits count pages. */
+/** Keeps only the documents that arrived first among the matches of their pages, so that the caller's limits count pages. */
 async function firstOfPages(
   session: SearchSession,
   query: IndexQuery,

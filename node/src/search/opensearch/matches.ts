@@ -10,13 +10,16 @@ import { dependsOnTime } from "./filters.ts";
 import { hasExactScore, impactsOf } from "./impacts.ts";
 import type { Hit } from "./requests.ts";
 
-/** Each hit comes with these values, so {@link rankedFields} leaves them out. */
+/** The sort of ranked hits. Each hit comes with these values, so {@link rankedFields} leaves them out. */
 export const RANKED_ORDER = ["_score", "tie", { last: "desc" }] as const;
 
 const NUMBERS = ["doc", "page", "depth", "simhash_a", "simhash_b"] as const;
 const TEXTS = ["urlkey", "digest", "host", "mime"] as const;
 
-/** An index of an earlier format is searched until its replacement is verified. Format 1 has no `text_bytes` and no stored title. */
+/**
+ * The doc values of a hit. Some are optional, because an index of an earlier format is searched until its replacement is
+ * verified. Format 1 has no `text_bytes` and no stored title.
+ */
 type RankedFields = Record<(typeof NUMBERS)[number], readonly [number]> &
   Record<(typeof TEXTS)[number], readonly [string]> & {
     readonly text_bytes?: [number];
@@ -65,7 +68,8 @@ export function matchOf(hit: RankedHit, query: IndexQuery, level: Level, units: 
     page: fields.page[0],
     tie,
     sizeBytes: fields.text_bytes?.[0] ?? 0,
-    // OpenSearch sorts equal scores by the tie-breaker, which earlier programs made for each text, and then by `last`.
+    // OpenSearch orders equal scores by `tie` and then by `last`. That picks the right text of a page only if `tie` is the
+    // page's, whereas earlier programs made one for each text.
     isCertain: hasExactScore(hit, units) && tie === tieBreakerOf({ urlkey }) && opened.timestamp === last,
     titleTerms: fields.title_terms?.[0],
     class: fields.class?.[0] ?? "page",

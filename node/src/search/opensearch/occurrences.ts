@@ -21,7 +21,10 @@ export function occurrencesIn(document: DocumentWords, units: readonly Unit[]): 
   return Array.from(unitAt, ([position, unit]) => ({ position, unit })).sort((a, b) => a.position - b.position);
 }
 
-/** Finds the unit of a token; `undefined` if no unit has terms of this kind for the document. */
+/**
+ * Prepares the lookup from a token to its word of the query. `undefined` if no word has terms of this kind for the
+ * document.
+ */
 function unitFinder(of: Place["of"], document: DocumentWords, units: readonly Unit[]) {
   const applies = ({ place }: Term): boolean => place.of === of && appliesTo(place, document);
   const counted = (list: "terms" | "prefixes") =>
@@ -57,7 +60,10 @@ function occurrencesOf(of: Place["of"], document: DocumentWords, units: readonly
 const initialsOf = (tokens: readonly string[]): number =>
   tokens.reduce((bits, token) => bits | (1 << token.charCodeAt(0)), 0);
 
-/** Skips the tokens with other initials. A search scans 200,000 tokens, and a string for each would take most of its time. */
+/**
+ * Visits only the tokens with one of these initials. A search scans 200,000 tokens, and making a string for each would take
+ * most of its time.
+ */
 function visitTokens(text: string, initials: number, visit: (token: string, at: number) => void): void {
   for (let start = 0, at = 0; start < text.length; at += 1) {
     let end = start;

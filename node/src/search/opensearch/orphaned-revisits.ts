@@ -6,7 +6,10 @@ import { CAPTURE_FIELDS, type CaptureFields, shownCaptures } from "./captures.ts
 import { type Bounds, hidesSomeTimes, mayHaveOrphans, visibleDocuments } from "./filters.ts";
 import { all, type Hit, type Query, type SearchSession } from "./requests.ts";
 
-/** With more suspects, the result is marked as incomplete. The others are counted, but never shown. */
+/**
+ * The most suspects that are checked. Beyond that, the result is marked as incomplete, and the unchecked ones are counted
+ * but never shown.
+ */
 const MAX_SUSPECTS = 5_000;
 
 /**

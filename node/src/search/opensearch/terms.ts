@@ -9,7 +9,7 @@ import { all, any, oneOf, type Query } from "./requests.ts";
 
 /** Where terms are looked up, and how much they count. */
 export interface Place extends Omit<Reading, "terms"> {
-  /** Restricts it to the documents of earlier programs, which have no written forms. */
+  /** Restricts the place to the documents of earlier programs, which have no written forms. */
   readonly isStemOnly?: boolean;
 }
 
@@ -27,7 +27,7 @@ export interface Term {
 /** One word of the query for scoring. */
 export interface Unit {
   readonly terms: readonly Term[];
-  /** Every token that begins with one of these counts too. `terms` has the commonest. */
+  /** Every token that begins with one of these counts too. The commonest such tokens are also in `terms`. */
   readonly prefixes: readonly Term[];
   /** True when the prefixes match tokens that are not among the terms. */
   readonly isSampled: boolean;
@@ -79,7 +79,7 @@ export function prefixesOf({ kind, text, byStems }: Clause, { hasStemOnly }: Ind
   return [FORMS, ...(hasStemOnly ? [{ ...STEMS, isStemOnly: true }] : [])].map((place) => ({ place, token }));
 }
 
-/** Items of the same place share their clauses, because OpenSearch limits the number of clauses. */
+/** Groups items by their place, so that they can share a clause, because OpenSearch limits the number of clauses. */
 export function byPlace<T extends { readonly place: Place }>(items: readonly T[]): readonly [Place, readonly T[]][] {
   const groups = Map.groupBy(items, ({ place }) => [place.of, place.isTyped, place.isStemOnly, place.languages].join());
   return [...groups.values()].flatMap((same) => (same[0] === undefined ? [] : [[same[0].place, same]]));

@@ -1,6 +1,6 @@
 /**
- * A document with tracking parameters has the key of its page among its `keys`, unless an earlier release wrote it. So
- * searches also hide the keys that the catalog has for a hidden page.
+ * Hides the tracking variants of hidden pages in documents that an earlier release wrote. Newer documents have the key of
+ * their page among their `keys`, but these do not. So searches also hide the variants' keys, which the catalog supplies.
  */
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { HiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
@@ -22,7 +22,10 @@ export class TrackedVariants {
     this.#catalog = catalog;
   }
 
-  /** Call it for each new file, because the primary may be of an earlier release. */
+  /**
+   * Empties the cache. Call this for each new file, because a primary of an earlier release may have indexed further
+   * variants.
+   */
   forget(): void {
     this.#byCollection.clear();
   }

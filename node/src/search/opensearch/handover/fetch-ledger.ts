@@ -32,7 +32,7 @@ export interface FetchParts {
   readonly onWaiting: (reason: string) => void;
 }
 
-/** A former primary that is told to stop waits only a few seconds for the next request. */
+/** Retries come quickly, because a former primary that is told to stop waits only a few seconds for the next request. */
 const RETRY = { firstMs: 250, maxMs: 3_000 } as const;
 const PART = ".part";
 

@@ -11,7 +11,7 @@ import { syncFolder } from "../../../platform/files/folder-sync.ts";
 
 const recordIn = (dataDir: string): string => join(dataFiles(dataDir).ledgerHandover, "primary-url.txt");
 
-/** @returns its URL */
+/** @returns the URL of the member whose ledger is expected, if any */
 export function formerPrimary(dataDir: string): Promise<string | undefined> {
   return readIfExists(recordIn(dataDir));
 }
@@ -23,7 +23,7 @@ export async function rememberPrimary(dataDir: string, url: string): Promise<voi
   await writeDurably(recordIn(dataDir), url);
 }
 
-/** Also deletes what has arrived of its ledger. */
+/** Removes the record of the former primary, and what has arrived of its ledger. */
 export async function forgetPrimary(dataDir: string): Promise<void> {
   const { ledgerHandover } = dataFiles(dataDir);
   if (!existsSync(ledgerHandover)) return;

@@ -10,7 +10,7 @@ import { background } from "../../../platform/scheduling/background.ts";
 import { removeDatabase } from "../../index/schema.ts";
 import { LedgerThread } from "./ledger-thread.ts";
 
-/** A new primary asks again within this time, unless it does not want the ledger. */
+/** The ledger counts as wanted for this long after a request. A new primary that wants it asks again within this time. */
 const INTEREST_MS = 10_000;
 const CHECK_EVERY_MS = 10_000;
 const CHUNK_BYTES = 1024 ** 2;
@@ -40,7 +40,10 @@ export class LedgerOffer implements Component {
     this.#parts = parts;
   }
 
-  /** Call it before the replica rejoins, which may replace the catalog. The switchover does not wait for the seal. */
+  /**
+   * Begins to seal the ledger in the background, so that the switchover does not wait. Call this before the replica
+   * rejoins, which may replace the catalog.
+   */
   async start(): Promise<void> {
     if (!existsSync(this.#file)) return;
     this.#wantedUntilMs = performance.now() + INTEREST_MS;
@@ -78,7 +81,10 @@ export class LedgerOffer implements Component {
     });
   }
 
-  /** The ledger has titles and texts of pages, which later withdrawals would not remove from it. */
+  /**
+   * Deletes the ledger. It must not stay on a replica, because it has titles and texts of pages, which later withdrawals
+   * would not remove.
+   */
   async discard(id: string): Promise<void> {
     if ((await this.#sealed)?.id === id) this.#delete();
   }
@@ -89,7 +95,10 @@ export class LedgerOffer implements Component {
     removeDatabase(this.#file);
   }
 
-  /** The new primary releases the ledger only once, and not at all after a failover. */
+  /**
+   * Deletes the ledger once it can no longer write to its index. This is needed because the new primary sends its release
+   * only once, and not at all after a failover.
+   */
   async #discardOnceSpent(): Promise<void> {
     const { signal } = this.#stop;
     let ledger: LedgerIdentity | undefined = await this.#sealed;
@@ -104,7 +113,7 @@ export class LedgerOffer implements Component {
     }
   }
 
-  /** For a ledger that could not be sealed. `undefined` if it is unreadable. */
+  /** Reads the identity of a ledger that could not be sealed. `undefined` if it is unreadable. */
   async #identity(): Promise<LedgerIdentity | undefined> {
     await using thread = new LedgerThread();
     return await thread.run("identity", this.#file).catch(() => undefined);

@@ -32,7 +32,7 @@ export interface TakeOverParts extends Pick<FetchParts, "former" | "checkRoom" |
   readonly config: OpenSearchConfig;
   /** Node id of the archive. */
   readonly owner: string;
-  /** Of this member's catalog. */
+  /** The epoch of this member's catalog. */
   readonly epoch: string;
   readonly captures: number;
   readonly whenWritable: () => Promise<void>;
@@ -45,19 +45,24 @@ export interface HandoverResult extends Pick<ExportOptions, "servingGeneration">
   readonly refusal?: string;
 }
 
-/** Waiting for the ledger is worthwhile for about as long as a rebuild would take. */
+/** How long the ledger is waited for: about as long as a rebuild of the index would take. */
 const PATIENCE = { msPerCapture: 1, minMs: 5 * 60_000, maxMs: DAY_MS } as const;
 const RETRY = { firstMs: 500, maxMs: 15_000 } as const;
 const RELEASE_MS = 2_000;
 
-/** After a refusal this member has no ledger, so the exporter fills a new index. @throws only when it is aborted */
+/**
+ * Continues the former primary's index if possible. After a refusal this member has no ledger, so the exporter fills a new
+ * index.
+ *
+ * @throws only when it is aborted
+ */
 export async function takeOverIndex(parts: TakeOverParts, signal: AbortSignal): Promise<HandoverResult> {
   await using takeOver = new TakeOver(parts, signal);
   const result = await takeOver.run().catch((error: unknown) => {
     signal.throwIfAborted();
     return { refusal: messageOf(error) };
   });
-  // The record stays on a volume that cannot be written, and the next start looks at the ledger again.
+  // A failure is ignored: if the volume cannot be written, the record stays, and the next start looks at the ledger again.
   await forgetPrimary(parts.dataDir).catch(() => undefined);
   await takeOver.release();
   return result;
@@ -82,10 +87,11 @@ class TakeOver implements AsyncDisposable {
     const { dataDir, config, captures } = this.#parts;
     const { openSearch: own, ledgerHandover: folder, catalog } = dataFiles(dataDir);
     const [received, adopted] = [join(folder, "received.db"), join(folder, "adopted.db")];
-    // A ledger whose translation was interrupted can look intact, so only its name tells.
+    // The ledger has this name during its translation, because one whose translation was interrupted can look intact.
     const translating = join(folder, "translating.db");
     removeDatabase(translating);
-    // After a crash, or if no other member has taken the index since this one was the primary.
+    // This member may already have a usable ledger: after a crash, or if no other member has taken the index since it was
+    // the primary.
     const kept = (await this.#continued(own)) ?? (await this.#continued(adopted));
     if (kept !== undefined) return kept;
 
@@ -118,7 +124,7 @@ class TakeOver implements AsyncDisposable {
     await rename(translating, adopted);
     await syncFolder(folder);
     await this.#patiently(async () => {
-      // The response to an earlier attempt may have been lost.
+      // The index may already be passed on, if the response to an earlier attempt was lost.
       if (await index.isWritable()) await index.passOn(writer);
     });
     const result = await this.#continued(adopted);
@@ -126,7 +132,10 @@ class TakeOver implements AsyncDisposable {
     return result;
   }
 
-  /** A former primary that misses this deletes its ledger once the index is taken over or replaced. */
+  /**
+   * Tells the former primary to delete its ledger. If that fails, it does so by itself once the index is taken over or
+   * replaced.
+   */
   async release(): Promise<void> {
     if (this.#offered === undefined) return;
     const limit = anySignal([this.#signal, AbortSignal.timeout(RELEASE_MS)]);
@@ -164,7 +173,7 @@ class TakeOver implements AsyncDisposable {
     return new RemoteIndex({ request }, { ...this.#parts, ...ledger }, this.#signal);
   }
 
-  /** Waits for OpenSearch without a limit, because a rebuild needs it too. */
+  /** Retries until OpenSearch responds. There is no limit, because a rebuild would need OpenSearch too. */
   async #patiently<T>(work: () => Promise<T>): Promise<T> {
     for (let failures = 1; ; failures += 1) {
       try {
