@@ -1,11 +1,11 @@
 /** The form on the page of a crawl that turns its seeds into sites. Pure. */
 import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { formTokenField } from "../../web/ui/elements.ts";
-import { selectField } from "../../web/ui/form-controls.ts";
+import { hiddenFields, selectField } from "../../web/ui/form-controls.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { FROM_CRAWL_PATH } from "./paths.ts";
-import { frequencyOptions, hiddenFields, TABLE_TEXTS } from "./state-items.ts";
+import { frequencyOptions, TABLE_TEXTS } from "./state-items.ts";
 
 export function seedsToSitesForm(crawl: CrawlStatus, formToken: string, language: Language): Html {
   const t = TABLE_TEXTS[language].fromCrawl;

@@ -2,7 +2,7 @@
 import { isSinglePage } from "../../contract/site-address.ts";
 import { formTokenField, joined, table } from "../../web/ui/elements.ts";
 import { notSavedNotice } from "../../web/ui/entries.ts";
-import { checkbox, linesField, selectField } from "../../web/ui/form-controls.ts";
+import { checkbox, hiddenFields, linesField, selectField } from "../../web/ui/form-controls.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
@@ -12,7 +12,7 @@ import { REVIEW } from "../previews/pages.ts";
 import { trail } from "../site-list/site-page.ts";
 import { IMPORT_PATH, importPath } from "./paths.ts";
 import type { ImportedRow, ImportReport } from "./schemas.ts";
-import { frequencyOptions, hiddenFields, readableAddress, TABLE_TEXTS } from "./state-items.ts";
+import { frequencyOptions, readableAddress, TABLE_TEXTS } from "./state-items.ts";
 
 const SHOWN_ROWS = 500;
 const PUBLIC_COLUMNS: readonly string[] = [

@@ -8,7 +8,7 @@ import { SHOWN } from "../../contract/site-table.ts";
 import { timestampOf } from "../../contract/timestamp.ts";
 import { formTokenField } from "../../web/ui/elements.ts";
 import { notSavedNotice, ownerNote } from "../../web/ui/entries.ts";
-import { inputField, linesField, selectField } from "../../web/ui/form-controls.ts";
+import { hiddenFields, inputField, linesField, selectField } from "../../web/ui/form-controls.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../web/ui/layout.ts";
@@ -23,7 +23,6 @@ import { REMOVE_PATH } from "./paths.ts";
 import {
   dayOf,
   frequencyOptions,
-  hiddenFields,
   remediesFor,
   remedyButton,
   type StaffPlace,

@@ -5,6 +5,7 @@ import { parseSite } from "../../contract/site-address.ts";
 import type { SiteRemedy, SiteStatus } from "../../contract/site-status.ts";
 import { catalog } from "../../web/ui/catalog.ts";
 import { formTokenField, joined, stateMark } from "../../web/ui/elements.ts";
+import { hiddenFields } from "../../web/ui/form-controls.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
@@ -38,12 +39,6 @@ export function readableAddress(address: string): string {
 
 export const frequencyOptions = (language: Language) =>
   SITE_FREQUENCIES.map((one) => [one, TABLE_TEXTS[language].frequencies[one]] as const);
-
-export function hiddenFields(fields: Readonly<Record<string, string | number | boolean | undefined>>): Part {
-  return Object.entries(fields).map(([name, value]) =>
-    value === undefined ? undefined : html`<input type="hidden" name="${name}" value="${String(value)}">`,
-  );
-}
 
 function markOf({ state, needsPerson }: SiteStatus, language: Language): Html {
   const text = SITE_CARE_TEXTS[language].states[state];

@@ -4,7 +4,7 @@ import { SITE_STATES } from "../../contract/site-history.ts";
 import { SHOWN } from "../../contract/site-table.ts";
 import { errorNotice, formTokenField, pageHeading, stateMark, successNotice } from "../../web/ui/elements.ts";
 import { entryList, notSavedNotice } from "../../web/ui/entries.ts";
-import { checkbox, inputField, selectField } from "../../web/ui/form-controls.ts";
+import { checkbox, hiddenFields, inputField, selectField } from "../../web/ui/form-controls.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
@@ -21,7 +21,6 @@ import type { SiteTable, TableRow, TableView } from "./schemas.ts";
 import {
   dayOf,
   frequencyOptions,
-  hiddenFields,
   readableAddress,
   remediesFor,
   remedyButton,
