@@ -51,7 +51,7 @@ const Selection = Type.Object({
 });
 const Action = Type.Enum([...SITE_ACTIONS, ...SITE_FREQUENCIES, ...SHOWN]);
 const Change = Type.Object({ ...Selection.properties, do: Action });
-/** Lengths are left to the operation, so that a text that is too long shows the form again instead of an error page. */
+/** The operation checks the lengths, so that the form can be shown again. */
 const Form = Type.Object({
   ...Object.fromEntries([...COLUMNS, "step"].map((name) => [name, Type.Optional(Type.String())])),
   collection: CollectionName,
@@ -63,7 +63,7 @@ const OfCrawl = Type.Object({ id: Type.String({ maxLength: 63 }), frequency: Vie
 
 const WRITING = contributorIn("body.collection");
 const ANYWHERE = contributorIn("any-collection");
-/** The body can be large, because the confirmation of a removal lists each site. */
+/** A confirmed removal names each site. */
 const REMOVAL_BYTES = 16 * 1024 ** 2;
 
 function viewOf({ q, state, frequency, sort, reverse }: Static<typeof View>): TableView {
