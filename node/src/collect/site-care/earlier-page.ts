@@ -5,7 +5,6 @@ import { isInSite } from "../../contract/site-address.ts";
 import { type SiteRecord, startUrlOf } from "../../contract/site-record.ts";
 import { epochSecondsOf, timestampOf } from "../../contract/timestamp.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
-import { textBodyOf } from "../../replay/texts/text-body.ts";
 import type { PageBody } from "../crawl/run/crawl-calls.ts";
 
 const READ_MS = 5_000;
@@ -22,6 +21,8 @@ export async function earlierPage(
   try {
     await using found = await captures.nearest(view, timestampOf(new Date(nowMs)), startUrlOf(record), limit);
     if (found?.status !== 200 || !isInSite(record, found.url)) return undefined;
+    // Loaded on demand, with the parsers that it needs.
+    const { textBodyOf } = await import("../../replay/texts/text-body.ts");
     const page = (await textBodyOf(found, found.url))?.input;
     if (page === undefined || !page.mime.includes("html")) return undefined;
     const { url, contentType = "", body } = page;
