@@ -1,7 +1,7 @@
 /** Reads evidence from its ZIP file, or from the folder into which a browser has unpacked it. */
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
-import { stat } from "node:fs/promises";
+import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { Entry } from "yauzl";
 import { openZip } from "../platform/files/zip-file.ts";
@@ -15,17 +15,29 @@ const MAX_FILE_BYTES = 1024 ** 3;
 
 /** @throws {Error} with the reason, if it is not complete evidence */
 export async function readEvidence(path: string, signal: AbortSignal): Promise<ReadEvidence> {
-  if ((await stat(path)).isDirectory()) return readFiles(async (name) => createReadStream(join(path, name)), signal);
+  if (!(await stat(path)).isDirectory()) return readZip(path, signal);
+  // File managers add hidden files.
+  const unsigned = (await readdir(path)).find((name) => !NAMES.includes(name) && !name.startsWith("."));
+  if (unsigned !== undefined) throw new Error(`the folder also has ${unsigned}, which is not part of the evidence`);
+  return readFiles(async (name) => createReadStream(join(path, name)), signal);
+}
+
+async function readZip(path: string, signal: AbortSignal): Promise<ReadEvidence> {
   using opened = new DisposableStack();
   const zip = opened.adopt(await openZip(path), (one) => one.close());
   const entries = new Map<string, Entry>();
   if (zip.entryCount === NAMES.length) for await (const entry of zip.eachEntry()) entries.set(entry.fileName, entry);
   return await readFiles(async (name) => {
     const entry = entries.get(name);
-    if (entry !== undefined) return zip.openReadStreamPromise(entry);
-    throw new Error(
-      `it must have exactly the files ${NAMES.join(", ")}. If it was packed again, unpack it and check the folder`,
-    );
+    if (entry === undefined) {
+      const remedy = "If it was packed again, unpack it and check the folder";
+      throw new Error(`it must have exactly the files ${NAMES.join(", ")}. ${remedy}`);
+    }
+    // A ZIP file names an entry in up to three places, and programs differ in which they use.
+    const { fileName: localName } = await zip.readLocalFileHeaderPromise(entry);
+    if ([entry.fileNameRaw, localName].some((raw) => raw.toString() !== name))
+      throw new Error(`${name} has several names, so other programs may unpack it under another`);
+    return zip.openReadStreamPromise(entry);
   }, signal);
 }
 

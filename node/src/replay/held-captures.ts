@@ -1,15 +1,18 @@
 /** Opens all of this archive's copies of a capture. Replay chooses one, and may substitute another; this does neither. */
+
+import { recordTimestamp } from "../archive/captures/record-date.ts";
 import { surt } from "../archive/captures/surt.ts";
 import { type AccessScope, isVisible } from "../archive/catalog/access.ts";
 import type { CaptureIndex } from "../archive/catalog/capture-index.ts";
 import type { CaptureReader, StoredCapture } from "../archive/catalog/stored-capture.ts";
 import type { DamageList } from "../archive/integrity/damaged-files.ts";
-import type { HeldCapture, HeldCaptureService } from "../archive/services/held-captures.ts";
+import type { HeldCapture, HeldCaptureService, HeldRecord } from "../archive/services/held-captures.ts";
 import type { RawCapture } from "../archive/services/raw-capture-service.ts";
 import type { View } from "../archive/services/view.ts";
-import { type FileSource, readArchive } from "../archive/warc/index.ts";
+import { type ArchiveRecord, type FileSource, readArchive } from "../archive/warc/index.ts";
+import { fieldOf } from "../contract/header-field.ts";
 import { ReplayError } from "./errors.ts";
-import { isUnreadable, openCapture } from "./raw-capture.ts";
+import { isUnreadable, openCapture, sameBytes } from "./raw-capture.ts";
 
 interface Reading {
   readonly captures: CaptureReader;
@@ -29,7 +32,7 @@ const SOFTWARE_CHARS = 200;
 export function heldCaptures(parts: HeldParts): HeldCaptureService {
   return {
     at: (view, wanted, signal) => heldAt(parts, parts.reading(view), wanted, signal),
-    softwareOf: ({ file }, signal) => softwareOf(parts, file.hash, signal),
+    softwareOf: ({ records }, signal) => softwareOf(parts, records[0].file.hash, signal),
   };
 }
 
@@ -73,34 +76,48 @@ async function* storedAt(
   if (text !== undefined && !hasPage) yield text;
 }
 
+interface OpenedRecord {
+  readonly stored: StoredCapture;
+  readonly headers: ArchiveRecord["headers"];
+}
+
 interface Opened {
   readonly capture: RawCapture;
-  /** The capture's own file, and then that of a revisit's original. */
-  readonly files: readonly { readonly collection: string; readonly hash: string }[];
+  readonly records: readonly OpenedRecord[];
 }
 
 async function open(
   parts: HeldParts,
   { captures, scope }: Reading,
-  stored: StoredCapture,
+  wanted: StoredCapture,
   signal: AbortSignal,
 ): Promise<Opened> {
-  const records = [stored];
-  const deps = { captures, open: parts.open, onOriginal: (original: StoredCapture) => void records.push(original) };
-  const capture = await openCapture(deps, scope, stored, signal);
-  return { capture, files: records.map(({ collection = scope.name, hash }) => ({ collection, hash })) };
+  const records: OpenedRecord[] = [];
+  const onRecord = (stored: StoredCapture, { headers }: ArchiveRecord): void => {
+    records.push({ stored: { collection: scope.name, ...stored }, headers });
+  };
+  return { capture: await openCapture({ captures, open: parts.open, onRecord }, scope, wanted, signal), records };
 }
 
 /** A damaged file may still open, but its bytes are not those that the archive received. */
 async function withFiles(
   { index, damaged }: HeldParts,
-  { capture, files }: Opened,
+  { capture, records }: Opened,
   signal: AbortSignal,
 ): Promise<HeldCapture | "unreadable"> {
-  const found = await Promise.all(files.map((one) => index.read("blob", one, signal)));
-  const [file, originalFile] = found;
-  if (file === undefined || found.some((one) => one === undefined || damaged.has(one.hash))) return "unreadable";
-  return { capture, file, originalFile };
+  const held: HeldRecord[] = [];
+  for (const { stored, headers } of records) {
+    const file = await index.read("blob", { collection: stored.collection ?? "", hash: stored.hash }, signal);
+    if (file === undefined || damaged.has(file.hash)) return "unreadable";
+    held.push({ file, copiedFrom: fieldOf(headers, "warc-source-uri") });
+  }
+  const [own, ...original] = held;
+  return own ? { capture, records: [own, ...original], isOriginalGuessed: isGuess(records) } : "unreadable";
+}
+
+function isGuess([revisit, original]: readonly OpenedRecord[]): boolean {
+  if (revisit === undefined || original === undefined || sameBytes(revisit.stored)(original.stored)) return false;
+  return recordTimestamp(fieldOf(revisit.headers, "warc-refers-to-date") ?? "") !== original.stored.timestamp;
 }
 
 async function softwareOf(parts: HeldParts, hash: string, signal: AbortSignal): Promise<string | undefined> {

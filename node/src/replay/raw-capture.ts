@@ -37,8 +37,8 @@ export interface RawCaptureDeps {
   readonly recent?: RecentRecords;
   /** Gets each failure of the file that was opened last, and returns the error to report. */
   readonly reported?: (error: unknown) => unknown;
-  /** Gets the capture that supplies the payload of a revisit. */
-  readonly onOriginal?: (original: StoredCapture) => void;
+  /** Gets each record that is opened: the capture's own, and then the one that supplies the payload of a revisit. */
+  readonly onRecord?: (capture: StoredCapture, record: ArchiveRecord) => void;
 }
 
 type RecordDeps = Omit<RawCaptureDeps, "scopeOf">;
@@ -85,6 +85,7 @@ async function readCapture(
   if (isIndexRecord(record)) {
     throw new ReplayError("HELD_ELSEWHERE", { collection: capture.collection ?? scope.name, timestamp });
   }
+  deps.onRecord?.(capture, record);
   const original = capture.type === "revisit" ? await originalOf(deps, scope, { capture, record }, signal) : undefined;
   const payload = await openPayload(record);
   const source = original === undefined ? record : files.use(original).record;
@@ -175,7 +176,7 @@ async function originalOf(
     if (found === undefined) break;
     try {
       const opened = await openRecord(await deps.open(found.hash), found, signal);
-      deps.onOriginal?.(found);
+      deps.onRecord?.(found, opened.record);
       return opened;
     } catch (error) {
       if (!isUnreadable(error)) throw error;

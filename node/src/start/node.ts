@@ -91,6 +91,7 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
 
   // Keys, settings, peers and groups are loaded before the admin port opens, so that its first response reflects them.
   const loadState = [
+    features.attestations.components.notice,
     watcher,
     base.keyUpkeep,
     ...base.shared.components,
@@ -119,7 +120,7 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     checkpointAdoption(config.dataDir, logger),
     secretUpkeep,
     peers.identityJournal,
-    features.attestations.component,
+    features.attestations.components.record,
     importFormerPromises(dataFiles(config.dataDir).wanted, services.edits, logger),
     node.changes,
   ];

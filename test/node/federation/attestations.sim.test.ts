@@ -172,6 +172,15 @@ test("a revisit has the later date of its two files", async () => {
   expect(await about("early")).toContain("have held this same content since 9 January 2027.");
 });
 
+test("a revisit that does not name its original has no earlier date, because a withdrawal could change its content", async () => {
+  const fields = { "WARC-Profile": "http://netpreserve.org/warc/1.0/revisits/server-not-modified" };
+  const later = { uri: `${SITE}minutes`, date: "2027-01-04T08:30:00Z", block: "" };
+  await store([warcRecord({ ...later, type: "revisit", fields })]);
+  await world.pass("5s");
+  const { holders } = await archives.library.place.ask("evidence-show", { url: later.uri });
+  expect(holders.map(({ since = "" }) => Date.now() - Date.parse(since) < 2_000)).toEqual([true, true]);
+});
+
 test("a withdrawn or private page is like a missing one, also in the cache and at a holder", async () => {
   const { library, museum } = archives;
   for (const path of ["hidden", "hollow"]) {
@@ -207,7 +216,16 @@ test("a silent holder delays the page by at most 3 s", async () => {
   world.heal();
   expect(text).toContain("Alder University has held this same content since 4 January 2027.");
   expect(text).toContain("Town Museum sent no valid response in time.");
-  await world.pass("35s");
+});
+
+test("a takedown applies to a page that is waiting for a holder", async () => {
+  const { library, museum } = archives;
+  world.partition([library.place], [museum.place]);
+  const waiting = aboutCapture(library, asked("late"));
+  await world.pass("1s");
+  await library.place.ask("withdraw-page", { collection: "town", address: `${SITE}late`, reason: "court order" });
+  expect((await waiting).status).toBe(404);
+  world.heal();
 });
 
 test("a page that the owner replaces with a new file loses its date", async () => {
@@ -223,6 +241,7 @@ test("a page that the owner replaces with a new file loses its date", async () =
 test("holders disagree with an owner that covers a page with a second capture of the same time", async () => {
   const { library, museum, university } = archives;
   await university.place.ask("mirror-set", { name: "town", peer: library.id, collection: "town", suspend: true });
+  await world.pass("10s");
   await store([page("minutes", "<p>The council never met.")], [museum]);
   const text = await about("minutes");
   expect(text).toMatch(/Disagreement: .* have held different content for this address and time since 4 January 2027/);

@@ -6,6 +6,7 @@
 import { cp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { readEvidence } from "../../../node/src/cli/read-evidence.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { aboutCapture, evidenceOf } from "../../testkit/clients/about-capture.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
@@ -14,6 +15,7 @@ import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { formGroup, GROUP, joinGroup } from "../../testkit/federation/group-archives.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
+import { addPagesToErase } from "../../testkit/samples/pages-to-erase.ts";
 import { world } from "../../testkit/simulation/world.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
@@ -86,6 +88,44 @@ test("dates survive a new catalog, a restore and a new key, but not the restore 
   expect(await holder.place.ask("evidence-show", { url })).toMatchObject({ arrival: "restore" });
   await lose(true);
   expect(await attestedDay(owner, holder)).toBe(restored);
+});
+
+test("a copied data folder has no dates for its new identity, and has them again with its key", SLOW, async () => {
+  await using stack = new AsyncDisposableStack();
+  const { archive } = await MirrorArchive.startApart(stack, ["archive"]);
+  const [keys, saved] = [join(archive.place.dataDir, "keys"), stack.use(await tempDir("keys")).path];
+  const since = async () => (await archive.place.ask("evidence-show", { url })).since.slice(0, 10);
+  await archive.upload("default", file);
+  await cp(keys, saved, { recursive: true });
+  const first = today();
+  await nextDay();
+  await archive.restart(() => rm(keys, { recursive: true }));
+  const copied = today();
+  await nextDay();
+  await archive.restart();
+  expect(await since()).toBe(copied);
+  await archive.restart(() => rm(keys, { recursive: true }).then(() => cp(saved, keys, { recursive: true })));
+  expect(await since()).toBe(first);
+});
+
+test("readers learn neither the name nor the id of a holder that takes no part in searches", SLOW, async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, vault } = await MirrorArchive.startAll(stack, "owner", "vault");
+  await vault.restart(() => vault.configure({ capabilities: ["store"], appearance: { name: "Dark Vault" } }));
+  await owner.declare({ name: "news" });
+  const crawled = await addPagesToErase(owner, "news");
+  await owner.upload("news", file);
+  await vault.addMirror("news", owner);
+  await attestedDay(owner, vault);
+  const asked = { collection: "news", url, time: "20260102030405" };
+  const { page, text } = await aboutCapture(owner, asked);
+  expect(text).toContain("1 other archive has held this same content");
+  const folder = stack.use(await tempDir("evidence")).path;
+  await writeFile(join(folder, "evidence.zip"), (await evidenceOf(owner, asked)).bytes);
+  const { list } = await readEvidence(join(folder, "evidence.zip"), new AbortController().signal);
+  for (const shown of [page, String(list)]) expect(shown).not.toMatch(new RegExp(`Vault|${vault.id.slice(0, 8)}`));
+  const own = crawled.find((one) => one.url.includes("127.0.0."))?.url ?? "";
+  expect(await owner.place.ask("evidence-show", { url: own })).toMatchObject({ arrival: "crawl" });
 });
 
 test("a file from another archive's backup is not presented as this archive's own", SLOW, async () => {

@@ -46,8 +46,11 @@ test("a released holder is shown as unable, and attests after its upgrade", { ti
     .slice(1)
     .map((block) => block.split("```")[0])
     .join("");
-  const run = (id: string) => promisify(execFile)("bash", ["-ec", script.replace("NODE_ID", id)], { cwd });
+  const run = (id: string) =>
+    promisify(execFile)("bash", ["-ec", `rm -rf checked\n${script.replace("NODE_ID", id)}`], { cwd });
   expect((await run(holder.id)).stdout).toMatch(/(Signature Verified Successfully\n){2}.*"held_since"/s);
-  expect((await runNodeCommand("evidence", "check", join(cwd, "evidence"), "--node-id", holder.id)).exitCode).toBe(0);
+  expect((await runNodeCommand("evidence", "check", join(cwd, "evidence.zip"), "--node-id", holder.id)).exitCode).toBe(
+    0,
+  );
   await expect(run("0".repeat(64))).rejects.toThrow();
 });

@@ -145,6 +145,8 @@ describe.runIf(hasBrowser())("the tutorial for archivists", () => {
     expect(text).toContain(named("Permanent link").name);
     citation = /http\S+\/_cite\?\S+digest=sha256\S+?[0-9a-f]{64}/.exec(text)?.[0] ?? "";
     expect(citation).not.toBe("");
+    await use(page, "link", "About this capture");
+    expect(await textOf(page)).toContain("This archive crawled the page itself.");
   });
 
   test("watch the page", async () => {

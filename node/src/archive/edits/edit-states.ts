@@ -446,7 +446,7 @@ export const EDIT_STATES: readonly EditState[] = [
     merge: longestWins,
     liveRestore: "settings",
     waitsForBackup: true,
-    contents: "when the backup of another archive was restored. No earlier date is [attested](attestations.md#dates)",
+    contents: "when the archive took over the journal of another. No earlier date is [attested](attestations.md#dates)",
   }),
   defineState({
     kind: "journal-origin",

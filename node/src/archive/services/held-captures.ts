@@ -3,11 +3,21 @@ import type { CatalogBlob } from "../catalog/blob-row.ts";
 import type { NamedCapture, RawCapture } from "./raw-capture-service.ts";
 import type { View } from "./view.ts";
 
+export interface HeldRecord {
+  readonly file: CatalogBlob;
+  /** The record's `WARC-Source-URI`, which this archive writes when it copies a capture from another archive. */
+  readonly copiedFrom: string | undefined;
+}
+
 export interface HeldCapture {
   readonly capture: RawCapture;
-  readonly file: CatalogBlob;
-  /** For a revisit: the file with its payload. */
-  readonly originalFile: CatalogBlob | undefined;
+  /** The capture's own record, and for a revisit then its original. */
+  readonly records: readonly [HeldRecord, ...HeldRecord[]];
+  /**
+   * The capture is a revisit that names its original neither by digest nor by time. Replay then takes the latest earlier
+   * capture, which changes when captures are withdrawn.
+   */
+  readonly isOriginalGuessed: boolean;
 }
 
 export interface HeldCaptureService {

@@ -101,6 +101,15 @@ const STATES: Readonly<Record<HolderFacts["state"], string>> = {
   silent: "sent no valid response in time",
 };
 
+function holderLine({ name = "another archive", state, since, otherSince, hasVariant }: HolderFacts): string {
+  const notes = [
+    since ? `${STATES[state]} since ${since}` : STATES[state],
+    ...(otherSince ? [`WARNING: has held other content since ${otherSince}`] : []),
+    ...(hasVariant ? ["also holds other content for this second"] : []),
+  ];
+  return `${name}: ${notes.join("; ")}`;
+}
+
 function factLines({
   url,
   timestamp,
@@ -112,8 +121,6 @@ function factLines({
   holders,
   gap,
 }: CaptureFacts): readonly string[] {
-  const holderLine = ({ name = "another archive", state, since: held, otherSince }: HolderFacts) =>
-    `${name}: ${STATES[state]}${held ? ` since ${held}` : ""}${otherSince ? `; WARNING: has held other content since ${otherSince}` : ""}`;
   return [
     `url: ${url}`,
     `claimed time: ${timestamp} UTC`,

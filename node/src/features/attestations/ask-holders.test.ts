@@ -70,3 +70,14 @@ test.each([
 ])("an attestation %s does not count", async (_name, attestation) => {
   expect(await asking(attestation).ask()).toEqual(["silent"]);
 });
+
+test("members outside the signatures are dropped", async () => {
+  const attestation = signed();
+  const padded = { ...attestation, note: "\ud800", delegation: { ...attestation.delegation, note: Infinity } };
+  expect(await asking(padded).ask()).toEqual([{ attestations: [attestation] }]);
+});
+
+test("a failure is not cached", async () => {
+  const { ask, sent } = asking("yes");
+  expect([await ask(), await ask(), sent.length]).toEqual([["silent"], ["silent"], 2]);
+});

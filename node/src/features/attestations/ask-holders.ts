@@ -100,6 +100,8 @@ export class HolderQuestions {
       },
       (err: unknown) => {
         this.#parts.logger.debug({ err, peer: holder }, "a holder sent no valid attestation");
+        // A failure is not cached, because other readers' requests may have caused it.
+        this.#asked.set(key, { untilMs: 0, answer });
         return "silent" as const;
       },
     );
@@ -117,7 +119,11 @@ export class HolderQuestions {
     if (!Value.Check(AttestationResponseSchema, body)) throw new Error("the response does not have the right shape");
     const flaw = body.attestations.map((one) => flawOf(one, holder, request)).find((found) => found !== undefined);
     if (flaw !== undefined) throw new Error(`an attestation is invalid: ${flaw}`);
-    return body;
+    // Members outside the signatures must not get into evidence.
+    const attestations = body.attestations.map(({ attestation, sig, delegation }) => {
+      return { attestation, sig, delegation: { delegation: delegation.delegation, sig: delegation.sig } };
+    });
+    return { attestations, ...(body.incomplete && { incomplete: true }) };
   }
 }
 

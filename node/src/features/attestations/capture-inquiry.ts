@@ -62,13 +62,14 @@ export async function inquire(
   const hasNewRestriction = parts.access.watchRestrictions(view.collections);
   const copy = await shownCopy(parts, inquiry, signal);
   if ("kind" in copy) return copy;
-  const { file, originalFile = file } = copy.held;
-  const collection = parts.access.readable(caller, file.collection);
+  const { records } = copy.held;
+  const collection = parts.access.readable(caller, records[0].file.collection);
   const software = await view.softwareOf(copy.held, signal).catch(() => undefined);
   const answers = await parts.questions.ask(collection, copy.content, anySignal([signal, AbortSignal.timeout(waitMs)]));
   // A takedown or a change of access may have come while the holders were asked.
-  if (hasNewRestriction() && "kind" in (await shownCopy(parts, inquiry, signal))) return { kind: "absent" };
-  if (![file, originalFile].every((one) => parts.access.isReadable(caller, one.collection))) return { kind: "absent" };
+  const still = hasNewRestriction() ? await shownCopy(parts, inquiry, signal) : copy;
+  if ("kind" in still || !isSameContent(still.content, copy.content)) return { kind: "absent" };
+  if (!records.every(({ file }) => parts.access.isReadable(caller, file.collection))) return { kind: "absent" };
   return describe(parts, caller, { copy, collection, software, answers });
 }
 
@@ -92,20 +93,22 @@ function describe(
   const isNamed = (nodeId: string) => isStaff || nodeId === owner || searched.some((peer) => peer.nodeId === nodeId);
 
   const findings = answers.map(({ holder: { nodeId }, answer }) => ({ nodeId, ...findingOf(answer, content) }));
-  const holders = findings.map(({ nodeId, state, agreeing, otherSinceMs }): HolderFacts => {
+  const holders = findings.map(({ nodeId, state, agreeing, otherSinceMs, hasVariant }): HolderFacts => {
     return {
       ...(isNamed(nodeId) && { name: parts.nameForReaders(nodeId), nodeId }),
       state,
       ...(agreeing && { since: timeOf(agreeing.attestation.held_since) }),
       ...(otherSinceMs !== undefined && { otherSince: timeOf(otherSinceMs) }),
+      ...(hasVariant && { hasVariant }),
     };
   });
   // The owner's own date proves nothing, so it applies only while no holder attests one. A mirror is a holder itself.
   const attestedMs = findings.flatMap(({ agreeing }) => agreeing?.attestation.held_since ?? []);
   const firstMs = Math.min(...attestedMs, owner !== undefined || attestedMs.length === 0 ? sinceMs : Infinity);
   const gapDays = gapDaysOf(content.timestamp, firstMs);
-  const arrival = arrivalOf(held.file, content.timestamp, parts.observedSinceMs());
-  const sender = arrival === "peer" && held.file.origin?.peer ? parts.presentId(held.file.origin.peer) : undefined;
+  const { arrival, record } = arrivalOf(held.records, content.timestamp, parts.observedSinceMs());
+  const peer = arrival === "peer" ? record.file.origin?.peer : undefined;
+  const sender = peer === undefined ? undefined : parts.presentId(peer);
   const { url, timestamp, status, content_type, content_encoding, location, sha256 } = content;
   const facts: CaptureFacts = {
     ...{ url, timestamp, status, contentType: content_type, contentEncoding: content_encoding, location, sha256 },

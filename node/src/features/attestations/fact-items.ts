@@ -70,10 +70,20 @@ function attested({ holders, gap }: CaptureFacts, language: Language): Html {
   };
   const warning = (text: string) => html`<p class="notice">${text}</p>`;
   const agreeing = byDay("since");
-  const others = (["missing", "unreadable", "unable", "silent"] as const).flatMap((state) => {
-    const group = holders.filter((holder) => holder.state === state);
-    return group.length === 0 ? [] : html`<li>${t.states[state](namesOf(group, language), group.length)}</li>`;
-  });
+  const remark = (text: (names: string, count: number) => string, group: readonly HolderFacts[]) =>
+    group.length === 0 ? [] : [html`<li>${text(namesOf(group, language), group.length)}</li>`];
+  const others = [
+    ...remark(
+      t.variant,
+      holders.filter(({ hasVariant }) => hasVariant),
+    ),
+    ...(["missing", "unreadable", "unable", "silent"] as const).flatMap((state) =>
+      remark(
+        t.states[state],
+        holders.filter((holder) => holder.state === state),
+      ),
+    ),
+  ];
   return html`${byDay("otherSince").map((group) => warning(t.different(...group)))}
 ${gap && warning((gap.days < 0 ? t.futureGap : t.gap)(day(gap.until), Math.abs(gap.days)))}
 ${agreeing.length === 0 ? html`<p class="verdict">${t.nobody}</p>` : agreeing.map((group) => html`<p class="verdict">${t.same(...group)}</p>`)}

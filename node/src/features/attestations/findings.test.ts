@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import type { FileOrigin } from "../../contract/file-origin.ts";
 import type { AttestedContent, SignedAttestation } from "../../protocol/attestation.ts";
 import { arrivalOf, findingOf, gapDaysOf } from "./findings.ts";
 
@@ -18,6 +19,7 @@ test.each([
 ])("a holder that attests %s", (_name, attestations, state, otherDay) => {
   const finding = findingOf({ attestations }, CONTENT);
   expect([finding.state, finding.otherSinceMs]).toEqual([state, otherDay && otherDay * DAY_MS]);
+  expect(finding.hasVariant === true).toBe(attestations.length === 2 && otherDay === undefined);
 });
 
 test.each([
@@ -30,19 +32,24 @@ test.each([
   expect(gapDaysOf(timestamp, Date.parse(first))).toBe(days);
 });
 
+const record = (origin: FileOrigin | undefined, receivedAt = "2025-03-01", copiedFrom?: string) => ({
+  file: { origin, receivedAt },
+  copiedFrom,
+});
+const [CRAWL, UPLOAD] = [{ kind: "crawl" }, { kind: "upload" }] as const;
+
 test.each([
-  ["an own crawl", { kind: "crawl" }, "2025-03-01", "20250301000000", "crawl"],
-  ["a file from before the restore", { kind: "upload" }, "2024-03-01", "20240301000000", "restore"],
-  ["the other's crawl, back from the trash", { kind: "crawl" }, "2025-03-01", "20240301000000", "restore"],
-  ["an old file, uploaded since", { kind: "upload" }, "2025-03-01", "20100301000000", "upload"],
-  [
-    "a restore into the running archive",
-    { kind: "crawl", restoredFrom: "a" },
-    "2025-03-01",
-    "20250301000000",
-    "restore",
-  ],
-  ["no origin", undefined, "2025-03-01", "20250301000000", "unknown"],
-] as const)("after the restore of another archive's backup in 2025: %s", (_name, origin, receivedAt, time, arrival) => {
-  expect(arrivalOf({ origin, receivedAt }, time, Date.parse("2025-01-01"))).toBe(arrival);
+  ["an own crawl", [record(CRAWL)], "2025", "crawl"],
+  ["a revisit of an own crawl", [record(CRAWL), record(CRAWL)], "2025", "crawl"],
+  ["an own revisit of an upload", [record(CRAWL), record(UPLOAD)], "2025", "upload"],
+  ["an uploaded revisit of an own crawl", [record(UPLOAD), record(CRAWL)], "2025", "upload"],
+  ["a missing resource from a peer", [record(CRAWL, undefined, "asfp://a/memento/")], "2014", "peer"],
+  ["a missing resource from elsewhere", [record(CRAWL, undefined, "https://a.example/")], "2014", "other-archive"],
+  ["a file from before the restore", [record(UPLOAD, "2024-03-01")], "2024", "restore"],
+  ["the other's crawl, back from the trash", [record(CRAWL)], "2024", "restore"],
+  ["an old file, uploaded since", [record(UPLOAD)], "2010", "upload"],
+  ["a restore into the running archive", [record({ ...CRAWL, restoredFrom: "a" })], "2025", "restore"],
+  ["no origin", [record(undefined)], "2025", "unknown"],
+] as const)("after the restore of another archive's backup in January 2025: %s", (_name, records, year, arrival) => {
+  expect(arrivalOf(records, `${year}0301000000`, Date.parse("2025-01-01")).arrival).toBe(arrival);
 });

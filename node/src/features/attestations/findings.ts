@@ -1,5 +1,6 @@
 /** Decides what the answers of holders and the origin of a file say about a capture. Pure. */
-import type { FileOrigin } from "../../contract/file-origin.ts";
+import type { CatalogBlob } from "../../archive/catalog/blob-row.ts";
+import type { HeldRecord } from "../../archive/services/held-captures.ts";
 import { type AttestedContent, isSameContent, type SignedAttestation } from "../../protocol/attestation.ts";
 import type { Answer } from "./ask-holders.ts";
 import type { Arrival, HolderState } from "./schemas.ts";
@@ -10,6 +11,8 @@ export interface Finding {
   readonly agreeing?: SignedAttestation | undefined;
   /** Set if the holder has only other content for this URL and time, or has had that for longer. Epoch milliseconds. */
   readonly otherSinceMs?: number | undefined;
+  /** The holder has other content too, but not for noticeably longer. */
+  readonly hasVariant?: boolean;
 }
 
 const DAY_MS = 24 * 3_600_000;
@@ -28,7 +31,7 @@ export function findingOf(answer: Answer, content: AttestedContent): Finding {
   }
   // A crawler can record two responses for one URL in a second. These arrive together, unlike a later replacement.
   const wasReplaced = otherSinceMs !== undefined && otherSinceMs < agreeing.attestation.held_since - DAY_MS;
-  return { state: "same", agreeing, ...(wasReplaced && { otherSinceMs }) };
+  return { state: "same", agreeing, ...(wasReplaced ? { otherSinceMs } : { hasVariant: otherSinceMs !== undefined }) };
 }
 
 /** The claimed time of a capture in epoch milliseconds; `NaN` if its digits are no date. */
@@ -42,17 +45,32 @@ export function gapDaysOf(timestamp: string, firstMs: number): number | undefine
   return days > LONG_GAP_DAYS || days < 0 ? days : undefined;
 }
 
-interface ArrivedFile {
-  readonly origin?: FileOrigin | undefined;
-  readonly receivedAt: string;
+interface ArrivedRecord extends Pick<HeldRecord, "copiedFrom"> {
+  readonly file: Pick<CatalogBlob, "origin" | "receivedAt">;
+}
+
+/**
+ * How a capture came here, and with which record. Content from elsewhere can be the original of this archive's own
+ * revisit, so a capture counts as crawled here only if all of its records are.
+ */
+export function arrivalOf<Held extends ArrivedRecord>(
+  records: readonly [Held, ...Held[]],
+  timestamp: string,
+  observedSinceMs: number,
+): { readonly arrival: Arrival; readonly record: Held } {
+  const arrived = (record: Held) => ({ arrival: arrivalOfRecord(record, timestamp, observedSinceMs), record });
+  return records.map(arrived).findLast(({ arrival }) => arrival !== "crawl") ?? arrived(records[0]);
 }
 
 /**
  * A file that came with another archive's backup has that archive's origin. It keeps the origin when it is added again,
  * for example from the trash, so a crawl counts as this archive's only if it took place after the restore.
  */
-export function arrivalOf({ origin, receivedAt }: ArrivedFile, timestamp: string, observedSinceMs: number): Arrival {
-  const isEarlierCrawl = origin?.kind === "crawl" && claimedMs(timestamp) < observedSinceMs;
-  const isForeign = origin?.restoredFrom !== undefined || Date.parse(receivedAt) < observedSinceMs;
-  return isForeign || isEarlierCrawl ? "restore" : (origin?.kind ?? "unknown");
+function arrivalOfRecord({ file, copiedFrom }: ArrivedRecord, timestamp: string, observedSinceMs: number): Arrival {
+  const { origin, receivedAt } = file;
+  if (origin?.restoredFrom !== undefined || Date.parse(receivedAt) < observedSinceMs) return "restore";
+  if (origin?.kind !== "crawl") return origin?.kind ?? "unknown";
+  // The files in which missing resources are stored count as crawls, but also have copies from other archives.
+  if (copiedFrom !== undefined) return copiedFrom.startsWith("asfp:") ? "peer" : "other-archive";
+  return claimedMs(timestamp) < observedSinceMs ? "restore" : "crawl";
 }

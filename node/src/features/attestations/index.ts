@@ -24,7 +24,7 @@ type Needs = Pick<
 export const ATTESTATIONS = {
   pages: async () => [(await import("./routes.ts")).attestationRoutes],
   create({ config, logger, state, services, access, identity, nodeId, ownIds, peers, gossip, records }: Needs) {
-    const { component, observedSinceMs } = foreignJournals({ ...config, edits: services.edits, ownIds, logger });
+    const { components, observedSinceMs } = foreignJournals({ ...config, edits: services.edits, ownIds, logger });
     const { presentId } = services.edits;
     const signer = () => identity.keys();
     const directory = gossip.currentDirectory;
@@ -41,6 +41,6 @@ export const ATTESTATIONS = {
     const peerRoutes: PeerRoutes = async (app, options) => {
       await app.register(attestationPeerRoutes, { ...options, attesting });
     };
-    return { services: { attestations }, component, peerRoutes };
+    return { services: { attestations }, components, peerRoutes };
   },
 } satisfies Feature;

@@ -65,10 +65,11 @@ export async function* readCopies(
 }
 
 /**
- * A revisit is complete only with its original, so the later of their dates applies. A date that cannot be read, or
- * that a wrong clock has put into the future, counts as now.
+ * A revisit is complete only with its original, so the later of their dates applies. Now applies if the original is a
+ * guess, because an owner could otherwise change the revisit's content by a withdrawal and keep its date. Now also replaces
+ * a date that cannot be read, or that a wrong clock has put into the future.
  */
-function heldSinceMs({ file, originalFile = file }: HeldCapture, observedSinceMs: number, nowMs: number): number {
-  const sinceMs = Math.max(Date.parse(file.receivedAt), Date.parse(originalFile.receivedAt), observedSinceMs);
-  return Number.isNaN(sinceMs) ? nowMs : Math.min(sinceMs, nowMs);
+function heldSinceMs({ records, isOriginalGuessed }: HeldCapture, observedSinceMs: number, nowMs: number): number {
+  const sinceMs = Math.max(observedSinceMs, ...records.map(({ file }) => Date.parse(file.receivedAt)));
+  return isOriginalGuessed || Number.isNaN(sinceMs) ? nowMs : Math.min(sinceMs, nowMs);
 }

@@ -1,6 +1,7 @@
 /** `GET /_about`: the page about a capture. `GET /_about/evidence`: the download, for whoever may read the raw capture. */
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
+import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { ATTEST } from "../../protocol/attestation.ts";
@@ -54,11 +55,15 @@ export const attestationRoutes: Routes = async (app, options) => {
     const { inquiry, found: known } = await inquire(request, request.query, REQUEST_MS);
     if (known.kind !== "known") return sendUnknown(reply.code(404), request.query, known, options);
     takeSlot(request, reply, inquiry.caller, slots);
-    const reopen = () => openShown(inquiry.view, inquiry, requestSignal(request));
+    let sent: RawCapture | undefined;
+    const reopen = async () => {
+      sent = await openShown(inquiry.view, inquiry, requestSignal(request));
+      return sent;
+    };
     confirmWith(request, async (caller) => {
       const view = options.readerFor(caller).view(request.query.collection);
       await using again = await openShown(view, inquiry, requestSignal(request));
-      return again !== undefined;
+      return again !== undefined && again.contentId === sent?.contentId;
     });
     reply.headers({
       "content-type": "application/zip",

@@ -18,6 +18,9 @@ const HolderSchema = Type.Object({
   }),
   since: optionalText("It attests that it has held this content since then"),
   otherSince: optionalText("It attests that it has held other content for this URL and time since then"),
+  hasVariant: Type.Optional(
+    Type.Boolean({ description: "It also has other content for this URL and time, but not for longer" }),
+  ),
 });
 export type HolderFacts = ValueOf<typeof HolderSchema>;
 

@@ -30,6 +30,7 @@ export interface Texts {
     readonly attest: string;
     readonly same: (names: string, count: number, date: string) => string;
     readonly different: (names: string, count: number, date: string) => string;
+    readonly variant: (names: string, count: number) => string;
     readonly nobody: string;
     readonly gap: (date: string, days: number) => string;
     readonly futureGap: (date: string, days: number) => string;
