@@ -22,15 +22,19 @@ export async function readEvidence(path: string, signal: AbortSignal): Promise<R
   return readFiles(async (name) => createReadStream(join(path, name)), signal);
 }
 
+function noZip(cause: unknown): never {
+  throw new Error("it is not a ZIP file, or its download is incomplete", { cause });
+}
+
 async function readZip(path: string, signal: AbortSignal): Promise<ReadEvidence> {
   using opened = new DisposableStack();
-  const zip = opened.adopt(await openZip(path), (one) => one.close());
+  const zip = opened.adopt(await openZip(path).catch(noZip), (one) => one.close());
   const entries = new Map<string, Entry>();
   if (zip.entryCount === NAMES.length) for await (const entry of zip.eachEntry()) entries.set(entry.fileName, entry);
   return await readFiles(async (name) => {
     const entry = entries.get(name);
     if (entry === undefined) {
-      const remedy = "If it was packed again, unpack it and check the folder";
+      const remedy = "If these are inside a folder, unpack it and check the folder";
       throw new Error(`it must have exactly the files ${NAMES.join(", ")}. ${remedy}`);
     }
     // A ZIP file names an entry in up to three places, and programs differ in which they use.

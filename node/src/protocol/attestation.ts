@@ -90,6 +90,7 @@ export function signAttestation(
 
 /** Base64 has several spellings of the same bytes. Allowing only one makes every changed character fail. */
 const SIGNATURE = /^[\w-]{85}[AQgw]$/;
+const KEY = /^[\w-]{59}$/;
 
 /**
  * Says why an attestation is invalid. The present time plays no part, so evidence stays valid after its delegations end.
@@ -98,6 +99,7 @@ const SIGNATURE = /^[\w-]{85}[AQgw]$/;
  */
 export function attestationFlaw({ attestation, sig, delegation: signed }: SignedAttestation): string | undefined {
   if (!SIGNATURE.test(sig) || !SIGNATURE.test(signed.sig)) return "a signature is malformed";
+  if (!KEY.test(signed.delegation.spki) || !KEY.test(signed.delegation.identity_key)) return "a key is malformed";
   const checked = checkDelegation(signed);
   if ("refused" in checked) return `the delegation of its key is invalid: ${checked.refused}`;
   const { delegation, serviceKey } = checked;

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { ATTEST, type AttestationResponse } from "../../../node/src/protocol/attestation.ts";
 import { ATTESTATION_RULES } from "../../conformance/attestation-rules.ts";
 import { Visit } from "../../conformance/rule.ts";
-import { aboutCapture, evidenceOf } from "../../testkit/clients/about-capture.ts";
+import { type AskedCapture, aboutCapture, evidenceOf } from "../../testkit/clients/about-capture.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { addPeer } from "../../testkit/clients/running-node.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
@@ -139,6 +139,19 @@ test("evidence passes the offline check only with its content and the right node
   changed.write("sat", bytes.indexOf(MINUTES) + MINUTES.indexOf("met"));
   expect(await check(changed, museum.id)).toBe("1 not valid: content is not what was attested\n");
   expect(await check(bytes.subarray(0, -30))).toMatch(/^1 not valid: it cannot be read as evidence/);
+});
+
+test("evidence is of the very capture that was asked for, even if replay shows another", async () => {
+  const moved = { status: 302, headers: { Location: `${SITE}docs/` }, body: "" };
+  const redirect = warcRecord({ uri: `${SITE}docs`, date: CLAIMED.date, block: httpResponse(moved) });
+  await store([redirect, page("docs/", "first"), page("docs/", "second")]);
+  const checked = async (wanted: AskedCapture) =>
+    check((await evidenceOf(archives.library, wanted)).bytes, archives.museum.id);
+  expect(await checked(asked("docs"))).toMatch(/^0 .*docs\n.*status: 302/s);
+  for (const body of ["first", "second"])
+    expect(await checked({ ...asked("docs/"), digest: digestOf(body) })).toContain(`sha256: ${hash("sha256", body)}`);
+  expect(await about("docs/")).toContain("also hold different content for the same address and second");
+  expect((await aboutCapture(archives.library, { ...asked("docs/"), digest: digestOf("third") })).status).toBe(404);
 });
 
 test("an owner cannot backdate a new file, even with a wrong clock", async () => {

@@ -31,6 +31,7 @@ const STRICTER = {
   "/collection/public-name collection-set": "the operation requires the same role for this field",
 };
 const WITHOUT_PREVIEW = {
+  "/withdraw-page/erase withdraw-page": "is the first step of the erasure, whose preview it shows",
   "/campaign campaign-change": "its actions have none",
   "/campaigns/settings campaign-remove-seeds": "a second page cannot send the uploaded list again",
   "/collection/public-name collection-set": "former names keep working",

@@ -6,6 +6,7 @@ export interface AskedCapture {
   readonly collection: string;
   readonly url: string;
   readonly time: string;
+  readonly digest?: string;
 }
 
 type Archive = { readonly node: Pick<TestNode, "url" | "caPem"> };

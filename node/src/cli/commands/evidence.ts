@@ -111,6 +111,8 @@ function holderLine({ name = "another archive", state, since, otherSince, hasVar
 }
 
 function factLines({
+  status,
+  location,
   url,
   timestamp,
   software,
@@ -124,6 +126,7 @@ function factLines({
   return [
     `url: ${url}`,
     `claimed time: ${timestamp} UTC`,
+    `status: ${status}${location === "" ? "" : `, redirect target: ${location}`}`,
     `claimed software: ${software ?? "none"}`,
     `sha256: ${sha256}`,
     `origin: ${ARRIVALS[arrival]}${from ? ` (${from})` : ""}`,

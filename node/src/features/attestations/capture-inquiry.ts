@@ -32,6 +32,8 @@ export interface InquiryParts {
 export interface Inquiry extends Pick<NamedCapture, "url" | "timestamp"> {
   readonly caller: Caller;
   readonly view: ViewReader;
+  /** As in citations. It chooses among the captures of one second; absent: the one that replay shows. */
+  readonly digest?: string | undefined;
   /** How long holders are waited for. */
   readonly waitMs: number;
 }
@@ -40,6 +42,8 @@ export interface KnownCapture {
   readonly kind: "known";
   readonly facts: CaptureFacts;
   readonly content: AttestedContent;
+  /** The `contentId` of the record that was read. */
+  readonly contentId: string | undefined;
   /** Epoch milliseconds. */
   readonly sinceMs: number;
   /** Those of this content, by the holders that the caller may know. */
@@ -118,13 +122,13 @@ function describe(
     ...(gapDays !== undefined && { gap: { until: timeOf(firstMs), days: gapDays } }),
   };
   const attestations = findings.flatMap(({ nodeId, agreeing }) => (isNamed(nodeId) ? (agreeing ?? []) : []));
-  return { kind: "known", facts, content, sinceMs, attestations };
+  return { kind: "known", facts, content, contentId: held.capture.contentId, sinceMs, attestations };
 }
 
 const timeOf = (epochMs: number): string => wholeSeconds(new Date(epochMs));
 
 /** Opens the capture that a browser is shown for exactly this second, and never a substitute. */
-export async function openShown(
+async function openShown(
   view: ViewReader,
   { url, timestamp }: Pick<NamedCapture, "url" | "timestamp">,
   signal: AbortSignal,
@@ -145,14 +149,41 @@ function shownCopy(parts: InquiryParts, inquiry: Inquiry, signal: AbortSignal): 
   });
 }
 
-/** This archive's first copy of what replay shows. Replay may read the same content from a later file. */
+/**
+ * This archive's first copy of the capture. Replay may show another spelling of the URL or skip a redirect, but evidence
+ * must be of the very capture that was asked for, if that exists.
+ */
 async function firstCopy(parts: InquiryParts, inquiry: Inquiry, signal: AbortSignal): Promise<OwnCopy | Unknown> {
   await using shown = await openShown(inquiry.view, inquiry, signal);
-  if (shown === undefined) return { kind: "absent" };
-  if (shown.heldBy !== undefined) return { kind: "elsewhere", heldBy: shown.heldBy };
-  const { content } = (await readContent(shown, signal)) ?? {};
-  if (content === undefined || !isAttestable(content)) return { kind: "unreadable" };
-  for await (const copy of readCopies(inquiry.view.heldAt(shown, signal), parts.observedSinceMs(), signal))
-    if (copy !== "unreadable" && isSameContent(copy.content, content)) return copy;
-  return { kind: "unreadable" };
+  const isOwn = shown !== undefined && shown.heldBy === undefined;
+  const content = isOwn ? (await readContent(shown, signal))?.content : undefined;
+  const isWanted = (other: AttestedContent): boolean => {
+    if (inquiry.digest !== undefined) return `sha256:${other.sha256}` === inquiry.digest;
+    return other.url !== shown?.url || (content !== undefined && isSameContent(other, content));
+  };
+  const found = await findCopy(
+    parts,
+    inquiry,
+    { urls: new Set([inquiry.url, shown?.url ?? inquiry.url]), isWanted },
+    signal,
+  );
+  if (found !== undefined) return found;
+  return shown?.heldBy === undefined ? { kind: "absent" } : { kind: "elsewhere", heldBy: shown.heldBy };
+}
+
+async function findCopy(
+  parts: InquiryParts,
+  { view, timestamp }: Inquiry,
+  { urls, isWanted }: { readonly urls: Iterable<string>; readonly isWanted: (content: AttestedContent) => boolean },
+  signal: AbortSignal,
+): Promise<OwnCopy | Unknown | undefined> {
+  for (const url of urls) {
+    let failure: Unknown | undefined;
+    for await (const copy of readCopies(view.heldAt({ url, timestamp }, signal), parts.observedSinceMs(), signal)) {
+      if (copy === "unreadable" || !isAttestable(copy.content)) failure = { kind: "unreadable" };
+      else if (isWanted(copy.content)) return copy;
+    }
+    if (failure !== undefined) return failure;
+  }
+  return undefined;
 }

@@ -25,10 +25,11 @@ export const ATTESTATION_OPERATIONS = {
     run: async ({ attestations, readerFor }, { url, collection = ALL_ARCHIVES, time }, { caller, signal }) => {
       const view = readerFor(caller).view(collection);
       const nearest = await view.bestLocal(url, periodIn("time", time)?.from ?? NEWEST, signal);
-      const found = nearest && (await attestations.inquire({ ...nearest, caller, view, waitMs: REQUEST_MS }, signal));
+      const inquiry = nearest && { url: nearest.url, timestamp: nearest.timestamp, caller, view, waitMs: REQUEST_MS };
+      const found = inquiry && (await attestations.inquire(inquiry, signal));
       if (found?.kind === "known") return found.facts;
       const { unreadable } = catalog("about").en.problems;
-      const message = found?.kind === "unreadable" ? unreadable : "this archive has no copy of a capture of that URL";
+      const message = found?.kind === "unreadable" ? unreadable : "this archive shows no copy of its own of that URL";
       throw new OperationError("REFUSED", { message });
     },
   }),

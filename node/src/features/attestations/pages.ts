@@ -12,7 +12,10 @@ export const EVIDENCE_PATH = `${ABOUT_PATH}/evidence`;
 
 export function aboutPage(asked: NamedCapture, facts: CaptureFacts, language: Language): string {
   const t = ABOUT_TEXTS[language];
-  const evidence = aboutPath(asked.collection, asked.timestamp, asked.url).replace(ABOUT_PATH, EVIDENCE_PATH);
+  const evidence = aboutPath(asked.collection, facts.timestamp, facts.url, `sha256:${facts.sha256}`).replace(
+    ABOUT_PATH,
+    EVIDENCE_PATH,
+  );
   const main = html`${factSections(facts, language)}
 <p class="actions"><a class="button" href="${evidence}" rel="nofollow">${t.download}</a>${links(asked, language)}</p>
 <p class="hint">${t.downloadHint}</p>`;

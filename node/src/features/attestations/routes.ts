@@ -1,7 +1,6 @@
 /** `GET /_about`: the page about a capture. `GET /_about/evidence`: the download, for whoever may read the raw capture. */
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
-import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { ATTEST } from "../../protocol/attestation.ts";
@@ -18,8 +17,8 @@ import { sendBytes, sendHeadOnly } from "../../web/responses/stream-reply.ts";
 import { ABOUT_PATH } from "../../web/ui/paths.ts";
 import type { Routes } from "../feature.ts";
 import type { FeatureOptions } from "../options.ts";
-import { openShown, type Unknown } from "./capture-inquiry.ts";
-import { evidenceFile } from "./evidence-file.ts";
+import type { Unknown } from "./capture-inquiry.ts";
+import { evidenceFile, reopened } from "./evidence-file.ts";
 import { PAGE_WAIT_MS, REQUEST_MS } from "./limits.ts";
 import { aboutPage, EVIDENCE_PATH, elsewherePage, unknownPage } from "./pages.ts";
 import { summaryPage } from "./summary-page.ts";
@@ -28,6 +27,7 @@ const Query = Type.Object({
   collection: CollectionName,
   time: Type.String({ pattern: "^[0-9]{14}$" }),
   url: Type.String({ minLength: 1, maxLength: ATTEST.textChars }),
+  digest: Type.Optional(Type.String({ pattern: "^sha256:[0-9a-f]{64}$" })),
 });
 type Query = Static<typeof Query>;
 
@@ -38,9 +38,13 @@ export const attestationRoutes: Routes = async (app, options) => {
   const { attestations, callerOf, deadlineMs } = options;
   const route = pageRoute({ role: "anyone", runsOn: "primary", ...COSTLY }, { querystring: Query });
   const slots = { peers: new Semaphore(CONCURRENT_DOWNLOADS), untrusted: options.untrusted.packages };
-  const inquire = async (request: FastifyRequest, { collection, time: timestamp, url }: Query, waitMs: number) => {
+  const inquire = async (
+    request: FastifyRequest,
+    { collection, time: timestamp, url, digest }: Query,
+    waitMs: number,
+  ) => {
     const view = requestedView(request, collection, options);
-    const inquiry = { caller: callerOf(request), view, url, timestamp, waitMs };
+    const inquiry = { caller: callerOf(request), view, url, timestamp, digest, waitMs };
     return { inquiry, found: await attestations.inquire(inquiry, deadlineSignal(request, deadlineMs + waitMs)) };
   };
 
@@ -55,15 +59,11 @@ export const attestationRoutes: Routes = async (app, options) => {
     const { inquiry, found: known } = await inquire(request, request.query, REQUEST_MS);
     if (known.kind !== "known") return sendUnknown(reply.code(404), request.query, known, options);
     takeSlot(request, reply, inquiry.caller, slots);
-    let sent: RawCapture | undefined;
-    const reopen = async () => {
-      sent = await openShown(inquiry.view, inquiry, requestSignal(request));
-      return sent;
-    };
+    const signal = requestSignal(request);
     confirmWith(request, async (caller) => {
       const view = options.readerFor(caller).view(request.query.collection);
-      await using again = await openShown(view, inquiry, requestSignal(request));
-      return again !== undefined && again.contentId === sent?.contentId;
+      for await (const _capture of reopened(view, known, signal)) return true;
+      return false;
     });
     reply.headers({
       "content-type": "application/zip",
@@ -74,7 +74,10 @@ export const attestationRoutes: Routes = async (app, options) => {
     const [now, nodeId] = [new Date(), options.nodeId()];
     const issuer = { name: options.peerName(nodeId), nodeId, time: wholeSeconds(now) };
     const summary = summaryPage(known.facts, issuer, languageOf(request));
-    return sendBytes(reply, evidenceFile({ known, summary, signer: attestations.signer(), now, reopen }));
+    return sendBytes(
+      reply,
+      evidenceFile({ known, summary, signer: attestations.signer(), now, view: inquiry.view }, signal),
+    );
   });
 };
 

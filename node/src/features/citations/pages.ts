@@ -134,9 +134,9 @@ function openLink({ shownIn, isPassedOver, timestamp, url }: Copy, label: string
   return html`<p><a class="open" href="${pagePath(shownIn, timestamp, url)}">${label}</a></p>`;
 }
 
-function aboutLink({ shownIn, isPassedOver, timestamp, url }: Copy, language: Language): Html | undefined {
-  if (isPassedOver === true || shownIn === undefined) return undefined;
-  return html`<p>${CITATION_TEXTS[language].about(aboutPath(shownIn, timestamp, url))}</p>`;
+function aboutLink({ shownIn, timestamp, url, digest }: Copy, language: Language): Html | undefined {
+  if (shownIn === undefined) return undefined;
+  return html`<p>${CITATION_TEXTS[language].about(aboutPath(shownIn, timestamp, url, digest))}</p>`;
 }
 
 type Fact = readonly [name: string, value: Part];

@@ -32,9 +32,10 @@ export function citePath(collection: string, timestamp: string, url: string): st
 
 export const ABOUT_PATH = "/_about";
 
-/** What is known about the capture of exactly this time. */
-export function aboutPath(collection: string, timestamp: string, url: string): string {
-  return `${ABOUT_PATH}?${new URLSearchParams({ collection, time: timestamp, url }).toString()}`;
+/** What is known about the capture of exactly this time. @param digest - chooses among the captures of that second */
+export function aboutPath(collection: string, timestamp: string, url: string, digest?: string): string {
+  const query = new URLSearchParams({ collection, time: timestamp, url, ...(digest && { digest }) });
+  return `${ABOUT_PATH}?${query.toString()}`;
 }
 
 export const COMPARE_PATH = "/_compare";
