@@ -74,6 +74,7 @@ const NoteSchema = Type.Object({
     "becomes-mirror",
     "site-care-ends",
     "site-descriptions-lost",
+    "site-descriptions-need-release",
     "settings-apply",
     "restore-ended",
     "withdrawn-at-mirrors",

@@ -12,9 +12,9 @@ export async function warnOfLostSites(
   // A failed preview is ignored: the change itself reports a refusal, and an earlier release may have no preview.
   const preview: unknown = await call(`${name}${PREVIEW_SUFFIX}` as never, input as never).catch(() => undefined);
   const notes = (preview as Effects | undefined)?.notes ?? [];
-  const losses = notes.filter(({ code }) => code === "site-care-ends" || code === "site-descriptions-lost");
+  const losses = notes.filter(({ code }) => code.startsWith("site-"));
   for (const collection of new Set(losses.map(({ subject = "" }) => subject)))
     warn(
-      `The new owner gets only a part of the site records. Send it an export: archive-node site export --collection ${collection}`,
+      `The new owner may get only a part of the site records. Send it an export: archive-node site export --collection ${collection}`,
     );
 }

@@ -117,6 +117,7 @@ const ABOUT_COLLECTION: ReadonlySet<Note["code"]> = new Set([
   "handed-over",
   "site-care-ends",
   "site-descriptions-lost",
+  "site-descriptions-need-release",
   "settings-apply",
   "restore-ended",
 ]);

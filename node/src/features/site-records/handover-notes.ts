@@ -9,7 +9,11 @@ export function siteHandoverNotes(settings: Pick<SettingsView, "list">, collecti
   const cared = settings.list("siteCare").filter((site) => site.collection === collection);
   if (cared.some((site) => PRIVATE_SITE_FIELDS.some((field) => field in site)))
     notes.push({ code: "site-care-ends", subject: collection });
-  if (wireSites(settings.list("sites"), collection).omitted_sites !== undefined)
-    notes.push({ code: "site-descriptions-lost", subject: collection });
+  const { sites = [], more_sites: more, omitted_sites: omitted } = wireSites(settings.list("sites"), collection);
+  if (omitted !== undefined) notes.push({ code: "site-descriptions-lost", subject: collection });
+  // A released owner signs records without these, and this archive then follows it.
+  const needsRelease =
+    more !== undefined || sites.some((one) => one.creator ?? one.subjects ?? one.language ?? one.rights);
+  if (needsRelease) notes.push({ code: "site-descriptions-need-release", subject: collection });
   return notes;
 }

@@ -3352,6 +3352,7 @@ export interface Texts {
       readonly "becomes-mirror": (name: string) => string;
       readonly "site-care-ends": (name: string) => string;
       readonly "site-descriptions-lost": (name: string) => string;
+      readonly "site-descriptions-need-release": (name: string) => string;
       readonly "handed-over": (name: string) => string;
       readonly "settings-apply": (name: string) => string;
       readonly "restore-ended": (name: string) => string;
