@@ -121,8 +121,11 @@ async function runYear(count: number): Promise<void> {
   await using stack = new AsyncDisposableStack();
   const library = await startLibrary(stack);
   const sites = await Promise.all(Array.from({ length: count }, (_site, number) => startSite(stack, number)));
-  const records = sites.map(({ url }) => ({ address: url, frequency: "monthly", networks: "private" }) as const);
-  await library.primary.place.ask("site-record-change", { collection, sites: records });
+  const rows = sites.map(({ url, club }) => `${url},Friends of the ${club.title},Agreed by ${club.title}`);
+  const file = Buffer.from(["URL,Creator,Private note", ...rows].join("\n")).toString("base64");
+  await library.primary.place.ask("site-import", { collection, file, frequency: "monthly", privateNetworks: true });
+  const records = await library.primary.place.ask("site-record-list", { collection });
+  expect(records.filter(({ creator, privateNote }) => creator && privateNote)).toHaveLength(count);
   await untilCrawled(library.primary, sites);
   const reported = async () =>
     (await untilCrawled(library.primary, sites)).map(({ needsPerson, state }) => (needsPerson ? state : undefined));
@@ -142,6 +145,7 @@ async function runYear(count: number): Promise<void> {
     await world.skip("1m");
     await world.pass("2s");
   }
+  expect(await library.primary.place.ask("site-record-list", { collection })).toEqual(records);
   await expectEndOfYear(library, sites);
 }
 
