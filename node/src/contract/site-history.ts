@@ -3,6 +3,7 @@
  * nothing can be erased from the journal, so it has no text of pages. Pure.
  */
 import Type, { type Static } from "typebox";
+import { plainHost } from "./site-address.ts";
 
 export const SITE_STATES = ["new", "fine", "incomplete", "unreachable", "blocked", "moved", "replaced"] as const;
 export type SiteState = (typeof SITE_STATES)[number];
@@ -45,6 +46,8 @@ export const SiteHistorySchema = Type.Object({
   sinceMs: Type.Optional(Type.Number()),
   /** Set while a run that has not ended has found a start page that is not the site's: the time at which that run began. */
   doubtedMs: Type.Optional(Type.Number()),
+  /** The hosts to which the start URL has redirected without a curator's consent, and the start of the first such run. */
+  detours: Type.Optional(Type.Array(Type.Object({ host: Type.String(), sinceMs: Type.Number() }))),
   /** When a curator asked for a run. */
   requestedMs: Type.Optional(Type.Number()),
   /** The finding that a curator has accepted, as returned by `findingKey`. */
@@ -57,6 +60,7 @@ export type SiteHistory = Pick<Stored, "round" | "runs"> & { readonly [K in keyo
 
 export const NO_HISTORY: SiteHistory = { round: 0, runs: [] };
 const KEPT_RUNS = 3;
+const KEPT_DETOURS = 8;
 
 export const STATE_CAUSES = [
   "no-response",
@@ -165,6 +169,7 @@ export function withRun(before: SiteHistory, run: SiteRun, sketch: string | unde
     otherSketch: state === "replaced" ? sketch : undefined,
     sinceMs: troubleSinceMs(before, state, run.begunMs),
     doubtedMs: undefined,
+    detours: detoursAfter(before, run),
     accepted: isBack ? undefined : before.accepted,
     announced: state === "fine" ? undefined : before.announced,
   });
@@ -173,7 +178,18 @@ export function withRun(before: SiteHistory, run: SiteRun, sketch: string | unde
 function troubleSinceMs(before: SiteHistory, state: SiteState, begunMs: number): number | undefined {
   if (state === "fine") return undefined;
   const previous = lastFindingOf(before).state;
-  return (isLost(state) ? isLost(previous) : state === previous) ? before.sinceMs : begunMs;
+  if (!isLost(state)) return state === previous ? before.sinceMs : begunMs;
+  // An interrupted run has stored the other content too, and hiding the captures since then must cover it.
+  return isLost(previous) ? before.sinceMs : Math.min(before.doubtedMs ?? begunMs, begunMs);
+}
+
+const targetHost = ({ movedTo = "" }: SiteRun): string => plainHost(URL.parse(movedTo)?.host ?? "");
+
+function detoursAfter({ detours, accepted }: SiteHistory, run: SiteRun): SiteHistory["detours"] {
+  const host = targetHost(run);
+  const isAccepted = findingOf(run).state === "moved" && accepted === findingKey(run);
+  if (host === "" || isAccepted || detours?.some((one) => one.host === host) === true) return detours;
+  return [...(detours ?? []), { host, sinceMs: run.begunMs }].slice(-KEPT_DETOURS);
 }
 
 /**
@@ -183,7 +199,8 @@ function troubleSinceMs(before: SiteHistory, state: SiteState, begunMs: number):
 export function withAcceptance(before: SiteHistory): SiteHistory {
   const [last] = before.runs;
   if (last === undefined || findingOf(last).state === "fine" || before.accepted === findingKey(last)) return before;
-  const decided = { ...before, announced: undefined };
+  const agreed = findingOf(last).state === "moved" ? targetHost(last) : undefined;
+  const decided = { ...before, announced: undefined, detours: before.detours?.filter(({ host }) => host !== agreed) };
   if (findingOf(last).state !== "replaced") return withLastGood({ ...decided, accepted: findingKey(last) });
   const { differs: _differs, ...run } = last;
   return withLastGood({

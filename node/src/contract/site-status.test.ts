@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { NO_HISTORY, type SiteHistory, type SiteRun, withAcceptance, withRun } from "./site-history.ts";
-import { nextCrawlMs, siteStatusOf, trustedUntilMs } from "./site-status.ts";
+import { cardDoubts, nextCrawlMs, siteStatusOf, staysCrawled, trustedUntilMs } from "./site-status.ts";
 
 const DAY_MS = 86_400_000;
 const START_MS = Date.parse("2027-01-31T10:00:00Z");
@@ -104,4 +104,32 @@ test.each([
 test("a run that a wrong clock has dated in the future does not postpone the next", () => {
   const nowMs = START_MS - 400 * DAY_MS;
   expect(nextCrawlMs({ frequency: "weekly" }, historyOf("fine"), nowMs)).toBe(nowMs);
+});
+
+test("other content dates from an interrupted run that has stored it", () => {
+  const doubtedMs = START_MS + DAY_MS;
+  const after = (run: string) => withRun({ ...historyOf("fine"), doubtedMs }, runOn(5, RUNS[run]), run, "daily");
+  expect(after("casino").sinceMs).toBe(doubtedMs);
+  expect(after("bare").sinceMs).toBe(START_MS + 5 * DAY_MS);
+});
+
+test.each([
+  ["fine sold", { "shop.example": "20270201100000" }],
+  ["sold sold moved fine fine fine", { "shop.example": "20270131100000", "new.example": "20270202100000" }],
+  ["sold moved accept moved", { "shop.example": "20270131100000" }],
+])("after %s, these hosts are only the targets of redirects: %j", (steps, expected) => {
+  const doubts = [...cardDoubts(new Map([["choir.example", historyOf(steps)]]))];
+  const detours = doubts.flatMap(([host, { detourSince }]) => (detourSince ? [[host, detourSince]] : []));
+  expect(Object.fromEntries(detours)).toEqual(expected);
+});
+
+test("a host with runs of its own is no mere target of a redirect", () => {
+  const histories = new Map(Object.entries({ "old.example": historyOf("moved"), "new.example": historyOf("fine") }));
+  expect(cardDoubts(histories).has("new.example")).toBe(false);
+});
+
+test("a site that has had its one run is no longer crawled", () => {
+  expect(staysCrawled({ frequency: "once" }, NO_HISTORY)).toBe(true);
+  expect(staysCrawled({ frequency: "once" }, historyOf("fine", "once"))).toBe(false);
+  expect(staysCrawled({ frequency: "yearly" }, historyOf("fine", "once"))).toBe(true);
 });

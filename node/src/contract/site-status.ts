@@ -13,6 +13,7 @@ import {
   type StateCause,
 } from "./site-history.ts";
 import type { SiteRecord } from "./site-record.ts";
+import { timestampOf } from "./timestamp.ts";
 
 const SITE_REMEDIES = ["follow", "browser", "stop", "accept", "hide"] as const;
 export type SiteRemedy = (typeof SITE_REMEDIES)[number];
@@ -133,3 +134,31 @@ export function trustedUntilMs(history: SiteHistory): number | undefined {
   // One second is subtracted, because captures are dated in whole seconds.
   return doubtedMs === undefined ? undefined : Math.min(history.lastGood?.endedMs ?? Infinity, doubtedMs - 1_000);
 }
+
+/** What the runs of a collection's sites say about the public card of an address. Timestamps have 14 digits. */
+export interface CardDoubt {
+  /** The last time from which the card may take a title and a picture. */
+  readonly goodUntil?: string;
+  /** The site shows other content, so `goodUntil` also applies after its record is removed. */
+  readonly isReplaced?: boolean;
+  /** For a host that has no runs of its own: when another site first redirected to it. */
+  readonly detourSince?: string;
+}
+
+/** @param histories - of one collection, by address. @returns by address */
+export function cardDoubts(histories: ReadonlyMap<string, SiteHistory>): ReadonlyMap<string, CardDoubt> {
+  const doubts = new Map<string, CardDoubt>();
+  for (const [address, history] of histories) {
+    const untilMs = trustedUntilMs(history);
+    const isReplaced = history.runs.some(({ differs }) => differs === true);
+    if (untilMs !== undefined) doubts.set(address, { goodUntil: timestampOf(new Date(untilMs)), isReplaced });
+  }
+  const detours = [...histories.values()].flatMap((history) => history.detours ?? []);
+  for (const { host, sinceMs } of detours.sort((one, other) => other.sinceMs - one.sinceMs))
+    if (!histories.has(host)) doubts.set(host, { detourSince: timestampOf(new Date(sinceMs)) });
+  return doubts;
+}
+
+/** Whether the site will be crawled again without a request. */
+export const staysCrawled = ({ frequency = "never" }: Cared, history: SiteHistory): boolean =>
+  frequency !== "never" && (frequency !== "once" || history.crawled?.frequency !== "once");

@@ -164,6 +164,47 @@ test(
   },
 );
 
+test("other content gets no card through a redirect, or through the removal of its site", SYSTEM, async () => {
+  await archive.place.ask("collection-add", { name: "cards", access: "Public" });
+  const [club, taken] = [new Club(99), await startClub()];
+  const offer = "<title>Cheap hosting</title><p>Order webspace and mailboxes today.</p>";
+  const shop = await startHost((path) => (path.startsWith("/club/") ? club.page(path.slice(6)) : { "/": offer }[path]));
+  const sold = { club, url: `${shop.url}/club/` };
+  const inCards = (typed: string) => run(`site ${typed} --collection cards`);
+  const titles = async () => {
+    await world.pass("30s");
+    const { sites } = await archive.place.ask("site-list", { collection: "cards" });
+    return sites.map(({ title }) => title).sort();
+  };
+  await add(`${sold.url} ${taken.url}`, "--collection cards");
+  const clubs = await titles();
+  expect(clubs).toHaveLength(2);
+  sold.club.fate = { movedTo: `${shop.url}/` };
+  taken.club.fate = "casino";
+  await inCards(`crawl ${sold.url} ${taken.url}`);
+  expect(await titles()).toEqual(clubs);
+  expect(await archive.shows("cards", `${shop.url}/`)).toBe(true);
+  expect(await inCards(`remove ${taken.url}`)).toContain("1 of 1 removed");
+  expect(await titles()).toEqual(clubs);
+  expect((await inCards("dublin-core")).match(/<record>/g)).toHaveLength(1);
+
+  await inCards(`save ${taken.url}`);
+  await inCards(`accept ${sold.url} ${taken.url}`);
+  expect(await titles()).toEqual([sold.club.title, "Best online casino bonus", "Cheap hosting"].sort());
+  await inCards(`stop ${sold.url}`);
+});
+
+test("a site that was crawled once gets the frequency of a site that moves there", SYSTEM, async () => {
+  const [old, next] = [new Club(0), new Club(0)];
+  const { url } = await startHost((path) => ({ "/old/": old, "/new/": next })[path.slice(0, 5)]?.page(path.slice(5)));
+  old.fate = { movedTo: `${url}/new/` };
+  await run(`site save ${url}/new/ --frequency once --private-networks true`);
+  await add(`${url}/old/`);
+  for (const path of ["/new/", "/old/"]) await crawled(url + path);
+  await run(`site follow ${url}/old/`);
+  expect(await stateOf(`${url}/new/`)).toHaveProperty("nextCrawlMs");
+});
+
 test("sites wait for the quota of their collection, without holding up others", SYSTEM, async () => {
   const [first, second, other] = [await startClub(), await startClub(), await startClub()];
   await archive.place.ask("collection-add", { name: "small", access: "Public", quota: 1_000 });

@@ -7,8 +7,7 @@ import { siteEntryKey } from "../../contract/settings/sites.ts";
 import type { Site } from "../../contract/site-address.ts";
 import { NO_HISTORY, type SiteHistory, SiteHistorySchema } from "../../contract/site-history.ts";
 import type { SiteRecord } from "../../contract/site-record.ts";
-import { type SiteStatus, siteStatusOf, trustedUntilMs } from "../../contract/site-status.ts";
-import { timestampOf } from "../../contract/timestamp.ts";
+import { type CardDoubt, cardDoubts, type SiteStatus, siteStatusOf } from "../../contract/site-status.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { EditService } from "../edits/edits.ts";
@@ -26,8 +25,8 @@ export class SiteHistories {
   readonly #edits: Pick<EditService, "write">;
   readonly #nowMs: () => number;
   readonly #histories = new Map<string, SiteHistory>();
-  /** Caches the results of `goodUntilIn`, by collection. */
-  readonly #goodUntil = new Map<string, ReadonlyMap<string, string>>();
+  /** Caches the results of `doubtsIn`, by collection. */
+  readonly #doubts = new Map<string, ReadonlyMap<string, CardDoubt>>();
   readonly #listeners: (() => void)[] = [];
   readonly #writing = new Semaphore();
 
@@ -37,10 +36,8 @@ export class SiteHistories {
     this.#nowMs = nowMs;
     edits.cached(KIND).onChange((changed) => {
       for (const { key, value } of changed) {
-        const before = this.#histories.get(key) ?? NO_HISTORY;
-        const history = isHistory(value) ? value : NO_HISTORY;
-        this.#histories.set(key, history);
-        if (trustedUntilMs(history) !== trustedUntilMs(before)) this.#goodUntil.delete(key.slice(0, key.indexOf("/")));
+        this.#histories.set(key, isHistory(value) ? value : NO_HISTORY);
+        this.#doubts.delete(key.slice(0, key.indexOf("/")));
       }
       for (const listener of this.#listeners) listener();
     });
@@ -55,20 +52,15 @@ export class SiteHistories {
     return siteStatusOf(record, this.of(record), this.#nowMs());
   }
 
-  /**
-   * Maps the address of each site whose latest captures are in doubt, as after a takeover, to the last timestamp from which
-   * its card may take a title and a picture. Returns the same map until one of these times changes.
-   */
-  readonly goodUntilIn = (collection: string): ReadonlyMap<string, string> => {
-    const known = this.#goodUntil.get(collection);
+  /** The doubts about cards, by address. Returns the same map until a history of the collection changes. */
+  readonly doubtsIn = (collection: string): ReadonlyMap<string, CardDoubt> => {
+    const known = this.#doubts.get(collection);
     if (known !== undefined) return known;
-    const [times, prefix] = [new Map<string, string>(), `${collection}/`];
-    for (const [key, history] of this.#histories) {
-      const untilMs = key.startsWith(prefix) ? trustedUntilMs(history) : undefined;
-      if (untilMs !== undefined) times.set(key.slice(prefix.length), timestampOf(new Date(untilMs)));
-    }
-    this.#goodUntil.set(collection, times);
-    return times;
+    const prefix = `${collection}/`;
+    const own = [...this.#histories].filter(([key]) => key.startsWith(prefix));
+    const doubts = cardDoubts(new Map(own.map(([key, history]) => [key.slice(prefix.length), history])));
+    this.#doubts.set(collection, doubts);
+    return doubts;
   };
 
   /** The listener is also called on read replicas. */

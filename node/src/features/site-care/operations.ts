@@ -10,7 +10,7 @@ import { SITE_FREQUENCIES } from "../../contract/settings/site-care.ts";
 import { addressOfSite, parseSite, plainHost, SITE_URL, siteFinder } from "../../contract/site-address.ts";
 import { lastFindingOf, withAcceptance } from "../../contract/site-history.ts";
 import { MAX_SITES, needsAdministrator, type SitePatch, type SiteRecord } from "../../contract/site-record.ts";
-import { SiteStatusSchema } from "../../contract/site-status.ts";
+import { SiteStatusSchema, staysCrawled } from "../../contract/site-status.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { type Call, contributorOf } from "../../operations/operation.ts";
 import { TypedName } from "../collection-settings/schemas.ts";
@@ -92,6 +92,9 @@ async function requestRuns(needs: Needs, { collection, records }: Selection, cal
   return needs.siteHistories.update(records, (history) => ({ ...history, requestedMs: Date.now() }), call.author);
 }
 
+const isCrawled = (histories: Needs["siteHistories"], record: SiteRecord | undefined): boolean =>
+  record !== undefined && staysCrawled(record, histories.of(record));
+
 /** The site at the address to which a site redirects. What was allowed for the old host is not allowed for the new one. */
 function successorOf({ siteRecords, siteHistories }: Needs, record: SiteRecord): SiteChange {
   const history = siteHistories.of(record);
@@ -102,7 +105,7 @@ function successorOf({ siteRecords, siteHistories }: Needs, record: SiteRecord):
     throw new OperationError("BAD_ADDRESS", { problem: `${record.address} cannot be followed: ${reason}` });
   }
   const known = siteRecords.get(record.collection, site);
-  if ((known?.frequency ?? "never") !== "never") return { site, set: {} };
+  if (isCrawled(siteHistories, known)) return { site, set: {} };
   const { ignoreRobots: _ignoreRobots, steps: _steps, networks, ...kept } = record;
   // Private networks stay allowed only on the same host, because whoever controls the old site chooses the new address, and
   // could point it into the archive's own network.
@@ -199,7 +202,7 @@ export const SITE_CARE_OPERATIONS = {
       const { patched } = await browserSeeds(needs, crawl, call.signal);
       const inBrowser = new Set(patched.map(siteFinder(all.map(({ site }) => site))));
       const wanted = all
-        .filter(({ site }) => (siteRecords.get(collection, site)?.frequency ?? "never") === "never")
+        .filter(({ site }) => !isCrawled(siteHistories, siteRecords.get(collection, site)))
         .map(({ site, set }) => ({ site, set: inBrowser.has(site) ? { ...set, browser: true } : set }));
       const atMs = crawl.isOver ? crawl.begunMs : Date.now();
       // The histories are written before the records, because a site without a history would be crawled at once.

@@ -23,6 +23,7 @@ export interface FileFacts {
 export interface TalliedSite {
   readonly key: string;
   readonly record: RecordedSite | undefined;
+  readonly doubt: Pick<RecordedSite, "goodUntil" | "detourSince">;
   readonly tally: SiteTally;
   /** The captures that the title, the picture and the main pages come from. */
   readonly described: SiteTally;
@@ -48,9 +49,10 @@ export class HostTally {
     scope: AccessScope,
     factsOf: (file: number) => FileFacts,
   ) {
-    const begin = (key: string, record: RecordedSite | undefined): TalliedSite => {
-      const tally = new SiteTally(scope);
-      return { key, record, tally, described: record?.goodUntil ? new SiteTally(scope) : tally, days: new Map() };
+    const begin = (key: string, site: RecordedSite | undefined): TalliedSite => {
+      const [tally, record] = [new SiteTally(scope), site?.lacksRecord ? undefined : site];
+      const described = site?.goodUntil ? new SiteTally(scope) : tally;
+      return { key, record, doubt: site ?? {}, tally, described, days: new Map() };
     };
     const prefixes = records.flatMap((one) => (one.path ? { ...one, site: begin(rowKeyOf(one), one) } : []));
     const find = prefixes.length === 0 ? undefined : siteFinder(prefixes);
@@ -64,10 +66,10 @@ export class HostTally {
   add(capture: HostCapture): void {
     const { urlkey, url, time, file } = capture;
     if (this.#last?.urlkey !== urlkey) this.#last = { urlkey, site: this.#find(url) ?? this.#rest };
-    const { record, tally, described, days } = this.#last.site;
+    const { record, doubt, tally, described, days } = this.#last.site;
     if (isTallied(capture)) {
       tally.add(capture);
-      if (described !== tally && time <= Number(record?.goodUntil)) described.add(capture);
+      if (described !== tally && time <= Number(doubt.goodUntil)) described.add(capture);
     }
     if (record === undefined) return;
     const facts = this.files.get(file) ?? this.#factsOf(file);

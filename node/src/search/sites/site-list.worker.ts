@@ -81,7 +81,7 @@ export const main = await threadMain((paths: SiteListFiles) => {
       described: async (view) => {
         const { notes, layout, isClearing } = await current(view);
         if (isClearing) return undefined;
-        const wanted = [...layout.values()].flat();
+        const wanted = [...layout.values()].flat().filter(({ lacksRecord }) => !lacksRecord);
         const sites = pickSites(database, view.collection, { wanted }, notes).map(({ site }) => site);
         return sites.length < wanted.length && builder.hasWork(view.collection) ? undefined : sites;
       },

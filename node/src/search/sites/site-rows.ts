@@ -20,6 +20,8 @@ export interface StoredSummary {
   /** `id` is that of the capture in the catalog. */
   readonly mainPages: readonly (SitePage & { readonly id: number; readonly captures: number })[];
   readonly frontPage: FrontPage;
+  /** The host is in the collection only because a site redirects to it, as to a hosting company. */
+  readonly isDetour?: true;
 }
 
 const IS_SITE = "collection = :collection AND site = :site";
@@ -27,6 +29,8 @@ const SET_LISTING = "listed = :listed, featured = :featured, name = :name, words
 const UNLISTED = { listed: 0, featured: null, name: null, words: null };
 /** Bounds the time that a filter takes. */
 const WORD_CHARS = 600;
+/** The target of a redirect is one page with its frames. A host with more pages was crawled for its own sake. */
+const MAX_DETOUR_PAGES = 9;
 
 /** Filters and the order by title ignore case and accents. */
 export const folded = (text: string): string =>
@@ -107,7 +111,14 @@ export function storeSummary(database: DatabaseSync, counted: CountedSite, note:
   });
 }
 
-function summarised({ tally, described, record, frontState, frontPage }: CountedSite): StoredSummary | undefined {
+function summarised({
+  tally,
+  described,
+  record,
+  doubt,
+  frontState,
+  frontPage,
+}: CountedSite): StoredSummary | undefined {
   const { pages, captures, years, shown } = tally;
   const front = described.mainPages[frontPage.at];
   const host = URL.parse(front?.latest.url ?? "")?.host;
@@ -115,7 +126,9 @@ function summarised({ tally, described, record, frontState, frontPage }: Counted
   const period = { first: timestampText(shown.first ?? 0), last: timestampText(shown.last ?? 0) };
   const optional = { ...(record?.path && { path: record.path }), ...(frontState && { frontState }) };
   const [versions, mainPages] = frontState === "doubtful" ? [[], []] : [front.versions, described.mainPages];
+  const isDetour = doubt.detourSince !== undefined && period.first >= doubt.detourSince && pages <= MAX_DETOUR_PAGES;
   return {
+    ...(isDetour && { isDetour }),
     listed: { host, ...optional, front: pageOf(front.latest), ...period, pages, captures },
     details: { years, versions },
     mainPages: mainPages.map(({ latest, captures }) => ({ ...pageOf(latest), id: latest.id, captures })),
@@ -135,7 +148,7 @@ function listingOf(summary: StoredSummary, note: SiteNote | undefined) {
   const address = plainHost(host) + path;
   const unicode = host.includes("xn--") ? domainToUnicode(host) : "";
   return {
-    listed: Number(note === undefined ? summary.frontPage.isSite : note.unlisted !== true),
+    listed: Number(note === undefined ? summary.frontPage.isSite && !summary.isDetour : note.unlisted !== true),
     featured: Number(featured),
     name: folded(title === "" ? address : title)
       .replace(/^[^\p{L}\p{N}]+/u, "")

@@ -3,15 +3,15 @@ import type { SettingsView } from "../../archive/settings/settings.ts";
 import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { SiteSetting } from "../../contract/settings/sites.ts";
-import { addressOfSite } from "../../contract/site-address.ts";
-import type { RecordedSite } from "./site-layout.ts";
+import type { CardDoubt } from "../../contract/site-status.ts";
+import { laidOutSites } from "./site-layout.ts";
 import type { ViewInput } from "./site-view.ts";
 
 export interface ViewSources {
   readonly settings: Pick<SettingsView, "list" | "get">;
   readonly withdrawnIn: (collection: string) => Hiding | undefined;
-  /** The `goodUntil` of doubtful sites, by address. The same object until it changes. */
-  readonly goodUntilIn: (collection: string) => ReadonlyMap<string, string>;
+  /** By address. The same object until it changes. */
+  readonly doubtsIn: (collection: string) => ReadonlyMap<string, CardDoubt>;
 }
 
 const NONE: readonly never[] = [];
@@ -53,14 +53,10 @@ export class ViewInputs {
    */
   #layoutOf(config: CollectionConfig): string {
     const entries = [this.notesIn(config.name), this.#entriesIn("siteCare", config.name)];
-    const times = this.#sources.goodUntilIn(config.name);
-    const [of, known] = [[...entries, times], this.#layouts.get(config)];
+    const doubts = this.#sources.doubtsIn(config.name);
+    const [of, known] = [[...entries, doubts], this.#layouts.get(config)];
     if (known?.of.every((source, at) => source === of[at])) return known.json;
-    const sites = Array.from(
-      new Map(entries.flat().map((site) => [addressOfSite(site), site])),
-      ([address, { host, path }]): RecordedSite => ({ host, ...(path && { path }), goodUntil: times.get(address) }),
-    );
-    const json = JSON.stringify(sites);
+    const json = JSON.stringify(laidOutSites(entries.flat(), doubts));
     this.#layouts.set(config, { of, json });
     return json;
   }

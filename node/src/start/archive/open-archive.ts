@@ -244,7 +244,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     files: { sites: dataFiles(dataDir).sites, catalog: dataFiles(dataDir).catalog, locations: locationSettings },
     settings,
     withdrawnIn: (collection) => withdrawnPages.hiddenIn(collection),
-    goodUntilIn: siteHistories.goodUntilIn,
+    doubtsIn: siteHistories.doubtsIn,
     catalogPosition: async (signal) => {
       // The list reads a page of each site, and searches need the bucket first.
       await fullText.restored?.(signal);
