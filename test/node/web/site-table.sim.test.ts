@@ -147,6 +147,42 @@ test("the button of a replaced site hides its new captures, and not those of its
   expect(await user.press("Stop crawling")).toMatch(/Crawling has stopped.*No site matches/s);
 });
 
+test("other content is accepted only after a question, and a new address can be seen first", SYSTEM, async () => {
+  const clubs = { taken: new Club(2), moved: new Club(3) };
+  await using host = await startWebsite((path) => {
+    const [, name, file = ""] = path.split("/");
+    return name === "taken" || name === "moved" ? clubs[name].page(file) : undefined;
+  });
+  const [taken, moved] = [`${host.url}/taken/`, `${host.url}/moved/`];
+  const list = `URL,Frequency\n${taken},yearly\n${moved},yearly`;
+  await preview(list, { privateNetworks: "true" });
+  expect(await user.press("Import")).toContain("have started");
+  await crawled();
+  clubs.taken.fate = "casino";
+  clubs.moved.fate = { movedTo: "/elsewhere/" };
+  for (const _run of [1, 2]) {
+    await archive.place.ask("site-crawl", { collection, sites: [taken, moved] });
+    await crawled();
+  }
+  const stateOf = async () => (await archive.place.ask("site-state", { collection, address: taken })).state;
+  expect(await user.open(`${TABLE}&frequency=yearly`)).toContain(`href="${host.url}/elsewhere/"`);
+  expect(await user.press("Apply", { do: "accept", all: "true" })).toMatch(/taken over.*\/taken\//s);
+  expect(await stateOf()).toBe("replaced");
+  expect(await user.press("Accept the new content")).toContain("affects 2 sites");
+  expect(await stateOf()).toBe("fine");
+
+  await user.press("Apply", { do: "stop", all: "true" });
+  expect(await preview(list)).toContain("2 sites that are not crawled now");
+});
+
+test("the settings lead to the import, and a report with a reversed period keeps its form", async () => {
+  expect(await user.open("/collection?name=default")).toContain('href="/_site/import?collection=default"');
+  const { status, text } = await (await archive.user()).get(
+    "/_site/report?collection=default&from=2027-02-01&to=2027-01-01",
+  );
+  expect([status, text]).toEqual([400, expect.stringMatching(/must not be after.*name="from"/s)]);
+});
+
 test("a button turns the seeds of a crawl into sites", SYSTEM, async () => {
   await using host = await startWebsite({ "/seed/": "<title>Seed</title><p>Minutes</p>" });
   const id = await archive.place.ask("crawl-start", { seed: `${host.url}/seed/`, scope: "Prefix" });

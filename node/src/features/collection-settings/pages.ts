@@ -19,6 +19,8 @@ import { COLLECTION_IMAGE_PATH, collectionImagePath, viewLink } from "../../web/
 import { type HolderEffects, holderEffects, holdersLink } from "../holders/pages.ts";
 import { effectsSection, type ShownEffects } from "../previews/effect-items.ts";
 import { REVIEW } from "../previews/pages.ts";
+import { notesPath } from "../site-list/paths.ts";
+import { importPath } from "../site-table/paths.ts";
 import { type CustodySection, custodyForm, custodySummary } from "./custody-forms.ts";
 import { fieldsOf, QUOTA_PATTERN } from "./forms.ts";
 import type { CollectionView } from "./schemas.ts";
@@ -99,10 +101,16 @@ ${descriptionFields(page, language)}
     page.preview !== undefined || (error !== undefined && !/^(?:image|custody|public-name)-/.test(error.kind));
   // One form, so that each of its buttons saves both the description and the access settings.
   const main = html`<h1>${isNew ? t.newCollection : t.heading(viewLink(name, language))}</h1>
-${errorNotice(error && t.errors[error.kind](subjectOf(error)))}${page.isClosed === true ? errorNotice(t.closed) : undefined}${savedNotice(page, language)}${isNew ? undefined : pageNameNotice(page, language)}${overriddenNotice(page, language)}${inheritedSection(page, language)}
+${errorNotice(error && t.errors[error.kind](subjectOf(error)))}${page.isClosed === true ? errorNotice(t.closed) : undefined}${savedNotice(page, language)}${sitesLinks(page, language)}${isNew ? undefined : pageNameNotice(page, language)}${overriddenNotice(page, language)}${inheritedSection(page, language)}
 <form method="post" action="${COLLECTION_SETTINGS_PATH}"${isUnsaved ? html` data-unsaved` : undefined}>${formTokenField(page.formToken)}${sections}</form>
 ${isNew ? undefined : html`${custodySection(page, language)}${checkForm(page, language)}${publicNameSection(page, language)}${imageForm(page, language)}${deletionLink(page, language)}${unsavedInputGuard(language)}`}`;
   return pageOf({ language, title: isNew ? t.newCollection : t.title, main, query: "" });
+}
+
+function sitesLinks({ name, isNew }: CollectionSettingsPage, language: Language): Html | undefined {
+  if (isNew) return undefined;
+  const t = catalog("siteTable")[language];
+  return html`<p class="actions"><a href="${importPath(name)}">${t.import.title}</a><a href="${notesPath(name)}">${t.card.title}</a></p>`;
 }
 
 function savedNotice({ saved, rules }: CollectionSettingsPage, language: Language): Html | undefined {

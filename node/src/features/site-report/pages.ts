@@ -2,7 +2,7 @@
 import type { StoredAmount } from "../../archive/services/site-list.ts";
 import { parseSite } from "../../contract/site-address.ts";
 import { catalog } from "../../web/ui/catalog.ts";
-import { table, urlText } from "../../web/ui/elements.ts";
+import { errorNotice, table, urlText } from "../../web/ui/elements.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
@@ -19,14 +19,14 @@ const TEXTS = catalog("siteReport");
 
 const dayText = (day: string, language: Language): string => FORMATS[language].day(day.replaceAll("-", ""));
 
-export function siteReportPage(report: SiteReport, language: Language): string {
+export function siteReportPage(report: SiteReport, language: Language, isPeriodRefused = false): string {
   const t = TEXTS[language];
   const { number, size, day } = FORMATS[language];
   const { collection, from, to, total } = report;
   const figure = (label: string, value: string) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`;
   const main = html`<div class="site-report">${trail(report, language)}<h1>${t.title}: ${shownName(collection)}</h1>
 <p>${t.period(dayText(from, language), dayText(to, language))}</p>
-${periodForm(report, language)}
+${errorNotice(isPeriodRefused ? t.invalidPeriod : undefined)}${periodForm(report, language)}
 ${report.isUpdating ? html`<p class="notice">${t.updating}</p>` : undefined}
 <dl class="site-facts">${figure(t.sites, number(report.sites.length))}${figure(t.added, number(report.added))}${figure(t.gone, number(report.gone))}${figure(t.captures, number(total.captures))}${figure(t.bytes, size(total.bytes))}</dl>
 ${goneSites(report, language)}

@@ -12,7 +12,9 @@ export const siteReportPageRoutes: Routes = async (app, options) => {
   const route = pageRoute(contributorIn("query.collection"), { querystring: ReportQuery });
   app.get(SITE_REPORT_PATH, route, async (request, reply) => {
     const { collection, from = "", to = "" } = request.query;
-    const report = await call(options, request, "site-report", { collection, from, to });
-    return sendPage(reply, (language) => siteReportPage(report, language));
+    // The form sends whole days. The operation refuses other invalid periods.
+    const isReversed = [from, to].every((day) => /^\d{4}-\d\d-\d\d$/.test(day)) && from > to;
+    const report = await call(options, request, "site-report", { collection, ...(!isReversed && { from, to }) });
+    return sendPage(reply.code(isReversed ? 400 : 200), (language) => siteReportPage(report, language, isReversed));
   });
 };

@@ -70,11 +70,15 @@ ${form.isAdministrator ? checkbox("privateNetworks", crawl.private, privateNetwo
 export function importPreviewPage({ input, report, formToken }: ImportPreview, language: Language): string {
   const t = TABLE_TEXTS[language].import;
   const { added, changed, unchanged, invalid } = report;
+  const resumed = report.rows.filter(({ changes }) =>
+    changes.some(({ field, from }) => field === "frequency" && from === "never"),
+  );
   const button =
     added + changed === 0
       ? html`<b>${t.nothing}</b>`
       : html`<button>${invalid === 0 ? t.confirm : t.confirmValid}</button>`;
   const main = html`${trail(input, language)}<h1>${t.previewTitle}</h1><p><b>${t.counts(added, changed, unchanged)}</b> ${t.effect}</p>
+${resumed.length > 0 ? html`<p class="notice">${t.resumed(resumed.length)}</p>` : undefined}
 ${columnSummary(report, language)}${rowSection("invalid", report, language)}${singlePages(report, language)}
 <form method="post" enctype="multipart/form-data" action="${IMPORT_PATH}">${formTokenField(formToken)}${hiddenFields({ ...input, skipInvalid: invalid > 0 })}
 <p class="actions">${button}<a href="${importPath(input.collection)}">${t.back}</a></p></form>

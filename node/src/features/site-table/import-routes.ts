@@ -81,6 +81,6 @@ export const siteImportRoutes: Routes = async (app, options) => {
     const refusal = await refusalOf(request, () => importing);
     if (refusal !== undefined) return sendForm(reply.code(400), request.body, refusal);
     const { added, changed } = await importing;
-    return reply.redirect(tablePath(collection, { done: added + changed }), 303);
+    return reply.redirect(tablePath(collection, { done: added + changed, after: "import" }), 303);
   });
 };

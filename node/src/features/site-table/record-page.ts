@@ -29,6 +29,7 @@ import {
   siteActions,
   stateWithEvidence,
   TABLE_TEXTS,
+  targetLink,
 } from "./state-items.ts";
 
 const RARE = ["linkedPages", "depth", "exclude", "maxPages", "maxSize", "maxTime", "ignoreRobots", "step"] as const;
@@ -47,7 +48,7 @@ export interface SiteForm extends StaffPlace {
 export function siteFormPage(page: SiteForm, language: Language): string {
   const [t, { notes, site }] = [TABLE_TEXTS[language], SITE_TEXTS[language]];
   const { collection, record, status, owners } = page;
-  const title = notes.heading(shownAddress(record));
+  const title = notes.heading(record.title ?? shownAddress(record));
   const part = (kind: keyof typeof owners, heading: string, fields: Html) => {
     const declared = ownerNote(owners[kind] ?? "user", { file: kind, operator: "siteRecords" }, language);
     return html`<section><h2>${heading}</h2>${declared && html`<p>${declared}</p>`}
@@ -55,7 +56,7 @@ export function siteFormPage(page: SiteForm, language: Language): string {
   };
   const reset = html`<button class="minor" name="do" value="reset" formaction="${NOTES_PATH}${REVIEW}">${notes.reset}</button>`;
   const main = html`<nav class="site-trail" aria-label="${site.path}"><a href="${notesPath(collection)}">← ${t.card.title}</a></nav>
-<h1 class="site-evidence">${title}</h1>${notSavedNotice(page.refusal, language)}${isSinglePage(record.address) ? html`<p>${t.singlePage.note}</p>` : undefined}${status && stateSection(page, status, language)}
+<h1 class="site-evidence">${title}</h1>${record.title && html`<p class="facts site-evidence">${shownAddress(record)}</p>`}${notSavedNotice(page.refusal, language)}${isSinglePage(record.address) ? html`<p>${t.singlePage.note}</p>` : undefined}${status && stateSection(page, status, language)}
 <form method="post" action="${NOTES_PATH}">${formTokenField(page.formToken)}${hiddenFields({ collection, host: record.host, path: record.path })}
 ${part("sites", t.form.public, publicFields(page, language))}${part("siteCare", t.form.private, privateFields(page, language))}
 <p class="actions"><button name="do" value="save">${notes.save}</button>${owners.sites === "user" && record.path === undefined ? reset : undefined}</p></form>${unsavedInputGuard(language)}`;
@@ -74,7 +75,7 @@ function stateSection(page: SiteForm, status: SiteStatus, language: Language): H
 <button class="minor" name="do" value="crawl">${t.crawlNow}</button><button class="minor danger" formaction="${REMOVE_PATH}${REVIEW}">${t.remove}</button>`;
   return html`<section aria-label="${t.columns.state}">${stateWithEvidence(site, page, language)}
 <p class="actions">${capture(t.columns["last-good"], status.lastGoodMs)}${capture(t.form.lastCapture, isInDoubt ? status.lastRun?.begunMs : undefined)}
-${status.lastRun && html`<a href="${calendarPath(collection, url)}">${t.form.allDates}</a>`}<a href="${url}" rel="noreferrer">${t.form.live}</a></p>
+${status.lastRun && html`<a href="${calendarPath(collection, url)}">${t.form.allDates}</a>`}<a href="${url}" rel="noreferrer">${t.form.live}</a>${targetLink(status, language)}</p>
 ${siteActions(record.address, page, buttons)}</section>`;
 }
 

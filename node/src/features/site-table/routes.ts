@@ -21,12 +21,21 @@ import type { FeatureOptions } from "../options.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
 import { NOTES_PATH, notesPath } from "../site-list/paths.ts";
+import { acceptancePage } from "./acceptance-page.ts";
 import { type Cells, COLUMNS, cellsOf, patchOf, siteUrlOf } from "./cells.ts";
 import { CHANGE_PATH, FROM_CRAWL_PATH, LISTS_PATH, REMOVE_PATH, tablePath } from "./paths.ts";
 import { siteFormPage } from "./record-page.ts";
 import { type TableRow, type TableView, TableViewSchema } from "./schemas.ts";
 import { type StaffPlace, TABLE_TEXTS } from "./state-items.ts";
-import { listsPage, ROWS_PER_PAGE, SITE_ACTIONS, type TableNotices, TICKED, tablePage } from "./table-page.ts";
+import {
+  listsPage,
+  NOTICED_ACTIONS,
+  ROWS_PER_PAGE,
+  SITE_ACTIONS,
+  type TableNotices,
+  TICKED,
+  tablePage,
+} from "./table-page.ts";
 
 const Address = Type.String({ minLength: 1, maxLength: 2048 });
 const View = Type.Object({
@@ -40,7 +49,7 @@ const Query = Type.Object({
   ...View.properties,
   host: Type.Optional(Address),
   done: Type.Optional(Type.Integer({ minimum: 0 })),
-  after: Type.Optional(Type.Enum(SITE_ACTIONS)),
+  after: Type.Optional(Type.Enum(NOTICED_ACTIONS)),
 });
 /** The sites to which a button applies. The form also has a field for each ticked row. */
 const Selection = Type.Object({
@@ -50,7 +59,7 @@ const Selection = Type.Object({
   all: Type.Optional(Type.Boolean()),
 });
 const Action = Type.Enum([...SITE_ACTIONS, ...SITE_FREQUENCIES, ...SHOWN]);
-const Change = Type.Object({ ...Selection.properties, do: Action });
+const Change = Type.Object({ ...Selection.properties, do: Action, confirmed: Type.Optional(Type.Boolean()) });
 /** The operation checks the lengths, so that the form can be shown again. */
 const Form = Type.Object({
   ...Object.fromEntries([...COLUMNS, "step"].map((name) => [name, Type.Optional(Type.String())])),
@@ -63,8 +72,8 @@ const OfCrawl = Type.Object({ id: Type.String({ maxLength: 63 }), frequency: Vie
 
 const WRITING = contributorIn("body.collection");
 const ANYWHERE = contributorIn("any-collection");
-/** A confirmed removal names each site. */
-const REMOVAL_BYTES = 16 * 1024 ** 2;
+/** A confirmed removal or acceptance names each site. */
+const CONFIRMATION_BYTES = 16 * 1024 ** 2;
 
 function viewOf({ q, state, frequency, sort, reverse }: Static<typeof View>): TableView {
   return {
@@ -135,10 +144,22 @@ export const siteTableRoutes: Routes = async (app, options) => {
     return reply.redirect(tablePath(collection, { done: 1 }), 303);
   });
 
-  app.post(CHANGE_PATH, formRoute(WRITING, { body: Change }), async (request, reply) => {
-    const { body } = request;
+  const change = {
+    ...formRoute({ ...ANYWHERE, isCheckedFirst: true }, { body: Change }),
+    bodyLimit: CONFIRMATION_BYTES,
+  };
+  app.post(CHANGE_PATH, change, async (request, reply) => {
+    const { body, formToken } = request;
+    access.writable(callerOf(request), body.collection);
     const sites = await selectedSites(options, request, body);
     if (sites.length === 0) return sendTable(options, reply.code(400), body, { lacksChoice: true });
+    const replaced =
+      body.do === "accept" && body.confirmed !== true ? replacedAmong(options, body.collection, sites) : [];
+    if (replaced.length > 0) {
+      const view = { ...viewOf(body), ...(body.page && { page: body.page }) };
+      const page = { collection: body.collection, formToken, view, sites, replaced };
+      return sendPage(reply, (language) => acceptancePage(page, language));
+    }
     let done = 0;
     const refusal = await refusalOf(request, async () => {
       done = await changeSites(options, request, body.do, { collection: body.collection, sites });
@@ -167,7 +188,7 @@ export const siteTableRoutes: Routes = async (app, options) => {
 
   const removal = {
     ...formRoute({ ...ANYWHERE, isCheckedFirst: true }, { body: Selection }),
-    bodyLimit: REMOVAL_BYTES,
+    bodyLimit: CONFIRMATION_BYTES,
   };
   app.post(REMOVE_PATH, removal, async (request, reply) => {
     const { collection, sites = "" } = request.body;
@@ -190,6 +211,13 @@ function recordAt({ siteRecords }: FeatureOptions, collection: string, typed: st
   const { site, url, problem } = parseSite(typed);
   if (site === undefined) return problem;
   return siteRecords.get(collection, site) ?? { ...site, collection, address: addressOfSite(site), url };
+}
+
+function replacedAmong({ siteRecords, siteHistories }: FeatureOptions, collection: string, sites: readonly string[]) {
+  const selected = new Set(sites.map((typed) => parseSite(typed).site).map((site) => site && addressOfSite(site)));
+  return siteRecords
+    .list(collection)
+    .filter((record) => selected.has(record.address) && siteHistories.statusOf(record).state === "replaced");
 }
 
 async function selectedSites(

@@ -55,13 +55,19 @@ export function stateWithEvidence(
   const { cause, sinceMs, isAccepted, isConfirmed } = status;
   if (cause === undefined) return html`<p>${markOf(status, language)}</p>`;
   const notes = [
-    evidenceOf(status, language),
     isAccepted ? t.accepted : undefined,
     isAccepted || isConfirmed || frequency === "never" ? undefined : t.unconfirmed,
     hidden.has(address) ? t.hidden : undefined,
   ];
   return html`<p>${markOf(status, language)} <span class="facts">${sinceMs && t.since(dayOf(sinceMs, language))}</span></p>
-<p class="facts site-evidence">${joined(notes, " ")}</p>`;
+<p class="facts site-evidence">${evidenceOf(status, language)}</p>${notes.some(Boolean) ? html`<p class="facts site-evidence">${joined(notes, " ")}</p>` : undefined}`;
+}
+
+/** The target of a redirect may be a hosting company's page, and the archive may have had nothing to compare it with. */
+export function targetLink({ state, lastRun }: SiteStatus, language: Language): Html | undefined {
+  const url = lastRun?.movedTo ?? "";
+  if (state !== "moved" || !/^https?:\/\//.test(url)) return undefined;
+  return html`<a href="${url}" rel="noreferrer">${TABLE_TEXTS[language].state.openTarget}</a>`;
 }
 
 /**
@@ -84,7 +90,8 @@ export function remedyButton(
   { collection }: StaffPlace,
   language: Language,
 ): Html {
-  const text = SITE_CARE_TEXTS[language].remedies[remedy];
+  const acceptsGaps = remedy === "accept" && status.state === "incomplete";
+  const text = acceptsGaps ? TABLE_TEXTS[language].state.acceptGaps : SITE_CARE_TEXTS[language].remedies[remedy];
   const label = html`aria-label="${text}: ${readableAddress(address)}"`;
   if (remedy !== "hide") return html`<button class="minor" name="do" value="${remedy}" ${label}>${text}</button>`;
   const from = new Date(status.sinceMs ?? 0).toISOString().replace(/\.\d+/, "");

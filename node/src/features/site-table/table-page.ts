@@ -28,6 +28,7 @@ import {
   siteActions,
   stateWithEvidence,
   TABLE_TEXTS,
+  targetLink,
 } from "./state-items.ts";
 
 export const ROWS_PER_PAGE = 50;
@@ -37,12 +38,13 @@ export const ROWS_PER_PAGE = 50;
  */
 export const TICKED = "site:";
 export const SITE_ACTIONS = ["crawl", "browser", "follow", "accept", "stop"] as const;
+export const NOTICED_ACTIONS = [...SITE_ACTIONS, "import"] as const;
 
 export interface TableNotices {
   /** How many sites the last form has added, changed or removed. */
   readonly done?: number | undefined;
   /** The button of that form. */
-  readonly after?: (typeof SITE_ACTIONS)[number] | undefined;
+  readonly after?: (typeof NOTICED_ACTIONS)[number] | undefined;
   readonly refusal?: string | undefined;
   readonly lacksChoice?: boolean;
 }
@@ -75,12 +77,13 @@ function attentionLink({ collection, needPerson }: ListSummary, language: Langua
 export function tablePage(page: TablePage, language: Language): string {
   const t = TABLE_TEXTS[language];
   const { collection, table, done, after } = page;
-  const outcome = after && done ? ` ${t.after[after]}` : "";
-  const list = html`<p class="actions"><b>${t.count(table.all)}</b>${attentionLink({ collection, ...table }, language)}
+  const outcome = done ? t.done(done) + (after ? ` ${t.after[after]}` : "") : t.unchanged;
+  const matching = table.total === table.all ? undefined : html`<span>${t.matching(table.total)}</span>`;
+  const list = html`<p class="actions"><b>${t.count(table.all)}</b>${matching}${attentionLink({ collection, ...table }, language)}
 <a href="${exportPath(collection)}">${t.export}</a><a href="${dublinCorePath(collection)}">${t.dublinCore}</a><a href="${siteReportPath(collection)}">${t.report}</a></p>
 ${filters(page, language)}${results(page, language)}`;
   const main = html`${trail(page, language)}${pageHeading(t.card.title, { path: importPath(collection), label: t.import.title })}
-${done === undefined ? undefined : successNotice(t.done(done) + outcome)}${notSavedNotice(page.refusal, language)}${errorNotice(page.lacksChoice ? t.bulk.lacksChoice : undefined)}
+${done === undefined ? undefined : successNotice(outcome)}${notSavedNotice(page.refusal, language)}${errorNotice(page.lacksChoice ? t.bulk.lacksChoice : undefined)}
 ${table.all === 0 ? html`<p class="empty">${t.none}</p>` : list}
 <h2>${t.add}</h2><form class="search" action="${NOTES_PATH}">${hiddenFields({ collection })}<label for="host">${SITE_TEXTS[language].notes.host}</label>
 <input id="host" name="host" inputmode="url" required maxlength="2048" placeholder="example.org/club/" autocapitalize="none" spellcheck="false"><button class="minor">${SITE_TEXTS[language].notes.next}</button></form>`;
@@ -130,9 +133,16 @@ function row(site: TableRow, page: TablePage, language: Language): Html {
     html`<td data-label="${t.columns[column]}">${content ?? "–"}</td>`;
   return html`<tr><th scope="row"><div><input type="checkbox" form="bulk" name="${TICKED}${address}" aria-label="${t.bulk.tick(shown)}">
 <p><a href="${notesPath(page.collection, address)}" dir="auto">${title || shown}</a>${title && html`<span class="facts">${shown}</span>`}</p></div></th>
-<td>${stateWithEvidence(site, page, language)}${scope}${remedy && siteActions(address, page, remedyButton(remedy, site, page, language))}</td>
+<td>${stateWithEvidence(site, page, language)}${scope}${remedy && closerLook(site, page, language)}${remedy && siteActions(address, page, remedyButton(remedy, site, page, language))}</td>
 ${cell("last-good", status.lastGoodMs && dayOf(status.lastGoodMs, language))}${cell("frequency", t.frequencies[site.frequency])}
 ${cell("next-crawl", nextCrawl(site, page.nowMs, language))}${cell("bytes", bytes ? FORMATS[language].size(bytes) : undefined)}</tr>`;
+}
+
+/** Leads to what a curator should see before pressing the row's button. */
+function closerLook({ address, status }: TableRow, { collection }: TablePage, language: Language): Html | undefined {
+  const comparison = html`<a href="${notesPath(collection, address)}">${TABLE_TEXTS[language].state.compare}</a>`;
+  const link = status.state === "replaced" ? comparison : targetLink(status, language);
+  return link && html`<p class="facts">${link}</p>`;
 }
 
 function nextCrawl({ run, status: { nextCrawlMs } }: TableRow, nowMs: number, language: Language): Part {

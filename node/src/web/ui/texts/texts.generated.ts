@@ -3696,6 +3696,7 @@ export interface Texts {
     readonly from: string;
     readonly to: string;
     readonly show: string;
+    readonly invalidPeriod: string;
     readonly lastYear: string;
     readonly csv: string;
     readonly updating: string;
@@ -3808,10 +3809,13 @@ export interface Texts {
       readonly title: string;
       readonly text: string;
     };
+    readonly matching: (count: number) => string;
     readonly count: (count: number) => string;
     readonly none: string;
     readonly done: (count: number) => string;
+    readonly unchanged: string;
     readonly after: {
+      readonly import: string;
       readonly crawl: string;
       readonly browser: string;
       readonly follow: string;
@@ -3856,6 +3860,9 @@ export interface Texts {
     };
     readonly state: {
       readonly since: (day: Part) => Html;
+      readonly openTarget: string;
+      readonly compare: string;
+      readonly acceptGaps: string;
       readonly accepted: string;
       readonly unconfirmed: string;
       readonly hidden: string;
@@ -3892,6 +3899,12 @@ export interface Texts {
       readonly ignoreRobots: string;
       readonly privateNetworks: string;
     };
+    readonly acceptance: {
+      readonly title: string;
+      readonly effect: string;
+      readonly confirm: string;
+      readonly cancel: string;
+    };
     readonly form: {
       readonly public: string;
       readonly private: string;
@@ -3920,6 +3933,7 @@ export interface Texts {
       readonly preview: string;
       readonly previewTitle: string;
       readonly counts: (added: number, changed: number, unchanged: number) => string;
+      readonly resumed: (count: number) => string;
       readonly effect: string;
       readonly columns: string;
       readonly ignored: string;
