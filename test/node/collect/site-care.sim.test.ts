@@ -173,7 +173,7 @@ test("other content gets no card through a redirect, or through the removal of i
   const inCards = (typed: string) => run(`site ${typed} --collection cards`);
   const titles = async () => {
     await world.pass("30s");
-    const { sites } = await archive.place.ask("site-list", { collection: "cards" });
+    const { sites } = await archive.place.ask("site-list", { collection: "cards", offset: 0, limit: 10 });
     return sites.map(({ title }) => title).sort();
   };
   await add(`${sold.url} ${taken.url}`, "--collection cards");

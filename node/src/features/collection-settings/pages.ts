@@ -110,7 +110,7 @@ ${isNew ? undefined : html`${custodySection(page, language)}${checkForm(page, la
 function sitesLinks({ name, isNew }: CollectionSettingsPage, language: Language): Html | undefined {
   if (isNew) return undefined;
   const t = catalog("siteTable")[language];
-  return html`<p class="actions"><a href="${importPath(name)}">${t.import.title}</a><a href="${notesPath(name)}">${t.card.title}</a></p>`;
+  return html`<p class="actions"><a href="${importPath(name)}">${t.import.title}</a><a href="${notesPath(name)}">${catalog("collections")[language].describeSites}</a></p>`;
 }
 
 function savedNotice({ saved, rules }: CollectionSettingsPage, language: Language): Html | undefined {
