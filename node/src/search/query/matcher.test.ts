@@ -178,6 +178,32 @@ test("suggestions do not reveal whether hidden pages contain a word", async () =
   }
 });
 
+test("the words of withdrawn pages leave no trace while they wait to be purged", async () => {
+  await using dir = await tempDir("matcher");
+  const file = `${dir.path}/fulltext.db`;
+  using writer = openWriter(file);
+  const index = new IndexWriter(writer);
+  index.commit(BLOB, [entry(1, "open", "mountain pass")]);
+  index.commit({ ...BLOB, sequence: 2 }, [entry(2, "gone", "mountaim pass"), entry(3, "gone", "mountaim")]);
+  using reader = openReader(file);
+  const matcher = new Matcher(reader, () => 0);
+  const range = { limit: 10, shown: 10, isRankedAgain: true };
+  const responses = () => [
+    matcher.profile(query({}).scopes, undefined, NO_DEADLINE_MS).profile,
+    ...["mount*", "pass mount*", "mountaim", "mountaik", "pass"].flatMap((text) => {
+      const asked = parseQuery(text, {}, query({}).scopes);
+      // After the deadline, the statistics of later words are estimated.
+      const statistics = [NO_DEADLINE_MS, -1].map((endMs) => matcher.candidates(asked, range, endMs).statistics);
+      return [matcher.match(asked, FIRST, NO_DEADLINE_MS), ...statistics];
+    }),
+  ];
+  expect(JSON.stringify(responses())).toContain("gone");
+  while (!index.remove({ sequence: 3, blob: 2 }));
+  const beforePurging = responses();
+  while (index.purgeWithdrawn() === undefined);
+  expect(beforePurging).toEqual(responses());
+});
+
 test("a suggestion has the ending that was typed, whichever page has it", async () => {
   await using dir = await tempDir("matcher");
   const file = `${dir.path}/fulltext.db`;

@@ -1,6 +1,6 @@
 /**
- * Counts the documents that the caller may see, and how many of them have a term. If all documents are visible, the
- * lengths of the posting lists are used; otherwise the documents are counted.
+ * Counts the documents that the caller may see, and how many of them have a term. The length of a posting list is not that
+ * number even if nothing is hidden, because withdrawn documents stay in the lists until they are purged.
  */
 import { DOCUMENT_SAMPLE, HASH_SPACE, likelyBound, sampleOf } from "../../protocol/document-samples.ts";
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
@@ -89,10 +89,12 @@ export class VisibleStatistics {
     const visible = this.isAll(scopes) ? undefined : this.#visible(scopes);
     const known = visible?.samples ?? this.#samplesOfAll();
     const documents = visible?.count ?? this.#columns.count;
+    const isSeen = visible?.isVisible ?? this.#columns.page;
+    const firstSeen = ({ terms }: Unit) => terms.find(({ docs }) => docs.some((doc) => isSeen[doc]))?.term;
     const counts = units.map((unit, at): UnitCount => {
-      const everywhere = unit.unread ?? (at > 0 && isLate() ? unit.terms[0]?.term : undefined);
+      const everywhere = unit.unread ?? (at > 0 && isLate() ? firstSeen(unit) : undefined);
       return everywhere === undefined
-        ? this.#count(unit, known, visible)
+        ? this.#count(unit, known, isSeen)
         : { terms: [{ term: formOfTerm(everywhere), df: documents }], sample: known.documents, isEstimate: true };
     });
     return {
@@ -104,12 +106,10 @@ export class VisibleStatistics {
     };
   }
 
-  #count({ terms }: Unit, known: Samples, visible: VisibleDocuments | undefined): UnitCount {
-    const { count, page, lowTies } = this.#columns;
+  #count({ terms }: Unit, known: Samples, isSeen: ArrayLike<number>): UnitCount {
+    const { count, lowTies } = this.#columns;
     const counts = terms.map((list) => {
-      // Terms of removed documents stay in the lists slightly longer than the documents.
-      const df =
-        known.terms.get(list) ?? (visible === undefined ? Math.min(count, list.docs.length) : seen(list.docs, visible));
+      const df = known.terms.get(list) ?? countSeen(list.docs, isSeen);
       known.terms.set(list, df);
       return { term: list.term, df };
     });
@@ -119,11 +119,7 @@ export class VisibleStatistics {
     );
     return {
       terms: listedTerms(counts),
-      sample: this.#sample(
-        (bound) => terms.map(({ docs }) => lowTies.among(docs, bound)),
-        visible?.isVisible ?? page,
-        atMost,
-      ),
+      sample: this.#sample((bound) => terms.map(({ docs }) => lowTies.among(docs, bound)), isSeen, atMost),
       isEstimate: false,
     };
   }
@@ -278,8 +274,8 @@ function hashesBelow(
   return hashes.subarray(0, count);
 }
 
-function seen(docs: Uint32Array, { isVisible }: VisibleDocuments): number {
+function countSeen(docs: Uint32Array, isSeen: ArrayLike<number>): number {
   let count = 0;
-  for (let at = 0; at < docs.length; at += 1) count += isVisible[docs[at] ?? 0] ?? 0;
+  for (let at = 0; at < docs.length; at += 1) count += Math.min(1, isSeen[docs[at] ?? 0] ?? 0);
   return count;
 }
