@@ -11,6 +11,7 @@ import { openForWriting } from "../../archive/storage/database.ts";
 import { Ledger } from "./ledger.ts";
 import { renewalStateIn, storeRenewalState } from "./renewal-state.ts";
 import { openWriter } from "./schema.ts";
+import { Scrubber } from "./scrubber.ts";
 import { adoptLedger, checkLedger, sealLedger } from "./sealed-ledger.ts";
 
 const OUTBOX = { encode: () => Buffer.from("{}"), onFlush: () => {} };
@@ -78,6 +79,7 @@ test("an adopted ledger continues with the files that wait, and removes those th
     using database = openWriter(file);
     const state = renewalStateIn(database);
     if (state !== undefined) storeRenewalState(database, { ...state, done: 1, last: 5 });
+    new Scrubber(database).step(OWN.length, () => 0);
   }
   const former = { file, catalog: writeCatalog(join(dir.path, "former.db"), FORMER) };
   const first = sealLedger(former);
@@ -98,6 +100,7 @@ test("an adopted ledger continues with the files that wait, and removes those th
   expect(waiting).toEqual([1, "done", "done", 0, "done", 0, "done", 0]);
   expect([writer.backlog.listed, ledger.published.sequence]).toEqual([OWN.length, 0]);
   expect(writer.setAside(10)).toMatchObject([{ sequence: blob("failed").sequence, hash: "failed" }]);
+  expect(writer.scrubber.isDone(writer.withdrawn)).toBe(false);
   expect(writer.renewal.next()).toBe(blob("twin").sequence);
 
   writer.commit(blob("new"), [page("later")]);

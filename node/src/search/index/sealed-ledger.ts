@@ -200,6 +200,8 @@ function carryProgress(database: DatabaseSync, lastSequence: number): void {
   database.exec(`INSERT OR IGNORE INTO backlog(blob, collection, captures, renews)
     SELECT sequence, collection, -1, sequence IN (SELECT blob FROM blob_stats) ${notUpTo("cursor")}`);
   database.prepare("UPDATE cursor SET sequence = :lastSequence, withdrawn = :lastSequence").run({ lastSequence });
+  // The former primary's number could equal the new one, although files were just removed.
+  database.exec("DELETE FROM meta WHERE key = 'scrubbed'");
   database
     .prepare(`UPDATE export SET withdrawn = 0, sequence = (SELECT coalesce(min(sequence) - 1, ?) ${notUpTo("export")})`)
     .run(lastSequence);
