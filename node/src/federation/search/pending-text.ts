@@ -1,7 +1,7 @@
 /** Says in search responses that this archive has files whose text is not indexed yet, as during a first load. */
 import type { ArchiveServices, FederatedSearchService } from "../../archive/archive.ts";
 
-const NOTE = "indexing is not complete in this archive, so pages of its newest files may be missing";
+const NOTE = "indexing is not complete in this archive, so some of its pages may be missing";
 
 export function withPendingText(
   service: FederatedSearchService,
