@@ -28,6 +28,15 @@ test("estimates the end from the recent pace, and not from idle times or another
   expect(at(124, 19, 0)).toBeUndefined();
 });
 
+test("a slow start is not extrapolated to a large backlog", () => {
+  const meter = new BacklogMeter((name) => name === "off");
+  meter.observe(stateOf(0, 100), 0);
+  meter.observe(stateOf(1, 99), 10_000);
+  expect([10_000, 60_000].map((nowMs) => meter.summary(nowMs)?.remainingSeconds)).toEqual([undefined, 99 * 60]);
+  meter.observe(stateOf(50, 50), 20_000);
+  expect(meter.summary(20_000)?.remainingSeconds).toBe(20);
+});
+
 test("the files of a renewal count too, at their own pace", () => {
   const meter = new BacklogMeter((name) => name === "off");
   meter.observeRenewal(100, 0);

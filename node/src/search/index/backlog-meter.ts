@@ -5,6 +5,8 @@ import { type BacklogState, backlogAfter, type IsOff, waitingIn } from "./backlo
 const WINDOW_MS = 10 * 60_000;
 /** No estimate is made before this time, because the first moments say more about starting threads than about the files. */
 const MIN_ELAPSED_MS = 5_000;
+/** Starting takes longer on a busy machine. So at first, there is no estimate while more than `factor` times the finished work is left. */
+const EARLY = { ms: 60_000, factor: 20 };
 /** Opening a file takes about as long as indexing this many bytes. */
 const BYTES_PER_FILE = 10_000;
 
@@ -31,8 +33,10 @@ class Pace {
     if (work === 0) return 0;
     const [first, last] = [this.#samples[0], this.#samples.at(-1)];
     if (first === undefined || last === undefined) return undefined;
-    if (last.work === first.work || nowMs - first.atMs < MIN_ELAPSED_MS) return undefined;
-    return Math.ceil(((work / (last.work - first.work)) * (nowMs - first.atMs)) / 1_000);
+    const [done, elapsedMs] = [last.work - first.work, nowMs - first.atMs];
+    if (done === 0 || elapsedMs < MIN_ELAPSED_MS) return undefined;
+    if (elapsedMs < EARLY.ms && work > EARLY.factor * done) return undefined;
+    return Math.ceil(((work / done) * elapsedMs) / 1_000);
   }
 }
 
