@@ -68,16 +68,18 @@ async function watchReads({ dataDir }: SyncNode, { sha256 }: SampleFile): Promis
 interface SearchResponse {
   readonly hits?: readonly { readonly url: string; readonly snippet: unknown }[];
   readonly totalIsLowerBound?: boolean;
+  /** Of a problem. */
+  readonly detail?: string;
   readonly coverage?: { readonly local: { readonly status: string; readonly took_ms: number } };
 }
 
 /** Searches locally, because a replica without a primary reaches no peers. Repeats a search that runs out of time. */
 async function resultOf(at: NodeArchive, sample: SampleFile): Promise<object> {
   const { status, json } = await at.get(`/api/v1/search?q=${sample.word}&scope=local&collapse=none`);
-  const { hits, totalIsLowerBound, coverage } = json as SearchResponse;
+  const { hits, totalIsLowerBound, coverage, detail } = json as SearchResponse;
   const isLate = coverage !== undefined && coverage.local.status !== "ok" && coverage.local.took_ms > 1_000;
-  if (isLate || status === 504) return resultOf(at, sample);
-  return { status, totalIsLowerBound, hits: hits?.map(({ url, snippet }) => ({ url, snippet })) };
+  if (isLate || status === 504 || detail?.includes("(Overloaded)") === true) return resultOf(at, sample);
+  return { status, detail, totalIsLowerBound, hits: hits?.map(({ url, snippet }) => ({ url, snippet })) };
 }
 
 const logs = (place: SyncNode, text: string) => expect.poll(() => place.node.log(), SOON).toContain(text);
@@ -197,6 +199,8 @@ describe.skipIf(!(await hasOpenSearch(2)))("promotions with OpenSearch", () => {
     expect(late.status).toBe(404);
 
     await copies(atZero, added);
+    // The replica has just restarted, and may still lack the withdrawal.
+    await expect.poll(() => resultOf(atZero, old), SOON).toEqual(before);
     const wasReadAtZero = await watchReads(zero.place, old);
     const seen = new Set<string>();
     const searching = new AbortController();
