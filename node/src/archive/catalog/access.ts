@@ -116,14 +116,17 @@ export function explainVisibility(
 
 /**
  * Records that crawlers derive from a page, such as its text (`urn:text:`) or a screenshot (`urn:view:`), are hidden
- * with the page.
+ * with the page. Brozzler, the crawler of Archive-It, writes them without `urn:`, such as `screenshot:` and `thumbnail:`.
  */
-const NOTE = /^urn:[a-z-]+:(https?:\/\/.+)$/;
+const NOTE = /^(urn:)?[a-z-]+:(https?:\/\/.+)$/;
 
 /** The keys by which a capture is hidden: its own, or that of the page to which it belongs. */
 export function keysOf({ urlkey, url, method }: Omit<SeenCapture, "timestamp">): readonly string[] {
   // The request body is sorted into the query parameters of the key, so the plain URL's key is checked too.
   if (method !== undefined && url !== undefined) return [urlkey, surt(url)];
-  const notedOf = NOTE.exec(urlkey)?.[1];
-  return [notedOf === undefined ? urlkey : surt(notedOf)];
+  const note = NOTE.exec(urlkey);
+  if (note === null) return [urlkey];
+  const [, urn, page = ""] = note;
+  // Existing rules apply to the own key of Brozzler's records, and one that allows the page must not widen.
+  return urn === undefined ? [surt(page), urlkey] : [surt(page)];
 }

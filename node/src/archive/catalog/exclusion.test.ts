@@ -103,6 +103,9 @@ test("records that crawlers derive from an excluded page are hidden with it", ()
   const notes = ["urn:text:https://www.example.com/private/a?b=1", "urn:view:https://example.com/private"];
   expect(notes.map(isShown)).toEqual([false, false]);
   expect(isShown("urn:text:https://example.com/public")).toBe(true);
+  const ofBrozzler = ["screenshot", "thumbnail", "youtube-dl"].map((name) => `${name}:https://example.com/private`);
+  expect(ofBrozzler.map(isShown)).toEqual([false, false, false]);
+  expect(isShown("screenshot:https://example.com/public")).toBe(true);
 });
 
 test("the response to a form is hidden with the URL that the form was sent to", () => {

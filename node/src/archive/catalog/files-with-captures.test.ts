@@ -36,14 +36,15 @@ test("files with records derived from a withdrawn page, or with responses to its
     page: { url: page },
     text: { url: `urn:text:${page}` },
     picture: { url: "urn:view:https://www.example.org/people?name=ann" },
+    screenshot: { url: `screenshot:${page}` },
     form: { url: page, form: "a=1&z=2" },
     "other-page": { url: "http://example.org/people?name=bob" },
     "other-text": { url: "urn:text:http://example.org/people?name=bob" },
     "other-form": { url: "http://example.org/people?name=bob", form: "a=1" },
   });
-  const hashes = ["page", "text", "picture", "form", "other-page", "other-text", "other-form", "unknown"];
+  const hashes = ["page", "text", "picture", "screenshot", "form", "other-page", "other-text", "other-form", "unknown"];
   const found = (from: string) =>
     filesWithCaptures(database, { collection: "web", hashes, captures: hiddenCaptures({ address: page, from }) });
-  expect(found("2024")).toEqual(["page", "text", "picture", "form"]);
+  expect(found("2024")).toEqual(["page", "text", "picture", "screenshot", "form"]);
   expect(found("2025")).toEqual([]);
 });

@@ -28,7 +28,7 @@ const MAX_QUERIES = 32;
  * Captures that belong to a page with a different key: records that crawlers derived from it, and responses to forms.
  */
 const OF_OTHER_KEYS = `${OF_FILE}
-  AND (method IS NOT NULL OR (urlkey >= 'urn:' AND urlkey < 'urn;'))`;
+  AND (method IS NOT NULL OR instr(urlkey, ':http') > 0)`;
 
 /** Returns the hashes of the files that have such captures, or records that are hidden with them. */
 export function filesWithCaptures(

@@ -26,8 +26,8 @@ const ofAnn = [
   ...exchangeRecords({ uri: `${ANN}?utm_source=mail`, body: "secret" }, {}),
   warcRecord({ type: "conversion", uri: ANN, block: "secret" }),
   warcRecord({ type: "continuation", uri: ANN, block: "secret" }),
-  ...["text", "textFinal", "view", "pageinfo"].map((name) =>
-    warcRecord({ type: "resource", uri: `urn:${name}:${ANN}`, block: "secret" }),
+  ...["urn:text", "urn:textFinal", "urn:view", "urn:pageinfo", "screenshot", "thumbnail"].map((name) =>
+    warcRecord({ type: "resource", uri: `${name}:${ANN}`, block: "secret" }),
   ),
 ];
 const [before, after] = [[warcinfo(), pageRecord(`${ANN}a`)], exchangeRecords({ uri: BOB }, { Referer: ANN })];
