@@ -165,6 +165,14 @@ test("a thumbnail goes with the file of an image that it shows", async () => {
   expect(await shown("files", url)).toBe("none");
 });
 
+test("a thumbnail stays if another file has the withdrawn captures, as after the erasure of a page", async () => {
+  const url = "https://rewritten.example/";
+  const original = await upload("files", [...crawled(url), response(`${url}ann`, "Ann")]);
+  await upload("files", crawled(url));
+  await archive.withdraw(original, "files");
+  await eventually("files", url).toBe(100);
+});
+
 test("exclusions and embargoes apply to stored thumbnails", async () => {
   const url = "https://rules.example/";
   await upload("rules", crawled(url, [`${url}private/ann.png`]));

@@ -242,7 +242,11 @@ function localCaptures(database: DatabaseSync, sql: string): CatalogReads["heldA
 const WITH_HASH = `w.sequence = (SELECT max(sequence) FROM withdrawn INDEXED BY withdrawn_by_hash
   WHERE hash = :hash AND collection = (SELECT id FROM collections WHERE name = :collection))`;
 
-const WITH_KEY = `w.sequence IN (SELECT withdrawal FROM withdrawn_captures WHERE urlkey = :urlkey)
+/** A capture is not gone if another file of the collection has it, such as the copy that an erasure has made. */
+const WITH_KEY = `w.sequence IN (SELECT f.withdrawal FROM withdrawn_captures f CROSS JOIN withdrawn o ON o.sequence = f.withdrawal
+    WHERE f.urlkey = :urlkey AND NOT EXISTS (SELECT 1 FROM captures t INDEXED BY captures_by_key
+      CROSS JOIN blobs b ON b.sequence = t.blob
+      WHERE t.collection = o.collection AND t.urlkey = f.urlkey AND t.timestamp = f.timestamp))
   AND c.name IN (SELECT value FROM json_each(:collections)) ORDER BY w.sequence DESC LIMIT 1`;
 
 const IN_RANGE = `c.name = :collection AND w.sequence IN (SELECT withdrawal FROM withdrawn_captures

@@ -19,7 +19,7 @@ export const COMMANDS: Commands = {
       "--reason TEXT": { required: "Internal note for the archive's staff." },
       "--from TIME": "Only captures since this year, month or day, such as `2014-05-31` or `31 May 2014`.",
       "--to TIME": "Only captures up to this time.",
-      "--silent": "Do not tell readers who open the page that it was withdrawn.",
+      "--silent": "Do not tell readers who open the page that it was withdrawn. A silent withdrawal stays silent.",
       "--skip-in-crawls": "Leave the address out of future crawls into the collection.",
       "--lose-revisits": "Confirm that other captures which refer to the page lose their content.",
       "--skip-holders": "Do not wait until the holders of mirrors have the copies.",
@@ -28,7 +28,7 @@ export const COMMANDS: Commands = {
       const { address, collection = "default", reason, silent, from, to, loseRevisits, skipHolders } = input;
       const period = parseBounds({ from, to });
       if ("cause" in period) throw badUsage(`--${period.bound}: ${dateProblemText(period)}`);
-      const page = { collection, address, reason, tellReaders: !silent, ...period };
+      const page = { collection, address, reason, ...(silent && { tellReaders: false }), ...period };
       const status = await call("erase-page", {
         ...page,
         loseRevisits,

@@ -17,7 +17,7 @@ import { pageErasureEffects } from "./effects.ts";
 
 const PATH = "/api/v1/collections/:collection/erasures";
 const withdrawPage = WITHDRAWN_PAGE_OPERATIONS["withdraw-page"];
-const { address, from, to, reason, tellReaders, askPeers } = withdrawPage.input.properties;
+const { address, from, to, reason, askPeers } = withdrawPage.input.properties;
 const Named = Type.Object({
   collection: CollectionName,
   id: Type.String({ pattern: "^[0-9a-f]{16}$", description: "`id` of the erasure" }),
@@ -31,7 +31,12 @@ export const ERASURE_OPERATIONS = {
       "them. That also applies to files that arrive later, until the withdrawal is lifted.",
     input: Type.Object({
       collection: CollectionName,
-      ...{ address, from, to, reason, tellReaders, askPeers },
+      ...{ address, from, to, reason, askPeers },
+      tellReaders: Type.Optional(
+        Type.Boolean({
+          description: "Whether readers see that the page was withdrawn. Default: as in its withdrawal, or else true",
+        }),
+      ),
       ...TAKEDOWN_FIELDS,
       loseRevisits: Type.Optional(
         Type.Boolean({ description: "Confirms that other captures which refer to the page lose their content" }),
@@ -49,7 +54,11 @@ export const ERASURE_OPERATIONS = {
       const { revisits = 0, areRevisitsCut: isCut = false } = effects;
       if ((revisits > 0 || isCut) && loseRevisits !== true)
         throw new ErasureError("REVISITS_LOST", { revisits, isCut });
-      const { id } = await withdrawPage.run(needs, input, call);
+      const earlier = needs.withdrawnPages
+        .of(collection)
+        .find((one) => one.address === page.address && one.from === page.from && one.to === page.to);
+      const { tellReaders = earlier?.tellReaders ?? true } = input;
+      const { id } = await withdrawPage.run(needs, { ...input, tellReaders }, call);
       const request = { ...page, collection, id, reason: input.reason, author: call.author, skipsHolders };
       return shownTo(call, await needs.erasures.request(request));
     },

@@ -1,6 +1,7 @@
 /** Sends the page for a URL that is not in a collection, with the other collections that have it. */
 
 import type { FastifyReply } from "fastify";
+import { surt } from "../../archive/captures/surt.ts";
 import type { ViewReader } from "../../archive/reader.ts";
 import { allCaptures } from "../../contract/listed-captures.ts";
 import { DAY_SECONDS } from "../../contract/time-units.ts";
@@ -28,7 +29,11 @@ export async function sendNotArchived(
   if (restriction?.kind === "excluded") {
     return sendPage(reply.code(403), (language) => excludedNotice(view.name, url, language));
   }
-  const notifying = view.collections.filter((name) => services.collectionList.descriptionOf(name).isSilent !== true);
+  // Any withdrawal of the page is a silent one by now. Its erasure also withdraws files, whose notice would reveal it.
+  const isSilent = (name: string) =>
+    services.collectionList.descriptionOf(name).isSilent === true ||
+    services.withdrawnPages.hiddenIn(name)?.hides(surt(url), undefined) === true;
+  const notifying = view.collections.filter((name) => !isSilent(name));
   const removed = await services.withdrawals.ofUrl(notifying, url, signal);
   if (removed !== undefined)
     return sendPage(reply.code(410), (language) =>
