@@ -154,14 +154,14 @@ export class ErasurePass {
   }
 
   async #settle(signal: AbortSignal): Promise<Findings> {
-    const { erasureStore } = this.#parts.services;
+    const { erasureStore, collectionList } = this.#parts.services;
     const findings: Findings = new Map();
-    for (const rewrite of erasureStore.rewrites().filter((one) => !this.#finished.has(one))) {
-      const { collection, takenDownAt } = rewrite;
-      if (!isChangeable(this.#parts, collection)) continue;
+    for (const rewrite of erasureStore.allRewrites().filter((one) => !this.#finished.has(one))) {
+      const { collection } = rewrite;
+      if (!collectionList.own().some(({ name }) => name === collection)) continue;
       const left = await settleRewrite(this.#parts, rewrite, signal).catch((err) => this.#failed(rewrite, err, signal));
-      if (left === undefined && takenDownAt !== undefined) this.#finished.add(rewrite);
-      if (left !== undefined) for (const id of rewrite.erasures) note(findings, erasureKey({ collection, id }), [left]);
+      if (left === "finished") this.#finished.add(rewrite);
+      else if (left) for (const id of rewrite.erasures) note(findings, erasureKey({ collection, id }), [left]);
     }
     return findings;
   }

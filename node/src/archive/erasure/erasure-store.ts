@@ -113,9 +113,13 @@ export class ErasureStore {
     if (changed !== undefined) await this.#write(changed);
   }
 
+  allRewrites(): readonly Rewrite[] {
+    return this.#rewrites.all().flatMap(({ value }) => (isRewrite(value) ? value : []));
+  }
+
   /** Leaves out the undone ones. */
   rewrites(): readonly Rewrite[] {
-    return this.#rewrites.all().flatMap(({ value }) => (isRewrite(value) && !value.isUndone ? value : []));
+    return this.allRewrites().filter(({ isUndone }) => !isUndone);
   }
 
   rewriteOf(file: FileName): Rewrite | undefined {
@@ -135,6 +139,14 @@ export class ErasureStore {
 
   readonly isCopyOf = (original: FileName, hash: string): boolean =>
     this.chainOf(original).some(({ copy }) => copy === hash);
+
+  /** The files, and all from which erasures have made them. These have every record of their copies. */
+  withOriginals(collection: string, hashes: readonly string[]): readonly string[] {
+    const own = this.allRewrites().filter((one) => one.collection === collection);
+    const [byCopy, all] = [Map.groupBy(own, ({ copy }) => copy), new Set(hashes)];
+    for (const hash of all) for (const original of byCopy.get(hash) ?? []) all.add(original.hash);
+    return [...all];
+  }
 
   saveRewrite(value: Rewrite): Promise<void> {
     const { collection } = value;

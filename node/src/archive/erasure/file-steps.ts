@@ -12,6 +12,7 @@ import type { FileName } from "../history/file-state.ts";
 import { IngestError } from "../ingest/errors.ts";
 import type { Erasure, Rewrite } from "./erasure-store.ts";
 import { ErasureError } from "./errors.ts";
+import { isCopyMissing } from "./missing-copy.ts";
 import type { Rewritten } from "./rewrite-file.ts";
 
 export interface CopyQuery {
@@ -139,26 +140,56 @@ export async function takeDownOriginal(
   return [];
 }
 
-/** Completes the takedown of an original, or undoes the rewrite if it is no longer wanted. @returns what is left to do */
+/**
+ * Completes the takedown of an original, or undoes the rewrite if it is no longer wanted.
+ *
+ * @returns what is left to do; `finished` if the rewrite needs no further look, and `undefined` if it may later
+ */
 export async function settleRewrite(
   parts: StepParts,
   rewrite: Rewrite,
   signal: AbortSignal,
-): Promise<ErasureObstacle | undefined> {
-  const { history, erasureStore } = parts.services;
+): Promise<ErasureObstacle | "finished" | undefined> {
   const { collection, hash, filename, takenDownAt } = rewrite;
-  const { isHeld, cause } = await history.state(rewrite, signal);
-  if (isHeld && takenDownAt === undefined && !isWanted(parts, rewrite)) await undo(parts, rewrite, signal);
+  const isOpen = isChangeable(parts, collection);
+  if (rewrite.isUndone) return isOpen ? settleUndone(parts, rewrite, signal) : undefined;
+  const { isHeld, cause } = await parts.services.history.state(rewrite, signal);
+  if (isOpen && isHeld && takenDownAt === undefined && !isWanted(parts, rewrite)) await undo(parts, rewrite, signal);
   if (isHeld || (cause !== "takedown" && takenDownAt === undefined)) return undefined;
   const kind = takenDownAt === undefined ? await recordTakedown(parts, rewrite, signal) : undefined;
   if (kind !== undefined) return { kind, collection, hash, subject: filename };
+  return isOpen ? settleCopy(parts, rewrite, signal) : undefined;
+}
 
-  const last = erasureStore.chainOf(rewrite).findLast((one) => one.takenDownAt !== undefined)?.copy;
-  if (last === undefined) return undefined;
-  const copy = await history.state({ collection, hash: last }, signal);
-  if (copy.isHeld) await moveTags(parts, rewrite, last);
-  const isMissing = !copy.isHeld && copy.cause === undefined;
-  return isMissing ? { kind: "copy-missing", collection, hash: last, subject: filename } : undefined;
+/** The last copy of an original that is taken down gets its tags, or is reported as missing. */
+async function settleCopy(
+  parts: StepParts,
+  rewrite: Rewrite,
+  signal: AbortSignal,
+): Promise<ErasureObstacle | "finished"> {
+  const { history, erasureStore } = parts.services;
+  const { collection, filename } = rewrite;
+  const last = erasureStore.chainOf(rewrite).findLast((one) => one.takenDownAt !== undefined);
+  if (last?.copy === undefined) return "finished";
+  const copy = await history.state({ collection, hash: last.copy }, signal);
+  if (copy.isHeld) await moveTags(parts, rewrite, last.copy);
+  const isMissing = isCopyMissing(last, copy.isHeld ? "held" : copy.withdrawal);
+  return isMissing ? { kind: "copy-missing", collection, hash: last.copy, subject: filename } : "finished";
+}
+
+/** Another history may have taken the original down while this one put the copy into the trash. */
+async function settleUndone(
+  { services: { history, erasureStore } }: StepParts,
+  { isUndone, ...rewrite }: Rewrite,
+  signal: AbortSignal,
+): Promise<ErasureObstacle | undefined> {
+  const { collection, copy: hash, filename: subject } = rewrite;
+  const { withdrawal } = await history.state(rewrite, signal);
+  if (hash === undefined || withdrawal?.cause !== "takedown") return undefined;
+  const copy = await history.state({ collection, hash }, signal);
+  if (copy.isHeld) await erasureStore.saveRewrite(rewrite);
+  const isMissing = isCopyMissing({ isUndone, takenDownAt: withdrawal.at }, copy.isHeld ? "held" : copy.withdrawal);
+  return isMissing ? { kind: "copy-missing", collection, hash, subject } : undefined;
 }
 
 /**
