@@ -23,6 +23,7 @@ const LIMITS = {
   textBytes: 1024 ** 2,
   addressChars: 2_048,
 } as const;
+const BATCH = 1_000;
 const INDEX_NAMES = ["index.html", "index.htm", "index.php", "default.aspx"];
 const MEDIA = /^(?:image|audio|video)\//i;
 
@@ -77,11 +78,26 @@ export async function relatedAddresses(
     if (digests.length === 0) return;
     let after: RevisitCursor | undefined;
     do {
-      const query = { collection, digests, isAnyType: true, after, limit: 1_000 };
+      const query = { collection, digests, isAnyType: true, after, limit: BATCH };
       const { captures, next } = await deps.captures.read("revisits", query, signal);
       yield* captures.filter(({ digest }) => digests.includes(digestKey(digest)));
       after = next;
     } while (after !== undefined);
+  }
+
+  /** Browsertrix stores the text and screenshot under the address that it opened. Only the page's files are searched. */
+  async function* redirects(signal: AbortSignal) {
+    const all: StoredCapture[] = [];
+    const leading = new Set<StoredCapture>();
+    for await (const one of redirectsIn(deps, collection, new Set(own.map(({ hash }) => hash)), signal)) {
+      all.push(one);
+      if (!isOwn(targetKey(one), undefined)) continue;
+      leading.add(one);
+      yield one;
+    }
+    const byTarget = Map.groupBy(all, targetKey);
+    for (const one of leading) for (const earlier of byTarget.get(one.urlkey) ?? []) leading.add(earlier);
+    yield* leading;
   }
 
   async function* images(signal: AbortSignal) {
@@ -127,6 +143,7 @@ export async function relatedAddresses(
   for (const [kind, search] of [
     ["same-path", samePath],
     ["same-content", sameContent],
+    ["redirect", redirects],
     ["image", images],
   ] as const) {
     await add(kind, search(anySignal([caller, AbortSignal.timeout(LIMITS.searchMs)]))).catch(() => {
@@ -137,6 +154,18 @@ export async function relatedAddresses(
   }
   return { related: [...found.values()], isCut };
 }
+
+async function* redirectsIn({ captures }: LossDeps, collection: string, hashes: Iterable<string>, signal: AbortSignal) {
+  for (const hash of hashes) {
+    const file = await captures.read("blob", { collection, hash }, signal);
+    for (let skip = 0; file !== undefined && skip < file.captures; skip += BATCH) {
+      const batch = await captures.read("blobCaptures", { sequence: file.sequence, skip, limit: BATCH }, signal);
+      yield* batch.filter(({ redirect }) => redirect !== undefined);
+    }
+  }
+}
+
+const targetKey = ({ redirect = "", url }: StoredCapture): string => surt(URL.parse(redirect, url)?.href ?? "");
 
 const isOnePage = (address: string): boolean =>
   address.length <= LIMITS.addressChars && !isPrefix(address) && addressProblem({ address }) === undefined;

@@ -97,6 +97,7 @@ export const ON_REPLICA = {
   groups: service<GroupService>(),
   identityExports: service<IdentityExports>(),
   invitations: service<Invitations>(),
+  isInObjectStore: service<(hash: string, signal: AbortSignal) => Promise<boolean>>(),
   isTrusted: service<(nodeId: string) => boolean>(),
   lastingWarnings: service<LastingWarnings>(),
   mirrorFiles: service<Sync["mirrors"]["filesOf"]>(),

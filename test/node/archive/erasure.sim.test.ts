@@ -6,6 +6,7 @@
 import { mkdir, readdir, rm, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import type { ErasureStatus } from "../../../node/src/contract/page-erasure.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { NodeArchive, type SampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
 import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
@@ -17,6 +18,7 @@ import { startWebsite } from "../../testkit/servers/website.ts";
 import { simulatedBucket } from "../../testkit/simulation/bucket.ts";
 import { world } from "../../testkit/simulation/world.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
+import { filesWithWord } from "../../testkit/volumes/word-scan.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { erase, untilErasure } from "./erasure-steps.ts";
 
@@ -174,6 +176,49 @@ test.for(["new", "running"])("the restore of an older backup into a %s archive o
   expect(await problemsOf(owner)).not.toContain("erasure-");
   expect(await owner.api.cdx(EVE)).toHaveLength(1);
   expect(await owner.place.ask("tag-show", { collection, file: onlyEve.sha256 })).toEqual({ tags: ["gift"] });
+
+  // The oldest backup has these captures only in the first original.
+  await owner.place.ask("withdraw", { collection, hash: onlyEve.sha256, reason: "another order" });
+  for (const id of into === "new" ? [erasure.id, onlyEve.sha256] : [onlyEve.sha256])
+    expect((await owner.place.ask("takedown-record", { collection, id })).backups.names).toContain(first);
+});
+
+test("an ended erasure stays ended after a restore, and a copy that it trashed is missed once a later one needs it", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
+  const backup = { destination: stack.use(await simulatedBucket()).secrets.all, schedule: NEVER };
+  const newestBackup = async () => (await owner.place.ask("backup-list", {}))[0]?.backup ?? "";
+  const restore = async (restoreBackup: string) => {
+    await world.pass("20s");
+    await owner.restart(async () => {
+      await rm(owner.place.dataDir, { recursive: true });
+      await owner.configure({ restoreFrom: backup.destination, restoreBackup });
+    });
+    await world.pass("20s");
+    await owner.place.ask("collection-reopen", { name: collection });
+    await world.pass("20s");
+  };
+  await owner.restart(() => owner.configure({ backup }));
+  await owner.upload(collection, original);
+  await holder.addMirror("kept", owner, { collection });
+  await holder.untilShown("kept", BOB);
+  await world.pass("15s");
+  await holder.stop();
+
+  const erasure = await untilErasure(owner, await erase(owner, ANN), "waiting", "holder");
+  await owner.place.ask("withdrawn-page-restore", { collection, id: erasure.id });
+  await restore(await newestBackup());
+  await untilErasure(owner, erasure, "ended");
+  expect(await owner.api.hashes()).toEqual([original.sha256]);
+
+  await owner.place.command("backup");
+  const withCopyInTrash = await newestBackup();
+  await untilErasure(owner, await erase(owner, ANN, { skipHolders: true }), "complete");
+  await restore(withCopyInTrash);
+  expect(await problemsOf(owner)).toContain("erasure-copy-missing");
+  await decide(owner, "erasure-copy");
+  await untilErasure(owner, erasure, "complete");
+  expect(await owner.api.hashes()).toEqual([withoutAnn.sha256]);
 });
 
 test("skipping the holders skips neither a failing backup nor a stopped replica", async () => {
@@ -337,9 +382,12 @@ test("it is not complete while an object store that cannot be used has the origi
   const erasure = await untilErasure(owner, await erase(owner, ANN), "waiting", "object-store");
   await world.pass("30s");
   expect(await objects()).toContain(original.sha256);
+  const ofFile = async () => (await owner.place.ask("takedown-record", { collection, id: original.sha256 })).items;
+  expect(await ofFile()).toMatchObject([{ state: "hidden" }]);
   await writeFile(marker, "");
   await untilErasure(owner, erasure, "complete");
   expect(await objects()).not.toContain(original.sha256);
+  expect(await ofFile()).toMatchObject([{ state: "erased" }]);
   await owner.until("the copy", async () => (await objects()).includes(withoutAnn.sha256));
 });
 
@@ -348,4 +396,48 @@ test("a page is erased from a file that has no other capture", async () => {
   const { owner } = await MirrorArchive.startAll(stack, "owner");
   await owner.api.upload(gzipEach([warcinfo(), pageRecord(ANN)]));
   expect((await untilErasure(owner, await erase(owner, ANN), "complete")).files).toHaveLength(1);
+});
+
+test("the takedown of the original tells readers nothing of a silent page, nor of the pages that stay", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
+  await owner.place.ask("collection-add", { name: "town", access: "Public" });
+  await owner.upload("town", original);
+  await holder.addMirror("town", owner);
+  await holder.untilShown("town", BOB);
+  const statusAt = async ({ node }: MirrorArchive, url: string) =>
+    (await fetch(`${node.webUrl}/town/2030/${url}`, { headers: { accept: "text/html" } })).status;
+  await owner.place.ask("withdraw-page", { collection: "town", address: ANN, reason: "asked", tellReaders: false });
+  const { stdout } = await run(owner, "erase-page", ANN, "--collection", "town", "--reason", "order", "--json");
+  await untilErasure(owner, JSON.parse(stdout) as ErasureStatus, "complete");
+  await holder.untilPending("town", { kind: "deletions" });
+  expect([await statusAt(owner, ANN), await statusAt(holder, ANN)]).toEqual([404, 404]);
+
+  await owner.saveCollection("town", { embargo: "36500" });
+  expect(await statusAt(owner, BOB)).toBe(404);
+});
+
+test("revisits, texts and index-only mirrors find the other pages in the copy", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, index } = await MirrorArchive.startAll(stack, "owner", "index");
+  const fields = { "WARC-Payload-Digest": `sha1:${"A".repeat(32)}` };
+  const reference = { ...fields, "WARC-Refers-To-Target-URI": BOB, "WARC-Refers-To-Date": "2026-01-02T03:04:05Z" };
+  const note = (uri: string, block: string) => warcRecord({ type: "resource", uri, block, contentType: "text/plain" });
+  const files = [
+    [pageRecord(ANN, "<p>zqxjkvw"), warcRecord({ uri: BOB, block: httpResponse({ body: "<p>ferns" }), fields })],
+    [note(`urn:text:${ANN}`, "zqxjkvw rendered"), note(`urn:text:${BOB}`, "ferns and mosses")],
+    [note(`screenshot:${ANN}`, "zqxjkvw"), warcRecord({ type: "revisit", uri: EVE, block: "", fields: reference })],
+  ];
+  for (const records of files) await owner.api.upload(gzipEach(records));
+  await index.addMirror("kept", owner, { collection, indexOnly: true });
+  const found = async () => {
+    await world.pass("1m");
+    const searches = ["ferns", "mosses"].flatMap((word) => [owner.api.search(word), index.api.search(word, "kept")]);
+    return [await Promise.all(searches), (await owner.api.get(`/default/2030id_/${EVE}`)).text];
+  };
+  const before = await found();
+  expect(JSON.stringify(before)).toContain(EVE);
+  await untilErasure(owner, await erase(owner, ANN), "complete");
+  expect(await found()).toEqual(before);
+  expect(filesWithWord([owner.place.dataDir, index.place.dataDir], "zqxjkvw")).toEqual([]);
 });

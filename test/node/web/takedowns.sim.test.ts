@@ -18,7 +18,12 @@ const at = (path: string) => `https://town.example/${path}`;
 const ANN = '<title>Ann</title><img src="/ann.png"><script src="/site.js"></script><p>Ann Miller';
 const record = (path: string, body: string, type = "text/html") =>
   warcRecord({ uri: at(path), block: Buffer.from(`HTTP/1.1 200 OK\r\nContent-Type: ${type}\r\n\r\n${body}`) });
+const redirect = (path: string, to: string) =>
+  warcRecord({ uri: at(path), block: Buffer.from(`HTTP/1.1 301 Moved\r\nLocation: ${to}\r\n\r\n`) });
 const FILE = gzipEach([
+  redirect("short", "/old"),
+  redirect("old", "/ann"),
+  redirect("older", "/anna"),
   record("ann", ANN),
   record("ann?fbclid=1", `${ANN} again`),
   record("ann?print=1", "for printing"),
@@ -54,7 +59,7 @@ test("the preview offers what belongs to a page, and only what is ticked goes wi
   const user = await owner.user();
   const { text } = await user.get(`${FORM}&address=${encodeURIComponent(at("ann?utm_source=mail"))}`);
   const offered = [...text.matchAll(/name="also-\d+" value="([^"]+)">/g)].map(([, value]) => value);
-  const others = ["ann/index.html", "ann?print=1", "node/7", "ann.png"];
+  const others = ["ann/index.html", "ann?print=1", "node/7", "old", "short", "ann.png"];
   expect(offered).toEqual([...others.map((path) => `town ${at(path)}`), `default ${at("ann")}`]);
   expect(
     (await runCommandInProcess("withdrawn", "related", collection, at("ann"), "--data", owner.place.dataDir)).stdout,

@@ -46,7 +46,7 @@ export interface PageWithdrawalService
   covered(collection: string, withdrawn: AddressInTime, signal: AbortSignal): Promise<HiddenPreview>;
   /** The stored captures with tracking parameters that are hidden with some ranges. */
   variantsOf(input: VariantsInput, signal: AbortSignal): Promise<readonly HiddenCaptures[]>;
-  /** Other addresses of the collection that may belong to the page. It takes ten seconds at most. */
+  /** Other addresses of the collection that may belong to the page. It takes about twelve seconds at most. */
   relatedTo(collection: string, page: AddressInTime, signal: AbortSignal): Promise<RelatedAddresses>;
   /** The hashes of the present and former files that are known to have captures of the page. */
   filesEverWith(collection: string, page: AddressInTime, signal: AbortSignal): Promise<readonly string[]>;
@@ -93,7 +93,7 @@ export interface Version {
 export interface WithdrawalService {
   /** RFC 3339; `undefined` when it was not withdrawn, or is held again. */
   withdrawnAt(collection: string, hash: string, signal: AbortSignal): Promise<string | undefined>;
-  /** The last withdrawn file of these collections that had a capture of the URL. */
+  /** The last withdrawn file of these collections that had a capture of the URL, which its collection now lacks. */
   ofUrl(collections: readonly string[], url: string, signal: AbortSignal): Promise<WithdrawnFile | undefined>;
   /** Whether a file that was withdrawn from the collection had a capture of the page, or has unknown captures. */
   hadPage(collection: string, page: AddressInTime, signal: AbortSignal): Promise<boolean>;

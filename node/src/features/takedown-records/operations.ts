@@ -17,7 +17,7 @@ import { ERASURE_OPERATIONS } from "../erasures/operations.ts";
 import type { FeatureOptions } from "../options.ts";
 import { collectionsFor } from "../withdrawals/reach.ts";
 
-const BACKUP_SEARCH_MS = 20_000;
+const BUCKET_SEARCH_MS = 20_000;
 
 type Named = Pick<TakedownItem, "collection" | "id">;
 
@@ -40,11 +40,12 @@ export const TAKEDOWN_RECORD_OPERATIONS = {
       if (found.length === 0) throw new OperationError("WITHDRAWAL_UNKNOWN", { collection: named.collection });
       const items = found.map(({ item }) => item);
       const byCollection = [...Map.groupBy(items, ({ collection }) => collection)];
+      const files = found.flatMap(({ item, hashes }) => needs.erasureStore.withOriginals(item.collection, hashes));
       return {
         checkedAt: new Date().toISOString(),
         items,
         holders: (await Promise.all(byCollection.map((own) => holdersOf(needs, ...own)))).flat(),
-        backups: await backupsOf(needs, [...new Set(found.flatMap(({ hashes }) => hashes))], call.signal),
+        backups: await backupsOf(needs, [...new Set(files)], call.signal),
         remains: [...REMAINS],
       };
     },
@@ -61,11 +62,19 @@ async function ofFile(needs: FeatureOptions, { collection, id: hash }: Named, ca
   const item: TakedownItem = {
     ...{ collection, id: hash, author: noted?.author || undefined, reason: noted?.reason },
     subject: noted?.filename ?? (await withdrawals.namesIn(collection)).get(hash) ?? hash,
-    state: (await withdrawals.isAnyStored(hashes, call.signal)) ? "hidden" : "erased",
+    state: (await mayBeStored(needs, hashes, call.signal)) ? "hidden" : "erased",
     at: withdrawal.isDateUnknown ? undefined : withdrawal.at,
     stillIn: await withdrawals.stillHeldIn(collection, hash, collectionsFor(needs, call), call.signal),
   };
   return [{ item, hashes }];
+}
+
+/** The object store deletes a file later, and not while it cannot be reached. */
+async function mayBeStored(needs: FeatureOptions, hashes: readonly string[], signal: AbortSignal): Promise<boolean> {
+  if (await needs.withdrawals.isAnyStored(hashes, signal)) return true;
+  const within = anySignal([signal, AbortSignal.timeout(BUCKET_SEARCH_MS)]);
+  for (const hash of hashes) if (await needs.isInObjectStore(hash, within).catch(() => true)) return true;
+  return false;
 }
 
 /** The named page, and those of the same takedown in the collections that the caller manages. */
@@ -125,7 +134,7 @@ async function backupsOf(
 ): Promise<TakedownRecord["backups"]> {
   if (backups === undefined) return { state: "not-configured", names: [] };
   try {
-    const within = anySignal([signal, AbortSignal.timeout(BACKUP_SEARCH_MS)]);
+    const within = anySignal([signal, AbortSignal.timeout(BUCKET_SEARCH_MS)]);
     const { isInBucket, names } = await backups.withFiles(hashes, within);
     return { state: isInBucket ? "kept" : "none", names: [...names] };
   } catch (error) {

@@ -81,8 +81,8 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
   "withdrawn-page-related": operationsWith<FeatureOptions>().readOnly({
     summary: "Other addresses that may belong to a page",
     description:
-      "The same path with other queries or `index.html`, the same content at other addresses, the page's images, " +
-      "and the page in other collections that the caller manages.",
+      "The same path with other queries or `index.html`, the same content at other addresses, redirects to the page, " +
+      "its images, and the page in other collections that the caller manages.",
     input: Type.Object({ collection: CollectionName, address, from, to }),
     output: RelatedAddressesSchema,
     ...adminOf("collection"),

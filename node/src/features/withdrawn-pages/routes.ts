@@ -124,7 +124,8 @@ export const withdrawnPagesRoutes: Routes = async (app, options) => {
   const countFiles = async (pages: ReturnType<typeof pagesIn>, signal: AbortSignal): Promise<number> => {
     const files = new Set<string>();
     for (const { collection, ...page } of pages) {
-      const hashes = await withdrawnPages.filesEverWith(collection, page, signal);
+      const found = await options.pageFiles.search([page], { after: 0, only: collection }, signal);
+      const hashes = found.files.map(({ hash }) => hash);
       for (const hash of await options.holdings.heldOf(collection, hashes, signal)) files.add(`${collection}/${hash}`);
     }
     return files.size;

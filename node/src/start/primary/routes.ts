@@ -92,6 +92,7 @@ export async function createListeners(node: WithFeatures, recovery: ReturnType<t
       handleCommand: (...command) => handleCommand(...command),
       identityExports: createExports({ ...node, collectionList: services.collectionList }),
       invitations: node.invitations,
+      isInObjectStore: buckets.isInObjectStore,
       isTrusted: publishing.ownCollections.isTrusted,
       journalFixity: services.journalFixity,
       mirrorFiles: node.mirrorFiles,

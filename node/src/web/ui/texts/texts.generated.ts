@@ -4829,6 +4829,7 @@ export interface Texts {
       readonly introduction: string;
       readonly "same-path": string;
       readonly "same-content": string;
+      readonly redirect: string;
       readonly image: string;
       readonly "other-collection": string;
       readonly view: string;
