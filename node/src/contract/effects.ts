@@ -43,6 +43,7 @@ const NoteSchema = Type.Object({
     "files-rewritten",
     "dates-restart",
     "future-erased",
+    "erasure-ends",
     "fewer-readers",
     "collection-deleted",
     "tags-deleted",

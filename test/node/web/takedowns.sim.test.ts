@@ -7,7 +7,7 @@
 import { rm } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
-import { sampleFile } from "../../testkit/clients/uploads.ts";
+import { sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { startWebsite } from "../../testkit/servers/website.ts";
@@ -78,6 +78,9 @@ test("the preview offers what belongs to a page, and only what is ticked goes wi
   );
   expect([...shown, await owner.shows("default", at("ann?gclid=2"))]).toEqual([false, true, true, false]);
 
+  const done = (await owner.place.ask("withdrawn-page-list", { collection })).find((one) => !one.partOf)?.id ?? "";
+  expect((await user.get(`${FORM}&done=${done}`)).text).toContain("hides 3 captures");
+
   const link = /href="(\/_takedown[^"]+)"/.exec((await user.get(FORM)).text)?.[1]?.replace("&amp;", "&") ?? "";
   const page = (await user.get(link)).text;
   expect(page.match(/Hidden, but not erased/g)).toHaveLength(3);
@@ -98,6 +101,44 @@ test("if a ticked page cannot be erased, it and the later ones are hidden, and t
   const id = (await owner.place.ask("erasure-list", { collection }))[0]?.id ?? "";
   const { items } = await owner.place.ask("takedown-record", { collection, id });
   expect(items.map(({ state }) => state)).toEqual(["erased", "hidden", "hidden"]);
+});
+
+test("ticked revisits need no consent, the file is rewritten once, and undoing the erasure takes two decisions", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  await owner.declare({ name: collection });
+  const digest = { "WARC-Payload-Digest": `sha1:${"A".repeat(32)}` };
+  const reference = {
+    ...digest,
+    "WARC-Refers-To-Target-URI": at("ann"),
+    "WARC-Refers-To-Date": "2026-01-02T03:04:05Z",
+  };
+  const file = gzipEach([
+    warcRecord({ uri: at("ann"), block: httpResponse(), fields: digest }),
+    warcRecord({ type: "revisit", uri: at("copy"), block: "", fields: reference }),
+    record("bob", "Bob"),
+  ]);
+  await owner.api.upload(file, collection);
+  const user = await owner.user();
+  const fields = { collection, address: at("ann"), reason: "court order" };
+  const erase = (ticked: string) =>
+    user.send(`${FORM}&address=a.example`, "/withdraw-page/erase", { ...fields, "also-0": `town ${at(ticked)}` });
+  expect([await erase("bob"), await erase("copy")]).toEqual([409, 303]);
+  await world.pass("20s");
+  const erasures = await owner.place.ask("erasure-list", { collection });
+  const hash = sha256Of(file);
+  expect(erasures).toMatchObject([1, 2].map(() => ({ state: "complete", files: [{ hash }] })));
+
+  const command = async (...args: readonly string[]) => {
+    const { stdout, stderr } = await runCommandInProcess(...args, "--data", owner.place.dataDir);
+    return stdout + stderr;
+  };
+  const id = erasures[0]?.id ?? "";
+  expect(await command("withdrawn", "record", collection, id)).toMatch(/shared access token.*Erasure completed/s);
+  expect(await command("collection", "recover", collection, "--file", hash)).toContain("has a page that was erased");
+  expect(await command("withdrawn", "restore", collection, id, "--dry-run")).toMatch(/ends the erasure.*court order/);
+  for (const one of erasures) await owner.place.ask("withdrawn-page-restore", { collection, id: one.id });
+  expect(await command("collection", "recover", collection, "--file", hash, "--dry-run")).toContain("was taken down");
 });
 
 test("crawls leave out a withdrawn page if that is ticked, until it is restored", async () => {

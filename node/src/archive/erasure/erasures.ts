@@ -12,7 +12,7 @@ interface ErasureParts extends PassParts {
   readonly nextChange: () => Promise<void>;
 }
 
-/** A pass waits this long for the other requests of the same form, so that a file is rewritten once for all of them. */
+/** Requests within this time share a pass, so that a file is rewritten once for all of them. */
 const GATHER_MS = 2_000;
 const MAX_POLL_MS = 60_000;
 const STALLED_MS = 3_600_000;
@@ -53,6 +53,7 @@ export class Erasures implements Component {
   #openSince: ReadonlyMap<string, number> = new Map();
   #pollMs = GATHER_MS;
   #isWatching = false;
+  #gathering = 0;
 
   constructor(parts: ErasureParts) {
     this.#parts = parts;
@@ -75,6 +76,16 @@ export class Erasures implements Component {
     await this.#store.request({ ...erasure, requestedAt: new Date().toISOString() });
     this.#pass.retryFailures();
     return this.status(erasure);
+  }
+
+  /** No pass begins until the result is disposed, so that a file is rewritten once for all requests of that time. */
+  gather(): Disposable {
+    this.#gathering += 1;
+    return {
+      [Symbol.dispose]: () => {
+        this.#gathering -= 1;
+      },
+    };
   }
 
   async skipHolders(name: ErasureName): Promise<ErasureStatus> {
@@ -148,6 +159,7 @@ export class Erasures implements Component {
   }
 
   async #run(signal: AbortSignal): Promise<number | undefined> {
+    if (this.#gathering > 0) return GATHER_MS;
     const store = this.#store;
     this.#watchFiles();
     // Ends the erasures whose withdrawals are gone, because an earlier release lifts a withdrawal without ending its

@@ -135,8 +135,8 @@ export class PageFiles {
    *
    * @param erased - pages that are erased anyway, and so are not counted
    */
-  lossOf(collection: string, page: AddressInTime, erased: readonly AddressInTime[], signal: AbortSignal) {
-    const [before, after] = [scopeWithout(erased, collection), scopeWithout([...erased, page], collection)];
+  lossOf(collection: string, pages: readonly AddressInTime[], erased: readonly AddressInTime[], signal: AbortSignal) {
+    const [before, after] = [scopeWithout(erased, collection), scopeWithout([...erased, ...pages], collection)];
     return this.#parts.lossOf({ before, after }, signal);
   }
 

@@ -6,12 +6,28 @@ import type { AddressInTime } from "../../contract/address-in-time.ts";
 import type { ErasureObstacle } from "../../contract/page-erasure.ts";
 import type { Previewed } from "../../operations/operation.ts";
 import type { FeatureOptions } from "../options.ts";
-import { atHolders, erasedNote, ofWithdrawnFile } from "../previews/content-effects.ts";
+import { atHolders, combined, erasedNote, ofWithdrawnFile } from "../previews/content-effects.ts";
 import { listersOf } from "./copy-waits.ts";
 import { obstacleText } from "./obstacle-items.ts";
 
 const refusal = (obstacle: ErasureObstacle) =>
   new ErasureError("NOT_REWRITABLE", { cause: obstacleText(obstacle, "en") });
+
+const erasedIn = ({ erasureStore }: FeatureOptions, collection: string) =>
+  erasureStore.all().filter((one) => one.collection === collection && erasureStore.isActive(one));
+
+/** Pages that are erased together can be revisits of each other, and these lose nothing that should stay. */
+export async function revisitsLostWith(
+  needs: FeatureOptions,
+  pages: readonly (AddressInTime & { readonly collection: string })[],
+  signal: AbortSignal,
+): Promise<{ readonly revisits: number; readonly areRevisitsCut: boolean }> {
+  const losses: Previewed[] = [];
+  for (const [name, own] of Map.groupBy(pages, ({ collection }) => collection))
+    losses.push({ ...(await needs.pageFiles.lossOf(name, own, erasedIn(needs, name), signal)), canUndo: false });
+  const { revisits = 0, areRevisitsCut = false } = combined(losses);
+  return { revisits, areRevisitsCut };
+}
 
 /** @throws {ErasureError} `NOT_REWRITABLE` */
 export async function pageErasureEffects(
@@ -20,9 +36,9 @@ export async function pageErasureEffects(
   page: AddressInTime,
   signal: AbortSignal,
 ): Promise<Previewed> {
-  const { pageFiles, erasureStore, collectionList, copies } = needs;
+  const { pageFiles, collectionList, copies } = needs;
   const files = await filesToRewrite(needs, collection, page, signal);
-  const erased = erasureStore.all().filter((one) => one.collection === collection && erasureStore.isActive(one));
+  const erased = erasedIn(needs, collection);
   const isPrivate = collectionList.all().find(({ name }) => name === collection)?.access === "Private";
   const [having, losing] = [new Set<string>(), new Set<string>()];
   for (const file of copies.keepersOf(collection).length === 0 ? [] : files) {
@@ -33,7 +49,7 @@ export async function pageErasureEffects(
     }
   }
   return {
-    ...(await pageFiles.lossOf(collection, page, erased, signal)),
+    ...(await pageFiles.lossOf(collection, [page], erased, signal)),
     partners: atHolders(needs, collection, (holder) => {
       if (holder.role === "holder" && losing.has(holder.nodeId)) return "loses-file";
       return having.has(holder.nodeId) ? ofWithdrawnFile(holder) : "hides";

@@ -13,9 +13,9 @@ import { TypedName } from "../collection-settings/schemas.ts";
 import type { FeatureOptions } from "../options.ts";
 import { atHolders, combined, ofWithdrawnFile } from "../previews/content-effects.ts";
 import { shownEffects } from "../previews/shown-effects.ts";
-import { type ReasonNeeds, recoveryEffects } from "./recovery-effects.ts";
+import { checkNotErased, type ErasedNeeds, type ReasonNeeds, recoveryEffects } from "./recovery-effects.ts";
 
-type Needs = Pick<FeatureOptions, "access" | "recovery" | "identityExports" | "nodeId">;
+type Needs = ErasedNeeds & Pick<FeatureOptions, "access" | "recovery" | "identityExports" | "nodeId">;
 type PreviewNeeds = Needs &
   ReasonNeeds &
   Pick<FeatureOptions, "collectionHolders" | "copies" | "collectionList" | "inheritedRules" | "withdrawnPages">;
@@ -130,7 +130,10 @@ export const RESTORE_OPERATIONS = {
     output: RecoveredSchema,
     role: "administrator",
     timeoutMs: 30 * 60_000,
-    run: ({ recovery }, wanted, { author, signal }) => recovery.recover(wanted, author, signal).catch(refuse),
+    run: async (needs, wanted, { author, signal }) => {
+      await checkNotErased(needs, wanted);
+      return needs.recovery.recover(wanted, author, signal).catch(refuse);
+    },
     preview: recoveryEffects,
     audit: "by-service",
     http: { route: "POST /api/v1/collections/:name/recovery", status: 202 },

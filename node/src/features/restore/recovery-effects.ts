@@ -1,6 +1,7 @@
 /** What the recovery of a deleted collection or of withdrawn files would publish, and why these files were withdrawn. */
 import type { FileName } from "../../archive/history/file-state.ts";
 import type { EffectNote } from "../../contract/effects.ts";
+import { OperationError } from "../../operations/errors.ts";
 import type { Call, Previewed } from "../../operations/operation.ts";
 import type { FeatureOptions } from "../options.ts";
 import { combined } from "../previews/content-effects.ts";
@@ -17,8 +18,27 @@ export async function reasonNotes({ history, withdrawals }: ReasonNeeds, file: F
   return { notes, canUndo: true };
 }
 
+export type ErasedNeeds = Pick<FeatureOptions, "history" | "erasureStore">;
+
+/** The original of an erased page would only be erased again. It is of use only if its copy is lost. @throws {OperationError} */
+export async function checkNotErased(
+  { history, erasureStore }: ErasedNeeds,
+  { name: collection, files = [] }: { readonly name: string; readonly files?: readonly string[] | undefined },
+): Promise<void> {
+  for (const hash of files) {
+    const chain = erasureStore.chainOf({ collection, hash });
+    const id = chain[0]?.erasures.find((one) => erasureStore.isActive({ collection, id: one }));
+    if (id === undefined || (await history.state({ collection, hash })).isHeld) continue;
+    const copy = chain.at(-1)?.copy;
+    if (copy !== undefined && !(await history.state({ collection, hash: copy })).isShown) continue;
+    const rest = copy === undefined ? "It had no other capture" : `Its other captures are in the file ${copy}`;
+    const message = `the file ${hash} has a page that was erased. ${rest}. To get the page back, first restore its withdrawal ${id}`;
+    throw new OperationError("REFUSED", { message });
+  }
+}
+
 export async function recoveryEffects(
-  needs: ReasonNeeds & Pick<FeatureOptions, "access" | "withdrawnPages">,
+  needs: ReasonNeeds & ErasedNeeds & Pick<FeatureOptions, "access" | "withdrawnPages">,
   { name: collection, files }: { readonly name: string; readonly files?: readonly string[] | undefined },
   { caller, signal }: Call,
 ): Promise<Previewed> {
@@ -27,6 +47,7 @@ export async function recoveryEffects(
   if (files === undefined)
     return { notes: [{ code: "collection-returns", subject: collection }, { code: "more-visible" }], canUndo: true };
   const entry = needs.access.manageable(caller, collection);
+  await checkNotErased(needs, { name: collection, files });
   const reasons: Previewed[] = [];
   for (const file of (await needs.history.states(collection, files, signal)).values())
     if (!file.isHeld) reasons.push(await reasonNotes(needs, { collection, hash: file.hash }));

@@ -42,6 +42,10 @@ export function recordSections(
   ];
 }
 
+/** The archive stores the author with the time and the reason. So if it knows these two, the author gave no name. */
+const authorOf = ({ author, at, reason }: TakedownItem, language: Language): string =>
+  author ?? RECORD_TEXTS[language][at && reason ? "unnamed" : "unknown"];
+
 function itemSection(item: TakedownItem, language: Language): RecordSection {
   const { labels, ...t } = RECORD_TEXTS[language];
   const { from, to, first, erasure } = item;
@@ -52,13 +56,12 @@ function itemSection(item: TakedownItem, language: Language): RecordSection {
     [labels.period, (from ?? to) && [from, to].map((date) => (date ? writtenDate(date) : "…")).join(" – ")],
     [labels.state, t.states[item.state]],
     [labels.at, item.at ? exactTime(item.at) : t.unknown],
-    [labels.author, item.author ?? t.unknown],
+    [labels.author, authorOf(item, language)],
     [labels.reason, item.reason ?? t.unknown],
     [labels.first, first && [exactTime(first.at), first.author, first.reason].filter(Boolean).join(" · ")],
-    [
-      labels.erasure,
-      erasure && (erasure.completedAt ? exactTime(erasure.completedAt) : ERASURE_TEXTS[language].states[erasure.state]),
-    ],
+    erasure?.completedAt
+      ? [labels.completed, exactTime(erasure.completedAt)]
+      : [labels.erasure, erasure && ERASURE_TEXTS[language].states[erasure.state]],
     ...(erasure?.files ?? []).flatMap(({ filename, hash, copy, takenDownAt }) => [
       [takenDownAt ? labels.erasedFile : labels.waitingFile, filename ? `${filename} (${hash})` : hash],
       [labels.copy, copy],

@@ -14,7 +14,7 @@ import { OperationError } from "../../operations/errors.ts";
 import { adminOf, type Call, operationsWith } from "../../operations/operation.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import type { FeatureOptions } from "../options.ts";
-import { pageEffects } from "../previews/content-effects.ts";
+import { combined, pageEffects } from "../previews/content-effects.ts";
 import { shownEffects } from "../previews/shown-effects.ts";
 import { LOST_REVISITS, lostRevisits } from "../withdrawals/lost-revisits.ts";
 import {
@@ -182,7 +182,10 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
       if (!needs.withdrawnPages.of(collection).some((page) => page.id === id))
         throw new OperationError("WITHDRAWAL_UNKNOWN", { collection });
       const entry = needs.access.manageable(caller, collection);
-      return shownEffects(needs, { before: entry, after: entry, restored: id }, signal);
+      const shown = await shownEffects(needs, { before: entry, after: entry, restored: id }, signal);
+      if (!needs.erasureStore.isActive({ collection, id })) return shown;
+      const subject = needs.erasureStore.get({ collection, id })?.reason ?? "";
+      return combined([{ notes: [{ code: "erasure-ends", subject }], canUndo: true }, shown]);
     },
     audit: ({ collection }, page) => ({ action: "restore", collection, subject: subjectOf(page) }),
     http: { route: `DELETE ${WITHDRAWN_PAGES_API}/:id`, params, status: 204, isReleased: true },

@@ -4,6 +4,7 @@ import type { FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
 import { hasRole } from "../../archive/caller.ts";
 import { withoutTracking } from "../../archive/captures/tracking-parameters.ts";
+import type { WithdrawnPage } from "../../archive/services/withdrawal-service.ts";
 import { type AddressInTime, addressProblem, isPrefix, withdrawnSite } from "../../contract/address-in-time.ts";
 import { MAX_DATE_CHARS, parseBounds } from "../../contract/date-input.ts";
 import { NO_EFFECTS } from "../../contract/effects.ts";
@@ -15,7 +16,9 @@ import { requestSignal } from "../../web/requests/request-signal.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { call, previewCall } from "../calls.ts";
+import { revisitsLostWith } from "../erasures/effects.ts";
 import type { Routes } from "../feature.ts";
+import type { FeatureOptions } from "../options.ts";
 import { combined } from "../previews/content-effects.ts";
 import type { ShownEffects } from "../previews/effect-items.ts";
 import { REVIEW } from "../previews/pages.ts";
@@ -80,7 +83,7 @@ export const withdrawnPagesRoutes: Routes = async (app, options) => {
         (await previewCall(options, request, "withdraw-page", { collection, ...asked, reason: "not typed yet" }));
       const withdrawn = withdrawnPages.of(collection);
       const done = withdrawn.find(({ id }) => id === typed.done);
-      const hidden = done && (await withdrawnPages.covered(collection, done, signal));
+      const hidden = done && (await hiddenWith(options, done, signal));
       const readable = access.allReadable(caller);
       const stillIn = done ? await withdrawnPages.stillShownIn(collection, done, readable, signal) : [];
       const mayAskPeers = hasRole(caller, "administrator");
@@ -130,6 +133,12 @@ export const withdrawnPagesRoutes: Routes = async (app, options) => {
     }
     return files.size;
   };
+  /** The operation counts the revisits of one page, among which are those that are erased with it. */
+  const losesNoOthers = async (request: FastifyRequest, pages: ReturnType<typeof pagesIn>): Promise<boolean> => {
+    if (pages.length === 1) return false;
+    const { revisits, areRevisitsCut } = await revisitsLostWith(options, pages, requestSignal(request));
+    return revisits === 0 && !areRevisitsCut;
+  };
   const takedownForm = () => formRoute(adminIn("body.collection"), { body: Form });
 
   app.post(WITHDRAWN_PAGES_PATH, takedownForm(), async (request, reply) => {
@@ -143,7 +152,8 @@ export const withdrawnPagesRoutes: Routes = async (app, options) => {
     const pages = pagesIn(request, request.body);
     const previews = [];
     for (const page of pages) previews.push(await previewCall(options, request, "erase-page", page));
-    const all = { ...NO_EFFECTS, ...combined(previews) } as ShownEffects;
+    const lost = pages.length > 1 && (await revisitsLostWith(options, pages, requestSignal(request)));
+    const all = { ...NO_EFFECTS, ...combined(previews), ...lost } as ShownEffects;
     const reached = new Set(pages.map(({ collection }) => collection));
     // The pages may share their files, so the counts of files cannot be added up.
     const isOfOne = (code: string) => code === "files-rewritten" && pages.length > 1;
@@ -165,7 +175,8 @@ export const withdrawnPagesRoutes: Routes = async (app, options) => {
 
   app.post(ERASE_PATH, takedownForm(), async (request, reply) => {
     const [page, ...ticked] = pagesIn(request, request.body);
-    const loseRevisits = request.body.loseRevisits !== undefined;
+    const loseRevisits = request.body.loseRevisits !== undefined || (await losesNoOthers(request, [page, ...ticked]));
+    using _together = options.erasures.gather();
     const { id, collection } = await call(options, request, "erase-page", { ...page, loseRevisits });
     const partOf = withdrawnPages.of(collection).find((one) => one.id === id)?.partOf ?? `${collection}/${id}`;
     for (const [at, other] of ticked.entries()) {
@@ -205,6 +216,22 @@ export const withdrawnPagesRoutes: Routes = async (app, options) => {
     },
   );
 };
+
+/** The captures of a withdrawn page, and of those in its collection that were ticked with it. */
+async function hiddenWith(
+  { withdrawnPages }: Pick<FeatureOptions, "withdrawnPages">,
+  page: WithdrawnPage,
+  signal: AbortSignal,
+) {
+  const { collection, id, partOf = `${collection}/${id}` } = page;
+  const total = { ...(await withdrawnPages.covered(collection, page, signal)) };
+  for (const ticked of withdrawnPages.of(collection).filter((one) => one.id !== id && one.partOf === partOf)) {
+    const { captures, isCut } = await withdrawnPages.covered(collection, ticked, signal);
+    total.captures += captures;
+    total.isCut ||= isCut;
+  }
+  return total;
+}
 
 function sitesInside(address: string, records: readonly SiteRecord[]): readonly string[] {
   const { site } = parseSite(withdrawnSite(address.trim()) ?? "");

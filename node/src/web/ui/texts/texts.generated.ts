@@ -3320,6 +3320,7 @@ export interface Texts {
       readonly "files-rewritten": (count: string) => string;
       readonly "dates-restart": () => string;
       readonly "future-erased": () => string;
+      readonly "erasure-ends": (reason: string) => string;
       readonly "bytes-erased": (until?: string) => string;
       readonly "bytes-remain": (source: string) => string;
       readonly "fewer-readers": (name: string) => string;
@@ -4396,6 +4397,7 @@ export interface Texts {
     readonly archive: (nodeId: string) => string;
     readonly back: string;
     readonly unknown: string;
+    readonly unnamed: string;
     readonly otherFiles: string;
     readonly labels: {
       readonly collection: string;
@@ -4406,6 +4408,7 @@ export interface Texts {
       readonly reason: string;
       readonly first: string;
       readonly erasure: string;
+      readonly completed: string;
       readonly erasedFile: string;
       readonly waitingFile: string;
       readonly copy: string;
