@@ -205,7 +205,7 @@ async function recordTakedown(
   const { erasureStore, withdrawals } = parts.services;
   const { collection, hash, filename = hash, copy } = rewrite;
   const withdrawn = await parts.withdraw(collection, hash, signal, { cause: "takedown", unlessHeld: true });
-  if (withdrawn?.isTextOut !== true) return "index";
+  if (withdrawn?.isTextOut !== true || withdrawals.mayKeepOldIndex()) return "index";
   // If another collection has the same file, its object stays in the store. That is reported as a separate obstacle.
   const isUnused = !(await withdrawals.isAnyStored([hash], signal));
   if (isUnused && (await parts.isInObjectStore(hash, signal).catch(() => true))) return "object-store";

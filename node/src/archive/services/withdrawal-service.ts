@@ -166,6 +166,8 @@ export interface WithdrawalService {
   readonly stillHeldIn: OtherCollections["holding"];
   /** Position in the commit order up to which the text of withdrawn files is removed from the search index. */
   textRemovedUpTo(): number;
+  /** While a new index is filled in OpenSearch, the one that it replaces keeps withdrawn text. Searches hide that text. */
+  mayKeepOldIndex(): boolean;
 }
 
 export interface WithdrawnBlob extends Pick<WithdrawnFile, "withdrawnAt" | "isDateUnknown"> {

@@ -300,6 +300,7 @@ function withdrawalService(
     countsIn: engines.withdrawalCounts.of,
     stillHeldIn: others.holding,
     textRemovedUpTo: () => fullText.textRemovedUpTo(),
+    mayKeepOldIndex: () => (fullText.status().openSearch?.phase ?? "Serving") !== "Serving",
   };
 }
 
