@@ -22,7 +22,15 @@ test("a released holder gets the stored variants of withdrawn and excluded pages
   await owner.place.ask("collection-add", { name: "town", access: "Public" });
   await owner.saveCollection("town", { custodian: holder.id });
   await upload("ann", "ann?fbclid=Abc", "ann?page=2", "p?id=7&fbclid=x");
+  const shots = ["ann", "bob"].map((path) => `screenshot:${at(path)}`);
+  const resources = shots.map((uri) =>
+    warcRecord({ type: "resource", uri, contentType: "image/jpeg", block: "picture" }),
+  );
+  await owner.api.upload(gzipEach(resources), "town");
+  const shotsShown = () =>
+    Promise.all(shots.map(async (url) => (await holder.api.get(`/town/cdx?url=${url}`)).text.includes("image/jpeg")));
   await holder.addMirror("town", owner);
+  await holder.until("the screenshots", async () => (await shotsShown()).every(Boolean));
   await holder.untilShown("town", at("ann?fbclid=Abc"));
 
   const page = await owner.place.ask("withdraw-page", { collection: "town", address: at("ann"), reason: "asked" });
@@ -30,6 +38,7 @@ test("a released holder gets the stored variants of withdrawn and excluded pages
   await owner.untilHolder("town", holder, { state: "confirmed" });
   const shown = (...paths: string[]) => Promise.all(paths.map((path) => holder.shows("town", at(path))));
   expect(await shown("ann?fbclid=Abc", "p?id=7&fbclid=x", "ann?page=2")).toEqual([false, false, true]);
+  expect(await shotsShown()).toEqual([false, true]);
 
   await owner.restart();
   await upload("ann?utm_source=later", "news");

@@ -7,6 +7,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { TRACKING_STARTS, withoutTracking } from "../captures/tracking-parameters.ts";
 import { prepared } from "../storage/database.ts";
 import { type HiddenCaptures, rangeFinder } from "../withdrawals/hidden-captures.ts";
+import { derivedKeys, derivedRanges } from "./derived-keys.ts";
 import { type KeyRange, onlyKey } from "./key-ranges.ts";
 
 /** Returns the first key of an index that is not less than `from`. */
@@ -66,6 +67,8 @@ export interface VariantsInput {
   readonly ranges: readonly HiddenCaptures[];
   /** Also covers the captures of files that have left the collection, because holders may still have these files. */
   readonly withFormer?: boolean;
+  /** Also covers the records that Brozzler has derived from the hidden pages. */
+  readonly withDerived?: boolean;
 }
 
 const OF_COLLECTION = "collection = (SELECT id FROM collections WHERE name = ?)";
@@ -83,5 +86,6 @@ export function storedVariants(database: DatabaseSync, input: VariantsInput): re
     return prepared(database, NEXT_FORMER_KEY).get(collection, from, afterQueries)?.["urlkey"] as string | undefined;
   };
   const held = trackedKeys(ranges, nextKeyBy(database, NEXT_KEY, collection));
-  return variantRanges(ranges, [...held, ...(withFormer ? trackedKeys(ranges, nextFormer) : [])]);
+  const variants = variantRanges(ranges, [...held, ...(withFormer ? trackedKeys(ranges, nextFormer) : [])]);
+  return input.withDerived ? [...variants, ...derivedRanges(ranges, derivedKeys(database, collection))] : variants;
 }

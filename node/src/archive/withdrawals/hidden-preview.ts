@@ -33,7 +33,8 @@ export async function variantsOf(
   input: VariantsInput,
   signal: AbortSignal,
 ): Promise<readonly HiddenCaptures[]> {
-  return trackingPositions(input.ranges).size === 0 ? [] : catalog.read("storedVariants", input, signal);
+  const mayHaveAny = input.withDerived ? input.ranges.length > 0 : trackingPositions(input.ranges).size > 0;
+  return mayHaveAny ? catalog.read("storedVariants", input, signal) : [];
 }
 
 export function previewHidden(captures: Catalog, hidden: HiddenRanges, signal: AbortSignal): Promise<HiddenPreview> {

@@ -5,6 +5,7 @@
  */
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { surt } from "../../../archive/captures/surt.ts";
+import { derivedRanges, isDerivedKey } from "../../../archive/catalog/derived-keys.ts";
 import { ruleSetOf } from "../../../archive/catalog/rule-set.ts";
 import { variantRanges } from "../../../archive/catalog/tracked-keys.ts";
 import type { HiddenCaptures } from "../../../archive/withdrawals/hidden-captures.ts";
@@ -26,12 +27,13 @@ export async function variantEntries(
 ): Promise<readonly CollectionChange[]> {
   const entry = collectionList.withTrashed().find(({ name }) => name === collection);
   const rules = entry && ruleSetOf(entry.embargoSeconds > 0 ? { ...entry, embargoSeconds: 0 } : entry, new Date());
-  const known = [...published].flatMap((one) =>
-    one.type === "page-withdrawal" && /\?.*[^*]$/.test(one.address) ? surt(one.address) : [],
-  );
+  const told = [...published].flatMap((one) => (one.type === "page-withdrawal" ? one.address : []));
+  const known = told.filter((address) => /\?.*[^*]$/.test(address)).map((address) => surt(address));
+  const derived = told.filter(isDerivedKey);
   const entriesFor = async (ranges: readonly HiddenCaptures[], digits: number) => {
-    const stored = await withdrawnPages.variantsOf({ collection, ranges, withFormer: true }, signal);
-    return [...stored, ...variantRanges(ranges, known)].flatMap((range): CollectionChange | [] => {
+    const stored = await withdrawnPages.variantsOf({ collection, ranges, withFormer: true, withDerived: true }, signal);
+    const all = [...stored, ...variantRanges(ranges, known), ...derivedRanges(ranges, derived)];
+    return all.flatMap((range): CollectionChange | [] => {
       const address = addressOfKey(range.keyFrom);
       if (address === undefined) return [];
       const from = dateOf(range.timeFrom.slice(0, digits), firstMoment);
@@ -52,6 +54,8 @@ export async function variantEntries(
  * address becomes a prefix.
  */
 export function addressOfKey(key: string): string | undefined {
+  // Such a key is its own address. It cannot be shortened, because a prefix must be that of a web address.
+  if (isDerivedKey(key)) return key.length <= ADDRESS_CHARS && !key.endsWith("*") ? key : undefined;
   const [, labels = "", port = "", rest = ""] = /^(.*?)(:\d+)?\)(.*)$/s.exec(key) ?? [];
   // Keys have IPv6 addresses without brackets, so the last group can look like a port.
   const named = `${labels.split(",").reverse().join(".")}${port}`;
