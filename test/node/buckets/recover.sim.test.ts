@@ -58,6 +58,8 @@ test("a takedown is not offered as a mistake, and its recovery is previewed with
   const { stdout } = await collection(owner, "recover", "news", "--file", illegal.sha256, "--dry-run");
   expect(stdout).toMatch(/visible to everyone.*was taken down.*court order/s);
   expect(await owner.stores(illegal)).toBe(false);
+  const { stderr } = await collection(owner, "recover", "news", "--file", illegal.sha256);
+  expect(stderr).toMatch(/was taken down.*court order/s);
 });
 
 test("a collection that was deleted three backups ago comes back with its last rules, also a second time", async () => {

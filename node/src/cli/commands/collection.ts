@@ -18,8 +18,8 @@ import { accessLevelOf, given, givenFields } from "../option-values.ts";
 import { type Columns, columnsOf, tableOf } from "../table.ts";
 import { shortageColumn } from "./copy-tables.ts";
 import { bytesOf, memberOf } from "./group.ts";
-import { warnOfLostSites } from "./handover-warning.ts";
 import { nodeIdsOf, peerNames, peerOperand } from "./peer-operands.ts";
+import { warnOfLostSites, warnOfTakedowns } from "./preview-warnings.ts";
 
 const RESTORE_COLUMNS: Columns<RestoreStatus> = {
   ...columnsOf("collection", "state"),
@@ -326,6 +326,7 @@ export const COMMANDS: Commands = {
     run: async ({ name, file }, { call, show }) => {
       const files = file.map((typed) => parseHash(typed) ?? "");
       if (files.includes("")) throw badUsage("--file: expected 64 characters of 0-9 and a-f");
+      if (files.length > 0) await warnOfTakedowns(call, name, files);
       const recovered = await call("collection-recover", { name, ...(files.length > 0 && { files }) });
       const { withdrawnFiles, missingFiles, isInDoubt, backupProblem } = recovered;
       if (backupProblem) warn(`The backups could not be searched: ${backupProblem}`);

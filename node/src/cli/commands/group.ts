@@ -17,8 +17,8 @@ import { given, oneOf } from "../option-values.ts";
 import { printable } from "../printable.ts";
 import { ask } from "../question.ts";
 import { GROUP_COLUMNS, groupText, leavingText, whatIfText } from "./group-tables.ts";
-import { warnOfLostSites } from "./handover-warning.ts";
 import { readPasted } from "./invitation.ts";
+import { warnOfLostSites } from "./preview-warnings.ts";
 
 const SPACE = "The space that this archive offers to the other members, such as `500Gi` or `2TB`.";
 const CHOICES = {
