@@ -1,6 +1,7 @@
 /**
- * The feature `attest`: a holder signs what one of its captures contains, and since when it has had these bytes.
- * Unknown fields are ignored, but are part of the signature.
+ * The messages and signatures of the protocol feature `attest`: a holder signs what one of its captures contains, and since
+ * when it has had these bytes. A reader ignores the fields of an attestation that it does not know, but the signature covers
+ * them too.
  */
 import type { KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
@@ -14,9 +15,9 @@ import { isSignedBy, signValue } from "../contract/signature.ts";
 export const ATTEST = {
   feature: "attest",
   path: "/attestations",
-  /** Of the URL, and of each header. */
+  /** The most characters that the URL, and each header value such as `content_type`, may have in an attestation. */
   textChars: 8_192,
-  /** In one response. */
+  /** The most attestations in one response. An archive can have several captures of one URL with the same timestamp. */
   captures: 8,
   requestBytes: 64 * 1024,
   responseBytes: 2 * 1024 ** 2,
@@ -44,7 +45,10 @@ const ContentSchema = Type.Object({
   location: Text,
   sha256: Sha256Hex,
 });
-/** Two captures are the same if they agree in all of these fields. */
+/**
+ * What an attestation says about a capture: its URL, time, status, three headers and the hash of its content. Two attestations
+ * describe the same capture if they agree in all of these fields.
+ */
 export type AttestedContent = Static<typeof ContentSchema>;
 const CONTENT_FIELDS = Object.keys(ContentSchema.properties) as readonly (keyof AttestedContent)[];
 
@@ -54,7 +58,10 @@ export const SignedAttestationSchema = Type.Object({
     ...ContentSchema.properties,
     held_since: Time,
     signed_at: Time,
-    /** Only in evidence, from the archive that has written its summary. */
+    /**
+     * The hash of `summary.html` in evidence, the downloadable set of files with a capture and its attestations. Only the
+     * archive that wrote this summary sets the field, so that its signature covers the summary too.
+     */
     summary_sha256: Type.Optional(Sha256Hex),
   }),
   sig: Type.String({ maxLength: 128 }),
@@ -88,14 +95,18 @@ export function signAttestation(
   return { attestation, sig: signValue(DOMAINS.attestation, attestation, serviceKey), delegation };
 }
 
-/** Base64 has several spellings of the same bytes. Allowing only one makes every changed character fail. */
+/**
+ * A 64-byte signature in base64url. Its last character has four unused bits, so several texts decode to the same signature.
+ * Only the text in which these bits are zero is accepted, so that changing any character makes the attestation invalid.
+ */
 const SIGNATURE = /^[\w-]{85}[AQgw]$/;
 const KEY = /^[\w-]{59}$/;
 
 /**
- * Says why an attestation is invalid. The present time plays no part, so evidence stays valid after its delegations end.
+ * Checks a signed attestation, and says why it is invalid. The signing key must have been authorised (by its delegation) at the
+ * time of signing. The present time plays no part, so a saved attestation stays valid after that authorisation has expired.
  *
- * @returns `undefined` if it is valid
+ * @returns `undefined` if the attestation is valid
  */
 export function attestationFlaw({ attestation, sig, delegation: signed }: SignedAttestation): string | undefined {
   if (!SIGNATURE.test(sig) || !SIGNATURE.test(signed.sig)) return "a signature is malformed";

@@ -1,4 +1,7 @@
-/** Evidence: the content of one capture with its attestations and a summary, as three files that are checked offline. Pure. */
+/**
+ * Checks evidence without any network access. Evidence is three files: the content of one capture, the attestations that
+ * archives have signed about it, and a summary page for people. Pure.
+ */
 import Type from "typebox";
 import Value from "typebox/value";
 import { canonicalJson } from "../contract/canonical-json.ts";
@@ -15,21 +18,29 @@ export const MAX_LIST_BYTES = 64 * 1024 ** 2;
 
 const ListSchema = Type.Array(SignedAttestationSchema, { minItems: 1, maxItems: 1_000 });
 
-/** The list has one spelling, so no program can read something else in it than the signatures cover. */
+/**
+ * The text of `attestations.json`: canonical JSON and a line feed. The check accepts no other way of writing the same list.
+ * Otherwise a file could, for example by repeating a key, show another JSON parser values that the signatures do not cover.
+ */
 export const listText = (list: readonly unknown[]): string => `${canonicalJson(list)}\n`;
 
 export interface ReadEvidence {
   readonly list: Uint8Array;
-  /** Both in hexadecimal. */
+  /** The SHA-256 of the file `content` in hexadecimal. `summarySha256` is the same for `summary.html`. */
   readonly contentSha256: string;
   readonly summarySha256: string;
 }
 
 export type CheckedEvidence =
-  /** The first attestation is that of the archive that wrote the summary. */
+  /** Valid evidence gives its attestations, beginning with that of the archive that wrote `summary.html`. */
   { readonly attestations: readonly [Attestation, ...Attestation[]] } | { readonly refused: string };
 
-/** @param nodeIds - the archives that must have attested the capture */
+/**
+ * Checks that all attestations are valid and describe the same capture, and that the content and the summary are the signed
+ * ones.
+ *
+ * @param nodeIds - the archives whose attestations the caller requires. The evidence is refused if one of them is missing
+ */
 export function checkEvidence(evidence: ReadEvidence, nodeIds: readonly string[]): CheckedEvidence {
   const list = listIn(evidence.list);
   if (list?.[0] === undefined)

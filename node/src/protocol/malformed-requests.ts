@@ -1,6 +1,12 @@
-/** Recognizes the refusal of a request that breaks the protocol, which is a fault of the sender's program. Pure. */
+/**
+ * Recognizes the error responses which say that a request broke the protocol. They point to a bug in the program that sent it.
+ * Pure.
+ */
 
-/** The log messages for such requests. Tests of whole nodes fail when one of them appears. */
+/**
+ * The warnings that a node logs when a peer refuses its request as malformed (`sent`), and when it gets a malformed request
+ * from another replica of its own archive (`received`). Tests that run whole nodes fail if either appears in a log.
+ */
 export const MALFORMED_LOG = {
   sent: "a peer refused a request of this node as malformed: report this to the developers",
   received: "another member of this archive sent a malformed request: report this to the developers",
@@ -17,12 +23,15 @@ const CODES: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * `bad-query` is a fault of the sender only if it reports a violation of the schema, which begins with one of these words.
- * Otherwise it is about what a user searched for.
+ * The error code `bad-query` has two causes. If its message begins with one of these words, the request violated the route's
+ * schema, which is a bug in the sender. Otherwise the error is about what a user searched for.
  */
 const SCHEMA_VIOLATION = /^(?:body|querystring|params|headers)\b/;
 
-/** This refusal is not the sender's fault: it is caused by a proxy that forwards plain HTTP. */
+/**
+ * The message with which a node refuses a handshake that arrives without TLS. Its code is `bad-request`, but it does not count
+ * as a malformed request: the cause is a proxy that forwards plain HTTP, not a bug in the sender.
+ */
 export const HANDSHAKE_NEEDS_TLS = "handshakes need TLS";
 
 export function isMalformed({ code, detail }: { readonly code: string; readonly detail: string }): boolean {

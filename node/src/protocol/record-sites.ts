@@ -1,9 +1,16 @@
-/** The public notes on sites in a collection record. Released mirrors read only `sites`, and know only hosts. Pure. */
+/**
+ * Writes and reads the public notes on sites (title, description and so on) in a collection record, by which mirrors get them.
+ * The record has two lists, `sites` and `more_sites`, because mirrors that run earlier releases read only `sites`, and know
+ * only sites that are a whole host. Pure.
+ */
 import Type, { type Static } from "typebox";
 import { type SiteNote, SiteNoteSchema, type SiteSetting, sitePathProblem } from "../contract/settings/sites.ts";
 import { addressOfSite, SITE_HOST, SITE_PATH } from "../contract/site-address.ts";
 
-/** Each version of a record is sent whole, so an owner leaves out the notes that do not fit. */
+/**
+ * The largest number and total size of the site notes in each of the two lists of a collection record. They are limited because
+ * the whole record is sent again after every change. The owner leaves out the notes that do not fit.
+ */
 const LIMITS = {
   sites: { count: 256, bytes: 256 * 1024 },
   more_sites: { count: 2_000, bytes: 512 * 1024 },
@@ -15,14 +22,20 @@ type WireNote = Static<typeof AnyNote>;
 
 export const RecordSitesSchema = Type.Object({
   sites: Type.Optional(Type.Array(HostNote, { maxItems: LIMITS.sites.count })),
-  /** The notes on parts of hosts, and those on hosts for which `sites` has no room. */
+  /**
+   * The notes on sites that are only a part of a host, such as `town.example/club/`, and those on whole hosts for which the
+   * list `sites` has no room.
+   */
   more_sites: Type.Optional(Type.Array(AnyNote, { maxItems: LIMITS.more_sites.count })),
-  /** How many notes fit into neither. */
+  /** How many site notes the owner has left out, because neither `sites` nor `more_sites` had room for them. */
   omitted_sites: Type.Optional(Type.Integer({ minimum: 1, maximum: 1e9 })),
 });
 type RecordSites = Static<typeof RecordSitesSchema>;
 
-/** Copies the public fields one by one, so that no other field can leave the archive or enter it. */
+/**
+ * Copies the public fields of a site's note, each by its name. So no other field, such as a private one, can be sent to a
+ * mirror or be taken over from a peer's record.
+ */
 function publicFields(note: SiteNote): SiteNote {
   const fields: SiteNote = {};
   for (const name of ["featured", "unlisted"] as const) if (note[name]) fields[name] = true;
@@ -35,12 +48,16 @@ function publicFields(note: SiteNote): SiteNote {
 }
 
 /**
- * Caches the result for each list of notes. A record is derived again after each new file, whereas the list stays the same
- * object until a note changes.
+ * Caches the results of `wireSites`, by the array of all site notes and then by collection. A collection record is built again
+ * after each new file, but the array stays the same object until a note changes, so the notes need not be sorted each time.
  */
 const derived = new WeakMap<readonly SiteSetting[], Map<string, RecordSites>>();
 
-/** @param notes - of all collections */
+/**
+ * The fields of a collection record that carry the public notes on the collection's sites.
+ *
+ * @param notes - the site notes of all collections of this archive
+ */
 export function wireSites(notes: readonly SiteSetting[], collection: string): RecordSites {
   const known = derived.get(notes) ?? new Map<string, RecordSites>();
   const members = known.get(collection) ?? fittingNotes(notes.filter((note) => note.collection === collection));
@@ -48,12 +65,15 @@ export function wireSites(notes: readonly SiteSetting[], collection: string): Re
   return members;
 }
 
-/** A note with only a host changes nothing for readers. */
+/**
+ * Whether a site's note has any field besides `host`. A note without one changes nothing for readers, so it is the first to be
+ * left out of a full record, and is not counted as omitted.
+ */
 const saysSomething = (note: WireNote): boolean => Object.keys(note).length > 1;
 
 /**
- * Distributes the notes over the two lists, as far as they fit. Notes that unlist or feature a site are the last to be left
- * out.
+ * Fills the lists `sites` and `more_sites` of a collection record with site notes, up to their limits. Notes that hide a site
+ * from the readers' list (`unlisted`) or put it first there (`featured`) are placed first, so they are the last to be left out.
  */
 function fittingNotes(notes: readonly SiteSetting[]): RecordSites {
   const ranked = notes
@@ -85,8 +105,8 @@ function fittingNotes(notes: readonly SiteSetting[]): RecordSites {
 }
 
 /**
- * Reads the notes of a record, one for each site. A path that this version cannot read is skipped, so that it does not hold
- * back the rest of the record.
+ * Reads the site notes from an owner's collection record, one for each site. A note whose `path` this version does not accept
+ * is skipped, so that the mirror can still apply the rest of the record.
  *
  * @param collection - the name of the mirror at this archive
  */

@@ -1,4 +1,4 @@
-/** `/api/v1/collections/{collection}/site-report.csv`: the report for spreadsheets. */
+/** `/api/v1/collections/{collection}/site-report.csv`: downloads the report about a collection's sites for a period, as CSV. */
 import Type from "typebox";
 import { contributorIn } from "../../web/requests/declarations.ts";
 import { csvStart } from "../../web/responses/csv.ts";

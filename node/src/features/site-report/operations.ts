@@ -1,4 +1,4 @@
-/** The operations that report on the sites of a collection for a period. */
+/** The operations that report which sites a collection gained and lost in a period, and how much was captured of each site. */
 import { earliestTimestamp, latestTimestamp, timestampOf } from "../../contract/timestamp.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { contributorOf } from "../../operations/operation.ts";

@@ -1,4 +1,7 @@
-/** The report as CSV: a line for each site, then the totals, the copies and the period. Pure. */
+/**
+ * Writes the report about a collection's sites as CSV: a line for each site, then lines for the totals, for the copies at other
+ * archives, and for the period that the report covers. Pure.
+ */
 import { csvLine } from "../../web/responses/csv.ts";
 import { findingOf } from "../copies/map-items.ts";
 import type { SiteReport } from "./schemas.ts";

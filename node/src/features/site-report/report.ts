@@ -1,4 +1,7 @@
-/** Decides what happened to the sites of a collection in a period. Pure. */
+/**
+ * Computes the figures of the report about a collection's sites: which sites were added or lost in a period, and how many
+ * captures and bytes each site got. Pure.
+ */
 import type { SiteUsage, StoredAmount } from "../../archive/services/site-list.ts";
 import { isLost } from "../../contract/site-history.ts";
 import type { SiteRecord } from "../../contract/site-record.ts";
@@ -40,7 +43,9 @@ export function siteFigures(
 }
 
 /**
- * The day since which a site is lost. One failed run is no loss, unless the curator has stopped the crawls after it.
+ * The day (`YYYY-MM-DD`) since which crawls no longer get a site, because it is unreachable, blocked, moved or replaced by
+ * other content. A site counts as lost after two such crawls in a row. One is enough if the site's frequency is `never`, as
+ * after a curator has stopped its crawls, because no second crawl is planned then.
  *
  * @returns an empty text if the site is not lost
  */

@@ -12,7 +12,8 @@ export const siteReportPageRoutes: Routes = async (app, options) => {
   const route = pageRoute(contributorIn("query.collection"), { querystring: ReportQuery });
   app.get(SITE_REPORT_PATH, route, async (request, reply) => {
     const { collection, from = "", to = "" } = request.query;
-    // The form sends whole days. The operation refuses other invalid periods.
+    // If the first day is after the last, the page shows an error message above the report for the default period. Only dates
+    // like `2026-01-31` are compared here, because the form sends that format. The operation refuses any other invalid period.
     const isReversed = [from, to].every((day) => /^\d{4}-\d\d-\d\d$/.test(day)) && from > to;
     const report = await call(options, request, "site-report", { collection, ...(!isReversed && { from, to }) });
     return sendPage(reply.code(isReversed ? 400 : 200), (language) => siteReportPage(report, language, isReversed));

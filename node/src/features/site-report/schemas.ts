@@ -1,4 +1,4 @@
-/** The request for a report about the sites of a collection, and the report. */
+/** The schemas of the report about a collection's sites, and of the request for it. */
 import Type, { type Static } from "typebox";
 import { CopySummarySchema } from "../../contract/copy-map.ts";
 import { count, flag, list, optionalText, text } from "../../contract/schema-fields.ts";

@@ -1,4 +1,7 @@
-/** Asks before other content becomes a site's content, because the archive then forgets the earlier one. Pure. */
+/**
+ * The confirmation page for "Accept" on sites whose start page now shows unrelated content, as after a takeover of the domain.
+ * Accepting cannot be undone: later crawls are compared with the new content, and no longer with the old. Pure.
+ */
 import type { SiteRecord } from "../../contract/site-record.ts";
 import { formTokenField } from "../../web/ui/elements.ts";
 import { hiddenFields } from "../../web/ui/form-controls.ts";
@@ -11,7 +14,7 @@ import { CHANGE_PATH, tablePath } from "./paths.ts";
 import { type StaffPlace, TABLE_TEXTS } from "./state-items.ts";
 
 export interface Acceptance extends Pick<StaffPlace, "collection" | "formToken" | "view"> {
-  /** The addresses of all selected sites. */
+  /** The addresses of all sites that the user has selected for "Accept", including those that need no confirmation. */
   readonly sites: readonly string[];
   readonly replaced: readonly SiteRecord[];
 }

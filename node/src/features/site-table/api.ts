@@ -1,4 +1,4 @@
-/** `/api/v1/collections/{collection}/site-records.csv`: the list of sites for spreadsheets. */
+/** `/api/v1/collections/{collection}/site-records.csv`: downloads a collection's list of sites as CSV, one row for each site. */
 import Type from "typebox";
 import { contributorIn } from "../../web/requests/declarations.ts";
 import { csvStart } from "../../web/responses/csv.ts";

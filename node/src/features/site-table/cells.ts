@@ -1,4 +1,7 @@
-/** The fields of a site as the texts that spreadsheets and forms have. Pure. */
+/**
+ * Converts between a site's record (its description and crawl settings) and "cells": one text for each field, as in a row of a
+ * spreadsheet or in the inputs of the site's form. Pure.
+ */
 import { type CrawlOptions, crawlFieldsOf, withCrawlFields } from "../../contract/settings/crawl-fields.ts";
 import type { SiteFrequency } from "../../contract/settings/site-care.ts";
 import { addressOfSite, parseSite } from "../../contract/site-address.ts";
@@ -7,7 +10,10 @@ import { SHOWN } from "../../contract/site-table.ts";
 import { tidied } from "../../platform/url-lists/url-list.ts";
 import { csvLine } from "../../web/responses/csv.ts";
 
-/** The columns of an export after `url`. Steps are left out, because they may type a password. */
+/**
+ * The columns of the CSV export of sites, after the first column `url`. A site's browser steps (scripted clicks and typing) are
+ * not exported, because they may contain a password.
+ */
 export const COLUMNS = [
   ...([
     "title",
@@ -27,7 +33,10 @@ export type Column = (typeof COLUMNS)[number];
 type Field = Column | "step";
 export type Cells = Readonly<Partial<Record<Field, string>>>;
 
-/** A change that can be used both as a `SitePatch` and as an item of `site-record-change`. */
+/**
+ * A change to some fields of a site's record. An absent field keeps its value, and `null` restores the default. The type fits
+ * both of its uses: as a `SitePatch` in an import, and as input of the operation `site-record-change` when the form is saved.
+ */
 export type TypedPatch = Omit<SiteFields, "depth" | "limits"> & {
   depth?: number | null;
   limits?: Partial<Record<"pages" | "bytes" | "seconds", number | null>>;
@@ -55,7 +64,11 @@ export const plainWord = (text: string): string =>
 
 export const headingOf = (field: string): string => field.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 
-/** The value for the cell `url`. It is the start page, unless an import would read that as another site. */
+/**
+ * The text for a site's `url` column. Usually this is the URL at which its crawls start. But an import finds the site by this
+ * column. So if the start URL would name another site, such as `a.example/news/` for the site `a.example`, the URL of the
+ * site's own top page is returned.
+ */
 export function siteUrlOf(record: SiteRecord): string {
   if (record.url === undefined) return startUrlOf(record);
   const { site } = parseSite(record.url);
@@ -97,11 +110,12 @@ const comparable = (text: string): string =>
     .trim();
 
 /**
- * Turns the edited cells into a change. A cell that still has the text that was shown changes nothing, even if that text
- * cannot express the stored value, such as a subject with a semicolon.
+ * Builds the change to a site's record from the texts of a submitted form or an imported row (`cells`). A cell whose text still
+ * equals the one in `shown`, made from the stored record, changes nothing. This protects values that would be read back
+ * differently, such as a subject with a semicolon, which would be split in two.
  *
- * @param url - where crawls start if no start page is given
- * @returns the change, or why a cell is invalid
+ * @param url - the site's URL, where crawls start if the cell for the start page is empty
+ * @returns the change, or a message that says which cell is invalid and why
  */
 export function patchOf(cells: Cells, shown: Cells, url: string): TypedPatch | string {
   const patch: TypedPatch = {};
@@ -120,7 +134,8 @@ function readCell(field: Field, text: string, url: string): TypedPatch | string 
   const flag = (read: (isOn: boolean) => TypedPatch) =>
     YES.test(text) || NO.test(text) ? read(YES.test(text)) : unknown(["yes", "no"]);
   const option = (read: (options: CrawlOptions) => TypedPatch) => {
-    // Programs write whole numbers as `500.0` in a column with empty cells.
+    // Some programs export the number 500 as `500.0` if its column has empty cells, so a final `.0` is removed. The field
+    // `exclude` is left as it is, because it holds regular expressions.
     const options = withCrawlFields({}, { [field]: field === "exclude" ? text : text.replace(/^(\d+)\.0$/, "$1") }, [
       { url },
     ]);

@@ -1,4 +1,7 @@
-/** The form on the page of a crawl that turns its seeds into sites. Pure. */
+/**
+ * The form on a crawl's page that adds the crawl's seeds (start URLs) to the collection's list of sites, where each is then
+ * crawled by itself at the chosen frequency. Pure.
+ */
 import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { formTokenField } from "../../web/ui/elements.ts";
 import { hiddenFields, selectField } from "../../web/ui/form-controls.ts";

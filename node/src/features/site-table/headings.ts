@@ -1,11 +1,12 @@
-/** Decides which field of a site each column of a spreadsheet has. Pure. */
+/** Decides, by their headings, which columns of an imported spreadsheet fill which fields of a site, such as its title. Pure. */
 import type { UrlTable } from "../../platform/url-lists/spreadsheets.ts";
 import { isWrittenAsUrl } from "../../platform/url-lists/tables.ts";
 import { COLUMNS, type Column, plainWord } from "./cells.ts";
 
 /**
- * Other headings that are accepted for each field, the best first. Columns of remarks become the private note, because
- * their purpose is unknown.
+ * The headings that an import accepts for a field besides the field's own name, separated by spaces. If several columns match,
+ * the heading that comes first here wins. Columns such as "Notes" or "Comments" fill the private note and not the public
+ * description, because they may not be meant for readers.
  */
 const OTHER_NAMES: Readonly<Partial<Record<Column, string>>> = {
   title: "titel titre sitetitle websitetitle sitename websitename name bezeichnung site website",
@@ -21,15 +22,16 @@ const OTHER_NAMES: Readonly<Partial<Record<Column, string>>> = {
 
 export interface ReadColumn {
   readonly at: number;
-  /** Its heading, or else its number. */
+  /** The column's heading. A column without one is named by its position, such as `#3`. */
   readonly name: string;
-  /** Absent if the column is ignored. */
+  /** The field of a site that this column fills. Absent if the import ignores the column. */
   readonly field?: Column | "url";
 }
 
 /**
- * Assigns a field to each column. Columns with neither a heading nor a value are left out. Only subjects may come from
- * several columns.
+ * Lists the columns of a spreadsheet, each with the field of a site that its heading names, if any. Completely empty columns
+ * are left out. Each field is filled from one column, except `subjects`, which collects all matching ones ("Topic 1", "Topic
+ * 2").
  */
 export function columnsOf({ headings, urlColumn, rows }: UrlTable): readonly ReadColumn[] {
   const hasUrls = (at: number) => rows.some(({ cells }) => isWrittenAsUrl(cells[at] ?? ""));

@@ -101,8 +101,8 @@ ${line(t.ignored, ignored, html`<p class="facts">${t.ignoredHint}</p>`)}${line(t
 }
 
 /**
- * Lists the new rows that cover only one page, such as `choir.example/start.html`, because such a link was often meant as
- * the whole site.
+ * The section of the import preview that warns about new sites whose address covers only one page, such as
+ * `choir.example/start.html`. The author of the spreadsheet often meant the whole website.
  */
 function singlePages(report: ImportReport, language: Language): Html | undefined {
   const { singlePage: t, import: labels, columns } = TABLE_TEXTS[language];

@@ -1,4 +1,7 @@
-/** Decides what the rows of a spreadsheet do to the sites of a collection. Pure. */
+/**
+ * Plans the import of a spreadsheet into a collection's list of sites: whether each row adds a site, changes one, changes
+ * nothing or is invalid. Pure.
+ */
 import type { SiteChange } from "../../archive/collections/site-changes.ts";
 import type { PlannedSite } from "../../archive/collections/site-records.ts";
 import type { SiteFrequency } from "../../contract/settings/site-care.ts";
@@ -13,8 +16,8 @@ import { columnsOf, type ReadColumn } from "./headings.ts";
 import type { ImportedRow, ImportReport } from "./schemas.ts";
 
 /**
- * Values for new sites whose rows lack them. They do not apply to existing sites, so a stopped site stays stopped when its
- * list is imported again.
+ * The settings that the user chooses for a whole import. They apply to each new site whose row has no value of its own. They
+ * never apply to existing sites, so a site whose crawls were stopped stays stopped when the same spreadsheet is imported again.
  */
 export interface ImportDefaults {
   readonly frequency?: SiteFrequency | undefined;
@@ -30,13 +33,17 @@ type Place = Pick<ImportedRow, "sheet" | "line">;
 interface ReadRow {
   readonly place: Place;
   readonly typed: string;
-  /** The row's change, or a text that says why the row is invalid. */
+  /** The change that the row makes to a site's record, or a message that says why the row is invalid. */
   readonly change: SiteChange | string;
 }
 
 export const placeText = ({ sheet, line }: Place): string => `line ${line}${sheet ? ` of ${sheet}` : ""}`;
 
-/** @returns the report, and the changes of the valid rows */
+/**
+ * Works out what importing these sheets would do, without storing anything.
+ *
+ * @returns the report for the user, and the changes to the sites' records that the valid rows ask for
+ */
 export function planImport(tables: readonly UrlTable[], defaults: ImportDefaults, { records, plan }: ImportTarget) {
   const known = new Map(records.map((record) => [record.address, record]));
   const used = tables
@@ -77,7 +84,10 @@ export function planImport(tables: readonly UrlTable[], defaults: ImportDefaults
   return { report, changes: wanted.filter((change) => effects.get(change)?.problem === undefined) };
 }
 
-/** Refuses a row with more cells than the header, because shifted cells could publish a private note as another field. */
+/**
+ * Returns an error message for a CSV row that has filled cells beyond the header's last column. Usually an unquoted comma has
+ * split a text and moved the later cells to the right, which could put a private note into a public field.
+ */
 function shiftProblem({ cells }: Row, { headings, needsQuotes }: UrlTable): string | undefined {
   const isShifted = needsQuotes && headings.length > 0 && cells.slice(headings.length).some(Boolean);
   return isShifted
@@ -139,7 +149,7 @@ function withoutRepetitions(rows: readonly ReadRow[]): readonly ReadRow[] {
   });
 }
 
-/** @returns `undefined` if the row changes nothing */
+/** Describes a row's planned effect for the report of the import. @returns `undefined` if the row changes nothing */
 function reportedRow(place: Place, { before, after, changed, problem }: PlannedSite): ImportedRow | undefined {
   const row = { ...place, address: after.address };
   if (problem !== undefined) {

@@ -25,7 +25,10 @@ const CHOICES = {
 };
 const Query = Type.Object({ collection: Type.Optional(CollectionName) });
 const Upload = Type.Object({ ...CHOICES, file: Type.Optional(Type.Unknown()), cells: Type.String({ default: "" }) });
-/** The preview sends the file again, in base64, so that the archive keeps nothing in between. */
+/**
+ * The form that confirms an import on the preview page. It sends the whole spreadsheet again, in base64, so that the archive
+ * need not store the upload between the preview and the confirmation.
+ */
 const Confirmed = Type.Object({ ...CHOICES, file: Type.String(), skipInvalid: Type.Boolean({ default: false }) });
 
 const ANYWHERE = contributorIn("any-collection");

@@ -19,7 +19,7 @@ import { type RecordRow, viewedRows } from "./table-view.ts";
 
 const PATH = "/api/v1/collections/:collection";
 const IMPORTING = { ...contributorOf("collection"), maxInputBytes: 1.5 * MAX_IMPORT_BYTES, timeoutMs: 60_000 };
-/** The longest wait for the sizes of the sites. After that, the table is shown without them. */
+/** How long the table of sites waits for the count of each site's stored bytes. After that, it is shown without these sizes. */
 const USAGE_MS = 3_000;
 const PART_CHARS = 256 * 1024;
 
@@ -140,8 +140,9 @@ export const SITE_TABLE_OPERATIONS = {
     ...contributorOf("collection"),
     allowsMirrors: true,
     open: async ({ siteRecords, settings }, { collection }, _call, csvStart?: string) => {
-      // The notes of a mirror may be restricted. So a mirror exports only the sites for which this archive, as the former
-      // owner, still has a private part.
+      // A mirror may hold descriptions of sites that its owner has restricted, so it does not export them all. It exports only
+      // the sites whose private fields (the setting `siteCare`) this archive still has from the time when it owned the
+      // collection.
       const isMirror = settings.get("collections", collection)?.value.mirror !== undefined;
       const sites = siteRecords
         .list(collection)

@@ -7,7 +7,7 @@ export const CHANGE_PATH = "/_site/change";
 export const REMOVE_PATH = "/_site/remove";
 export const FROM_CRAWL_PATH = "/_site/from-crawl";
 
-/** Leaves out empty parameters. */
+/** The URL of a collection's table of sites. `view` becomes its query, without the values that are `undefined`, `false` or "". */
 export function tablePath(
   collection: string,
   view: Readonly<Record<string, string | number | boolean | undefined>>,

@@ -1,4 +1,4 @@
-/** The staff's page of one site: its state, and the form for its record. Pure. */
+/** The staff's page of one site: what its last crawl found, and the form that edits its description and crawl settings. Pure. */
 import type { SettingOwner } from "../../contract/settings/kinds.ts";
 import { SITE_LIMITS } from "../../contract/settings/sites.ts";
 import { isSinglePage } from "../../contract/site-address.ts";
@@ -36,10 +36,13 @@ const RARE = ["linkedPages", "depth", "exclude", "maxPages", "maxSize", "maxTime
 
 export interface SiteForm extends StaffPlace {
   readonly record: SiteRecord;
-  /** Absent for a site that is not in the list yet. */
+  /** What the site's crawls have found. `undefined` for a new site, which is not in the collection's list yet. */
   readonly status: SiteStatus | undefined;
   readonly values: Cells;
-  /** Who owns the public and the private part of the record. `undefined` for a part that is not saved yet. */
+  /**
+   * Who has set the site's public fields (`sites`) and its private fields (`siteCare`), such as a user, the configuration file
+   * or the operator. The form can edit only what a user has set. `undefined` for a group of fields that is not saved yet.
+   */
   readonly owners: Readonly<Record<"sites" | "siteCare", SettingOwner | undefined>>;
   readonly isAdministrator: boolean;
   readonly refusal: string | undefined;
@@ -103,7 +106,8 @@ ${selectField({ name: "show", label: notes.show, hint: notes.showHint }, shown, 
 function privateFields({ values, isAdministrator }: SiteForm, language: Language): Html {
   const [t, crawl] = [TABLE_TEXTS[language], CRAWL_TEXTS[language].form];
   const input = (name: Column, hint: Part) => inputField({ name, label: t.fields[name], hint }, values);
-  // An absent field keeps its value, so an unticked box has to send an empty one.
+  // Browsers send nothing for an unticked checkbox, and a field that is not sent keeps its stored value. So each checkbox
+  // follows a hidden, empty input of the same name, which turns the setting off unless the box is ticked.
   const box = (name: Column, label: Part) =>
     html`<label class="tick">${hiddenFields({ [name]: "" })}<input type="checkbox" name="${name}" value="${values[name] || "yes"}"${values[name] && html` checked`}> ${label}</label>`;
   const restricted = html`${box("ignoreRobots", t.fields.ignoreRobots)}${linesField({ name: "step", label: crawl.steps, hint: crawl.stepsHint }, values)}`;

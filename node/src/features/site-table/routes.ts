@@ -1,4 +1,4 @@
-/** `/_site/notes`: the staff's table of sites and the form of one site, with the targets of their buttons. */
+/** `/_site/notes`: the staff's table of sites and the form of one site, and the routes to which their buttons post. */
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
 import { hasRole } from "../../archive/caller.ts";
@@ -51,16 +51,22 @@ const Query = Type.Object({
   done: Type.Optional(Type.Integer({ minimum: 0 })),
   after: Type.Optional(Type.Enum(NOTICED_ACTIONS)),
 });
-/** The sites to which a button applies. The form also has a field for each ticked row. */
+/**
+ * The form fields that select the sites for an action: the addresses in `sites`, or with `all` every site that matches the
+ * table's filter. Without either, the ticked rows are selected, which arrive as further fields named `site:ADDRESS`.
+ */
 const Selection = Type.Object({
   ...View.properties,
-  /** Addresses, separated by spaces. */
+  /** The addresses of the selected sites, separated by spaces. */
   sites: Type.Optional(Type.String()),
   all: Type.Optional(Type.Boolean()),
 });
 const Action = Type.Enum([...SITE_ACTIONS, ...SITE_FREQUENCIES, ...SHOWN]);
 const Change = Type.Object({ ...Selection.properties, do: Action, confirmed: Type.Optional(Type.Boolean()) });
-/** The operation checks the lengths, so that the form can be shown again. */
+/**
+ * The form that edits one site. This schema does not limit the length of the edited texts. The operation that saves them does,
+ * so that the user gets the form back with a message and keeps what they have typed.
+ */
 const Form = Type.Object({
   ...Object.fromEntries([...COLUMNS, "step"].map((name) => [name, Type.Optional(Type.String())])),
   collection: CollectionName,
@@ -72,7 +78,10 @@ const OfCrawl = Type.Object({ id: Type.String({ maxLength: 63 }), frequency: Vie
 
 const WRITING = contributorIn("body.collection");
 const ANYWHERE = contributorIn("any-collection");
-/** A confirmed removal or acceptance names each site. */
+/**
+ * The size limit for the forms that change or remove sites. It is large because the form that confirms "Remove" or "Accept"
+ * contains the address of every selected site, and there can be thousands.
+ */
 const CONFIRMATION_BYTES = 16 * 1024 ** 2;
 
 function viewOf({ q, state, frequency, sort, reverse }: Static<typeof View>): TableView {
@@ -93,7 +102,9 @@ const backTo = (form: Static<typeof View>, done?: number, action?: Static<typeof
     after: SITE_ACTIONS.find((one) => one === action),
   });
 
-/** The form always shows where crawls start. */
+/**
+ * The texts for the inputs of a site's form. Unlike a CSV export, the form shows the start page even if it is the default one.
+ */
 const formValuesOf = (record: SiteRecord): Cells => ({ ...cellsOf(record), startPage: startUrlOf(record) });
 
 export const siteTableRoutes: Routes = async (app, options) => {
@@ -178,7 +189,8 @@ export const siteTableRoutes: Routes = async (app, options) => {
       addresses,
     });
     const subject = addresses.slice(0, 3).join(", ") + (addresses.length > 3 ? ` (+${addresses.length - 3})` : "");
-    // The confirmation lists the sites themselves, because the filter may match others by then.
+    // The confirmation form carries the selected addresses and not the table's filter, because the filter may match other sites
+    // by the time that the user confirms.
     return sendReview(
       reply,
       { effects, question: "remove", subject, back: backTo(body) },
@@ -206,7 +218,12 @@ export const siteTableRoutes: Routes = async (app, options) => {
   });
 };
 
-/** @returns an empty record for a site that is not in the list, or why the text names no site */
+/**
+ * Looks up the record of the site whose address the user has typed.
+ *
+ * @returns the stored record; a blank, unsaved one if the collection does not have the site; or an error message if the text is
+ *   not a valid address
+ */
 function recordAt({ siteRecords }: FeatureOptions, collection: string, typed: string): SiteRecord | string {
   const { site, url, problem } = parseSite(typed);
   if (site === undefined) return problem;
@@ -247,7 +264,8 @@ async function changeSites(
   const { collection } = selection;
   const frequency = SITE_FREQUENCIES.find((one) => one === action);
   const set = frequency ? { frequency } : { featured: action === "featured", unlisted: action === "unlisted" };
-  // Sites that are no longer listed are skipped, because the change would add again one that a colleague has just removed.
+  // Sites that are no longer in the collection's list are skipped. `site-record-change` creates any site that is missing, so it
+  // would bring back one that a colleague has just removed.
   const listed = new Set(options.siteRecords.list(collection).map(({ address }) => address));
   const sites = selection.sites.flatMap((address) => (listed.has(address) ? { address, ...set } : []));
   return sites.length === 0 ? 0 : (await call(options, request, "site-record-change", { collection, sites })).changed;

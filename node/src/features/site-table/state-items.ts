@@ -1,4 +1,7 @@
-/** The state of a site with its evidence and buttons, for the table and for the site's form. Pure. */
+/**
+ * Renders a site's state (such as "unreachable"), what its crawls found that led to this state, and the buttons with which a
+ * curator responds. Both the table of sites and the page of one site use these parts. Pure.
+ */
 import { siteWithdrawalAddress } from "../../contract/address-in-time.ts";
 import { SITE_FREQUENCIES } from "../../contract/settings/site-care.ts";
 import { parseSite } from "../../contract/site-address.ts";
@@ -22,9 +25,14 @@ export interface StaffPlace {
   readonly formToken: string;
   /** Whether the user may withdraw pages. */
   readonly mayHide: boolean;
-  /** The addresses of the sites whose captures are hidden since their trouble began. */
+  /**
+   * The addresses of the sites for which a withdrawal already hides all captures since the site's present trouble began, such
+   * as the takeover of its domain. Empty if the user may not withdraw pages.
+   */
   readonly hidden: ReadonlySet<string>;
-  /** The table to which a button returns. */
+  /**
+   * The filter, order and page number of the table of sites. Forms send them along, so that the user returns to the same view.
+   */
   readonly view: TableView & { readonly page?: number };
 }
 
@@ -63,7 +71,11 @@ export function stateWithEvidence(
 <p class="facts site-evidence">${evidenceOf(status, language)}</p>${notes.some(Boolean) ? html`<p class="facts site-evidence">${joined(notes, " ")}</p>` : undefined}`;
 }
 
-/** The target of a redirect may be a hosting company's page, and the archive may have had nothing to compare it with. */
+/**
+ * For a site that now redirects elsewhere: a link to the new address on the live web, so that a curator can check it. The
+ * archive cannot always tell whether that is the same site or, say, a hosting company's page, because it may have no earlier
+ * content to compare with.
+ */
 export function targetLink({ state, lastRun }: SiteStatus, language: Language): Html | undefined {
   const url = lastRun?.movedTo ?? "";
   if (state !== "moved" || !/^https?:\/\//.test(url)) return undefined;
@@ -71,8 +83,9 @@ export function targetLink({ state, lastRun }: SiteStatus, language: Language): 
 }
 
 /**
- * The buttons for a site, the usual one first. If the user cannot hide replaced content, or has hidden it already, "stop"
- * comes first, so that they are not led to accept it.
+ * The actions to offer as buttons for a site in trouble, the recommended one first. "hide" (withdraw the captures of foreign
+ * content) is left out if the user may not withdraw pages, or if the captures are hidden already. "stop" (end the site's
+ * crawls) then moves to the front, so that the first button does not accept the foreign content as the site.
  */
 export function remediesFor(
   { address, status: { remedies } }: SiteState,

@@ -1,4 +1,4 @@
-/** The staff's table of the sites of a collection, and the choice of a collection. Pure. */
+/** Two pages for the staff: the table of a collection's sites, and the list of collections that leads to these tables. Pure. */
 import { isSinglePage } from "../../contract/site-address.ts";
 import { SITE_STATES } from "../../contract/site-history.ts";
 import { SHOWN } from "../../contract/site-table.ts";
@@ -33,17 +33,17 @@ import {
 
 export const ROWS_PER_PAGE = 50;
 /**
- * The prefix of the name of a row's checkbox. Each row needs its own name, because a parsed form has one value for each
- * name.
+ * The checkbox of a table row is named by this prefix and the site's address, such as `site:a.example`. The checkboxes cannot
+ * share one name, because the form parser keeps only one value for each name.
  */
 export const TICKED = "site:";
 export const SITE_ACTIONS = ["crawl", "browser", "follow", "accept", "stop"] as const;
 export const NOTICED_ACTIONS = [...SITE_ACTIONS, "import"] as const;
 
 export interface TableNotices {
-  /** How many sites the last form has added, changed or removed. */
+  /** For the success notice above the table: how many sites the user's last action has added, changed or removed. */
   readonly done?: number | undefined;
-  /** The button of that form. */
+  /** Which action the user has just taken, such as `crawl` or `import`. It selects a further sentence for the success notice. */
   readonly after?: (typeof NOTICED_ACTIONS)[number] | undefined;
   readonly refusal?: string | undefined;
   readonly lacksChoice?: boolean;
@@ -126,7 +126,8 @@ function row(site: TableRow, page: TablePage, language: Language): Html {
   const { address, title, status, bytes } = site;
   const shown = readableAddress(address);
   const [usual] = status.needsPerson ? remediesFor(site, page) : [];
-  // "Accept" is not offered while a crawl is due, because that crawl may close the gaps, as after "Use a browser".
+  // The row does not offer "Accept" (tolerate the site's trouble) while a crawl of the site is due or running, because that
+  // crawl may solve the trouble. For example, after "Use a browser" it may capture what was missing.
   const remedy = usual === "accept" && (status.nextCrawlMs ?? Infinity) <= page.nowMs ? undefined : usual;
   const scope = isSinglePage(address) ? html`<p class="facts site-evidence">${t.singlePage.note}</p>` : undefined;
   const cell = (column: keyof typeof t.columns, content: Part) =>
@@ -138,7 +139,10 @@ ${cell("last-good", status.lastGoodMs && dayOf(status.lastGoodMs, language))}${c
 ${cell("next-crawl", nextCrawl(site, page.nowMs, language))}${cell("bytes", bytes ? FORMATS[language].size(bytes) : undefined)}</tr>`;
 }
 
-/** Leads to what a curator should see before pressing the row's button. */
+/**
+ * The link that a curator should follow before pressing a row's button. For a site whose content was replaced, it opens the
+ * site's page, which links to the old and the new capture. For a site that has moved, it opens the new address.
+ */
 function closerLook({ address, status }: TableRow, { collection }: TablePage, language: Language): Html | undefined {
   const comparison = html`<a href="${notesPath(collection, address)}">${TABLE_TEXTS[language].state.compare}</a>`;
   const link = status.state === "replaced" ? comparison : targetLink(status, language);

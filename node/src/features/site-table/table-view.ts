@@ -16,7 +16,10 @@ const folded = (text: string): string =>
     .replace(/[\u0300-\u036f]/g, "")
     .toLowerCase();
 
-/** Rows with equal ranks are sorted by title. */
+/**
+ * For each column by which the table can be sorted: a function that gives a row its rank. Lower ranks come first, and rows with
+ * equal ranks are sorted by title.
+ */
 const RANKS: Readonly<Record<NonNullable<TableView["sort"]>, (row: TableRow) => number>> = {
   state: ({ status, frequency }) => {
     const isOpen = status.cause !== undefined && !status.isAccepted && frequency !== "never";

@@ -1,4 +1,7 @@
-/** The warnings that last until an administrator confirms having dealt with them. */
+/**
+ * Puts the warnings that stay until they are dismissed, such as `identity-replaced`, on the list of decisions that wait for an
+ * administrator. Each has one button, which dismisses the warning.
+ */
 import { LASTING_CODES } from "../../platform/lifecycle/lasting-warnings.ts";
 import { inEnglish } from "../../web/ui/language.ts";
 import type { Decision, DecisionSource } from "../decisions/decision.ts";

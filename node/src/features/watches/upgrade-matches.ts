@@ -1,27 +1,34 @@
 /**
- * Keeps feeds and watches from reporting old pages as new after the upgrade to written forms. Since that upgrade, a query
- * can match more pages, or fewer, which makes room for older ones in a limited list. So a page from before the upgrade is
- * reported only if the earlier version would list it too.
+ * Keeps the feeds and watches of a search from reporting old pages as new after an upgrade of the search index. Earlier
+ * versions indexed only word stems, and this one also indexes words as they are written. So the same query can now match more
+ * pages, or fewer, which lets older pages move up into a list of limited length. A page from before the upgrade is therefore
+ * reported only if a search by stems, as in the earlier version, lists it too.
  */
 import type { ParsedQuery } from "../../archive/archive.ts";
 import type { MatchedPages } from "../../archive/services/watch-service.ts";
 import { matchedByStems } from "../../search/syntax/query-clauses.ts";
 
 /**
- * Hebrew, Arabic, Indic and South-East Asian scripts. PDFs in these are read differently now, so the index cannot tell what
- * the earlier version found.
+ * Hebrew, Arabic, Indic and South-East Asian scripts. Earlier versions extracted such text from PDFs differently, so the
+ * present index cannot show which pages they found. For a query in these scripts, no page from before the upgrade is reported.
  */
 const SCRIPTS_WITH_MARKS = /[\u0590-\u109f\u1780-\u17ff]/;
 
 interface GuardedList {
   readonly q: string;
   readonly query: ParsedQuery;
-  /** The number of pages that the feed or watch covers. */
+  /** The largest number of matching pages that the feed or watch looks at. */
   readonly limit: number;
   readonly matchesOf: (query: ParsedQuery) => AsyncIterable<MatchedPages>;
 }
 
-/** @param availableAt - when readers could first see the page, RFC 3339 */
+/**
+ * Tells whether a matching page must not be reported as new: it was there before the upgrade of the search index, and only the
+ * upgrade has brought it into the results.
+ *
+ * @param key - identifies the match, as `MatchedPage.key`
+ * @param availableAt - when readers could first see the page, RFC 3339
+ */
 export type IsOldPage = (key: string, availableAt: string) => Promise<boolean>;
 
 export function upgradeGuard(upgradedMs: number, list: GuardedList): IsOldPage {

@@ -1,6 +1,7 @@
 /**
- * Records when the archive first ran with written forms, if it had an older index without them. The time is kept in the
- * journal, because feeds need it on every member, and after the indexes have been rebuilt.
+ * Records when an archive whose search index had only word stems first ran a version that also indexes words as they are
+ * written. Feeds and watches need this time, so that they do not report old pages that match only since then. It is kept in the
+ * journal, so that every replica has it, and so that it survives a rebuild of the indexes.
  */
 import type { EditService } from "../../archive/edits/edits.ts";
 import { wasIndexedByStems } from "../../search/index/stem-only-documents.ts";
@@ -10,11 +11,14 @@ const EDIT = { kind: "upgrade-time", key: "written-forms" } as const;
 export class UpgradeTime {
   readonly #edits: Pick<EditService, "get" | "write">;
   readonly #indexFiles: readonly string[];
-  /** In whole seconds, like the times with which it is compared. */
+  /**
+   * When this process started, in epoch milliseconds. Rounded down to a whole second, because it is compared with the times at
+   * which pages became available, which have whole seconds.
+   */
   readonly #startedMs: number;
   #hasOldIndex: boolean | undefined;
 
-  /** @param indexFiles - the full-text databases that this member may have */
+  /** @param indexFiles - the paths of the full-text databases to check for an index of an earlier version. They need not exist */
   constructor(edits: Pick<EditService, "get" | "write">, indexFiles: readonly string[], startedMs: number) {
     this.#edits = edits;
     this.#indexFiles = indexFiles;
@@ -22,14 +26,19 @@ export class UpgradeTime {
   }
 
   /**
-   * The time of the upgrade, in epoch milliseconds. A read replica that is upgraded before the primary uses its own start
-   * until the primary has stored a time.
+   * When the search index was upgraded, in epoch milliseconds. Until the primary has stored that time in the journal, a process
+   * that has an old index uses its own start time, as does a read replica that is upgraded before the primary.
+   *
+   * @returns `undefined` if no time is stored and this process has no index of an earlier version
    */
   async ms(signal: AbortSignal): Promise<number | undefined> {
     return (await this.#stored(signal)) ?? this.#own();
   }
 
-  /** Stores the time, unless the journal has one. Call this only on the primary. */
+  /**
+   * Writes this process's start time to the journal as the time of the upgrade, if it has found an index of an earlier version
+   * and the journal has no such time yet. Call this only on the primary.
+   */
   async store(signal: AbortSignal): Promise<void> {
     const value = this.#own();
     if (value !== undefined && (await this.#stored(signal)) === undefined)

@@ -1,4 +1,7 @@
-/** The checklist of addresses that may belong to a withdrawn page, and how its form is read. Pure. */
+/**
+ * The checklist that offers to withdraw related addresses together with a page, such as its images or the same path with
+ * another query. Renders the checkboxes, and reads the ticked ones from the submitted form. Pure.
+ */
 import type { RelatedAddress, RelatedAddresses } from "../../contract/page-withdrawal.ts";
 import { urlText } from "../../web/ui/elements.ts";
 import { type Html, html } from "../../web/ui/html.ts";
@@ -9,7 +12,10 @@ import { WITHDRAW_TEXTS } from "../withdrawals/pages.ts";
 
 const FIELD = "also-";
 
-/** Nothing is ticked, because an image or a query may belong to other pages too. */
+/**
+ * Renders a checkbox for each address that could be withdrawn together with a page. None is ticked at first, because other
+ * pages may use the same image, and the same path with another query may be a different page.
+ */
 export function checklist({ related, isCut }: RelatedAddresses, language: Language): Html {
   const t = WITHDRAW_TEXTS[language].related;
   const item = (one: RelatedAddress) => {
@@ -25,8 +31,8 @@ export function checklist({ related, isCut }: RelatedAddresses, language: Langua
 }
 
 /**
- * Reads the ticked addresses from the form. They are not validated here: the operations check the names, the addresses and
- * the caller's role.
+ * Reads which related addresses the user has ticked for withdrawal. The values are not validated here: the operations that
+ * receive them check the collection's name, the address and the caller's role.
  */
 export function tickedIn(form: object): readonly Pick<RelatedAddress, "collection" | "address">[] {
   return Object.entries(form).flatMap(([name, value]) => {

@@ -10,11 +10,14 @@ import type { MappedCollection } from "./mapped-collection.ts";
 const RESPONSE_MS = { own: 2_000, mirror: 3_000 } as const;
 
 /**
- * Asks the holders which files they keep now. The copy map is not enough, because it still lists a holder that has just
- * failed or removed its copy. For this archive's own collection, the map is used in two cases: for its mirrors, which
- * follow the removal anyway, and in a preview, which must not delay a takedown.
+ * Asks the holders of a collection which files they keep now, and returns a function that picks, from given files, those with a
+ * verified copy elsewhere. The stored copy map is not enough, because it still lists a holder that has just failed or removed
+ * its copy.
  *
- * @param nowMs - monotonic
+ * If this archive owns the collection, the stored map is used without asking in two cases: for holders with a mirror of it,
+ * because mirrors follow the owner's removal anyway, and for the preview of a removal, which must not delay a takedown.
+ *
+ * @param nowMs - the present time on the monotonic clock
  */
 export async function keptElsewhere(
   collection: MappedCollection,
@@ -24,7 +27,11 @@ export async function keptElsewhere(
 ): Promise<KeptElsewhere> {
   const isOwn = collection.config.mirror === undefined;
   const limit = anySignal([signal, AbortSignal.timeout(RESPONSE_MS[isOwn ? "own" : "mirror"])]);
-  /** By holder: what has changed since its stored list. */
+  /**
+   * By the holder's node id: the files whose state (such as `verified`) differs from the list stored for that holder in the
+   * copy map. With `isReset`, `states` replaces that list. A holder without a complete answer gets no entry, so its copies do
+   * not count.
+   */
   const news = new Map<string, { readonly isReset: boolean; readonly states: ReadonlyMap<string, string> }>();
   const ask = async (holder: Holder): Promise<void> => {
     const { peer, cursor: since } = holder;

@@ -1,4 +1,7 @@
-/** Checks and renews the keys of a running node that has no operator. The file watcher then loads the new files. */
+/**
+ * Checks the key files of a running node for damage every hour, and renews the keys that are due. This is for nodes whose keys
+ * no Kubernetes operator manages. It only writes the files: the node watches them, and loads the new keys by itself.
+ */
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
@@ -9,7 +12,11 @@ import { ensureLocalIdentity, localNodeId } from "./local-identity.ts";
 const CHECK_EVERY_MS = 3_600_000;
 
 export interface KeyUpkeep extends Component {
-  /** Reads the keys now, and updates the problem. @returns what is wrong with each damaged file */
+  /**
+   * Checks the key files now, and raises or clears the problem `key-damaged` in the node's status.
+   *
+   * @returns a message for each damaged file, which says what is wrong with it
+   */
   readonly verify: () => Promise<readonly string[]>;
 }
 
@@ -18,8 +25,8 @@ export function createKeyUpkeep(
   { state, logger, now }: { readonly state: NodeState; readonly logger: Logger; readonly now: () => Date },
 ): KeyUpkeep {
   const report = state.reporter("key-damaged");
-  // Keys are not renewed in a folder that was emptied. It looks like that of a new archive, so a renewal would create
-  // another identity in it.
+  // Keys are not renewed if the key folder was emptied while the node runs. An empty folder looks like that of a new archive,
+  // so a renewal would create a new identity key, and with it another node id.
   const isEmptied = async () => (await localNodeId(folders.keys)) === undefined;
   const verify = async () => {
     const causes = Array.from((await findKeyDamage(folders.keys)).values(), ({ message }) => message);

@@ -1,4 +1,7 @@
-/** Logs the requests that peers refuse as malformed. Most callers only retry or skip the peer, which hides the fault. */
+/**
+ * Logs a warning when a peer refuses a request of this node as malformed, which points to a bug in this program. Without the
+ * warning the bug would go unnoticed, because most callers just retry or skip the peer.
+ */
 import { messageOf } from "../../contract/coded-error.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { OutgoingResponse } from "../../platform/outgoing/channel.ts";
@@ -8,7 +11,10 @@ import { isMalformed, MALFORMED_LOG, MALFORMED_STATUSES } from "../../protocol/m
 import type { PeerCall } from "./peer-calls.ts";
 
 const PROBLEM_BYTES = 8 * 1024;
-/** A peer can refuse every request, so each kind of call is logged at most once in this time. */
+/**
+ * The shortest time between two warnings about the same kind of request, so that a peer that refuses everything cannot flood
+ * the log.
+ */
 const REPEAT_MS = 60_000;
 
 export class RefusedRequests {
@@ -22,7 +28,13 @@ export class RefusedRequests {
     this.#monotonicMs = monotonicMs;
   }
 
-  /** @returns the response, with a body that can still be read @throws {PeerError} @throws the signal's reason */
+  /**
+   * Logs a warning if a peer's response says that this node's request was malformed.
+   *
+   * @returns the response to use from now on. If its body was read for the check, the returned one can be read again
+   * @throws {PeerError} if the body cannot be read
+   * @throws the signal's reason
+   */
   async inspect(
     peer: string,
     { method, path, isFromRoot }: Pick<PeerCall, "method" | "path" | "isFromRoot">,
@@ -49,8 +61,8 @@ export class RefusedRequests {
 }
 
 /**
- * Whether the peer's program itself has refused the request. The status does not tell, because it can also come from an
- * archived response or from a proxy.
+ * Whether an error response comes from the peer's own program, and is small enough to read. A status such as 400 does not tell:
+ * it can also come from a proxy, or belong to an archived response that the peer replays, which has `Memento-Datetime`.
  */
 function isOwnProblem(headers: OutgoingResponse["headers"]): boolean {
   const isProblem = headers["content-type"]?.startsWith("application/problem+json") === true;

@@ -1,6 +1,7 @@
 /**
- * Finds the collections that a result may lack because a copy has no complete index, and no other archive has answered
- * in its place. Pure.
+ * Finds the collections whose pages may be missing from the results of a search, so that the reader can be told. That is the
+ * case if an archive that holds a collection has no complete full-text index of it, and no other archive has searched it
+ * instead. Pure.
  */
 import type { FederatedRequest, FederatedResponse, FoundCollection } from "../../archive/services/search-services.ts";
 import { copyNameOf, withoutOwner } from "../../contract/copy-name.ts";
@@ -9,13 +10,16 @@ import type { OriginMessage } from "../../protocol/search-messages.ts";
 import { joinNotices, NOTICES } from "./federated-response.ts";
 import type { Leaf } from "./leaf-response.ts";
 
-/** What a peer has said in its response and its summary. */
+/**
+ * What one peer reports about its collections, in its response to this search and in its profile (the summary of what it
+ * holds).
+ */
 export interface PeerClaims {
   readonly nodeId: string;
   readonly isTrusted: boolean;
-  /** The peer has searched, or is known to have nothing to add. */
+  /** True if the peer has responded to the search, or if its response was not needed because it could add no results. */
   readonly hasAnswered: boolean;
-  /** The names of collections that the search has for this peer. `undefined`: all collections. */
+  /** The names of the collections to which the search is limited at this peer. `undefined` if it covers all collections. */
   readonly filter: readonly string[] | undefined;
   readonly unindexed: readonly OriginMessage[];
   /** The peer's mirrors that have all files of their owner. */
@@ -23,16 +27,25 @@ export interface PeerClaims {
 }
 
 export interface SearchedCopies {
-  /** This node's id. The archive's own collections are reported elsewhere. */
+  /**
+   * This node's id. Collections that this node owns are never listed as missing here, because the search response names those
+   * without full text in a field of their own, `withoutFullText`.
+   */
   readonly self: string;
-  /** The searched collections of this archive that have no full text. */
+  /** The collections and mirrors at this archive that the search covers, but whose full-text index is switched off. */
   readonly withoutText: readonly OriginMessage[];
   readonly peers: readonly PeerClaims[];
-  /** Whether this archive's own rules and index decide about a collection, whatever this peer says about it. */
+  /**
+   * Whether to ignore this peer's report that it has not indexed a collection. That is so if this archive holds the collection
+   * itself, and does not depend on that peer's index to search it.
+   */
   readonly isDecidedHere: (origin: OriginMessage, peer: string) => boolean;
 }
 
-/** Limits how many collections from the claims of peers are listed, so that peers cannot fill a page. */
+/**
+ * The most collections that a search response lists as not indexed on the word of peers, so that peers cannot fill the results
+ * page with such names.
+ */
 const MAX_LISTED = 20;
 
 const originKey = ({ owner, collection }: OriginMessage): string => `${owner}/${collection}`;
@@ -41,8 +54,9 @@ const passes = (filter: PeerClaims["filter"], origin: OriginMessage): boolean =>
   filter === undefined || filter.includes(origin.name) || filter.includes(copyNameOf(origin));
 
 /**
- * The collections that a peer has not indexed. Its response is newer than its summary, but covers only the collections that
- * the request selected, so the summary supplies the others.
+ * The collections of which a peer has no complete full-text index. The peer reports them in its search response (`leaf`) and in
+ * its profile (`summarized`). The response is newer, but covers only the collections that the search selected, so the profile
+ * is used for all others, and when there is no response.
  */
 export function unindexedAt(
   leaf: Pick<Leaf, "collections" | "unindexed"> | undefined,
@@ -55,8 +69,9 @@ export function unindexedAt(
 export function missingCollections({ self, withoutText, peers, isDecidedHere }: SearchedCopies): FoundCollection[] {
   const local = withoutText.filter(({ owner }) => owner !== self);
   const isAnswered = answeredBy(peers);
-  // Unless the search names the collection, two claims are ignored: that of an untrusted peer, which could put a notice on
-  // every search, and that of an owner about its own collection.
+  // Collects the collections that peers report as not indexed. In a search of all collections, two kinds of report are ignored:
+  // one by an untrusted peer, which could otherwise put a warning on every search, and one by an owner about its own
+  // collection. In a search of named collections, every peer's report about these collections counts.
   const claimed = peers.flatMap(({ nodeId, isTrusted, filter, unindexed }) =>
     unindexed
       .filter((one) => (filter === undefined ? isTrusted && one.owner !== nodeId : passes(filter, one)))
@@ -79,8 +94,8 @@ export function missingCollections({ self, withoutText, peers, isDecidedHere }: 
 }
 
 /**
- * Returns a test of whether a collection was searched elsewhere: by its owner, or by a trusted holder of all its files,
- * with a request that selected it.
+ * Returns a function that tells whether a peer has searched a given collection. The peer must be the collection's owner or a
+ * partner that holds all its files, must have a complete index of it, and must have answered a search that included it.
  */
 function answeredBy(peers: readonly PeerClaims[]): (origin: OriginMessage) => boolean {
   const owners = new Map<string, (origin: OriginMessage) => boolean>();

@@ -1,4 +1,7 @@
-/** Warnings about an event that a later start cannot detect again. Each is kept in a file until it is dismissed. */
+/**
+ * Warnings about a past event, such as a replaced identity, that the node could not detect again after a restart. So each
+ * warning is kept in a file in the data folder until an administrator dismisses it.
+ */
 import { rm } from "node:fs/promises";
 import { dataFiles } from "../config/data-files.ts";
 import { readIfExists, writeDurably } from "../files/durable-file.ts";

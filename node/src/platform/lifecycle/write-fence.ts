@@ -1,13 +1,18 @@
 /**
- * Stops a primary that may have been replaced from changing anything that others see: it acknowledges no change, signs no
- * record, and writes to no bucket or shared index. See docs/internals/fencing.md.
+ * The write fence keeps two primaries from writing at once. A primary that a replica could replace may write only for a short
+ * time after each confirmation of its role, by the operator or by that replica (its successor). Without one, it changes nothing
+ * that others see: it acknowledges no change, signs no record, and writes to no bucket or shared index. See
+ * docs/internals/fencing.md.
  */
 import { errorKind } from "../../contract/coded-error.ts";
 
 const CAUSE = "this primary reaches neither the operator nor its successor, so it may have been replaced";
 
 interface Change {
-  /** True for the changes of administrators, many of which can hide pages. */
+  /**
+   * Whether the request may have been meant to hide pages, in which case the error message warns that they can still be
+   * visible. True for all changes that need an administrator, because many of them can hide pages.
+   */
   readonly mayRestrict: boolean;
 }
 
@@ -17,7 +22,7 @@ export const FenceError = errorKind(
     NOT_CONFIRMED: () => CAUSE,
     CHANGE_REFUSED: ({ mayRestrict }: Change) =>
       `this request changed nothing${mayRestrict ? ", and any page that it would withdraw or restrict is still visible" : ""}: ${CAUSE}; try again soon`,
-    /** The primary's confirmation ran out while the change was being made. */
+    /** The primary was allowed to write when the change began, but that permission expired before it could respond. */
     CHANGE_UNACKNOWLEDGED: ({ mayRestrict }: Change) =>
       `the change may be stored here, but cannot be acknowledged${mayRestrict ? ", and any page that it withdraws or restricts may still be visible" : ""}: ${CAUSE}; check the result when changes resume, and repeat it if necessary`,
   },
@@ -30,8 +35,8 @@ export const FenceError = errorKind(
 
 export interface WriteFence {
   /**
-   * Whether the primary may write now. Each call reads the clock, so the result is right even directly after the process
-   * was frozen.
+   * Whether the primary may write now, because its role was confirmed recently enough. Each call reads the clock instead of
+   * relying on a timer, so the result is right even directly after the process was frozen.
    */
   readonly mayWrite: () => boolean;
   /** Fails at once if the primary may not write. Use this for work that somebody waits for. @throws {FenceError} */
@@ -43,15 +48,19 @@ export interface WriteFence {
    */
   readonly whenWritable: (signal?: AbortSignal) => Promise<void>;
   /**
-   * Waits for a new confirmation, which takes some seconds. This proves that no successor had taken over at the time of the
-   * call. `mayWrite` does not prove that if the machine's clocks have stood still.
+   * Waits until the operator or a replica confirms anew that this process is the primary, which takes some seconds. This proves
+   * that no replica had taken over at the time of the call. `mayWrite` is weaker: if the machine was paused and its clocks
+   * stood still, an old confirmation still looks recent.
    *
    * @throws the signal's reason
    */
   readonly whenConfirmedAgain: (signal: AbortSignal) => Promise<void>;
 }
 
-/** For a read replica, a stopped archive, and an archive with one process. */
+/**
+ * A fence that always allows writing, for processes that no other primary can replace: an archive with one process, a command
+ * that opens a stopped archive, and a read replica, which has no primary role to lose.
+ */
 export const NO_FENCE: WriteFence = {
   mayWrite: () => true,
   check: () => {},

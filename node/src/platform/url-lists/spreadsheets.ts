@@ -7,13 +7,16 @@ import { type Sheet, sheetsOf } from "./workbooks.ts";
 import { isZip } from "./zip-in-memory.ts";
 
 export interface UrlTable {
-  /** Empty for a text file. */
+  /** The name of the sheet in an XLSX workbook. Empty for CSV and pasted cells. */
   readonly sheet: string;
-  /** Empty if there is no header. */
+  /** The cells of the header row. Empty if the table has no header row. */
   readonly headings: readonly string[];
-  /** `undefined` for a sheet that is hidden, or has no addresses. */
+  /** The index of the column with the URLs, from 0. `undefined` for a sheet that is hidden, or has no URLs. */
   readonly urlColumn: number | undefined;
-  /** Commas or semicolons separate the cells, so a cell that lacks its quotes moves the following ones. */
+  /**
+   * True if the cells are separated by a character that also occurs in texts, such as a comma. A text with that character must
+   * then be in quotes, or it is split and moves the rest of its row into the wrong columns.
+   */
   readonly needsQuotes: boolean;
   /** The rows below the header, without comments and repeated headers. */
   readonly rows: readonly Row[];
@@ -27,10 +30,14 @@ export interface TableLimits {
 const SAMPLE = { rows: 200, columns: 256 };
 /** A row that begins with `#` is a comment, unless it begins with the error of a formula, such as `#REF!`. */
 const COMMENT = /^#(?!N\/?[AV]\b|[A-Z]+[!?])/;
-/** The rows that a file may have beyond the limit, for titles, headers and comments. */
+/** How many rows a file may have beyond `TableLimits.rows`, to leave room for rows without data: titles, headers and comments. */
 const SPARE_ROWS = 1_000;
 
-/** @throws an error that says what to do, if the file is of another kind, damaged or too large */
+/**
+ * Reads a file as tables: one for each sheet of an XLSX workbook, or a single one for CSV or pasted cells.
+ *
+ * @throws an error with a message for the user, if the file is of another kind, damaged or too large
+ */
 export function urlTablesOf(bytes: Uint8Array, limits: TableLimits): readonly UrlTable[] {
   const most = limits.rows + SPARE_ROWS;
   const checkLength = (rows: number): void => {
@@ -51,7 +58,10 @@ export function urlTablesOf(bytes: Uint8Array, limits: TableLimits): readonly Ur
   return [{ ...table, rows: table.rows.map((row) => ({ ...row, line: numbers.get(row.line) ?? row.line })) }];
 }
 
-/** Counts rows as a spreadsheet program does, where a line break in a cell begins no row. */
+/**
+ * Maps the line of a CSV file on which each row begins to the row number that a spreadsheet program shows for it. The two
+ * differ after a cell that contains line breaks.
+ */
 function rowNumbersByLine(rows: readonly Row[]): ReadonlyMap<number, number> {
   const numbers = new Map<number, number>();
   let breaks = 0;
@@ -65,8 +75,8 @@ function rowNumbersByLine(rows: readonly Row[]): ReadonlyMap<number, number> {
 function tableOfSheet({ name, rows = [] }: Sheet): UrlTable {
   const linked = rows.map((row) => withLinks(row, []));
   const table = tableOf(name, linked, layoutOfRows(linked));
-  // Only the column of addresses uses the targets of hyperlinks. Other cells keep their text, so that a linked title stays
-  // a title.
+  // A cell with a hyperlink has both a text and a target. Only the column of URLs takes the target. The other cells get their
+  // visible text back here, so that a title with a link is not replaced by its URL.
   const shown = new Map(rows.map(({ line, cells }) => [line, cells]));
   const withLabels = (row: Row): Row => ({
     ...row,
@@ -78,8 +88,9 @@ function tableOfSheet({ name, rows = [] }: Sheet): UrlTable {
 }
 
 /**
- * Finds the header row. The layout's guess is the last plausible header above the first address, which can be a data row,
- * such as a club with "no website". So an earlier row with an exact heading is preferred.
+ * Finds the header row of a table. `Layout.header` is a guess: the last row above the first URL that looks like a header. That
+ * can be a data row, such as that of a club with "no website" in the column of URLs. So if the guessed row's cell in that
+ * column is not just a heading such as "Website" or "URL", an earlier row that has such a heading there is preferred.
  */
 function headerOf(all: readonly Row[], { header, columns: [urlColumn] }: Layout): Row | undefined {
   if (header === undefined) return undefined;

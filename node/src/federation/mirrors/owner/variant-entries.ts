@@ -1,7 +1,8 @@
 /**
- * Adds the tracking variants of hidden pages to the collection's feed. Holders of earlier releases hide only the address
- * that they are given, and would confirm a takedown while they still show the page with `?fbclid=`. So the feed withdraws
- * each such stored address, for as long as its page is withdrawn or excluded.
+ * Makes holders also hide the variants of a hidden page whose URL differs only by a tracking parameter, such as `/ann?fbclid=1`
+ * for `/ann`. Holders that run earlier releases hide only the exact address that they are given, and would confirm a takedown
+ * while they still show such a variant. So the collection's feed (the list of changes that holders follow) gets a withdrawal
+ * for each captured variant, for as long as its page is withdrawn or excluded.
  */
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { surt } from "../../../archive/captures/surt.ts";
@@ -15,10 +16,18 @@ import type { CollectionChange } from "../../../protocol/collection-feed.ts";
 export type VariantServices = Pick<ArchiveServices, "collectionList" | "withdrawnPages">;
 
 const ADDRESS_CHARS = 2_048;
-/** The period of a rule with an age is rounded to months, or its entries would change every hour. */
+/**
+ * The digits of a timestamp up to the month (`YYYYMM`). A rule that depends on the age of captures hides a period that moves
+ * every hour. Such periods are widened to whole months, so that the withdrawals sent to holders do not change every hour too.
+ */
 const MONTH_DIGITS = 6;
 
-/** @param published - the present entries, which can name captures that a restored catalog no longer knows */
+/**
+ * Returns a withdrawal for the collection's feed for each captured URL that is a hidden page's URL plus tracking parameters.
+ *
+ * @param published - the entries that the feed has now. Their URLs are considered too, because after a restore from a backup
+ *   the catalog may lack captures that holders still have
+ */
 export async function variantEntries(
   { collectionList, withdrawnPages }: VariantServices,
   collection: string,
@@ -50,14 +59,15 @@ export async function variantEntries(
 }
 
 /**
- * Rebuilds an address from a key, because the catalog has only the keys of freed files. A key that is too long for an
- * address becomes a prefix.
+ * Turns a URL key (the normalised form by which captures are indexed, such as `example,a)/page`) back into an address for a
+ * withdrawal. This is needed because, for the captures of freed files, the catalog keeps only the key and not the URL. If no
+ * URL of at most 2,048 characters has this key, the result is a prefix of the key with a final `*`.
  */
 export function addressOfKey(key: string): string | undefined {
   // Such a key is its own address. It cannot be shortened, because a prefix must be that of a web address.
   if (isDerivedKey(key)) return key.length <= ADDRESS_CHARS && !key.endsWith("*") ? key : undefined;
   const [, labels = "", port = "", rest = ""] = /^(.*?)(:\d+)?\)(.*)$/s.exec(key) ?? [];
-  // Keys have IPv6 addresses without brackets, so the last group can look like a port.
+  // A URL key has an IPv6 host without its brackets, so a final `:80` may be the host's last group or a port. Both are tried.
   const named = `${labels.split(",").reverse().join(".")}${port}`;
   const hosts = labels.includes(":") ? [`[${labels}${port}]`, `[${labels}]${port}`] : [named];
   const path = rest.replaceAll("*", "%2a");
@@ -68,9 +78,11 @@ export function addressOfKey(key: string): string | undefined {
 }
 
 /**
- * Shortens a bound of a period until it is a valid date, which can only widen the period.
+ * Turns the first or last timestamp of a period into a valid date, by dropping digits from its end: `20241399` becomes `2024`.
+ * A shorter date stands for its whole day, month or year, so this can only widen the period.
  *
- * @returns `undefined` for an open end
+ * @param padded - fills a short date up to 14 digits: `firstMoment` for the start of a period, `lastMoment` for its end
+ * @returns `undefined` if the period has no limit on this side
  */
 function dateOf(bound: string, padded: (digits: string) => string): string | undefined {
   if (padded(bound) === padded("")) return undefined;

@@ -1,6 +1,6 @@
 /**
- * Iterates over the due files that a policy or a mirror should copy from one peer, each once, in portions that fit into
- * one request.
+ * Iterates over the files that a policy or a mirror still has to copy from one peer, and that are due: the time for their next
+ * attempt has come. Each file is returned once, in portions that fit into one request.
  */
 import { BLOB_BATCH } from "../../../protocol/blob-batch.ts";
 import { applyPlacements, type PlacedFilesParts } from "../replication/placed-files.ts";
@@ -9,22 +9,30 @@ import type { TargetFiles } from "./target-files.ts";
 
 export interface DueFilesParts {
   readonly files: Pick<TargetFiles, "due" | "place">;
-  /** Absent: every file is copied. */
+  /**
+   * Decides for each file whether this node copies it now, or leaves it out or to other holders. Absent: every file is copied.
+   */
   readonly decide?: PlacedFilesParts["decide"] | undefined;
-  /** Epoch milliseconds. */
+  /** Returns the present time in epoch milliseconds. */
   readonly nowMs: () => number;
   readonly random: () => number;
 }
 
-/** Files are read from the store and placed in pages of this size. */
+/**
+ * How many due files are read from the database at a time. Which of them this node copies is then decided for all of them
+ * together.
+ */
 const READ_AHEAD = 2 * BLOB_BATCH.files;
-/** Maximum total size of a group of small files, which is held in memory. */
+/**
+ * The largest total size of the small files that are fetched in one request. It is limited because they are all held in memory.
+ */
 const GROUP_BYTES = 4 * 1024 ** 2;
 
 /**
- * Reads the due files in pages, ordered by due time. Within a page, the rarest files come first, and each node starts at a
- * random offset, so that nodes copying the same files soon have different ones to exchange. A file that becomes due again
- * immediately, or that another target is fetching, waits for the next pass.
+ * One pass over the files that are due to be copied from a peer. They are read from the database in pages, the longest overdue
+ * first. Within a page, the files that the fewest peers have come first. Among equally rare files each node starts at a random
+ * one, so that nodes that copy the same collection soon have different files to exchange. A file is returned at most once: if
+ * it is due again at once, or is being fetched for another policy or peer, it waits for the next pass.
  */
 export class DueFiles {
   readonly #parts: DueFilesParts;
@@ -38,8 +46,10 @@ export class DueFiles {
   }
 
   /**
-   * @param isGrouped - whether small files may be grouped
-   * @returns one file, or small files for one batch; an empty array at the end
+   * Returns the files to fetch with the next request.
+   *
+   * @param isGrouped - whether several small files may be fetched in one request
+   * @returns one file, or several small ones; an empty array when this pass is over
    * @throws {StorageError}
    */
   async next(isGrouped: boolean): Promise<readonly DueItem[]> {
@@ -60,7 +70,10 @@ export class DueFiles {
   }
 }
 
-/** The first file and, if it is small, further small files. Large files between them are skipped. */
+/**
+ * Picks the files for one request. A large first file is fetched alone. A small one is joined by later small files, up to the
+ * limits on their number and total size. Large files between them are left for later requests.
+ */
 function firstGroup(items: readonly DueItem[]): readonly DueItem[] {
   const group: DueItem[] = [];
   let bytes = 0;
