@@ -1,4 +1,7 @@
-/** The record of a site as the staff sees it: its public note and its private part together. Pure. */
+/**
+ * The record of a site, which is one entry in a collection's list of websites. The record joins the public description, such
+ * as the title, and the part that only the staff sees, such as the crawl settings. Pure.
+ */
 import Type, { type Static } from "typebox";
 import { SiteCareSchema, type SiteCareSetting, type SiteCrawl, SiteCrawlSchema } from "./settings/site-care.ts";
 import { SiteNoteSchema, type SiteSetting } from "./settings/sites.ts";
@@ -16,13 +19,16 @@ export const SITE_CRAWL_FIELDS = Object.keys(SiteCrawlSchema.properties) as read
 
 /** An absent field has its default: `frequency` is `never`, and `networks` is `public`. */
 export interface SiteRecord extends SiteSetting, SiteCareSetting {
-  /** See `addressOfSite`. */
+  /** Identifies the site in its collection: its host without `www.`, and its path if it has one. See `addressOfSite`. */
   readonly address: string;
 }
 
 type Patch<T> = { readonly [K in keyof T]?: T[K] | null | undefined };
 
-/** An absent field stays as it is, and so does an absent limit. `null`, `false` and empty values restore the default. */
+/**
+ * A change to the record of a site. A field that the patch leaves out keeps its value, and so does each member of `limits`
+ * that it leaves out. `null`, `false` and empty values reset a field to its default.
+ */
 export type SitePatch = Patch<Omit<SiteFields, "limits"> & { limits: Patch<NonNullable<SiteFields["limits"]>> }>;
 
 export function startUrlOf({ host, path = "/", url }: Site & Pick<SiteCrawl, "url">): string {
@@ -30,8 +36,8 @@ export function startUrlOf({ host, path = "/", url }: Site & Pick<SiteCrawl, "ur
 }
 
 /**
- * Whether only an administrator may set this crawl, as for other crawls: it ignores robots.txt, has steps, which can change
- * a site, or reaches private networks.
+ * Whether only an administrator may give a site these crawl settings. As for other crawls, that is so if they ignore
+ * robots.txt, reach private networks, or have steps: scripted actions in a browser, which can change data on the live site.
  */
 export function needsAdministrator({ ignoreRobots, networks = "public", steps = [] }: SiteCrawl): boolean {
   return ignoreRobots === true || steps.length > 0 || (networks !== "public" && networks.length > 0);

@@ -1,4 +1,7 @@
-/** Derives from the runs of a site its state, whether it needs a person, and when it is crawled next. Pure. */
+/**
+ * Derives from the past crawls of a site, called runs, its state, whether a curator must look at it, and when it is crawled
+ * next. Pure.
+ */
 import Type, { type Static } from "typebox";
 import type { SiteFrequency } from "./settings/site-care.ts";
 import {
@@ -37,7 +40,10 @@ export type SiteStatus = Static<typeof SiteStatusSchema>;
 type Cared = Pick<SiteRecord, "frequency" | "browser" | "addedAt">;
 
 const DAY_MS = 86_400_000;
-/** A first failure is checked after this time at the latest, which outlasts a weekend. */
+/**
+ * When a run first finds trouble, the site is crawled again after this time at the latest, to see whether the trouble lasts.
+ * Three days outlast an outage over a weekend.
+ */
 const RECHECK_MS = 3 * DAY_MS;
 const DAYS: Partial<Record<SiteFrequency, number>> = { daily: 1, weekly: 7 };
 const MONTHS: Partial<Record<SiteFrequency, number>> = { monthly: 1, quarterly: 3, yearly: 12 };
@@ -88,8 +94,9 @@ const hasAcceptedState = ({ runs: [last], accepted }: SiteHistory): boolean =>
   accepted !== undefined && last !== undefined && accepted === findingKey(last);
 
 /**
- * Whether the trouble is confirmed: by two lost runs in a row, or by two incomplete runs with at most one lost run between
- * them.
+ * Whether a second run has confirmed the trouble that the last run found. That takes two lost runs in a row, or two
+ * incomplete runs with at most one lost run between them. A run is lost if it did not get the site at all: the site was
+ * unreachable, blocked, moved or replaced. A run is incomplete if it got only a part.
  */
 function hasLastingTrouble({ runs, accepted }: SiteHistory): boolean {
   const [last, ...earlier] = runs.map((run) => ({ run, state: findingOf(run).state }));
@@ -97,11 +104,12 @@ function hasLastingTrouble({ runs, accepted }: SiteHistory): boolean {
   const previous = isLost(last.state) ? earlier[0] : earlier.find(({ state }) => !isLost(state));
   if (previous === undefined || previous.state === "fine" || isLost(previous.state) !== isLost(last.state))
     return false;
-  // An earlier finding that a curator has accepted does not count as the first of the two runs of a new trouble.
+  // If a curator has accepted what the earlier run found, and the last run found something else, the trouble is new. The
+  // earlier run then does not confirm it.
   return findingKey(previous.run) !== accepted || findingKey(last.run) === accepted;
 }
 
-/** @returns `undefined` if no run is planned */
+/** When the next crawl of a site is due, in epoch milliseconds, or `undefined` if none is planned. */
 export function nextCrawlMs({ frequency = "never", addedAt }: Cared, history: SiteHistory, nowMs: number) {
   const { requestedMs, crawled, sinceMs } = history;
   if (requestedMs !== undefined) return Math.min(requestedMs, nowMs);
@@ -126,26 +134,42 @@ function after(startMs: number, frequency: SiteFrequency): number {
   return date.getTime();
 }
 
-/** The time up to which captures are known to show the site itself. `undefined`: no capture is in doubt. */
+/**
+ * The time up to which the captures of a site are known to show the real site, and not, say, an error page or the page of the
+ * domain's next owner. Returns `undefined` if no capture is in doubt.
+ */
 export function trustedUntilMs(history: SiteHistory): number | undefined {
   const { state } = lastFindingOf(history);
   const isInDoubt = isLost(state) && !(state === "moved" && hasAcceptedState(history));
   const doubtedMs = isInDoubt ? history.sinceMs : history.doubtedMs;
-  // One second is subtracted, because captures are dated in whole seconds.
+  // Captures are dated in whole seconds. One second is subtracted, so that no capture of the first doubtful run is trusted.
   return doubtedMs === undefined ? undefined : Math.min(history.lastGood?.endedMs ?? Infinity, doubtedMs - 1_000);
 }
 
-/** What the runs of a collection's sites say about the public card of an address. Timestamps have 14 digits. */
+/**
+ * Doubts that crawls have raised about a site's card, which is its entry with title and picture in the public list of a
+ * collection's sites. Timestamps have 14 digits.
+ */
 export interface CardDoubt {
-  /** The last time from which the card may take a title and a picture. */
+  /** The card takes its title and picture only from captures up to this time, because later ones may not show the real site. */
   readonly goodUntil?: string;
-  /** The site shows other content, so `goodUntil` also applies after its record is removed. */
+  /**
+   * A recent crawl found unrelated content at the site's address. `goodUntil` then still applies to the host's card after a
+   * curator has removed the site's record.
+   */
   readonly isReplaced?: boolean;
-  /** For a host that has no runs of its own: when another site first redirected to it. */
+  /**
+   * Set for a host that is not crawled as a site, but to which a site redirects, such as a hosting company: the time of the
+   * first such redirect. It helps to keep that host out of the public list.
+   */
   readonly detourSince?: string;
 }
 
-/** @param histories - of one collection, by address. @returns by address */
+/**
+ * Finds the cards whose captures are in doubt, and returns the doubts by the address of the site.
+ *
+ * @param histories - the crawl histories of one collection's sites, by address
+ */
 export function cardDoubts(histories: ReadonlyMap<string, SiteHistory>): ReadonlyMap<string, CardDoubt> {
   const doubts = new Map<string, CardDoubt>();
   for (const [address, history] of histories) {
@@ -159,6 +183,6 @@ export function cardDoubts(histories: ReadonlyMap<string, SiteHistory>): Readonl
   return doubts;
 }
 
-/** Whether the site will be crawled again without a request. */
+/** Whether the site's frequency will cause another crawl, without a curator asking for one. */
 export const staysCrawled = ({ frequency = "never" }: Cared, history: SiteHistory): boolean =>
   frequency !== "never" && (frequency !== "once" || history.crawled?.frequency !== "once");

@@ -1,4 +1,4 @@
-/** The files whose text is still to be indexed, as the status reports them. */
+/** The part of the archive's status that says how many files still wait to be indexed for full-text search. */
 import Type, { type Static } from "typebox";
 import { count } from "./schema-fields.ts";
 

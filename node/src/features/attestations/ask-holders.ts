@@ -1,4 +1,7 @@
-/** Asks the holders of a collection for attestations, and checks what they send. The caller has checked the reader's access. */
+/**
+ * Asks the holders of a collection for attestations, and checks what they send. This module does not check whether the reader
+ * may see the capture: the calling code must do that first.
+ */
 import { hash } from "node:crypto";
 import Value from "typebox/value";
 import type { AccessPolicy } from "../../archive/access.ts";
@@ -34,7 +37,10 @@ export interface AskParts {
   readonly logger: Logger;
 }
 
-/** `unable`: its release lacks the feature. `silent`: it sent no valid response in time. */
+/**
+ * A holder's response, or why there is none. `unable`: the holder runs a release without attestations. `silent`: the holder
+ * sent no valid response in time.
+ */
 export type Answer = AttestationResponse | "unable" | "silent";
 
 export interface HolderAnswer {
@@ -43,7 +49,7 @@ export interface HolderAnswer {
 }
 
 const CACHE_BYTES = 4 * 1024 ** 2;
-/** How a node says that it does not offer a call. */
+/** The HTTP statuses that mean that a holder does not offer attestations at all. */
 const NOT_OFFERED: ReadonlySet<number> = new Set([404, 405, 415, 501]);
 
 export class HolderQuestions {
@@ -55,7 +61,11 @@ export class HolderQuestions {
     this.#parts = parts;
   }
 
-  /** @param patience - holders that have not responded when it aborts count as silent */
+  /**
+   * Asks the collection's holders, in parallel, what they have for this URL and time.
+   *
+   * @param patience - ends the wait. A holder that has not responded by then counts as `silent`, but its request goes on
+   */
   ask(
     collection: CollectionConfig,
     { url, timestamp }: Pick<AttestationRequest, "url" | "timestamp">,
@@ -66,7 +76,8 @@ export class HolderQuestions {
     const request = { owner, collection: mirror?.collection ?? name, url, timestamp };
     return Promise.all(
       this.#holdersOf(collection, owner).map(async (holder) => {
-        // A peer whose record is not known yet lists no features at all.
+        // A holder's features come from its peer record. An empty list may only mean that the record has not arrived yet, so
+        // such a holder is asked anyway.
         const { features = [] } = holder;
         if (features.length > 0 && !features.includes(ATTEST.feature)) return { holder, answer: "unable" };
         return { holder, answer: (await untilAborted(this.#cached(holder.nodeId, request), patience)) ?? "silent" };
@@ -74,7 +85,11 @@ export class HolderQuestions {
     );
   }
 
-  /** The question reveals the address, so only trusted holders that may have the capture are asked. The owner is no witness. */
+  /**
+   * Chooses the holders to ask. A request reveals the capture's URL, so it goes only to partners that the collection record
+   * lists as holders, and that the collection's rules allow to hold a copy. The owner is not asked, because it is no
+   * independent witness for its own collection.
+   */
   #holdersOf({ name, mirror, access: level }: CollectionConfig, owner: string): readonly KnownPeer[] {
     const { records, directory, access, presentId } = this.#parts;
     const record = mirror === undefined ? records.own(name) : records.get(mirror)?.record;
@@ -100,7 +115,8 @@ export class HolderQuestions {
       },
       (err: unknown) => {
         this.#parts.logger.debug({ err, peer: holder }, "a holder sent no valid attestation");
-        // A failure is not cached, because other readers' requests may have caused it.
+        // A failure is not cached (`untilMs: 0`), so the next reader asks again. The holder may only have been busy with the
+        // requests of other readers.
         this.#asked.set(key, { untilMs: 0, answer });
         return "silent" as const;
       },
@@ -119,7 +135,8 @@ export class HolderQuestions {
     if (!Value.Check(AttestationResponseSchema, body)) throw new Error("the response does not have the right shape");
     const flaw = body.attestations.map((one) => flawOf(one, holder, request)).find((found) => found !== undefined);
     if (flaw !== undefined) throw new Error(`an attestation is invalid: ${flaw}`);
-    // Members outside the signatures must not get into evidence.
+    // Only the signed parts and their signatures are kept. Any other JSON field that the holder has added is unsigned, and
+    // must not get into the evidence file that readers download.
     const attestations = body.attestations.map(({ attestation, sig, delegation }) => {
       return { attestation, sig, delegation: { delegation: delegation.delegation, sig: delegation.sig } };
     });
@@ -127,7 +144,10 @@ export class HolderQuestions {
   }
 }
 
-/** A holder could otherwise pass on the attestation of another archive, or of another page. */
+/**
+ * Says why an attestation is invalid, or returns `undefined` if it is valid. A good signature is not enough, because a holder
+ * could pass on an attestation by another archive, one about another capture, or an old one.
+ */
 function flawOf(signed: SignedAttestation, holder: string, request: AttestationRequest): string | undefined {
   const { node_id: nodeId, url, timestamp, signed_at: signedMs } = signed.attestation;
   if (nodeId !== holder) return "it is by another archive";

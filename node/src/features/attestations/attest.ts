@@ -1,4 +1,4 @@
-/** Answers a peer that asks what this archive's mirror has for a URL and a time. */
+/** Answers a peer's request for attestations: signs what this archive's mirror of a collection contains for a URL and a time. */
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { PeerCaller } from "../../archive/caller.ts";
 import type { HeldCaptureService } from "../../archive/services/held-captures.ts";
@@ -24,7 +24,10 @@ export interface AttestParts {
   readonly signer: () => AttestationSigner;
 }
 
-/** All contents of that second are attested, so that an owner cannot hide a capture behind a later one. */
+/**
+ * Signs one attestation for each different content that the mirror has for the requested URL and second. If only one were
+ * attested, an owner could hide the real capture by adding a forged one with the same URL and time.
+ */
 export async function attest(
   parts: AttestParts,
   caller: PeerCaller,
@@ -53,7 +56,10 @@ export async function attest(
   return { attestations, ...((isIncomplete || read === ATTEST.captures) && { incomplete: true }) };
 }
 
-/** The local name of the mirror, if the caller may read or copy it. */
+/**
+ * Finds this archive's mirror of the requested collection, and returns its local name. Returns `undefined` if there is none,
+ * if it is index-only, or if the caller may neither read nor copy it.
+ */
 function mirrorFor(
   { collections, presentId, access }: AttestParts,
   caller: PeerCaller,

@@ -1,4 +1,7 @@
-/** Gathers what the file, this archive and the collection's holders say about a capture that a reader may see. */
+/**
+ * Gathers the facts about a capture that a reader may see: what its WARC or ARC file claims, how and when it came to this
+ * archive, and what the collection's holders attest.
+ */
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { Caller } from "../../archive/caller.ts";
 import type { ViewReader } from "../../archive/reader.ts";
@@ -32,7 +35,10 @@ export interface InquiryParts {
 export interface Inquiry extends Pick<NamedCapture, "url" | "timestamp"> {
   readonly caller: Caller;
   readonly view: ViewReader;
-  /** As in citations. It chooses among the captures of one second; absent: the one that replay shows. */
+  /**
+   * `sha256:` and the hash of the capture's body, as in a citation link. It chooses among several captures with the same URL
+   * and second. Without it, the capture that replay shows is chosen.
+   */
   readonly digest?: string | undefined;
   /** How long holders are waited for. */
   readonly waitMs: number;
@@ -42,21 +48,27 @@ export interface KnownCapture {
   readonly kind: "known";
   readonly facts: CaptureFacts;
   readonly content: AttestedContent;
-  /** The `contentId` of the record that was read. */
+  /** Tells the capture that was read from others with the same URL and time, so that it can be opened again for a download. */
   readonly contentId: string | undefined;
-  /** Epoch milliseconds. */
+  /** Since when this archive has held the capture, in epoch milliseconds. */
   readonly sinceMs: number;
-  /** Those of this content, by the holders that the caller may know. */
+  /** The holders' attestations that agree with `content`. Holders whose identity the caller may not learn are left out. */
   readonly attestations: readonly SignedAttestation[];
 }
 
 export type Unknown =
-  /** A hidden capture is absent too. `unreadable`: it is damaged, out of reach, or too large. */
+  /**
+   * `absent`: there is no such capture, or it is hidden from the reader. `unreadable`: the capture is damaged, its storage
+   * cannot be reached, or it is too large to attest.
+   */
   | { readonly kind: "absent" | "unreadable" }
-  /** This archive has no copy, and shows that of another. */
+  /** This archive has no copy of its own. Replay shows the copy of another archive, whose node id is `heldBy`. */
   | { readonly kind: "elsewhere"; readonly heldBy: string };
 
-/** Holders are asked only after the capture, and the original of a revisit, were opened with the reader's rights. */
+/**
+ * Reads this archive's copy of a capture, and asks the holders about it. The capture, and for a revisit its original, are
+ * first opened with the reader's rights, so that no holder is asked about a capture that the reader may not see.
+ */
 export async function inquire(
   parts: InquiryParts,
   inquiry: Inquiry,
@@ -92,7 +104,8 @@ function describe(
   const { content, held, sinceMs, sizeBytes } = copy;
   const owner = collection.mirror && parts.presentId(collection.mirror.owner);
   const isStaff = parts.access.isOverseeable(caller, collection.name);
-  // Searches name their partners to every reader, and the page of a mirror names its owner.
+  // Staff may learn the name of every holder. Other readers learn only names that they can see elsewhere: search results name
+  // the partners that are searched, and the page of a mirror names its owner.
   const searched = parts.directory.known().filter((peer) => peer.isTrusted && maySearch(peer));
   const isNamed = (nodeId: string) => isStaff || nodeId === owner || searched.some((peer) => peer.nodeId === nodeId);
 
@@ -106,7 +119,9 @@ function describe(
       ...(hasVariant && { hasVariant }),
     };
   });
-  // The owner's own date proves nothing, so it applies only while no holder attests one. A mirror is a holder itself.
+  // `firstMs` is the earliest date at which a holder had this content. If this archive has a mirror, it is a holder too, and
+  // its own date counts. If it is the owner, its own date is no independent proof, and is used only if no holder attests a
+  // date.
   const attestedMs = findings.flatMap(({ agreeing }) => agreeing?.attestation.held_since ?? []);
   const firstMs = Math.min(...attestedMs, owner !== undefined || attestedMs.length === 0 ? sinceMs : Infinity);
   const gapDays = gapDaysOf(content.timestamp, firstMs);
@@ -127,7 +142,10 @@ function describe(
 
 const timeOf = (epochMs: number): string => wholeSeconds(new Date(epochMs));
 
-/** Opens the capture that a browser is shown for exactly this second, and never a substitute. */
+/**
+ * Opens the capture that replay shows to a browser for this URL and exactly this second. Returns `undefined` if replay would
+ * show a capture of another time, or one that stands in for the requested capture.
+ */
 async function openShown(
   view: ViewReader,
   { url, timestamp }: Pick<NamedCapture, "url" | "timestamp">,
@@ -150,8 +168,9 @@ function shownCopy(parts: InquiryParts, inquiry: Inquiry, signal: AbortSignal): 
 }
 
 /**
- * This archive's first copy of the capture. Replay may show another spelling of the URL or skip a redirect, but evidence
- * must be of the very capture that was asked for, if that exists.
+ * Finds the copy of the requested capture that reached this archive first. Evidence must be about exactly the requested URL,
+ * so that URL is tried first. The URL that replay shows comes second: it can differ, because replay accepts other spellings
+ * of a URL and skips some redirects.
  */
 async function firstCopy(parts: InquiryParts, inquiry: Inquiry, signal: AbortSignal): Promise<OwnCopy | Unknown> {
   await using shown = await openShown(inquiry.view, inquiry, signal);

@@ -1,4 +1,4 @@
-/** Writes evidence as a ZIP file. */
+/** Writes the evidence for a capture: a ZIP file with the capture's content, a printable summary, and the attestations. */
 import { createHash, hash } from "node:crypto";
 import type { ViewReader } from "../../archive/reader.ts";
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
@@ -15,7 +15,10 @@ interface Evidence {
   readonly view: ViewReader;
 }
 
-/** Opens the same record again, if the view still shows it. Its content is not kept in memory while holders are asked. */
+/**
+ * Opens the capture that `inquire` has described once more, or yields nothing if it has been hidden from the reader since. A
+ * second read is needed because the content is not kept in memory while the holders are asked.
+ */
 export async function* reopened(
   view: ViewReader,
   { content, contentId }: KnownCapture,
@@ -25,7 +28,12 @@ export async function* reopened(
     if (held !== "unreadable" && held.capture.contentId === contentId) yield held.capture;
 }
 
-/** @throws {Error} if the capture was hidden or changed meanwhile; the file then lacks its directory, and cannot be opened */
+/**
+ * Yields the bytes of the ZIP file with the evidence.
+ *
+ * @throws {Error} if the capture was hidden or changed after it was first read. The bytes that were already sent then lack
+ * the directory at the end of a ZIP file, so the download cannot be opened
+ */
 export async function* evidenceFile(
   { known, summary, signer, now, view }: Evidence,
   signal: AbortSignal,
@@ -35,7 +43,8 @@ export async function* evidenceFile(
   const dates = { held_since: Math.min(sinceMs, now.getTime()), signed_at: now.getTime() };
   const own = signAttestation({ ...content, ...dates, summary_sha256: hash("sha256", summaryBytes) }, signer);
   const zip = new ZipWriter(now);
-  // The content is not compressed, so that its first bytes are read before the response begins.
+  // The content comes first and is not compressed, so the ZIP writer yields nothing until it has read the content's first
+  // bytes. A capture that cannot be opened any more then causes an error response, and not a broken download.
   yield* zip.entry(EVIDENCE_FILES.content, checked(reopened(view, known, signal), content.sha256), { isPacked: false });
   yield* zip.entry(EVIDENCE_FILES.summary, [summaryBytes], { isPacked: true });
   yield* zip.entry(EVIDENCE_FILES.list, [Buffer.from(listText([own, ...attestations]))], { isPacked: true });

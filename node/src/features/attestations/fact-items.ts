@@ -1,4 +1,7 @@
-/** The three sections about a capture, for the page and for the summary in evidence. Pure. */
+/**
+ * Renders the three sections about a capture: what its file claims, what this archive knows, and what holders attest. The
+ * page "About this capture" and the summary in the evidence download both use them. Pure.
+ */
 import { catalog } from "../../web/ui/catalog.ts";
 import { urlText } from "../../web/ui/elements.ts";
 import { clockOf, FORMATS } from "../../web/ui/formats.ts";
@@ -48,7 +51,10 @@ function measuresOf({ sizeBytes, sha256 }: CaptureFacts, language: Language): re
   ];
 }
 
-/** Warnings come first, because a reader may stop at the first good news. */
+/**
+ * Renders what the holders attest. Warnings, such as a holder with different content, come before the holders that agree,
+ * because a reader may stop at the first good news.
+ */
 function attested({ holders, gap }: CaptureFacts, language: Language): Html {
   const t = ABOUT_TEXTS[language];
   const { day } = FORMATS[language];
@@ -97,7 +103,10 @@ function namesOf(holders: readonly HolderFacts[], language: Language): string {
   return FORMATS[language].list(unnamed === 0 ? names : [...names, ABOUT_TEXTS[language].unnamed(unnamed)]);
 }
 
-/** A name in a right-to-left script would otherwise reorder the sentence around it. */
+/**
+ * Wraps a name in a right-to-left script in Unicode isolation marks. Without them, the name would reorder the sentence around
+ * it.
+ */
 function isolated(name: string): string {
   return /[\u0590-\u08ff]/.test(name) ? `\u2068${name}\u2069` : name;
 }

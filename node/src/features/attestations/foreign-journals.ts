@@ -1,6 +1,7 @@
 /**
- * Remembers when this archive took over the journal of another one: by a restore, or with a copied data folder. That
- * journal's dates are the other archive's observations, so this archive must not attest them.
+ * Remembers when this archive took over the journal of another archive, by restoring its backup or by starting on a copy of
+ * its data folder. The earlier dates in that journal say when the other archive received each file. So this archive must not
+ * attest that it has held a file since before the takeover.
  */
 import { type EditService, internalEdit } from "../../archive/edits/edits.ts";
 import { readRestoredBackup } from "../../buckets/backup/restored-backup.ts";
@@ -12,17 +13,20 @@ import type { Logger } from "../../platform/observability/logging.ts";
 interface JournalParts {
   readonly dataDir: string;
   readonly edits: Pick<EditService, "cached" | "write">;
-  /** Also those of earlier identities. */
+  /** This archive's node ids: the present one, and those of its earlier identities. */
   readonly ownIds: () => readonly string[];
   readonly logger: Logger;
 }
 
-/** The key is the other archive's node id, and the value the time of the takeover in epoch milliseconds. */
+/**
+ * The kind of the journal edit that records a takeover of another archive's journal. The edit's key is the other archive's
+ * node id, and its value is the time of the takeover in epoch milliseconds.
+ */
 const KIND = "foreign-journal";
 
 export function foreignJournals({ dataDir, edits, ownIds, logger }: JournalParts) {
   const stored = edits.cached(KIND);
-  /** What the data folder says, by the other archive's node id. */
+  /** The takeovers that files in the data folder revealed at this start: the time of each, by the other archive's node id. */
   const found = new Map<string, number>();
   const isForeign = (archive: string): boolean => !ownIds().includes(archive);
 
@@ -30,7 +34,9 @@ export function foreignJournals({ dataDir, edits, ownIds, logger }: JournalParts
     const restored = await readRestoredBackup(dataDir);
     if (restored !== undefined) found.set(restored.archive, Date.parse(restored.time));
     const former = (await readOwnRecord(dataFiles(dataDir).ownRecord))?.record.node_id;
-    // An archive that has got its lost key back returns to its own journal.
+    // If the folder's peer record names another node id, this archive has just taken over that archive's folder. The
+    // exception is an archive that ran under a new identity, and has got its lost key back. The journal then records a
+    // takeover from one of its own ids, and the archive only returns to its own journal.
     const hasReturned = stored.all().some(({ key }) => !isForeign(key));
     if (former !== undefined && !hasReturned) found.set(former, Date.now());
   };
@@ -45,7 +51,10 @@ export function foreignJournals({ dataDir, edits, ownIds, logger }: JournalParts
     });
   };
 
-  /** In epoch milliseconds; 0 if the archive has written its whole journal itself. */
+  /**
+   * The time of the latest takeover of another archive's journal, in epoch milliseconds. Only the journal's dates from then
+   * on are this archive's own observations. Returns 0 if this archive has written its whole journal itself.
+   */
   const observedSinceMs = (): number => {
     const takeovers = [...stored.all().map(({ key, value }) => [key, Number(value)] as const), ...found];
     return Math.max(0, ...takeovers.flatMap(([archive, timeMs]) => (isForeign(archive) ? timeMs : [])));
@@ -53,9 +62,12 @@ export function foreignJournals({ dataDir, edits, ownIds, logger }: JournalParts
 
   const step = (name: string, start: () => Promise<void>): Component => ({ name, start, stop: async () => {} });
   const components = {
-    /** Must start before the archive replaces the peer record in its folder. */
+    /**
+     * Detects a takeover from the files in the data folder. It must start before the archive writes its own peer record
+     * there, because the old record tells which archive used the folder before.
+     */
     notice: step("origin of the journal", notice),
-    /** Copies the finding into the journal, so that read replicas and backups have it too. */
+    /** Writes a detected takeover into the journal, so that read replicas and backups know of it too. */
     record: step("record of the journal's origin", record),
   };
   return { components, observedSinceMs };

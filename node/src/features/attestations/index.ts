@@ -1,4 +1,7 @@
-/** Attestations: what the file, this archive and other holders say about a capture, and evidence of that. */
+/**
+ * Sets up the feature of attestations. It shows readers what a capture's file claims, what this archive knows and what
+ * holders attest, offers that as a signed download, and answers the requests of peers for attestations.
+ */
 import type { Core, Feature, PeerRoutes } from "../feature.ts";
 import { HolderQuestions } from "./ask-holders.ts";
 import { type InquiryParts, inquire } from "./capture-inquiry.ts";

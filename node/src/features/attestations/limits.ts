@@ -1,9 +1,15 @@
 /** The limits of requests for attestations. */
 
-/** A holder reads the whole capture, which may be a video in a bucket. */
+/**
+ * The time limit of one request to a holder. It is long because the holder reads the whole capture to hash it, and that may
+ * be a video in a bucket.
+ */
 export const REQUEST_MS = 10_000;
-/** The page does not wait for the whole request. A later response is in the cache when the reader reloads the page. */
+/**
+ * How long the page "About this capture" waits for holders. A slower request goes on, and its response is cached, so the
+ * reader sees it after reloading the page.
+ */
 export const PAGE_WAIT_MS = 2_900;
 export const CACHE_MS = 30_000;
-/** To each holder. */
+/** How many requests for attestations this archive sends to one holder at the same time. */
 export const REQUESTS_AT_ONCE = 4;

@@ -1,4 +1,4 @@
-/** The operation that tells what is known about a capture. It sees what its caller may read. */
+/** The operation that tells what is known about a capture. It finds only captures that its caller may read. */
 import Type from "typebox";
 import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
 import { OperationError } from "../../operations/errors.ts";

@@ -1,4 +1,4 @@
-/** Reads this archive's copies of a capture to their end, and tells since when the archive itself has had each. */
+/** Reads and hashes this archive's copies of a capture, and tells since when this archive itself has held each. */
 import { createHash } from "node:crypto";
 import type { HeldCapture } from "../../archive/services/held-captures.ts";
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
@@ -6,21 +6,29 @@ import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { AttestedContent } from "../../protocol/attestation.ts";
 
 export interface ReadContent {
-  /** Computed from the bytes, because the digests in files and indexes are only claims. */
+  /**
+   * What an attestation says about the capture. Its hash is computed from the body, because the digests in WARC files and
+   * indexes are only claims of whoever wrote them.
+   */
   readonly content: AttestedContent;
   readonly sizeBytes: number;
 }
 
 export interface OwnCopy extends ReadContent {
   readonly held: HeldCapture;
-  /** Epoch milliseconds. */
+  /** Since when this archive has held the copy, in epoch milliseconds. */
   readonly sinceMs: number;
 }
 
-/** As for citations. */
+/** The largest body that is hashed for an attestation. Citation links have the same limit. */
 const MAX_BYTES = 1024 ** 3;
 
-/** @returns `undefined` if the capture is too large @throws whatever its body throws */
+/**
+ * Reads the whole body of a capture, and returns its hash and size, with the status and headers that an attestation covers.
+ *
+ * @returns `undefined` if the body is larger than `MAX_BYTES`
+ * @throws any error from reading the body
+ */
 export async function readContent(capture: RawCapture, signal: AbortSignal): Promise<ReadContent | undefined> {
   const { url, timestamp, status, headers, length = 0 } = capture;
   if (length > MAX_BYTES) return undefined;
@@ -50,7 +58,12 @@ export async function readContent(capture: RawCapture, signal: AbortSignal): Pro
   return { content, sizeBytes };
 }
 
-/** @param observedSinceMs - the journal's earlier dates are those of another archive */
+/**
+ * Reads and hashes each copy. Yields `unreadable` for a copy that cannot be read or is too large.
+ *
+ * @param observedSinceMs - when this archive took over another archive's journal, or 0. No copy counts as held before then,
+ * because the journal's earlier dates say when the other archive received a file
+ */
 export async function* readCopies(
   copies: AsyncIterable<HeldCapture | "unreadable">,
   observedSinceMs: number,
@@ -65,9 +78,12 @@ export async function* readCopies(
 }
 
 /**
- * A revisit is complete only with its original, so the later of their dates applies. Now applies if the original is a
- * guess, because an owner could otherwise change the revisit's content by a withdrawal and keep its date. Now also replaces
- * a date that cannot be read, or that a wrong clock has put into the future.
+ * Since when this archive has held a capture: usually since it received the capture's file. A revisit also needs the file of
+ * its original, so the later of the two dates applies.
+ *
+ * The result is the present time if a revisit does not name its original. Replay then uses the latest earlier capture, so an
+ * owner could change the revisit's content by withdrawing that capture, and the new content would get the old date. The
+ * present time also replaces a date that cannot be parsed, or that a wrong clock has put into the future.
  */
 function heldSinceMs({ records, isOriginalGuessed }: HeldCapture, observedSinceMs: number, nowMs: number): number {
   const sinceMs = Math.max(observedSinceMs, ...records.map(({ file }) => Date.parse(file.receivedAt)));

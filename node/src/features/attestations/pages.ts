@@ -22,7 +22,11 @@ export function aboutPage(asked: NamedCapture, facts: CaptureFacts, language: La
   return framed(main, language);
 }
 
-/** @param holder - the name of the archive from which the capture is shown */
+/**
+ * The page for a capture of which this archive has no copy, and which replay gets from another archive.
+ *
+ * @param holder - the name of that other archive
+ */
 export function elsewherePage(asked: NamedCapture, holder: string, language: Language): string {
   const main = html`<p>${ABOUT_TEXTS[language].elsewhere(html`<bdi>${holder}</bdi>`)}</p>
 <p class="actions">${links(asked, language)}</p>`;

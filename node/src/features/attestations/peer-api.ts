@@ -21,7 +21,8 @@ const RATE = { perSecond: 20, burst: 200 } as const;
 
 export const attestationPeerRoutes: FastifyPluginAsyncTypebox<Options> = async (app, options) => {
   const rates = new TokenBuckets(RATE, options.monotonicMs);
-  // Twice what a peer sends, because a request that it has given up may still be running.
+  // Each peer may have twice as many requests running here as it sends at once, because a request that the peer has given up
+  // may still be running.
   const running = new Semaphore(2 * REQUESTS_AT_ONCE);
   app.post(
     `${FEDERATION_PATH}${ATTEST.path}`,
@@ -34,7 +35,8 @@ export const attestationPeerRoutes: FastifyPluginAsyncTypebox<Options> = async (
         body: AttestationRequestSchema,
         response: { 200: AttestationResponseSchema, ...ProblemReplies },
       },
-      // The default serializer would drop fields of a delegation that this release does not know, and so break its signature.
+      // Each attestation includes a delegation, the signed document that authorises the signing key. The default serializer
+      // would drop any of its fields that this release's schema does not know, and so break its signature.
       serializerCompiler: () => JSON.stringify,
     },
     async (request) => {

@@ -1,4 +1,7 @@
-/** `GET /_about`: the page about a capture. `GET /_about/evidence`: the download, for whoever may read the raw capture. */
+/**
+ * `GET /_about`: the page "About this capture". `GET /_about/evidence`: a ZIP file with the capture's content and its
+ * attestations. Whoever may read the capture's recorded bytes may download that file.
+ */
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
@@ -31,7 +34,7 @@ const Query = Type.Object({
 });
 type Query = Static<typeof Query>;
 
-/** For each trusted peer. */
+/** How many evidence files one partner may download at the same time. */
 const CONCURRENT_DOWNLOADS = 2;
 
 export const attestationRoutes: Routes = async (app, options) => {

@@ -1,4 +1,4 @@
-/** What the routes and operations of attestations use. */
+/** The interface through which routes and operations get the facts about a capture, and the key that signs attestations. */
 import type { AttestationSigner } from "../../protocol/attestation.ts";
 import type { Inquiry, KnownCapture, Unknown } from "./capture-inquiry.ts";
 

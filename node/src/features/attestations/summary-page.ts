@@ -1,4 +1,4 @@
-/** The printable summary in evidence, as a document that needs no other file. Pure. */
+/** The printable summary in the ZIP file of evidence for a capture: an HTML document that needs no other file. Pure. */
 import { STYLE } from "../../web/ui/assets.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { html } from "../../web/ui/html.ts";
@@ -9,7 +9,7 @@ import type { CaptureFacts } from "./schemas.ts";
 export interface Issuer {
   readonly name: string;
   readonly nodeId: string;
-  /** RFC 3339. */
+  /** When the evidence was issued, in the format of RFC 3339. */
   readonly time: string;
 }
 

@@ -1,4 +1,7 @@
-/** Names the files that a consent has deleted in the audit log and the log, because a consent in advance has no preview. */
+/**
+ * Records in the audit log and the log which files a mirror has deleted, after their owner withdrew them and this holder
+ * consented. A holder can consent in advance, and then nobody sees a preview of these files.
+ */
 import type { AuditLogService } from "../../archive/edits/audit-log.ts";
 import { filesText } from "../../contract/files-text.ts";
 import type { Sync } from "../../federation/sync/sync.ts";
@@ -14,8 +17,9 @@ interface Parts {
 }
 
 /**
- * Records the deletion of files, and never rejects. It names only hashes, because the mirror may be a dark copy. It does
- * not ask the holders for other copies, because none of them lists a withdrawn file.
+ * Records the deletion of files, and never rejects. The entry has hashes but no file names, because the mirror may be a dark
+ * copy, whose content is hidden. Other holders are not asked whether they still have copies, because no holder lists a file
+ * that the owner has withdrawn.
  */
 export async function recordConsentedDeletion(
   { sync, changes, logger }: Parts,

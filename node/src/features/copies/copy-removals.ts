@@ -1,4 +1,7 @@
-/** Finds the promised and the last copies among the files that an operation deletes. */
+/**
+ * Finds two kinds of files among those that an operation deletes: promised copies, which this archive has promised a peer to
+ * keep, and last copies, which no other archive is known to have.
+ */
 import type { ArchiveServices, BlobInfo } from "../../archive/archive.ts";
 import type { RemovedCopies } from "../../contract/effects.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
@@ -23,7 +26,7 @@ export interface RemovalParts {
 
 type StoredFile = Pick<BlobInfo, "hash" | "filename" | "origin">;
 
-/** A removal with its files. */
+/** The files that an operation deletes from one collection. `pages` yields them in batches. */
 interface Listed {
   readonly collection: string;
   readonly pages: (
@@ -32,8 +35,8 @@ interface Listed {
 }
 
 /**
- * The time limits of the check. That for this archive's own collections is shorter, because a removal there can be a
- * takedown.
+ * How long the search for promised and last copies may take. The limit is shorter if only this archive's own collections are
+ * affected, because a deletion there can be a takedown, which is urgent.
  */
 const LIMIT_MS = { own: 3_000, mirror: 10_000 } as const;
 const MAX_NAMED = 20;
@@ -47,19 +50,21 @@ export class CopyRemovals {
   }
 
   /**
-   * Finds the promised and last copies that the removals would delete, for a preview. Never rejects.
+   * For a preview, finds the files that the removals would delete although they are promised to a peer, or are the last known
+   * copy. Never rejects: a check that fails or takes too long returns what it has found, with `isCut`.
    *
-   * @returns `undefined` if there are none
+   * @returns `undefined` if there are no such files
    */
   assess(removals: readonly Removal[], signal: AbortSignal): Promise<RemovedCopies | undefined> {
     return this.#check(removals.map(this.#listed), true, signal);
   }
 
   /**
-   * Makes a change, and finds the promised and last copies that it removes. This archive stops listing its copies before it
-   * asks for those of others, so that two holders that delete at once do not rely on each other. Single files are checked
-   * after the change, so that a takedown does not wait. A whole collection is checked before it, because its copy map is
-   * deleted with it.
+   * Runs `change`, which deletes files, and reports which of them were promised to a peer or were the last known copy.
+   *
+   * This archive stops listing its copies before it asks other holders for theirs. Otherwise two holders that delete a file
+   * at the same time could each count on the other's copy. Single files are checked after the change, so that a takedown does
+   * not wait. A whole collection is checked before the change, because its copy map is deleted with it.
    */
   async during<Result>(
     removals: readonly Removal[],
@@ -71,14 +76,16 @@ export class CopyRemovals {
       for (const { collection, files } of removals) {
         if (files !== "all") continue;
         leaving.use(this.#parts.copyMap.leave(collection));
-        // No new promises are given meanwhile, because one given after the check would be broken without a report.
+        // Until the collection is deleted, this archive promises no peer to keep its files. The deletion would break a
+        // promise that was given after the check, and nobody would be told.
         leaving.use(this.#parts.sync.keeping.stopPromising(collection));
       }
       const removed = await this.#check(removals.map(this.#listed), false, signal);
       return { removed, result: await change() };
     }
-    // The files are read before the change, because the catalog forgets a file's origin with the file. If that read fails,
-    // the check reports it.
+    // The catalog's entries for the files are read before the change, because the check needs to know where each file came
+    // from, and the change deletes that. If the read fails, the change still runs, and the check reports that it is
+    // incomplete.
     const read = removals.map(({ collection, files }) => {
       const page = this.#stored(collection, files, signal);
       return { collection, pages: () => [page] };
@@ -129,8 +136,9 @@ export class CopyRemovals {
   }
 
   /**
-   * Yields the copies that a removal deletes. It skips files that a remaining collection has too, and this archive's own
-   * files unless they are promised to a peer.
+   * Yields the deleted files that count as copies, and says of each whether it is the last one. A file counts if it is in a
+   * mirror, came from a peer, or is promised to a peer. A file is skipped if one of the `staying` collections, which the
+   * operation does not touch, has it too.
    */
   async *#copiesOf(
     removal: Listed & { readonly isPreview: boolean },

@@ -1,4 +1,7 @@
-/** Tells the owner at once that a holder has given up copies on which it relied: in the audit log, and by a notification. */
+/**
+ * Reports at once when a holder gives up files of this archive's collection that this archive itself has freed or lost, so
+ * that it relied on the holder's copies. The report goes into the audit log, and out as a notification.
+ */
 import type { AuditLogService } from "../../archive/edits/audit-log.ts";
 import { type EditService, internalEdit } from "../../archive/edits/edits.ts";
 import { filesText } from "../../contract/files-text.ts";
@@ -21,17 +24,21 @@ interface Parts {
 
 export class DroppedCopyLog {
   readonly #parts: Parts;
-  /** Texts by key, for notices that the journal did not accept. */
+  /** The notices that could not be written to the journal, as texts by the notice's key. They are sent from memory instead. */
   readonly #unstored = new Map<string, string>();
 
   constructor(parts: Parts) {
     this.#parts = parts;
   }
 
-  /** The unsent notices. They are in the journal, under keys that sort by time. */
+  /**
+   * The notices that are still to be sent. Each is stored as an edit in the journal. Its key begins with its time, so listing
+   * the keys after a time skips the expired notices.
+   */
   async notices(): Promise<readonly Notice[]> {
     const after = new Date(Date.now() - MAX_AGE_MS).toISOString();
-    // A failure is ignored, because a failing catalog must not hold up the notifications that report that failure.
+    // A failure to read the stored notices is ignored. If the catalog is failing, an error here would hold up all
+    // notifications, including the one that reports the catalog's failure.
     const stored = await this.#parts.edits.list({ kind: KIND, after, limit: MAX_NOTICES }).catch(() => []);
     const texts = new Map(this.#unstored);
     for (const { key, value } of stored) if (typeof value === "string") texts.set(key, value);

@@ -15,7 +15,10 @@ import type { Scheduled } from "../../contract/time-zone.ts";
 import type { FormValues } from "../../web/ui/form-controls.ts";
 import { scheduleOf, scheduleValues } from "./forms.ts";
 
-/** The unit in a field's label, as a multiple of the unit `base`. */
+/**
+ * The unit in which a form field takes its number, such as gigabytes. One such unit is `size` times the unit `base`, such as
+ * 1e9 times `B`. `parse` converts a text with any unit to a number in `base`.
+ */
 interface Unit {
   readonly size: number;
   readonly base: string;
@@ -23,7 +26,7 @@ interface Unit {
 }
 const GIGABYTES: Unit = { size: 1e9, base: "B", parse: parseBytes };
 
-/** The fields whose name or unit differs from that of the command's option. */
+/** The crawl options that have another name or unit in the web forms than on the command line. */
 const IN_FORMS: { readonly [F in CrawlField]?: { readonly name: string; readonly unit?: Unit } } = {
   readOnlyPost: { name: "readOnlyPosts" },
   step: { name: "steps" },
@@ -37,14 +40,21 @@ const IN_FORMS: { readonly [F in CrawlField]?: { readonly name: string; readonly
 };
 
 const formName = (field: CrawlField): string => IN_FORMS[field]?.name ?? field;
-/** The fields that have one control each. A schedule has several, and is read separately. */
+/** The crawl options that have one form control each. The schedule and its time zone use several, and are read separately. */
 const PLAIN_FIELDS = CRAWL_FIELDS.filter((field) => field !== "schedule" && field !== "timeZone");
 export const CRAWL_FORM_NAMES = PLAIN_FIELDS.map(formName);
 
-/** `networks` has only two values, because a form has a checkbox for it and no list. */
+/**
+ * The crawl options that a form can express. `networks` is only `public` or `private` here, because the form has a checkbox
+ * for private networks, and no field for a list of them.
+ */
 type FormOptions = Omit<CrawlOptions, keyof Scheduled> & Scheduled & { readonly networks: "public" | "private" };
 
-/** @param refusal - makes the error that is thrown for an invalid field */
+/**
+ * Converts the values of a submitted form to the options of a crawl.
+ *
+ * @param refusal - makes the error that is thrown for an invalid field
+ */
 export function readCrawlForm(
   values: FormValues,
   refusal: (reason: string) => Error,

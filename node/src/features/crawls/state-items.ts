@@ -1,9 +1,13 @@
-/** Chooses the colour of a crawl's state. Pure. */
+/** Chooses the level, such as `good` or `attention`, that sets the colour in which pages show a crawl's state. Pure. */
 import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { cutOffBy, hasFailed, isLimit } from "../../contract/crawl-requests.ts";
 import type { MarkLevel } from "../../web/ui/elements.ts";
 
-/** @param hasGaps - the run has left out something that it was asked for */
+/**
+ * The level that sets the colour of one run of a crawl.
+ *
+ * @param hasGaps - the run did not capture all that it should have, for example because some URLs failed
+ */
 export function runLevel({ state, pages }: Pick<CrawlStatus, "state" | "pages">, hasGaps: boolean): MarkLevel {
   if (state === "running") return "active";
   if (state === "unreachable") return "attention";

@@ -1,11 +1,20 @@
-/** Finds the mirrors that have all files of their owner, for a summary. The check may read a mirror's whole list of files. */
+/**
+ * Finds the mirrors that have every file of their owner's collection. This archive's profile, the summary that peers fetch,
+ * lists them as complete copies. The check can be slow, because it may read a mirror's whole list of files.
+ */
 import type { LacksFiles } from "../../archive/collections/partial-mirrors.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { OriginMessage } from "../../protocol/search-messages.ts";
 
-/** Anyone can ask for a summary, so each mirror is checked only this often. */
+/**
+ * How long the result of checking a mirror for missing files is reused. Anyone can request the profile that needs this check,
+ * so it must not run for every request.
+ */
 const TTL_MS = 20_000;
-/** A mirror whose check takes longer is left out, so that it does not delay the summary. */
+/**
+ * How long a request for the profile waits for the checks of all mirrors. A mirror that has not been checked by then is not
+ * listed as complete in that response.
+ */
 const WAIT_MS = 1_000;
 
 export function createWholeMirrors(

@@ -1,4 +1,7 @@
-/** What the list of problems and the page of files say about revisits without content. */
+/**
+ * What the archive's list of problems and a collection's page of files say about hollow revisits. A revisit is hollow if the
+ * original capture with its content is missing or hidden.
+ */
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { HollowSummary } from "../../archive/services/revisit-service.ts";
 import { catalog } from "../../web/ui/catalog.ts";
@@ -15,8 +18,9 @@ const TEXTS = catalog("hollowRevisits");
 const listCommand = (collection: string): string => `archive-node collection hollow-revisits ${collection}`;
 
 /**
- * Reports hollow revisits only if they are the latest capture of their URL. The content of earlier ones may be gone for
- * good, as an erasure intends.
+ * Reports a problem for each collection in which the latest capture of some URL is a hollow revisit: one whose original is
+ * missing or hidden. Earlier hollow revisits are not reported, because their content may have been erased on purpose, and
+ * then nothing can be repaired.
  */
 export const hollowRevisitProblems: ProblemSource<Pick<ArchiveServices, "collectionList" | "hollowRevisits">> = (
   { collectionList, hollowRevisits },

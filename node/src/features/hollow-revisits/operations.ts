@@ -1,4 +1,4 @@
-/** The operation that lists the revisits without content. */
+/** The operation that lists hollow revisits: revisits that have no content, because their original is missing or hidden. */
 import Type from "typebox";
 import { adminOf } from "../../operations/operation.ts";
 import { NEXT } from "../../web/responses/paging.ts";

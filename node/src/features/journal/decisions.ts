@@ -1,4 +1,7 @@
-/** Offers to repair a damaged journal. If that finds no intact copy, it shows the lines for review. */
+/**
+ * Asks the staff what to do about a damaged journal. The first offer is a repair from replicas and backups. If none of them
+ * has an intact copy, the damaged lines are shown, so that a person can review them and accept the damage.
+ */
 import { catalog } from "../../web/ui/catalog.ts";
 import { urlText } from "../../web/ui/elements.ts";
 import { html } from "../../web/ui/html.ts";

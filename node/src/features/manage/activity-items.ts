@@ -42,7 +42,7 @@ ${more === 0 ? undefined : html`<p class="facts">${t.moreSeeds(more)}</p>`}
 <p class="crawl-actions"><a class="button minor" href="/crawls/new">${t.create.title}</a> <a href="/crawls">${t.crawl.all}</a></p></section>`;
 }
 
-/** One item for each collection. */
+/** Renders the sites that are being crawled: one list item for each collection, with their number and the first addresses. */
 function siteItems(sites: readonly ActiveSite[], language: Language): readonly Html[] {
   return [...Map.groupBy(sites, ({ collection }) => collection)].map(([collection, own]) => {
     const named = own.slice(0, SHOWN.others).map(({ address }) => address);
@@ -52,9 +52,9 @@ function siteItems(sites: readonly ActiveSite[], language: Language): readonly H
 }
 
 /**
- * The last results and the next runs.
+ * Renders two short lists: the crawls that ended most recently, and those that are scheduled to run next.
  *
- * @param failedFirst - lists failed crawls first, for users who are not shown the archive's problems
+ * @param failedFirst - lists failed crawls first. This is for users who do not see the archive's list of problems
  */
 export function otherCrawls({ crawls }: Activity, failedFirst: boolean, language: Language): Html {
   const t = TEXTS[language];

@@ -1,12 +1,17 @@
-// Prints the whole archived page. Browsers print only the visible part of a frame, so the toolbar and the keyboard ask
-// the framed page to print itself (`in-page-print.js`). The browser's menu always prints this page, and for that case the
-// frame gets the height of its content. The framed page is untrusted: only a bounded number is used.
+// Prints the whole archived page. This script runs in the archive's outer page, which shows the archived page in a frame, and
+// browsers print only the visible part of a frame. So the toolbar's button and the keyboard shortcut ask the archived page to
+// print itself (`in-page-print.js`). The browser's menu always prints the outer page. For that case, the archived page
+// reports its height, and the frame is printed that high. The archived page is untrusted, so its height is used only as a
+// number with an upper limit.
 (() => {
   const frame = /** @type {HTMLIFrameElement} */ (document.getElementById("archived"));
   /** The widest frame that is printed. Browsers shrink this width to fit A4 and Letter, and Chromium cuts off a wider frame. */
   const MAX_WIDTH_PX = 1024;
   const MAX_HEIGHT_PX = 1_000_000;
-  /** Extra height, because the page's styles for paper and for narrow windows cannot be measured in advance. */
+  /**
+   * The printed frame is higher than the measured page by this factor. The page may grow in print, because its styles for
+   * paper and for narrow windows cannot be measured in advance.
+   */
   const HEIGHT_RESERVE = 1.15;
   const askForSize = () => frame.contentWindow?.postMessage({ archivestream: "measure", width: MAX_WIDTH_PX }, "*");
   frame.addEventListener("load", askForSize);

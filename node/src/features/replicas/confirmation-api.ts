@@ -1,4 +1,7 @@
-/** The route on which a primary asks its successor for a confirmation. */
+/**
+ * The route on which a primary asks its successor, the replica that would replace it in a failover, to confirm that it is
+ * still the primary. Such a confirmation lets the primary accept writes while it cannot reach the operator.
+ */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import type { Successor } from "../../archive/promotion/fencing/successor.ts";

@@ -1,4 +1,7 @@
-/** `/api/v1/members/ledger`: lets a promoted primary fetch the ledger of OpenSearch from the former one. */
+/**
+ * `/api/v1/members/ledger`: lets a new primary fetch the ledger from the former primary. The ledger is the local database
+ * that records what the OpenSearch index must contain. Without it, the new primary would have to read all files again.
+ */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { MEMBER_PATHS } from "../../contract/member-api.ts";

@@ -1,4 +1,7 @@
-/** The operation that lets a primary write when it has lost both the operator and its successor. */
+/**
+ * The operation with which an administrator lets a cut-off primary accept writes again. With automatic failover, a primary
+ * stops writing when it reaches neither the operator nor its successor, the replica that would replace it.
+ */
 import Type from "typebox";
 import { OperationError } from "../../operations/errors.ts";
 import { operation } from "../declare.ts";

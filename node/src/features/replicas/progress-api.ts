@@ -1,4 +1,7 @@
-/** `/api/v1/members/progress`: lets read replicas copy the progress of the primary's work, so that they can continue it. */
+/**
+ * `/api/v1/members/progress`: lets read replicas copy the files that record how far the primary's background work has got,
+ * such as which files of each source are imported. A replica that becomes the primary then continues from there.
+ */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import type { ProgressSource } from "../../archive/promotion/progress/progress-source.ts";

@@ -1,4 +1,7 @@
-/** What the recovery of a deleted collection or of withdrawn files would publish, and why these files were withdrawn. */
+/**
+ * The preview for recovering a deleted collection or withdrawn files: what would become visible again, and why the files were
+ * withdrawn.
+ */
 import type { FileName } from "../../archive/history/file-state.ts";
 import type { EffectNote } from "../../contract/effects.ts";
 import { OperationError } from "../../operations/errors.ts";
@@ -9,7 +12,10 @@ import { shownEffects } from "../previews/shown-effects.ts";
 
 export type ReasonNeeds = Pick<FeatureOptions, "history" | "withdrawals">;
 
-/** The notes that say why a file was withdrawn. A file that was only tidied up, without a reason, has none. */
+/**
+ * The notes for a preview that say why a file was withdrawn: that it was a takedown, and the reason that was given. There are
+ * no notes for a file that was deleted only to tidy up, without a reason.
+ */
 export async function reasonNotes({ history, withdrawals }: ReasonNeeds, file: FileName): Promise<Previewed> {
   const { mayCopyElsewhere } = await history.state(file);
   const { reason, author, filename = file.hash } = (await withdrawals.reasons.of(file)) ?? {};
@@ -20,7 +26,13 @@ export async function reasonNotes({ history, withdrawals }: ReasonNeeds, file: F
 
 export type ErasedNeeds = Pick<FeatureOptions, "history" | "erasureStore">;
 
-/** The original of an erased page would only be erased again. It is of use only if its copy is lost. @throws {OperationError} */
+/**
+ * Refuses to recover a file from which a page was erased. An erasure replaces the file with a copy that lacks the page, so
+ * the recovered file would only be erased again. The recovery is allowed if that copy is lost, because the file is then
+ * needed for its other captures.
+ *
+ * @throws {OperationError} `REFUSED`
+ */
 export async function checkNotErased(
   { history, erasureStore }: ErasedNeeds,
   { name: collection, files = [] }: { readonly name: string; readonly files?: readonly string[] | undefined },
@@ -42,8 +54,8 @@ export async function recoveryEffects(
   { name: collection, files }: { readonly name: string; readonly files?: readonly string[] | undefined },
   { caller, signal }: Call,
 ): Promise<Previewed> {
-  // The preview of a whole collection has no counts, because its last rules are known only once the backups and holders
-  // have been asked.
+  // For a whole collection, the preview does not count the captures that would become visible. That depends on the
+  // collection's last rules, which are known only after the backups and holders have been asked.
   if (files === undefined)
     return { notes: [{ code: "collection-returns", subject: collection }, { code: "more-visible" }], canUndo: true };
   const entry = needs.access.manageable(caller, collection);

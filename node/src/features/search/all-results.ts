@@ -1,28 +1,34 @@
-/** Continues a download of search results beyond the best hits, with the other hits of this archive. */
+/**
+ * Produces the hits for a download of all results of a search: first the best-ranked hits, which may include those of peers,
+ * and then all other hits of this archive.
+ */
 import type { FederatedHit, FederatedResponse } from "../../archive/archive.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import type { HitBatch } from "../../archive/services/export-service.ts";
 
 export interface BestHits {
   readonly hits: readonly FederatedHit[];
-  /** For the totals, and the archives that responded. */
+  /** The search response that `hits` came from. It has the total number of matches, and says which archives responded. */
   readonly response: FederatedResponse;
-  /** Whether peers have matches. `response` then counts theirs too. */
+  /** True if peers have matches too. The totals in `response` then include the peers' matches. */
   readonly isMerged?: boolean;
 }
 
 /**
  * Yields the best hits, and then the hits of `own` that are not among them. Only the best hits are kept in memory.
  *
- * @returns whether the hits are all matches
+ * @param own - all hits of this archive, in batches
+ * @param self - this archive's node id
+ * @returns true if every match of the search was yielded. That is never so if peers have matches
  */
 export async function* allResults(
   best: BestHits,
   own: AsyncIterable<HitBatch>,
   self: string,
 ): AsyncGenerator<readonly FederatedHit[], boolean> {
-  // Identifies a page in both lists. The first capture tells apart the responses to a form, which share an address. With
-  // hits of peers, only the address counts, because archives differ in their collections and captures.
+  // Builds the key by which a hit of `own` is recognised among the best hits. The key includes the time of the page's first
+  // capture, because different responses to a submitted form share one URL. If peers have hits, the key is only the
+  // normalised URL, because the same page has other collections and captures at another archive.
   const pageOf = ({ url, collection, captures }: HitBatch["hits"][number]): string =>
     best.isMerged ? surt(url) : `${collection} ${captures.first} ${surt(url)}`;
   const sent = Map.groupBy(best.hits, pageOf);

@@ -3,7 +3,10 @@ import type { Search } from "../../archive/reader.ts";
 import type { MatchingSite } from "../../archive/services/site-list.ts";
 import { MAX_MATCHING_SITES } from "../../contract/search-results.ts";
 
-/** Never rejects, because the search of pages already reports an invalid query. */
+/**
+ * Finds the sites to show above the first page of hits. There are none for a search with a date range. Errors are ignored,
+ * because the search for pages, which has the same query, already reports an invalid one.
+ */
 export async function matchingSites(
   search: Search,
   signal: AbortSignal,

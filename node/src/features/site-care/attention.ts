@@ -1,6 +1,7 @@
 /**
- * Gathers all sites that need a person into one decision and one notification. They are not reported as a problem of the
- * archive.
+ * Reports the sites that need a curator because crawls keep finding trouble, such as a site that has moved or is unreachable.
+ * All of them share one entry in the staff's list of decisions, and one notification. They are not in the archive's list of
+ * problems.
  */
 
 import { hash } from "node:crypto";
@@ -15,7 +16,10 @@ import type { DecisionSource } from "../decisions/decision.ts";
 import { notesPath } from "../site-list/paths.ts";
 import { SITE_CARE_TEXTS } from "./evidence-items.ts";
 
-/** A notification waits for the other sites that are being crawled, but no longer than this. */
+/**
+ * While other sites are still being crawled, the notification about sites in trouble is held back, so that one message covers
+ * them all. It is held back for at most this long.
+ */
 const GATHER_MS = 6 * 3_600_000;
 
 interface Needs {
@@ -53,7 +57,10 @@ export const siteDecisions: DecisionSource<Needs> = (needs, { language, nameOf }
   return [{ kind: "sites", path: attentionPath(sites[0].collection), ...texts, choices: [], needsPage: true }];
 };
 
-/** The notice names no site, because a collection may be private. */
+/**
+ * Returns one notification if sites have trouble that has not been announced yet. It gives only counts and names no site,
+ * because a collection may be private.
+ */
 export function siteNotices(needs: Needs, nowMs: number) {
   const { siteHistories, siteRuns } = needs;
   const sites = waitingSites(needs);

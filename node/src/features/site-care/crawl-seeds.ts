@@ -1,4 +1,7 @@
-/** Turns the seeds of a crawl into sites that are crawled as the seeds were. Pure. */
+/**
+ * Turns the seeds (start URLs) of a crawl into entries of the collection's list of sites. Each site is then crawled by
+ * itself, with the settings that the crawl had. Pure.
+ */
 import type { SiteChange } from "../../archive/collections/site-changes.ts";
 import type { CrawlSettings, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { hostMatcher } from "../../contract/host-matcher.ts";
@@ -24,7 +27,10 @@ export function adoptionRefusal({ owner, settings }: Pick<CrawlStatus, "owner" |
   return problem && `a seed cannot be a site: ${problem}`;
 }
 
-/** Each frequency stands for the schedules whose runs are up to this many days apart. */
+/**
+ * Maps the average time between the runs of a schedule to a site's frequency: up to 3 days is `daily`, up to 16 is `weekly`,
+ * and so on. Anything longer than the last entry is `yearly`.
+ */
 const UP_TO_DAYS = [
   ["daily", 3],
   ["weekly", 16],
@@ -47,8 +53,9 @@ export function frequencyOf(
 }
 
 /**
- * Turns seeds into sites. A site covers all that its seed's scope covers on its host. If several seeds would become the
- * same site, such as ten clubs on one host, each keeps its own address.
+ * Turns seeds into sites. A site usually covers all that the crawl's scope lets its seed reach on its host: with the scope of
+ * a whole host, the seed `example.org/club/` becomes the site `example.org`. If several seeds would become the same site in
+ * this way, such as ten clubs on one host, each becomes a site with the seed's own address instead.
  */
 export function sitesOfSeeds(settings: CrawlSettings, frequency: SiteFrequency): readonly SiteChange[] {
   const parsed = settings.seeds.map(parseSite).flatMap((seed) => (seed.site === undefined ? [] : seed));

@@ -1,4 +1,4 @@
-/** Says in one sentence why a site has its state. Pure. */
+/** Says in one sentence what the last crawl of a site found, as the reason for its state, such as `blocked` or `moved`. Pure. */
 import type { SiteRun, StateCause } from "../../contract/site-history.ts";
 import type { SiteStatus } from "../../contract/site-status.ts";
 import { catalog } from "../../web/ui/catalog.ts";
@@ -6,7 +6,10 @@ import type { Language } from "../../web/ui/language.ts";
 
 export const SITE_CARE_TEXTS = catalog("siteCare");
 
-/** Plain text, which can contain a URL that the site has chosen. Empty before the first run. */
+/**
+ * The sentence that explains a site's state; empty before the first crawl. It is plain text and must be escaped, because it
+ * can contain a URL that the crawled site has chosen, the target of a redirect.
+ */
 export function evidenceOf({ cause, lastRun }: Pick<SiteStatus, "cause" | "lastRun">, language: Language): string {
   if (lastRun === undefined) return "";
   return cause === undefined ? SITE_CARE_TEXTS[language].fine(lastRun.pages) : sentenceOf(cause, lastRun, language);

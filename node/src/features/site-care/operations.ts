@@ -1,4 +1,7 @@
-/** The operations with which a curator responds to the state of sites, and turns the seeds of a crawl into sites. */
+/**
+ * The operations with which a curator responds to what crawls have found about sites: crawl again, use a browser, follow a
+ * move, stop crawling, or accept the state. Another one turns the seeds of a crawl into entries of the list of sites.
+ */
 
 import Type from "typebox";
 import { requireRole } from "../../archive/access.ts";
@@ -35,9 +38,12 @@ interface SiteAction {
   readonly name: string;
   readonly summary: string;
   readonly description: string;
-  /** The action in the audit log. Absent if the log's entry for the changed records is enough. */
+  /**
+   * The name under which the operation is recorded in the audit log. Leave it out if the operation only changes the records
+   * of sites, because each such change is logged anyway.
+   */
   readonly loggedAs?: ChangeAction;
-  /** @returns the sites that it has changed */
+  /** Applies the action to the selected sites, and returns those that it has changed or added. */
   readonly run: (needs: Needs, selection: Selection, call: Call) => Promise<Records>;
 }
 
@@ -95,7 +101,11 @@ async function requestRuns(needs: Needs, { collection, records }: Selection, cal
 const isCrawled = (histories: Needs["siteHistories"], record: SiteRecord | undefined): boolean =>
   record !== undefined && staysCrawled(record, histories.of(record));
 
-/** The site at the address to which a site redirects. What was allowed for the old host is not allowed for the new one. */
+/**
+ * For a site that has moved, returns the change that adds a site at the new address, with the old site's description and
+ * crawl settings. Ignoring robots.txt and scripted browser steps are not carried over, because an administrator allowed them
+ * only for the old site.
+ */
 function successorOf({ siteRecords, siteHistories }: Needs, record: SiteRecord): SiteChange {
   const history = siteHistories.of(record);
   const { site, url, problem } = parseSite(history.runs[0]?.movedTo ?? "");
@@ -205,15 +215,16 @@ export const SITE_CARE_OPERATIONS = {
         .filter(({ site }) => !isCrawled(siteHistories, siteRecords.get(collection, site)))
         .map(({ site, set }) => ({ site, set: inBrowser.has(site) ? { ...set, browser: true } : set }));
       const atMs = crawl.isOver ? crawl.begunMs : Date.now();
-      // The histories are written before the records, because a site without a history would be crawled at once.
+      // Each new site first gets a history that says when this crawl last covered it, and only then its record. A site with a
+      // record but no history counts as never crawled, and would be crawled at once.
       if (atMs !== undefined && siteRecords.plan(collection, wanted, call.caller).every(({ problem }) => !problem)) {
         const sites = wanted.map(({ site }) => ({ ...site, collection }));
         await siteHistories.update(sites, (history) => ({ ...history, crawled: { atMs, frequency } }), call.author);
       }
       await save(needs, collection, wanted, call);
       if (settings.schedule !== undefined) await crawls.change(id, { action: "schedule" }, call.author);
-      // The crawl is stopped, because one that has not run with its present settings would begin when it loses its
-      // schedule.
+      // An idle crawl is also stopped. Without a schedule it is a one-time crawl, which would begin at once if it has not yet
+      // run with its present settings.
       if (crawl.isOver) await crawls.change(id, { action: "stop" }, call.author);
       await changes.record(call.author, { action: "crawl-to-sites", collection, subject: crawlName(crawl) });
       return { collection, sites: all.map(({ site }) => addressOfSite(site)) };

@@ -1,4 +1,7 @@
-/** Lets sites remember that a crawl needed a browser for their pages. */
+/**
+ * When a crawl needed a browser for the pages of a site, sets `browser` in that site's record, so that later crawls of the
+ * site use one from the start.
+ */
 import type { Curator } from "../../archive/collections/site-records.ts";
 import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { BROWSER_PROBLEMS, REQUEST_LIMITS } from "../../contract/crawl-requests.ts";
@@ -8,7 +11,10 @@ import type { FeatureOptions } from "../options.ts";
 
 export type BrowserNeeds = Pick<FeatureOptions, "crawls" | "siteRecords"> & Pick<Curator, "changes">;
 
-/** The seeds of the last run with pages that a retry has opened in a browser (`patched`), or would open (`lacking`). */
+/**
+ * Returns two lists of seed URLs from a crawl's last run. `patched`: a retry has opened some of the seed's pages in a
+ * browser. `lacking`: some of its pages have a problem that a browser may solve, such as needing scripts.
+ */
 export async function browserSeeds({ crawls }: BrowserNeeds, { id, begunMs }: CrawlStatus, signal: AbortSignal) {
   const seeds = (begunMs && (await crawls.seeds(id, { begunMs, limit: REQUEST_LIMITS.seeds }, signal))) || [];
   return {
@@ -18,8 +24,8 @@ export async function browserSeeds({ crawls }: BrowserNeeds, { id, begunMs }: Cr
 }
 
 /**
- * Sets `browser` for the sites of these seeds. Sites that the caller may not change, such as declared ones, stay as they
- * are.
+ * Sets `browser: true` in the records of the sites to which these seed URLs belong. Sites that the caller may not change,
+ * such as those that the configuration declares, are skipped.
  */
 export async function rememberBrowser(
   { siteRecords, changes }: BrowserNeeds,

@@ -14,7 +14,7 @@ import { siteTitle } from "./site-items.ts";
 
 export interface Catalogue {
   readonly collection: string;
-  /** What precedes a path in an absolute link. */
+  /** The start of this archive's absolute links, such as `https://archive.example.org`. Paths are appended to it. */
   readonly origin: string;
   readonly created: Date;
 }
@@ -29,7 +29,7 @@ export async function* dublinCore(sites: readonly ListedSite[], catalogue: Catal
 <responseDate>${created.toISOString().slice(0, 19)}Z</responseDate>
 <request verb="ListRecords" metadataPrefix="oai_dc">${origin + dublinCorePath(collection)}</request>
 `);
-  // The schema does not allow an empty list.
+  // The OAI-PMH schema does not allow an empty `ListRecords`, so an export without sites has the error `noRecordsMatch`.
   if (sites.length === 0) yield '<error code="noRecordsMatch">The collection lists no described site.</error>\n';
   else {
     yield "<ListRecords>\n";

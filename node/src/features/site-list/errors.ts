@@ -1,4 +1,4 @@
-/** Errors of the lists of sites. Codes are log-stable: add, never rename. */
+/** Errors of the lists of sites. Their codes appear in logs and must stay stable: add new ones, but never rename one. */
 import { errorKind } from "../../contract/coded-error.ts";
 import type { ProblemCode } from "../../web/responses/problem.ts";
 

@@ -1,4 +1,4 @@
-/** The sites above the results of a search. Pure. */
+/** Renders the box above the results of a search that lists the sites whose descriptions match the query. Pure. */
 import type { MatchingSite } from "../../archive/services/site-list.ts";
 import { MAX_MATCHING_SITES } from "../../contract/search-results.ts";
 import { addressOfSite } from "../../contract/site-address.ts";
@@ -8,7 +8,10 @@ import { shownName } from "../../web/ui/slots.ts";
 import { sitePath } from "./paths.ts";
 import { SITE_TEXTS, shownAddress, sitePicture, siteTitle } from "./site-items.ts";
 
-/** Further sites are folded, so that the hits stay in view. */
+/**
+ * How many matching sites are shown at first. The others are in a collapsed section, so that the search hits below stay in
+ * view.
+ */
 const UNFOLDED = 3;
 
 export function siteMatches(sites: readonly MatchingSite[], language: Language): Html {

@@ -1,4 +1,7 @@
-/** The operations that read, change and remove the records of sites. They are for the staff. */
+/**
+ * The operations with which the staff reads, changes and removes the records of sites. A record is one entry in a
+ * collection's list of websites, with the site's description and crawl settings.
+ */
 import Type, { type Static } from "typebox";
 import { hasRole } from "../../archive/caller.ts";
 import type { SiteChange } from "../../archive/collections/site-changes.ts";
@@ -17,7 +20,11 @@ const PATH = "/api/v1/collections/:collection/site-records";
 const MANY = { minItems: 1, maxItems: MAX_SITES };
 const IN_BULK = { maxInputBytes: 16 * 1024 ** 2, timeoutMs: 60_000 };
 
-/** @param path - of the input field */
+/**
+ * Parses the address of a site as a user has typed it, and throws if it is invalid.
+ *
+ * @param path - the input field that the error names, such as `/addresses/0`
+ */
 function typedSite(text: string, path: string): { readonly site: Site; readonly url: string } {
   const parsed = parseSite(text);
   if (parsed.problem !== undefined)
@@ -33,7 +40,7 @@ function shownRecord(record: SiteRecord, { caller }: Call): Static<typeof ShownR
     ...fields,
     url: startUrlOf(record),
     frequency: record.frequency ?? "never",
-    // Only administrators see the steps, because a step may type a password.
+    // Only administrators see the steps, the scripted actions of the crawl's browser, because a step may type a password.
     ...(steps && hasRole(caller, "administrator") && { steps }),
   };
 }

@@ -23,7 +23,10 @@ export const ShownRecord = Type.Object({
   addedAt: Type.Optional(Type.String({ description: "When the site was added, if that is known. Read-only" })),
 });
 
-/** Numbers have no empty value, so `null` clears them. */
+/**
+ * A change to one site's record. An empty text or list clears its field. Numbers have no empty value, so `depth` and the
+ * limits also accept `null`, which clears them.
+ */
 export const RecordChange = Type.Object({
   ...ShownRecord.properties,
   ...clearable({ depth }),

@@ -1,18 +1,21 @@
-/** How much of this archive's limits a site of a campaign may use before other sites have their turn. Pure. */
+/**
+ * The sites of a campaign are crawled in turns, so that the first sites do not use up this archive's limits on pages, bytes
+ * and time. This module computes how much a site may use in one turn. Pure.
+ */
 import type { SiteTurn } from "../../../collect/crawl/sites/site-orders.ts";
 import { NO_LIMIT } from "../../../contract/settings/campaign.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
 import { crawlSettingsOf, ownTermsOf } from "./own-terms.ts";
 
 /**
- * Only the turns before this one are handed over in files of their own, because an entry for every later turn could fill
- * the log of reports.
+ * If the campaign's owner has a quota, a site's files are finished and reported to the owner after each of this many first
+ * turns. Later turns do not do that, because an entry for every turn could fill the log of this participant's reports.
  */
 const HANDED_OVER_TURNS = 3;
 
 /**
- * The bytes that the collection's quota still allows, here and at the owner. Infinite without a quota. At the owner itself,
- * `owner` is infinite too.
+ * How many more bytes the collection's quota allows at this archive (`own`), and at the campaign's owner (`owner`). A value
+ * is infinite if there is no quota. If this archive is the owner, only `own` applies, and `owner` is infinite.
  */
 interface QuotasLeft {
   readonly own: number;
@@ -20,13 +23,17 @@ interface QuotasLeft {
 }
 
 /**
- * The budget of a site's turn. Each of the first two turns has half of an equal share of the limits, because the last
- * response of a turn can exceed its budget. Later turns double, so that a large site needs few.
+ * How many pages, bytes and seconds a site may use in one turn, before other sites are crawled. In each of its first two
+ * turns, a site gets half of an equal share of the limits: with 10 sites and 1,000 pages, that is 50 pages. It is only half
+ * because the last response of a turn can exceed the budget. Each later turn doubles the budget, so that a large site needs
+ * few turns.
  *
- * The owner's quota does not stop a participant's crawl, but makes the owner refuse whole files. So the early turns are
- * handed over in files of their own, even if all sites are crawled at once.
+ * The quota of the campaign's owner does not stop a participant's crawl, but the owner refuses each file that does not fit.
+ * So if the owner has a quota, a site's files are finished and reported after each early turn (`handsOver`), and the owner
+ * can take the first pages of every site. Sites then take turns even if this archive could crawl all of them at once.
  *
- * @returns `undefined` if sites need not take turns
+ * @param number - how many turns the site has had
+ * @returns `undefined` if the site may be crawled to its end without a further pause
  */
 export function turnOf(held: HeldCampaign, number: number, quotas: QuotasLeft): SiteTurn | undefined {
   const { limits } = crawlSettingsOf(held, "");
