@@ -1,4 +1,7 @@
-/** Asks before a command removes promised or last copies, and names them in its result. */
+/**
+ * Asks the user before a command removes files that this archive has promised a peer to keep, or of which no other archive is
+ * known to have a copy. The command's output then names such files.
+ */
 import type { Effects, RemovedCopies } from "../client/effects.ts";
 import { PREVIEW_SUFFIX } from "../contract/operation-calls.ts";
 import type { Call, OperationName } from "../features/operations.ts";
@@ -12,7 +15,10 @@ import { ask } from "./question.ts";
 
 export const YES = { "--yes": "Do not ask in a terminal before promised or last copies are removed." } as const;
 
-/** If the preview fails with one of these codes, the change would fail too, so the user is not asked. */
+/**
+ * The error codes of a wrong request. If the preview (a dry run) of a change fails with one of them, the change would fail too,
+ * so the error is reported and the user is not asked to confirm.
+ */
 const WRONG_REQUEST: ReadonlySet<string> = new Set([
   "auth-required",
   "bad-request",
@@ -25,7 +31,10 @@ const WRONG_REQUEST: ReadonlySet<string> = new Set([
   "role-too-low",
 ]);
 
-/** Wraps `call`, so that each change is previewed first. If it may remove promised or last copies, the user is asked. */
+/**
+ * Wraps `call`, so that each change gets a dry run first. The user must confirm a change that may remove a file that this
+ * archive has promised to keep, or the last known copy of a file.
+ */
 export function askingFirst(call: Call, send: CallIfRunning, askUser: typeof ask = ask): Call {
   return async (name, input): Promise<never> => {
     const change = () => call(name, input) as Promise<never>;
@@ -45,12 +54,14 @@ async function questionBefore(name: OperationName, input: unknown, send: CallIfR
   }
   if (preview !== undefined) {
     const { code, message } = (await errorDocument(preview.error)).error;
-    // Two cases are recognised by their messages, because they have no codes. An operation without a preview removes
-    // nothing. An earlier release may not know the preview of a removal at all.
+    // Two failures of the dry run have no error code of their own, and are recognised by their messages. "has no preview": the
+    // operation removes no files, so no question is needed. "no such operation": an earlier release may lack only the dry run
+    // and still remove files, so this does not count as a wrong request.
     if (message.includes("has no preview")) return undefined;
     if (WRONG_REQUEST.has(code) && !message.includes("no such operation")) throw preview.error;
   }
-  // The kubectl plugin does not bundle the operations, so `mayRemove` fails there, and the user is asked.
+  // The dry run gave no result, so the user is asked if the operation is declared as one that removes files. The kubectl plugin
+  // does not include these declarations, so `mayRemove` fails there, and the user is always asked.
   if (!(await mayRemove(name, preview === undefined).catch(() => true))) return undefined;
   const reason = preview?.error.message ?? "the node is stopped";
   return `Could not check for promised and last copies: ${reason}\nContinue anyway?`;
@@ -60,11 +71,14 @@ async function mayRemove(name: OperationName, isStopped: boolean): Promise<boole
   const { OPERATIONS } = await import("../features/operations.ts");
   // The name may be unknown, because `archive-node call` accepts any.
   const operation = OPERATIONS[name] as AnyOperation | undefined;
-  // On a stopped node, an operation without `whenStopped` needs no question, because it fails anyway.
+  // Only operations with `whenStopped` can run while the node is stopped. The others then fail, so they need no question.
   return operation?.removes !== undefined && !(isStopped && operation.whenStopped === undefined);
 }
 
-/** Adds the removed copies to what a command prints: as a warning, and to a JSON object as `removedCopies`. */
+/**
+ * Wraps a command's output, so that it names the removed files that were promised to a peer or were the last known copy. They
+ * are printed as a warning, and added to JSON output as `removedCopies`.
+ */
 export function namingRemoved(io: Io, removed: () => RemovedCopies | undefined): Io {
   const show: Io["show"] = async (data, text, ...notes) => {
     const removedCopies = removed();

@@ -1,4 +1,7 @@
-/** Reads evidence from its ZIP file, or from the folder into which a browser has unpacked it. */
+/**
+ * Reads downloaded evidence (a capture's content with the attestations of its holders) from its ZIP file, or from the folder
+ * into which a browser has unpacked it.
+ */
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { readdir, stat } from "node:fs/promises";
@@ -10,13 +13,16 @@ import { EVIDENCE_FILES, MAX_LIST_BYTES, type ReadEvidence } from "../protocol/e
 type Open = (name: string) => Promise<AsyncIterable<Uint8Array>>;
 
 const NAMES: readonly string[] = Object.values(EVIDENCE_FILES);
-/** No archive writes larger files. The limit stops a small ZIP file that unpacks to terabytes. */
+/**
+ * The size limit for one file in downloaded evidence. No archive writes larger ones, and the limit stops a small ZIP file that
+ * unpacks to terabytes.
+ */
 const MAX_FILE_BYTES = 1024 ** 3;
 
-/** @throws {Error} with the reason, if it is not complete evidence */
+/** @throws {Error} with the reason, if the ZIP file or folder at `path` does not have exactly the files of evidence */
 export async function readEvidence(path: string, signal: AbortSignal): Promise<ReadEvidence> {
   if (!(await stat(path)).isDirectory()) return readZip(path, signal);
-  // File managers add hidden files.
+  // Extra files are refused, because no signature covers them. Hidden ones, such as `.DS_Store`, pass: file managers add them.
   const unsigned = (await readdir(path)).find((name) => !NAMES.includes(name) && !name.startsWith("."));
   if (unsigned !== undefined) throw new Error(`the folder also has ${unsigned}, which is not part of the evidence`);
   return readFiles(async (name) => createReadStream(join(path, name)), signal);
@@ -37,7 +43,8 @@ async function readZip(path: string, signal: AbortSignal): Promise<ReadEvidence>
       const remedy = "If these are inside a folder, unpack it and check the folder";
       throw new Error(`it must have exactly the files ${NAMES.join(", ")}. ${remedy}`);
     }
-    // A ZIP file names an entry in up to three places, and programs differ in which they use.
+    // A ZIP file stores an entry's name in up to three places, and programs differ in which they use. All must agree, or a user
+    // could unpack other content under this name than was checked here.
     const { fileName: localName } = await zip.readLocalFileHeaderPromise(entry);
     if ([entry.fileNameRaw, localName].some((raw) => raw.toString() !== name))
       throw new Error(`${name} has several names, so other programs may unpack it under another`);

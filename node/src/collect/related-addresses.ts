@@ -15,7 +15,7 @@ import { EMPTY_DIGEST, openCapture } from "../replay/raw-capture.ts";
 import { referencesOf } from "./capture-references.ts";
 
 const LIMITS = {
-  /** `addresses` and `searchMs` apply separately to each kind of related address. */
+  /** The limits `addresses` and `searchMs` apply separately to each search: same path, same content, redirects and images. */
   addresses: 30,
   searchMs: 3_000,
   ownCaptures: 1_000,
@@ -28,8 +28,9 @@ const INDEX_NAMES = ["index.html", "index.htm", "index.php", "default.aspx"];
 const MEDIA = /^(?:image|audio|video)\//i;
 
 /**
- * Lists the addresses related to a page. The page's own captures are used even if they are hidden, so that a page that is
- * already withdrawn can be erased with its images.
+ * Lists the addresses that a takedown of a page may also have to cover: variants of its path, the same content elsewhere,
+ * redirects to it, and its images. The search starts from the page's captures even if they are hidden, so that the images of a
+ * page that is already withdrawn can still be found and erased.
  */
 export async function relatedAddresses(
   deps: LossDeps,
@@ -85,7 +86,11 @@ export async function relatedAddresses(
     } while (after !== undefined);
   }
 
-  /** Browsertrix stores the text and screenshot under the address that it opened. Only the page's files are searched. */
+  /**
+   * Finds the addresses that redirect to the page, directly or in several steps. They matter because the crawler Browsertrix
+   * stores a page's text and screenshot under the address that it opened, before any redirect. Only the WARC files that have
+   * captures of the page are searched.
+   */
   async function* redirects(signal: AbortSignal) {
     const all: StoredCapture[] = [];
     const leading = new Set<StoredCapture>();
@@ -117,7 +122,8 @@ export async function relatedAddresses(
   }
 
   async function* mediaAt(url: string, signal: AbortSignal) {
-    // A revisit has no media type, so it counts as media once an earlier capture of the URL did.
+    // The catalog has no media type for a revisit. So after one capture of the URL was an image, audio or video, all later
+    // captures of it count as such.
     let isMedia = false;
     for await (const capture of capturesIn([{ ...onlyKey(surt(url)), ...ALL_TIMES }], signal)) {
       isMedia ||= MEDIA.test(capture.mime);

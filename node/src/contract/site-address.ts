@@ -10,12 +10,18 @@
 
 export interface Site {
   readonly host: string;
-  /** Absent for a whole host. Always in the form that `parseSite` returns. */
+  /**
+   * The folder or page that the site covers, such as `/club/`, as `parseSite` normalises it. Absent if the site is a whole
+   * host.
+   */
   readonly path?: string;
 }
 
 export const SITE_HOST = { pattern: "^([-_.a-z0-9]+|\\[[.:0-9a-f]+\\])(:[0-9]{1,5})?$", maxLength: 260 } as const;
-/** A path's length is limited, because with the collection and the host it must fit the key of a journal edit. */
+/**
+ * The path of a site. Its length is limited because collection, host and path together are the key under which the journal
+ * stores the site's record, and such keys have a maximum length.
+ */
 export const SITE_PATH = { pattern: "^/[!-~]+$", maxLength: 512 } as const;
 export const SITE_URL = { minLength: 1, maxLength: 2_048 } as const;
 
@@ -25,7 +31,10 @@ const HOST = new RegExp(SITE_HOST.pattern);
  * `n/a` or `12`, which would become `0.0.0.12`.
  */
 const NO_ADDRESS = /^(?:[-/.]|\d+(?:\.\d+){0,2}$|n\/a$)/i;
-/** A last segment with one of these extensions is a page. Any other is a folder, such as `/~j.doe` and `/v1.2`. */
+/**
+ * A path that ends with one of these extensions is a single page. Any other is a folder, even with a dot, as in `/~j.doe` or
+ * `/v1.2`.
+ */
 const PAGE = /\.(?:[sxp]?html?|php\d?|aspx?|jspx?|cfm|cgi|pdf|txt|xml|rss|atom|docx?|odt)$/;
 const FRONT_PAGE = /\/(?:index|default|home)\.(?:[sxp]?html?|php\d?|aspx?|jspx?|cfm|cgi)$/;
 /** Parameters that come with copied links, and select no content. */
@@ -33,10 +42,17 @@ const TRACKING = /^(?:utm_\w+|fbclid|gclid|msclkid|igshid|mc_[ce]id|phpsessid|js
 
 export const plainHost = (host: string): string => host.replace(/^www\d*\./, "");
 
-/** Identifies a site in its collection. `parseSite` reads it back. */
+/**
+ * The text that identifies a site in its collection: host without `www.`, and path, as in `town.example/club/`. `parseSite`
+ * accepts it.
+ */
 export const addressOfSite = ({ host, path = "" }: Site): string => plainHost(host) + path;
 
-/** @param address - as `addressOfSite` returns it */
+/**
+ * Whether a site is one page, such as `town.example/chess.html`, and not a folder or a whole host.
+ *
+ * @param address - as `addressOfSite` returns it
+ */
 export const isSinglePage = (address: string): boolean => /\?|\/[^/]+$/.test(address);
 
 export type ParsedSite =
@@ -48,7 +64,9 @@ export type ParsedSite =
     }
   | { readonly site?: undefined; readonly url?: undefined; readonly problem: string };
 
-/** Reads a host or a URL as people type it. A problem never quotes the text, which may contain a password. */
+/**
+ * Parses a host or a URL as people type it. An error message never quotes the typed text, because that may contain a password.
+ */
 export function parseSite(typed: string): ParsedSite {
   const text = typed.trim();
   const url = URL.parse(/^[a-z]+:\//i.test(text) ? text : `https://${text}`);
@@ -89,7 +107,10 @@ function placeOf({ pathname, search }: Pick<URL, "pathname" | "search">): Place 
   };
 }
 
-/** Removes needless escapes, as in `/%7Edoe`. */
+/**
+ * Normalises a path or query for comparison: decodes needless escapes, so that `/%7Edoe` equals `/~doe`, and converts to lower
+ * case.
+ */
 function comparable(text: string): string {
   const unescaped = text.replace(/%(?:[0-9a-f]{2})?/gi, (escaped) => {
     if (escaped === "%") return "%25";
@@ -104,12 +125,15 @@ export function isInSite(site: Site, url: string): boolean {
   return siteFinder([site])(url) !== undefined;
 }
 
-/** @returns a function that finds the longest of the sites that has a URL, without trying each site */
+/**
+ * Returns a function that finds the site to which a URL belongs. If several match, the most specific wins, such as
+ * `town.example/club/` over `town.example`. The sites are indexed once, so that a lookup need not try each of them.
+ */
 export function siteFinder<S extends Site>(sites: Iterable<S>): (url: string) => S | undefined {
   const plain = new Map<string, S>();
   /**
-   * The sites with a query, each under its page and one of its parameters. A parameter that is not a key yet is preferred,
-   * so that the lists stay short.
+   * The sites whose address has a query. Each is listed under one key, made of its page and one of its parameters, such as
+   * `town.example/club.php?id=7`. A parameter that gives an unused key is preferred, so that a lookup has few sites to check.
    */
   const withQuery = new Map<string, { readonly site: S; readonly wanted: readonly string[] }[]>();
   for (const site of sites) {

@@ -1,6 +1,6 @@
 /**
- * What the archive remembers of the crawls of a site, and how a run or a curator changes that. The journal stores it, and
- * nothing can be erased from the journal, so it has no text of pages. Pure.
+ * A site's history: the results of its last crawls (runs), and how a new run or a curator's decision changes them. The history
+ * contains no text of pages, because it is stored in the journal, from which a takedown can erase nothing. Pure.
  */
 import Type, { type Static } from "typebox";
 import { plainHost } from "./site-address.ts";
@@ -29,30 +29,45 @@ export const SiteRunSchema = Type.Object({
 export type SiteRun = Static<typeof SiteRunSchema>;
 
 export const SiteHistorySchema = Type.Object({
-  /** Counts the runs that have ended. */
+  /** How many crawls of the site have ended so far. */
   round: Type.Integer(),
-  /** The newest first. */
+  /** The results of the site's last few crawls, the newest first. */
   runs: Type.Array(SiteRunSchema),
-  /** The start of the last run, or of the crawl whose seed the site was, and the frequency that the site had then. */
+  /**
+   * When the site's last crawl began, and how often the site was to be crawled then. For a site that was created from a start
+   * URL of an ordinary crawl, that crawl counts until the site has had its own.
+   */
   crawled: Type.Optional(Type.Object({ atMs: Type.Number(), frequency: Type.String() })),
   lastGood: Type.Optional(Type.Object({ begunMs: Type.Number(), endedMs: Type.Number() })),
-  /** Sketches of the start page: the one that runs are compared with, and that of the last run if it differs. */
+  /**
+   * A sketch is a list of hashes of a page's words and links. Each crawl compares the start page with `goodSketch`, to notice
+   * that other content has replaced the site. If the last crawl found such content, `otherSketch` is its sketch.
+   */
   goodSketch: Type.Optional(Type.String()),
   otherSketch: Type.Optional(Type.String()),
   /**
-   * Since when the site has had its present trouble: the start of the first run in the latest series of lost, or of
-   * incomplete, runs.
+   * When the site's present trouble began; absent while it is fine. This is the start of the first crawl in the current
+   * unbroken series of crawls that either all missed the site (see `isLost`), or all were incomplete.
    */
   sinceMs: Type.Optional(Type.Number()),
-  /** Set while a run that has not ended has found a start page that is not the site's: the time at which that run began. */
+  /**
+   * The start time of a crawl that has not ended, but has already found the site unreachable, blocked, moved or replaced.
+   * Captures from this time on may not show the site itself. The field is cleared when a crawl ends.
+   */
   doubtedMs: Type.Optional(Type.Number()),
-  /** The hosts to which the start URL has redirected without a curator's consent, and the start of the first such run. */
+  /**
+   * The hosts outside the site to which its start URL has redirected, unless a curator has accepted the move. `sinceMs` is the
+   * start of the first crawl that was redirected to the host.
+   */
   detours: Type.Optional(Type.Array(Type.Object({ host: Type.String(), sinceMs: Type.Number() }))),
-  /** When a curator asked for a run. */
+  /** When a curator asked to crawl the site now. The field is cleared when that crawl has ended. */
   requestedMs: Type.Optional(Type.Number()),
-  /** The finding that a curator has accepted, as returned by `findingKey`. */
+  /**
+   * The trouble that a curator has accepted, so that it needs no more attention, such as `unreachable`. A result of
+   * `findingKey`.
+   */
   accepted: Type.Optional(Type.String()),
-  /** The state for which a notification was sent. */
+  /** The state of the site, such as `moved`, of which the staff were last notified. It is cleared when the site is fine again. */
   announced: Type.Optional(Type.String()),
 });
 type Stored = Static<typeof SiteHistorySchema>;
@@ -89,8 +104,8 @@ interface Finding {
 }
 
 /**
- * The pages that stand between a visitor and a site. They often lie on another host, so a redirect to one does not mean
- * that the site has moved.
+ * The problems that mean that a login form, a bot check or a consent page was shown in place of the site. Such pages often lie
+ * on another host, so a redirect to one counts as `blocked`, and not as a move of the site.
  */
 const GATES: ReadonlyMap<string | undefined, StateCause> = new Map([
   ["login", "login"],
@@ -108,7 +123,7 @@ const WITHOUT_PAGE: ReadonlyMap<string | undefined, Finding> = new Map([
   ["pattern", { state: "blocked", cause: "excluded" }],
 ]);
 
-/** What one run says about its site. */
+/** Derives a site's state, such as `fine` or `moved`, and the cause of any trouble, from the result of one crawl. */
 export function findingOf(run: SiteRun): Finding {
   const gate = GATES.get(run.problem);
   if (gate !== undefined) return { state: "blocked", cause: gate };
@@ -140,12 +155,13 @@ function gapOf(run: SiteRun): StateCause | undefined {
   return run.limit === undefined ? undefined : "limit";
 }
 
-/** Whether the archive does not get the site at all. */
+/** Whether the state means that a crawl did not capture the site at all: it is unreachable, blocked, moved or replaced. */
 export const isLost = (state: SiteState): boolean => state !== "new" && state !== "fine" && state !== "incomplete";
 
 /**
- * Identifies a finding, so that a curator's acceptance covers later runs with the same key. A dead site fails in changing
- * ways, which all have one key.
+ * A text that identifies the trouble that a crawl found. Once a curator has accepted it, later crawls with the same text need
+ * no attention. The cause is part of it only for moved and incomplete sites, because a dead site fails in changing ways, such
+ * as a timeout today and a 404 tomorrow.
  */
 export function findingKey(run: SiteRun): string {
   const { state, cause } = findingOf(run);
@@ -153,12 +169,16 @@ export function findingKey(run: SiteRun): string {
   return state === "incomplete" ? `${state} ${cause}` : state;
 }
 
-/** @param sketch - of the start page; absent if there was none */
+/**
+ * Returns the site's history with the result of a finished crawl added.
+ *
+ * @param sketch - the hashes of the start page's words and links, from `pageSketch`; `undefined` if the crawl got no start page
+ */
 export function withRun(before: SiteHistory, run: SiteRun, sketch: string | undefined, frequency: string): SiteHistory {
   const { state } = findingOf(run);
   const isBack = state === "fine" || (!isLost(state) && before.accepted?.startsWith("incomplete") !== true);
-  // Later runs are compared with this start page only if it had no problem, because the empty shell of an application says
-  // less about the site than an earlier page.
+  // This start page becomes the model with which later crawls are compared only if it had no problem, or if there is no model
+  // yet. For example, a page that is empty until its scripts run says less about the site than an earlier, complete page.
   const isModel = !isLost(state) && (run.problem === undefined || before.goodSketch === undefined);
   return withLastGood({
     ...before,
@@ -179,7 +199,9 @@ function troubleSinceMs(before: SiteHistory, state: SiteState, begunMs: number):
   if (state === "fine") return undefined;
   const previous = lastFindingOf(before).state;
   if (!isLost(state)) return state === previous ? before.sinceMs : begunMs;
-  // An interrupted run has stored the other content too, and hiding the captures since then must cover it.
+  // The trouble may date from before this crawl: `doubtedMs` is the start of an interrupted crawl that already met it. That
+  // crawl may have stored foreign content too, which must be included when a curator hides the captures since the trouble
+  // began.
   return isLost(previous) ? before.sinceMs : Math.min(before.doubtedMs ?? begunMs, begunMs);
 }
 
@@ -193,8 +215,9 @@ function detoursAfter({ detours, accepted }: SiteHistory, run: SiteRun): SiteHis
 }
 
 /**
- * Applies a curator's acceptance. If the site was replaced, the new content becomes its normal content. Any other finding
- * stays, but no longer needs a person.
+ * Returns the history after a curator has accepted what the last crawl found. If other content had replaced the site, that
+ * content now counts as the site, and later crawls are compared with it. Any other state, such as `unreachable`, stays, but no
+ * longer asks for a curator's attention.
  */
 export function withAcceptance(before: SiteHistory): SiteHistory {
   const [last] = before.runs;

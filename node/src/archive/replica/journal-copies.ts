@@ -1,4 +1,7 @@
-/** Reads the journals of an archive's other members, to repair this member's journal. Members of every release serve them. */
+/**
+ * Reads journal lines from the archive's other processes (its primary and replicas), to repair damaged lines of this process's
+ * journal. It uses the request by which replicas follow the journal, so processes of every release can answer.
+ */
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { journalPosition } from "../catalog/journal-page.ts";
 import type { JournalCopy } from "../journal-fixity/repair-lines.ts";
@@ -7,7 +10,11 @@ import { isNameUnknown } from "./primary-recovery.ts";
 
 const RESPONSE_MS = 5_000;
 
-/** A member serves a line only if the lines just before it equal ours, so lines must be repaired in their order. */
+/**
+ * The journal of another process of this archive, as a source of intact lines. A request includes a hash of our bytes before
+ * the wanted line, and is answered only if the other journal has the same. So damaged lines must be repaired from first to
+ * last.
+ */
 export function memberCopy(
   journal: string,
   name: string,

@@ -1,6 +1,7 @@
 /**
- * A replica's connection to the primary. A frozen or cut-off primary closes no connection, and silence is normal in a long
- * poll or while an upload is indexed. So the primary is probed, and all requests end when it has stopped responding.
+ * A replica's connection to the primary, which ends its requests when the primary stops responding. A frozen or cut-off primary
+ * does not close connections. A time limit on each request would not do, because a long poll, or an upload that is being
+ * indexed, is silent for long. So the replica regularly sends a separate health request, the probe.
  */
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
@@ -14,8 +15,8 @@ import { background } from "../../platform/scheduling/background.ts";
 const PROBE = { method: "GET", path: "/healthz", headers: {} };
 const PAUSE_MS = 5_000;
 /**
- * The time limit of a probe. It is shorter than that for connecting, so that a silent primary makes the probe time out, and
- * not fail.
+ * The time limit of a probe (a health request to the primary). It is shorter than the limit for connecting, so that a silent
+ * primary always shows as a timeout of the probe. A connection error would be mistaken for a refusal by a live primary.
  */
 const RESPONSE_MS = 4_000;
 const MISSED_PROBES = 4;
@@ -55,8 +56,8 @@ export class WatchedConnection extends MemberConnection {
         await (await super.request(PROBE, timeout)).body.dump();
         return false;
       } catch {
-        // A first probe that is refused is no silence: a stopping primary refuses new connections, but still completes its
-        // running requests.
+        // If the first health request fails before its timeout, the primary does not count as silent. It may be shutting down:
+        // it then refuses new connections, but still completes the running requests, which must not be aborted.
         if (missed === 0 && !timeout.aborted) return false;
       }
     }

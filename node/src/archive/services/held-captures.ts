@@ -11,25 +11,26 @@ export interface HeldRecord {
 
 export interface HeldCapture {
   readonly capture: RawCapture;
-  /** The capture's own record, and for a revisit then its original. */
+  /** The WARC record of the capture. For a revisit, it is followed by the record of the original, which has the content. */
   readonly records: readonly [HeldRecord, ...HeldRecord[]];
   /**
-   * The capture is a revisit that names its original neither by digest nor by time. Replay then takes the latest earlier
-   * capture, which changes when captures are withdrawn.
+   * True for a revisit whose original (the capture that supplies its content) matches neither the digest nor the time that the
+   * revisit states. Replay has then taken the latest earlier capture, so a withdrawal can change which content is shown.
    */
   readonly isOriginalGuessed: boolean;
 }
 
 export interface HeldCaptureService {
   /**
-   * Opens each visible capture of exactly this URL and second, in the order of arrival. Each is closed when the next
-   * is asked for. The captures of index-only mirrors, and revisits without a visible original, are left out.
+   * Opens each capture with exactly this URL and timestamp that `view` may read, in the order in which the archive got them.
+   * Each is closed when the caller asks for the next. A capture in a lost or damaged file yields "unreadable". The captures of
+   * index-only mirrors, and revisits whose content is in no visible capture, are left out.
    */
   at(
     view: View,
     wanted: Pick<NamedCapture, "url" | "timestamp">,
     signal: AbortSignal,
   ): AsyncIterable<HeldCapture | "unreadable">;
-  /** The program that the first record of a file names as its writer. */
+  /** The program that wrote the capture's file, such as a crawler, according to the `warcinfo` record at the file's start. */
   softwareOf(held: HeldCapture, signal: AbortSignal): Promise<string | undefined>;
 }

@@ -1,8 +1,11 @@
-/** The interfaces for finding the originals of new revisits, and the stored revisits that have none. */
+/**
+ * The interfaces for two searches: for the original (the earlier capture with the same content) to which a new revisit can
+ * refer, and for stored revisits whose original is missing.
+ */
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { RevisitCursor } from "../catalog/revisits.ts";
 
-/** A capture with content of its own, as a revisit record names it. */
+/** The URL and date by which a revisit refers to its original, the earlier capture that has the content. */
 export interface OriginalRef {
   readonly url: string;
   /** RFC 3339. */
@@ -18,34 +21,45 @@ export interface PlannedRevisit {
   /** As in `WARC-Payload-Digest`: `sha1:` and base 32. */
   readonly digest: string;
   /**
-   * The response is a page of results of the site's own search. Such pages are not indexed, so a revisit never links one of
-   * them with an ordinary capture.
+   * True if the response answers words that the crawl typed into the site's own search form. Such responses are left out of the
+   * text index, so a revisit and its original must either both be search results, or both be ordinary captures.
    */
   readonly isResults: boolean;
-  /** Where the crawl last saw this content. `isPending`: in a file that the crawl has not handed over yet. */
+  /**
+   * The capture that the crawl proposes as the original, because it last saw the same content there. `isPending`: that capture
+   * is in a file that the crawl has not yet passed to the archive, so the catalog does not list it.
+   */
   readonly candidate?: (OriginalRef & { readonly isPending: boolean }) | undefined;
-  /** The revisit goes into the file of the candidate, so nobody gets one without the other. */
+  /** True if the revisit is written to the same WARC file as `candidate`, so that no holder can get it without its original. */
   readonly isInSameFile?: boolean;
-  /** The name of a crawl. If the candidate is unusable, that crawl's earlier captures of the URL are tried. */
+  /**
+   * The name of the crawl. If `candidate` is absent or unusable, the original is sought among this crawl's earlier captures of
+   * the URL. Without a name, only `candidate` is tried.
+   */
   readonly crawl?: string | undefined;
 }
 
-// A type, not an interface: the crawl thread calls it, so it must fit the index signature of calls.
+// This must be a type alias. The crawl thread calls the service through a generic type with an index signature, and TypeScript
+// does not let an interface match that.
 export type OriginalService = {
   /**
-   * Finds an original that is intact, and visible whenever the revisit is.
+   * Finds the original for a planned revisit: a capture with the same content that is undamaged, and that no rule hides while
+   * the revisit is visible.
    *
-   * @returns `undefined` if the content has to be stored
+   * @returns `undefined` if there is none, so that the response has to be stored in full
    */
   readonly originalFor: (revisit: PlannedRevisit) => Promise<OriginalRef | undefined>;
-  /** Returns a value that changes when captures of the collection may have been withdrawn, hidden or damaged. */
+  /**
+   * Returns a value that changes when captures of the collection may have been withdrawn, hidden or damaged. A crawl compares
+   * it with an earlier value, to learn whether it must check the originals of its revisits again.
+   */
   readonly lossVersion: (collection: string) => Promise<string>;
 };
 
 /** A revisit that is listed but cannot be replayed, because its collection lacks or hides the original. */
 export interface HollowRevisit {
   readonly url: string;
-  /** 14 digits. */
+  /** The time of the revisit, as `YYYYMMDDhhmmss`. */
   readonly timestamp: string;
   /** The hash of the file that has the revisit. */
   readonly file: string;
@@ -54,19 +68,25 @@ export interface HollowRevisit {
 }
 
 /**
- * Counts the hollow revisits of a collection. If there are very many, the counts may include some that later files have
- * repaired.
+ * Counts the hollow revisits of a collection: those that cannot be replayed because their original is missing or hidden. Only a
+ * limited number are checked again when a file arrives, so a large count may include some whose original has since come.
  */
 export interface HollowSummary {
   readonly total: number;
-  /** How many are the latest capture of their URL. */
+  /** How many of the counted revisits are the latest capture of their URL. */
   readonly latest: number;
   readonly examples: readonly HollowRevisit[];
 }
 
-/** Finds hollow revisits. While it is started, it keeps the summaries current. Only the primary starts it. */
+/**
+ * Finds hollow revisits, whose original is missing or hidden. Between `start` and `stop`, a search in the background keeps the
+ * result of `summaryOf` current. Only the primary starts the service.
+ */
 export interface HollowRevisitService extends Component {
-  /** Searches the next part of the collection now. A page may be empty although more follow. */
+  /**
+   * Checks the next batch of the collection's revisits now, and returns those without a usable original. Pass `next` as `after`
+   * to continue. `captures` may be empty although more batches follow.
+   */
   page(
     collection: string,
     after: RevisitCursor | undefined,

@@ -1,6 +1,7 @@
 /**
- * Copies an undamaged archive file without some of its records. The others keep their stored bytes. Only a compressed
- * member that has records of both kinds is decoded, and each record that stays becomes a member of its own.
+ * Copies an undamaged archive file without some of its records. The remaining records normally keep their stored bytes. The
+ * exception is a member (a unit of compression: a gzip member or zstd frame) that has both omitted and remaining records. It is
+ * decompressed, and each remaining record is compressed by itself.
  */
 import { gzipSync, zstdCompressSync } from "node:zlib";
 import { chunksFrom, SourceWindow } from "./byte-source.ts";
@@ -13,7 +14,10 @@ export interface MarkedRecord extends Pick<RecordPlace, "offset" | "skip"> {
   readonly isOmitted: boolean;
 }
 
-/** The stored bytes from a record that begins a member, or is not compressed, up to the next such record. */
+/**
+ * A byte range of the file that can be copied or dropped without decompressing it. It usually has one record, but several if
+ * they were compressed together.
+ */
 interface Segment {
   readonly start: number;
   readonly end: number;
@@ -25,8 +29,8 @@ const MAX_RECORD_MIB = 256;
 const MAGIC_BYTES = 4;
 
 /**
- * Whether the file has a zstd dictionary. Such a file cannot be cleaned, because its dictionary may quote any of its
- * records.
+ * Whether the file begins with a zstd compression dictionary. Records cannot be erased from such a file, because the dictionary
+ * may contain pieces of any record, and the remaining records need it.
  */
 export async function hasDictionary(source: ByteSource): Promise<boolean> {
   const start = await new SourceWindow(source, MAGIC_BYTES).view(0, MAGIC_BYTES);
@@ -34,8 +38,11 @@ export async function hasDictionary(source: ByteSource): Promise<boolean> {
 }
 
 /**
+ * Yields the bytes of the file without the records that are marked `isOmitted`.
+ *
  * @param records - all records of the file, in stored order
- * @param isPadded - ends the copy with an empty member or line, which readers skip
+ * @param isPadded - appends an empty compressed block or an empty line, which readers skip. The copy then cannot be identical
+ *   to an earlier, shorter version of a file that has grown
  */
 export async function* withoutRecords(
   source: ByteSource,
@@ -92,8 +99,8 @@ async function* compressedAgain(source: ByteSource, segment: Segment): AsyncIter
 }
 
 /**
- * Yields the decoded bytes of a segment, each part with the index of its record. Line ends before the first record get the
- * index -1.
+ * Decompresses a range of the file, and yields it in parts that each belong to one record, with that record's index in
+ * `segment.records`. Line ends before the first record get the index -1.
  */
 async function* recordParts(window: SourceWindow, codec: MemberCodec, segment: Segment) {
   let index = -1;
@@ -123,8 +130,8 @@ async function* decodedChunks(window: SourceWindow, codec: MemberCodec, { start,
 }
 
 /**
- * The bytes that a member takes in the file. The file is undamaged, so what cannot be opened is one byte of a line end
- * between members.
+ * How many bytes a member (a gzip member or zstd frame) takes in the file. The file is known to be undamaged, so "damaged" can
+ * only mean a line end between two members, which is skipped one byte at a time.
  */
 function storedLength(member: MemberOutcome): number {
   if (member.kind === "damaged") return 1;

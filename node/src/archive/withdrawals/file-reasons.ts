@@ -1,6 +1,7 @@
 /**
- * Who has withdrawn a file, and why. Unlike the audit log, these edits are added to the newest backup with the withdrawal, so
- * the restore of an older backup keeps them.
+ * Stores who has withdrawn a file, and why, as an edit in the journal. Unlike the audit log, this edit is appended to the
+ * newest backup together with the withdrawal. So the reason survives the restore of a backup that was made before the
+ * withdrawal.
  */
 import Type, { type Static } from "typebox";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
@@ -28,7 +29,11 @@ export class FileReasons {
     return edit !== undefined && isStored(edit.value) ? { ...edit.value, author: edit.author } : undefined;
   }
 
-  /** @param isRepeated - the file was withdrawn already. Its reason then stays, unless a new one is given */
+  /**
+   * Records who withdraws the file, and why.
+   *
+   * @param isRepeated - the file had been withdrawn before. The earlier entry then stays, unless this call gives a reason
+   */
   async note(file: FileName, { author, ...given }: FileReason, isRepeated: boolean): Promise<void> {
     const before = await this.of(file);
     if (given.reason === undefined && (isRepeated || (before === undefined && author === ""))) return;

@@ -1,4 +1,4 @@
-/** Finds the backups of this archive that contain any of some files. */
+/** Finds the backups of this archive that contain at least one of the given files. */
 import { READ_ONLY } from "../../archive/bucket/access.ts";
 import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
 import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
@@ -10,14 +10,18 @@ import { heldFiles } from "./journal-lines.ts";
 
 export interface BackupsWithFiles {
   /**
-   * Whether the bucket has any of the files. This can be true although no backup lists them, as after an interrupted backup
-   * or expiry.
+   * Whether the bucket stores at least one of the given files. This can be true although no backup lists the file, for example
+   * if a backup, or the deletion of an expired backup, was interrupted.
    */
   readonly isInBucket: boolean;
   readonly names: readonly string[];
 }
 
-/** Includes the backups under former keys. @throws {BucketError} {PeerError} */
+/**
+ * Also searches the backups that the archive made under former node ids, before its identity key changed.
+ *
+ * @throws {BucketError} {PeerError}
+ */
 export async function backupsWithFiles(
   { place, own }: Inspected,
   hashes: readonly string[],

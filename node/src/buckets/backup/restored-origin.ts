@@ -1,9 +1,12 @@
-/** The origin of a file that is copied from a backup into a running archive. Pure. */
+/**
+ * Decides the origin (how a file arrived, such as by a crawl) of a file that is copied from a backup into a running archive.
+ * Pure.
+ */
 import type { FileOrigin } from "../../contract/file-origin.ts";
 
 /**
- * A file keeps the origin that the backup records. If that is another archive's backup, the origin says so, because this
- * archive must not claim the other's crawl as its own.
+ * A restored file keeps the origin that the backup records, such as the crawl that made it. If the backup is of another
+ * archive, its node id is added as `restoredFrom`, because this archive must not claim the other's crawl as its own.
  */
 export function restoredOrigin(
   origin: FileOrigin | undefined,

@@ -1,13 +1,17 @@
 /**
- * Names the backups of other node ids that an archive has not restored when it starts empty, because one of them may be its
- * own.
+ * For the report of an archive that starts without files: lists the backups in its bucket that have other node ids, and so were
+ * not restored. One of them may be this archive's own, made with a key that it no longer has.
  */
 import type { BackupReader } from "./backup-reader.ts";
 import { qualifiedName } from "./summary.ts";
 
 const NAMED = 3;
 
-/** @returns `undefined` unless another node id has a backup with files */
+/**
+ * Describes the newest backup with files of each other node id, for at most `NAMED` ids.
+ *
+ * @returns `undefined` if no other node id has a backup with files
+ */
 export async function describeUnrestored(reader: BackupReader, ownId: string): Promise<string | undefined> {
   const found = new Map<string, string>();
   for (const backup of reader.backups.toReversed()) {

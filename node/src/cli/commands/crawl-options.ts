@@ -8,7 +8,12 @@ import {
 } from "../../contract/settings/crawl-fields.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 
-/** @param present - the options that stay unless they are typed @throws {StartError} `BAD_USAGE` */
+/**
+ * Parses the options that were typed on the command line.
+ *
+ * @param present - the crawl's current options. Each keeps its value unless `typed` has a new one
+ * @throws {StartError} `BAD_USAGE`
+ */
 export function crawlOptionsOf(
   typed: CrawlFields,
   present: CrawlOptions = {},
@@ -20,7 +25,7 @@ export function crawlOptionsOf(
 }
 
 /**
- * Refuses an empty value for these options, because it often comes from a shell variable that is not set.
+ * Refuses an empty value for the options in `fields`, because it often comes from a shell variable that is not set.
  *
  * @throws {StartError} `BAD_USAGE`
  */

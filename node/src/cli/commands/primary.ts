@@ -1,4 +1,7 @@
-/** The command for a primary that has lost both the operator and its successor. */
+/**
+ * `archive-node primary confirm`. A primary stops writing when neither the operator nor the replica that would succeed it
+ * confirms that it is still the primary. If both are unreachable, an administrator can give the confirmation with this command.
+ */
 import { archiveCommand } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
 

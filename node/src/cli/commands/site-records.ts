@@ -33,7 +33,12 @@ const FIELDS = {
 } as const;
 type Typed = Input<{ options: typeof FIELDS }>;
 
-/** @returns the value if its option was typed, also as an empty text */
+/**
+ * Keeps options that the user did not type out of a change, so that their stored values stay.
+ *
+ * @param text - the option as the command line gave it; `undefined` or `[]` if it was not typed
+ * @returns `value` if the option was typed, even with an empty text, and otherwise `undefined`
+ */
 function ifTyped<T>(text: string | readonly string[] | undefined, value: T): T | undefined {
   return text === undefined || (typeof text === "object" && text.length === 0) ? undefined : value;
 }

@@ -3,11 +3,11 @@
  * redesign changes the links, but a site that lives on keeps its name, its subject or its own pages. Pure.
  */
 
-/** Each trait of a page is a set of hashes. */
+/** The four features by which two versions of a front page are compared. Each is a set of short hashes of words or paths. */
 interface Traits {
   /** The words of the title. */
   readonly name: ReadonlySet<string>;
-  /** The first words of the text, where a page that is titled "Home" has its name. */
+  /** The first words of the page's text. If the title is only "Home", the site's name is usually among them. */
   readonly opening: ReadonlySet<string>;
   /** The most frequent long words. */
   readonly subject: ReadonlySet<string>;
@@ -16,12 +16,17 @@ interface Traits {
 }
 
 /**
- * Each word is kept only as a hash of 12 bits, which countless words share. The text must not be recoverable, because
- * sketches are stored in the journal, which cannot be erased.
+ * The length of a word's hash: two base64 characters, or 12 bits, so countless words share each hash. The text of a page must
+ * not be recoverable from its hashes, because they are stored in the journal, from which a takedown cannot erase them.
  */
 export const HASH_CHARS = 2;
 
-/** Whether the current page has kept nothing that identified the last good one. */
+/**
+ * Whether a site's front page has kept too little of its name, frequent words and links to be the same site.
+ *
+ * @param lastGood - the result of `pageSketch` for the last front page that was known to be the site's own
+ * @param current - the same for the front page that was just fetched
+ */
 export function seemsReplaced(lastGood: string, current: string): boolean {
   const [before, now] = [traitsOf(lastGood), traitsOf(current)];
   const hadIdentity = before.name.size > 0 || before.subject.size >= 3 || before.links.size >= 3;
@@ -29,16 +34,18 @@ export function seemsReplaced(lastGood: string, current: string): boolean {
   const subject = overlap(before.subject, now.subject);
   const links = overlap(before.links, now.links);
   const name = Math.max(shareOfName(before, now), shareOfName(now, before));
-  // The site lives on if one trait reaches its threshold, or if several weaker ones add up to 1.
+  // Each similarity is divided by the value at which it alone shows that this is the same site, such as 0.5 for half of the
+  // links. Weaker similarities add up, and the site counts as replaced only if the sum stays below 1.
   return name / 0.6 + subject / 0.35 + links / 0.5 < 1;
 }
 
-/** How much of one page's title is in the title or the opening of the other. */
+/** How much of the title of `one` is found in the title or the first words of `other`. A result of 1 or more is a full match. */
 function shareOfName(one: Traits, other: Traits): number {
-  // Two pages that are titled "Home" have their names only in their openings.
+  // Common words such as "Home" were removed from the titles. If both are then empty, the first words of the text serve as the
+  // name.
   const name = one.name.size + other.name.size === 0 ? one.opening : one.name;
   const found = [...name].filter((word) => other.name.has(word) || other.opening.has(word)).length;
-  // At most three words must match, because a long title is a name plus a slogan or headline, and only the name stays.
+  // Three matching words count as a full match, because a long title is a name plus a slogan or headline, which may change.
   return found / Math.max(1, Math.min(name.size, 3));
 }
 

@@ -1,4 +1,7 @@
-/** Reduces a page to the traits that `page-likeness.ts` compares. Runs in the crawl thread. Pure. */
+/**
+ * Reduces a page to a sketch: short hashes of its title, first words, frequent words and links. `page-likeness.ts` compares two
+ * sketches to notice that other content has replaced a site. Runs in the crawl thread. Pure.
+ */
 import { hash } from "node:crypto";
 import { domainToUnicode } from "node:url";
 import { plainHost } from "../../contract/settings/sites.ts";
@@ -11,7 +14,9 @@ import { HASH_CHARS } from "./page-likeness.ts";
 
 const SIZES = { name: 10, opening: 16, subject: 48, links: 24 } as const;
 const MAX_HTML_CHARS = 1024 * 1024;
-/** Shorter words are mostly grammar, which all pages of a language share. */
+/**
+ * Only words of at least this length indicate a page's subject. Shorter ones, such as "the", occur on all pages of a language.
+ */
 const MIN_SUBJECT_CHARS = 5;
 
 /** Words that unrelated sites have in common. */
@@ -28,15 +33,18 @@ const COMMON_PATH =
   /^(?:$|wp-(?!content\/uploads)|(?:about|apple-touch|blog|comments\/feed|contact|datenschutz|favicon|feed|impressum|index|kontakt|news|privacy)[^/?]*\/?$)|\.(?:css|js)(?:\?|$)/i;
 
 /**
- * The sketch of a response. A document that is not HTML has no traits, so it differs from every page, and equals every
- * other such document.
+ * Reduces a response to the hashes of its words and links, as `pageSketch` does. All documents that are not HTML get the same
+ * empty result. So a change from a page to a PDF is noticed, but not one from a PDF to another.
  */
 export function bodySketch({ url, contentType, body }: PageBody): string {
   const isHtml = contentType === "" || isHtmlType(contentType);
   return pageSketch(isHtml ? decodeText(body.subarray(0, MAX_HTML_CHARS), contentType, true).text : "", url);
 }
 
-/** Reduces a page to about 200 characters for `seemsReplaced`. The text cannot be read from them. */
+/**
+ * Reduces a page to about 200 characters: short hashes of its words and links, from which its text cannot be recovered.
+ * `seemsReplaced` compares two such results.
+ */
 export function pageSketch(html: string, url: string): string {
   const { content, pages, embedded } = readHtml(html.slice(0, MAX_HTML_CHARS), url);
   const address = new URL(url);
@@ -47,19 +55,22 @@ export function pageSketch(html: string, url: string): string {
     mostFrequent(text.filter(({ isLong }) => isLong).map(({ word }) => word)).slice(0, SIZES.subject),
     mostFrequent(ownPaths([...pages, ...embedded], address)).slice(0, SIZES.links),
   ];
-  // Sorting hides the order of the words.
+  // The hashes are sorted, because their original order would help to guess the page's text.
   return traits.map((members) => members.map(shortHash).sort().join("")).join(".");
 }
 
 interface Word {
   readonly word: string;
-  /** Pairs of characters, in scripts without spaces, count as long. */
+  /**
+   * Whether the word is long enough to indicate the page's subject. Text without spaces, such as Chinese, is split into pairs
+   * of characters, which always count as long.
+   */
   readonly isLong: boolean;
 }
 
 /**
- * The words of a text, without the host's name. That name proves nothing, because a page that offers the domain for sale
- * repeats it.
+ * The words of a text, without common words, numbers and the host's name. That name does not show that the site is still the
+ * same, because a page that offers the domain for sale repeats it.
  */
 function wordsOf(text: string, { hostname }: URL): readonly Word[] {
   const host = plainHost(hostname);
@@ -77,8 +88,8 @@ function wordsOf(text: string, { hostname }: URL): readonly Word[] {
 }
 
 /**
- * The links that lead below the page's folder. Others are ignored, because several sites on one host, such as clubs, share
- * the host's menu.
+ * The paths of the links that lead into the page's own folder, such as `/chess/` for `/chess/index.html`. Other links are
+ * ignored, because several sites on one host, such as a town's clubs, share the host's menu and would look alike.
  */
 function ownPaths(links: readonly string[], page: URL): readonly string[] {
   const folder = page.pathname.slice(0, page.pathname.lastIndexOf("/") + 1);
@@ -92,7 +103,10 @@ function ownPaths(links: readonly string[], page: URL): readonly string[] {
 
 const distinct = (words: readonly Word[]): readonly string[] => [...new Set(words.map(({ word }) => word))];
 
-/** Ties are ordered by hash, so that two versions of a page choose the same members. */
+/**
+ * The distinct words or paths, the most frequent first. Equally frequent ones are ordered by their hash and not by their
+ * position, so that two versions of a page keep the same ones when the caller cuts the list.
+ */
 function mostFrequent(members: readonly string[]): readonly string[] {
   return [...Map.groupBy(members, (member) => member)]
     .map(([member, { length }]) => ({ member, count: length, rank: hash("sha1", member) }))

@@ -1,4 +1,7 @@
-/** Turns the record of a site into the settings of a crawl, and what that crawl found into a run of the site. Pure. */
+/**
+ * Converts between sites and crawls: a site's record gives the settings of its crawl, and the crawl's result gives an entry
+ * (`SiteRun`) of the site's history. Pure.
+ */
 
 import { hash } from "node:crypto";
 import { isLimit } from "../../contract/crawl-requests.ts";
@@ -12,15 +15,15 @@ import type { StartPage } from "../crawl/frontier/site-findings.ts";
 import type { CrawlProgress } from "../crawl/run/crawl-calls.ts";
 
 /**
- * The name of a site's crawl. It is the same for all runs, so that a run finds the content that earlier ones stored. The
- * dots keep it from colliding with a configured crawl.
+ * The name of a site's crawl. It is the same for all runs, so that a run can refer to the content that earlier ones stored. The
+ * dots keep it from colliding with the name of a crawl that a user has configured.
  */
 const siteCrawlName = ({ collection, address }: SiteRecord): string =>
   `site.${address.replace(/[^a-z0-9]+/g, "_").slice(0, 40)}.${hash("sha256", `${collection}/${address}`).slice(0, 16)}`;
 
 const BY_CRAWL = new WeakMap<readonly SiteRecord[], ReadonlyMap<string, SiteRecord>>();
 
-/** The site whose runs have this name. */
+/** Finds the site for which the crawl with this name runs. Returns `undefined` for any other crawl. */
 export function siteOfCrawl(sites: readonly SiteRecord[], name: string): SiteRecord | undefined {
   const byName = BY_CRAWL.get(sites) ?? new Map(sites.map((site) => [siteCrawlName(site), site]));
   BY_CRAWL.set(sites, byName);
@@ -47,14 +50,14 @@ export function siteCrawlSettings(record: SiteRecord): CrawlSettings {
 }
 
 /**
- * The seed of a site's crawl. It normally has no scheme, so that the crawler tries HTTP after HTTPS, because a record does
- * not say whether `https` was typed.
+ * The start URL of a site's crawl. A leading `https://` is normally removed, so that the crawler tries HTTP if HTTPS fails. The
+ * user may have typed only a host, and the site's record does not say whether `https` was typed or assumed.
  */
 function seedOf(record: SiteRecord): string {
   const url = new URL(startUrlOf(record)).href;
   const short = url.replace(/^https:\/\//, "");
-  // The scheme stays if the site has steps, which may type a password, and if the crawler would not recognise the host
-  // without it.
+  // `https://` stays if the site has steps (scripted actions in a browser), because they may type a password, which must not go
+  // over HTTP. It also stays if the crawler would not read the shortened text as the same URL.
   return record.steps === undefined && firstSeedUrls({ seeds: [short] })[0] === url ? short : url;
 }
 
@@ -72,9 +75,14 @@ export function siteRunOf(site: Site, { begunMs, endedMs, state, findings }: Cra
   };
 }
 
-/** What the start page says about the site. Only codes are taken from `detail`, because its other text can quote the site. */
+/**
+ * Takes the problem, the HTTP status and any redirect out of the site from the result of its start page. Only codes are taken
+ * from the error text `detail`, because the rest can quote the site, and the result goes into the journal, which cannot be
+ * erased.
+ */
 function startFacts(site: Site, { url, problem, detail = "", ...page }: StartPage): Partial<SiteRun> {
-  // If the whole site is down, the request for robots.txt fails first, and only `detail` has its status.
+  // If the whole site is down, the request for robots.txt fails and the start page is never requested. The HTTP status of that
+  // failure is then only in the error text `detail`.
   const status = page.status ?? Number(/ responded with status (\d{3});/.exec(detail)?.[1]);
   const connection = problem === "unreachable" ? /^([a-z-]{1,40}): /.exec(detail)?.[1] : undefined;
   const answered = status === 429 ? "rate-limited" : "error";

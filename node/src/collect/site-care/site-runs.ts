@@ -1,7 +1,7 @@
 /**
- * Crawls the sites that are due. Each gets an ordinary run with its own settings, but no crawl entry or crawl record: the
- * result goes into the site's history. A site stays due until its result is stored, so a restart or a failover continues
- * its run.
+ * Crawls the sites of the collections when their frequency or a curator's request makes them due. Each site is crawled by the
+ * ordinary crawler with its own settings, but is not stored as a crawl: the result goes into the site's history. A site stays
+ * due until its result is stored, so its run continues after a restart or a failover.
  */
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { plainHost } from "../../contract/site-address.ts";
@@ -17,9 +17,12 @@ import { earlierPage } from "./earlier-page.ts";
 import { seemsReplaced } from "./page-likeness.ts";
 import { siteCrawlSettings, siteRunOf } from "./site-crawl.ts";
 
-/** Sites that are crawled at the same time. One of the node's browsers stays free for other crawls. */
+/**
+ * How many sites are crawled at the same time, and how many of them with a browser. One of the node's browsers stays free for
+ * other crawls.
+ */
 const AT_ONCE = { sites: 16, inBrowser: 2 };
-/** The picture of a page is taken up to this long after the page. */
+/** The screenshot of a page can be dated up to this long after the capture of the page itself. */
 const SCREENSHOT_DELAY_MS = 10 * 60_000;
 
 export type SiteServices = Pick<ArchiveServices, "siteRecords" | "siteHistories" | "captures">;
@@ -39,7 +42,10 @@ interface Run {
   readonly site: SiteRecord;
   readonly definition: CrawlDefinition;
   readonly round: number;
-  /** The time of the curator's request that this run fulfils. A later request gets another run. */
+  /**
+   * When a curator asked for this run; `undefined` for a scheduled run. A request that comes during the run has another time,
+   * so it stays open and gets a run of its own.
+   */
   readonly requestedMs: number | undefined;
   progress?: CrawlProgress | undefined;
   obstacle?: CrawlObstacle | undefined;
@@ -53,13 +59,13 @@ interface PlannedRun {
 export class SiteRuns {
   readonly #parts: SiteRunsParts;
   readonly #tasks: CrawlTasks;
-  /** By the name of the crawl. */
+  /** The runs in progress, by the name of each site's crawl. */
   readonly #runs = new Map<string, Run>();
   readonly #ended = new Set<string>();
   /** The planned runs: those that a curator has requested first, and then by due time. */
   #plan: readonly PlannedRun[] | undefined;
   #plannedMs = 0;
-  /** Collections whose sites wait for their quota. */
+  /** The collections that have reached their storage quota, so that their due sites are not begun. */
   #full: ReadonlySet<string> = new Set();
 
   constructor(parts: SiteRunsParts) {
@@ -72,19 +78,19 @@ export class SiteRuns {
     this.#plan = undefined;
   }
 
-  /** The names of the crawls, and of their folders. */
+  /** The names of the site crawls in progress. Each is also the name of that crawl's working folder. */
   get names(): ReadonlySet<string> {
     return new Set(this.#runs.keys());
   }
 
-  /** Whether the folder with this name belongs to a run that will not continue. */
+  /** Whether the site crawl with this name has ended or was cancelled, so that its working folder need not be kept. */
   hasEnded(name: string): boolean {
     return this.#ended.has(name);
   }
 
   /**
-   * When the next site becomes due, in epoch milliseconds. Sites that are due already do not count, because they wait for a
-   * run to end.
+   * When the next site becomes due for a crawl, in epoch milliseconds. Sites that are already due are ignored, because they
+   * wait for a free place and not for a time.
    */
   get nextMs(): number {
     return this.#plan?.find(({ dueMs }) => dueMs > this.#plannedMs)?.dueMs ?? Number.POSITIVE_INFINITY;
@@ -116,7 +122,12 @@ export class SiteRuns {
     return this.#parts.collections().flatMap((collection) => this.#parts.services.siteRecords.list(collection));
   }
 
-  /** Begins the runs that are due. @returns the tasks that need the crawl thread now */
+  /**
+   * Cancels the runs of stopped or removed sites, and begins those of due sites as far as places are free.
+   *
+   * @param sketch - reduces an earlier capture of a start page to the hashes with which a site's first run is compared
+   * @returns the runs on which the crawl thread should work now
+   */
   async tasks(sketch: CrawlCalls["sketch"], signal: AbortSignal): Promise<readonly CrawlTask[]> {
     for (const [name, { site }] of this.#runs) if (!this.#isWanted(site)) this.#end(name);
     const due = this.#dueSites();
@@ -141,8 +152,9 @@ export class SiteRuns {
   }
 
   /**
-   * Marks the sites whose start page suggests that the site is lost. Call this before the files of these runs are stored,
-   * so that no card ever shows a doubtful page.
+   * Sets `doubtedMs` in the history of each site whose running crawl has found it unreachable, blocked, moved or replaced. Call
+   * this before the files of these crawls are stored, so that the site's card (its entry in the list for readers) never takes
+   * its title or picture from a page that is not the site's.
    */
   async noteDoubts(polled: readonly CrawlProgress[]): Promise<void> {
     const known = this.#reported(polled).filter(({ progress }) => progress.findings?.start !== undefined);
@@ -154,7 +166,12 @@ export class SiteRuns {
     });
   }
 
-  /** @param polled - the thread's response to the last `tasks`, once the files that it named are in the archive */
+  /**
+   * Updates the progress of the runs, and adds each run that has ended to its site's history. Call this only after the files
+   * that the runs have finished are in the archive.
+   *
+   * @param polled - the progress that the crawl thread reported for the last result of `tasks`
+   */
   async applyProgress(polled: readonly CrawlProgress[]): Promise<void> {
     const reported = this.#reported(polled);
     for (const { run, progress } of reported) run.progress = progress;
@@ -180,8 +197,8 @@ export class SiteRuns {
   }
 
   /**
-   * Whether a run should go on. It ends at once if its site is stopped or removed, whereas other edits wait for the next
-   * run.
+   * Whether the running crawl of a site should go on. It ends at once if the site was stopped or removed. Other changes of the
+   * site's record apply only to its next crawl.
    */
   #isWanted(site: SiteRecord): boolean {
     const { services, nowMs } = this.#parts;
@@ -213,8 +230,8 @@ export class SiteRuns {
   }
 
   /**
-   * Chooses the due sites to begin now. Only one site of a host runs at a time, because they share the host's delay, and
-   * more would only take places from other hosts.
+   * Chooses the due sites whose crawls begin now. Only one site of a host is crawled at a time. Sites of one host share the
+   * pause between requests to it, so two would be no faster, and would take a place that another host could use.
    */
   #toBegin(due: readonly SiteRecord[]): readonly SiteRecord[] {
     const hasRoom = ({ collection }: SiteRecord) => !this.#full.has(collection);

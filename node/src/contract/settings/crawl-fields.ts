@@ -12,21 +12,25 @@ type Member =
   | ("browser" | "interact" | "readOnlyPosts" | "steps" | "delayMs" | "perHost" | "ignoreRobots" | "networks");
 type Limits = Partial<CrawlConfig["limits"]>;
 
-/** An absent member has its default, which depends on what is crawled and by whom. */
+/** The options of a crawl, as parsed values. An absent option has its default, which depends on what is crawled and by whom. */
 export type CrawlOptions = Partial<Pick<CrawlConfig, Member | "hostLimits">> & { limits?: Limits };
 
 type Seeds = readonly { readonly url: string }[];
 
 interface Kind {
-  /** In a command, a flag has no value, and a list is a repeated option. */
+  /** How the option is typed in a command: a `flag` without a value, a `value` with one, and a `list` by repeating the option. */
   readonly shape: "flag" | "value" | "list";
-  /** @param texts - the items of a list, or else one text */
+  /**
+   * Converts what was typed into the option's value, or returns `Refused` with the reason.
+   *
+   * @param texts - the items if the option is a list, and otherwise a single text
+   */
   readonly parse: (texts: readonly string[], seeds: Seeds) => unknown;
   readonly format: (value: never) => string;
 }
 
 interface Field extends Kind {
-  /** Where the value is in the options. */
+  /** The property of `CrawlOptions` that holds this field's value, such as `["depth"]` or `["limits", "pages"]`. */
   readonly path: readonly [Member] | readonly ["limits" | "hostLimits", keyof Limits];
 }
 
@@ -119,8 +123,8 @@ export type CrawlField = keyof typeof FIELDS;
 export const CRAWL_FIELDS = Object.keys(FIELDS) as readonly CrawlField[];
 
 /**
- * An empty text stands for the default, and the text of a list has one item per line. `false` and `[]` count as absent,
- * because a command line yields them for options that were not given.
+ * The options of a crawl as they were typed. An empty text resets an option to its default, and the text of a list has one item
+ * per line. `false` and `[]` leave an option unchanged, because a command line yields them for options that were not given.
  */
 export type CrawlFields = { readonly [F in CrawlField]?: string | boolean | readonly string[] | undefined };
 
@@ -129,14 +133,14 @@ export interface InvalidCrawlField {
   readonly problem: string;
 }
 
-/** The field as the option of a command, such as `max-pages`. */
+/** The name of a field's command-line option, such as `max-pages` for `maxPages`, and whether it is a flag, a value or a list. */
 export function crawlOptionOf(field: CrawlField): { readonly name: string; readonly shape: Kind["shape"] } {
   return { name: field.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`), shape: FIELDS[field].shape };
 }
 
 /**
- * Writes the options that are set as texts. `withCrawlFields` reads these texts back as the same values, except for a list
- * of networks.
+ * Formats each option that is set as the text that a person would type. `withCrawlFields` parses these texts to the same
+ * values, except that a list of allowed networks becomes "true", which is read back as all private networks.
  */
 export function crawlFieldsOf(options: CrawlOptions): { readonly [F in CrawlField]?: string } {
   const texts = CRAWL_FIELDS.flatMap((field) => {
@@ -148,9 +152,10 @@ export function crawlFieldsOf(options: CrawlOptions): { readonly [F in CrawlFiel
 }
 
 /**
- * Replaces the given fields, and keeps the others. The archive checks roles, patterns and schedules when it saves them.
+ * Parses the typed `fields`, and returns `options` with their values replaced, or else the first invalid field. The user's
+ * rights, regular expressions and schedules are not checked here, but when the archive saves the crawl.
  *
- * @param seeds - for steps that name no URL
+ * @param seeds - the crawl's start URLs. If there is only one, browser steps without a line `on URL` apply to it
  */
 export function withCrawlFields(
   options: CrawlOptions,

@@ -1,4 +1,7 @@
-/** Entries of the kind `siteCare`: the private part of a site's record. Readers and mirrors never get them. */
+/**
+ * The settings `siteCare`: the private part of a site's record, with the staff's note and how the site is crawled. Readers and
+ * mirrors never get them.
+ */
 import Type, { type Static } from "typebox";
 import { isInSite, SITE_URL } from "../site-address.ts";
 import { patternsProblem } from "./crawl-patterns.ts";
@@ -91,7 +94,8 @@ export const SITE_CARE: EntryKind<SiteCareSetting> = {
   keyOf: SITES.keyOf,
   collectionOf: ({ collection }) => collection,
   problemOf: (care) => sitePathProblem(care) ?? startProblem(care) ?? patternsProblem(care.exclude ?? []),
-  // While an entry is invalid, the site is not crawled, because the change may have been meant to narrow the crawl.
+  // While a site's settings are invalid, the last valid ones apply, but without scheduled crawls. The invalid change may have
+  // been meant to narrow the crawl, so the old settings could fetch too much.
   fallback: (lastValid) => lastValid && { ...lastValid, frequency: "never" },
 };
 

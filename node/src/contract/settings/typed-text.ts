@@ -1,6 +1,6 @@
 /** Small parts that the parsers of settings typed by people have in common. Pure. */
 
-/** Why a text is refused, in English. */
+/** What a parser returns in place of a value if the typed text is invalid. `problem` gives the reason, in English. */
 export class Refused {
   readonly problem: string;
   constructor(problem: string) {
@@ -12,7 +12,7 @@ export const itemsOf = (text: string, separator: RegExp): string[] => [
   ...new Set(text.split(separator).flatMap((item) => item.trim() || [])),
 ];
 
-/** @returns `undefined` if no member is left */
+/** Copies an object without the properties whose value is `undefined`. Returns `undefined` if no property is left. */
 export function withoutAbsent(members: Readonly<Record<string, unknown>>): object | undefined {
   const present = Object.entries(members).filter(([, value]) => value !== undefined);
   return present.length === 0 ? undefined : Object.fromEntries(present);

@@ -1,4 +1,7 @@
-/** Gives read replicas the primary's progress. A primary that has stepped down still does so, for its successor. */
+/**
+ * Lets read replicas copy the primary's progress files: state outside the journal, such as which files of a source were
+ * imported. A promoted replica continues from them. A primary that has stepped down still serves them to its successor.
+ */
 import { randomUUID } from "node:crypto";
 import { statSync } from "node:fs";
 import { mkdir, open, rm } from "node:fs/promises";
@@ -12,9 +15,20 @@ import { DatabaseCopier } from "../../storage/database-copy.ts";
 import { isDatabase, isPartOf, PROGRESS, progressFiles } from "./progress-files.ts";
 
 export interface ProgressSource {
-  /** @param entries - names in the data folder; unknown ones are left out */
+  /**
+   * Lists the progress files with their sizes and times, and the position at which the journal ends.
+   *
+   * @param entries - the wanted files and folders of the data folder, such as `sources/`. Other names than those of progress
+   *   files are ignored
+   */
   list(entries: readonly string[], signal: AbortSignal): Promise<ProgressList>;
-  /** @returns `undefined` if there is no such file of progress @throws {StorageError} */
+  /**
+   * Streams one progress file. A database is copied first, so that the replica gets a consistent state.
+   *
+   * @param path - relative to the data folder
+   * @returns `undefined` if the file does not exist, or is not a progress file
+   * @throws {StorageError}
+   */
   read(path: string, signal: AbortSignal): Promise<Readable | undefined>;
 }
 
@@ -26,12 +40,15 @@ interface Services {
 /** A database up to this size is copied without a thread, because that takes less time than starting one. */
 const SMALL_BYTES = 1024 ** 2;
 /**
- * For this long after a change, a file's time is unreliable: the file can change twice within one tick of its clock, and a
- * transaction shows only after it is flushed.
+ * For this long after a change, a file's modification time does not prove that a replica has its latest content. The file can
+ * change twice within one tick of the clock, and a database transaction becomes visible only after it is flushed.
  */
 const SETTLED_MS = 2_000;
 
-/** A file that has just changed is listed with a slightly wrong time, so that replicas copy it once more. */
+/**
+ * Lists a file that has just changed with a time that is 1 ms too early. A later listing has the true time, so replicas see a
+ * difference and copy the file once more, with any change that the first copy missed.
+ */
 const asListed = (file: ProgressFile): ProgressFile =>
   Math.abs(Date.now() - file.modifiedMs) < SETTLED_MS ? { ...file, modifiedMs: file.modifiedMs - 1 } : file;
 

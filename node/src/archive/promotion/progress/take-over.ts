@@ -1,4 +1,7 @@
-/** Decides what stays of the progress in a data folder when its role or its journal changes. The archive must be closed. */
+/**
+ * Decides which progress files stay when a replica becomes the primary, or its journal is cut. Progress files hold state
+ * outside the journal, such as which files of a source were imported. The archive must not be open during these calls.
+ */
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { dataFiles } from "../../../platform/config/data-files.ts";
@@ -6,10 +9,11 @@ import { syncFolder } from "../../../platform/files/folder-sync.ts";
 import { PROGRESS, removeProgress } from "./progress-files.ts";
 
 /**
- * Turns the progress that a replica has copied into that of a primary. This is also needed without a promotion, if somebody
- * starts a primary on a copy of a replica's folder.
+ * Makes the progress files that a replica has copied from its primary usable for its own work as the primary. Most stay. Files
+ * that are true only of the former primary's volume, such as when each file was verified, stay only if no change was lost. The
+ * call is also needed without a promotion, if somebody starts a primary on a copy of a replica's folder.
  *
- * @param isLossless - the former primary has stepped down, and this member has its whole journal
+ * @param isLossless - the former primary has stepped down, and this replica has its whole journal
  */
 export async function takeOverProgress(dataDir: string, isLossless: boolean): Promise<void> {
   const { progressCopied } = dataFiles(dataDir);
@@ -21,7 +25,10 @@ export async function takeOverProgress(dataDir: string, isLossless: boolean): Pr
   await rm(progressCopied);
 }
 
-/** Removes the progress that assumes certain files to be stored. Call this before lines are cut from the journal. */
+/**
+ * Removes the progress files that say which archive files need not be fetched again, such as a source's list of imported files.
+ * Call this before lines are cut from the journal, or the files that those lines added would never be fetched again.
+ */
 export async function discardProgressOnFiles(dataDir: string): Promise<void> {
   for (const { file, impliesFiles } of PROGRESS) if (impliesFiles) await removeProgress(dataDir, file);
 }

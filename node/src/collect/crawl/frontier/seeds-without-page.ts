@@ -1,4 +1,4 @@
-/** Finds the seeds that got no page, in the database of a crawl. */
+/** Finds the seeds (start URLs) from which a crawl captured no page at all, in the database of that crawl. */
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../../archive/storage/database.ts";
 import { MAX_EXAMPLES, type ProblemKind, type SeedsWithoutPage } from "../report/crawl-report.ts";
@@ -9,9 +9,9 @@ const OF_SEED = "FROM urls INDEXED BY seed_urls WHERE seed = start.id";
 const IS_REFUSAL = "coalesce(problem, '') IN ('bot-check', 'login', 'session-expired')";
 
 /**
- * Selects the seeds without a page. `cause` is the URL at which a seed's redirects ended; a seed that only redirects to
- * another seed's page has no `cause`, and is not listed. A page of zero bytes does not count as a page, because the size
- * limit has cut it off.
+ * Selects the seeds (start URLs) that led to no captured page. A login form or bot check does not count as a page, nor does a
+ * page of zero bytes, which the size limit has cut off. The row `cause` is the URL at which the seed's redirects ended, and
+ * supplies the reason. A seed that only redirects to another seed's page has no such row, and is not listed.
  */
 const WITHOUT_PAGE = `
   SELECT coalesce(start.url, start.key) AS url, count(*) OVER () AS seeds,

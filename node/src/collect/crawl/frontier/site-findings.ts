@@ -1,4 +1,4 @@
-/** What a run has found out about the site of a seed, in the database of the crawl. */
+/** Reads from a crawl's database how the current run went for a site: the result of its start page, and how many URLs failed. */
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../../archive/storage/database.ts";
 import type { SiteRun } from "../../../contract/site-history.ts";
@@ -6,13 +6,13 @@ import type { ProblemKind } from "../report/crawl-report.ts";
 import { withoutSessions } from "../report/reported-urls.ts";
 import { IS_PAGE } from "./url-totals.ts";
 
-/** The URL at which the redirects of a seed have ended. */
+/** The result of fetching a crawl's start URL, after following all its redirects. */
 export interface StartPage {
   readonly url: string;
   readonly problem?: ProblemKind | undefined;
   readonly status?: number | undefined;
   readonly detail?: string | undefined;
-  /** See `pageSketch`. */
+  /** Short hashes of the page's words and links, from `pageSketch`. They show whether other content has replaced the site. */
   readonly sketch?: string | undefined;
 }
 
@@ -22,15 +22,15 @@ export type SiteCounts = Pick<
 >;
 
 export interface SiteFindings {
-  /** Absent until it is known. */
+  /** The result of the start page. `undefined` until that page has been fetched or has failed. */
   readonly start: StartPage | undefined;
-  /** Absent until the run has ended. */
+  /** The numbers of pages and resources, and of their failures. `undefined` until the run has ended. */
   readonly counts: SiteCounts | undefined;
 }
 
 /**
- * This table is created on demand and not by a migration, so that an earlier version can still open the database. `run` is
- * the run's start time.
+ * The table for the sketch (hashes of the words and links) of each run's start page. The column `run` is the run's start time.
+ * The table is created on demand and not by a migration, so that an earlier release can still open the database.
  */
 const SKETCHES = "CREATE TABLE IF NOT EXISTS sketches (run INTEGER PRIMARY KEY, sketch TEXT NOT NULL)";
 /**
@@ -45,7 +45,7 @@ export function keepSketch(database: DatabaseSync, sketch: string): void {
   prepared(database, "INSERT OR REPLACE INTO sketches SELECT begun_ms, ? FROM run").run(sketch);
 }
 
-/** Reads the findings from the database of a run that has exactly one seed. */
+/** Reads the result of the start page, and the counts of pages and resources, of a run that has exactly one start URL. */
 export function siteFindings(database: DatabaseSync, hasEnded: boolean): SiteFindings {
   database.exec(SKETCHES);
   const seed = Number(prepared(database, "SELECT min(id) AS id FROM urls").get()?.["id"]);
@@ -58,10 +58,11 @@ export function siteFindings(database: DatabaseSync, hasEnded: boolean): SiteFin
 }
 
 /**
- * Follows the seed's redirects to its start page.
+ * Finds the start page of a seed (a start URL): the URL at which its redirects ended.
  *
- * @returns `undefined` while that page is not fetched yet, and if the seed only redirects to URLs that the run already
- *   had
+ * @param seed - the id of the seed's row in `urls`
+ * @returns `undefined` while that page is not fetched yet, and if the seed only redirects to URLs that the run already knew,
+ *   such as another seed
  */
 export function startPageOf(database: DatabaseSync, seed: number): StartPage | undefined {
   const row = prepared(
@@ -80,8 +81,8 @@ export function startPageOf(database: DatabaseSync, seed: number): StartPage | u
 }
 
 /**
- * Counts the seed's resources that got an error status. The run's problems omit them, because only pages get a problem for
- * their status.
+ * Counts the resources, such as images, that were reached from one start URL and got an HTTP status of 400 or more. They need
+ * their own count, because the crawl's report lists an error status as a problem only for pages.
  */
 export function countResourceErrors(database: DatabaseSync, seed: number): number {
   const count = `SELECT count(*) AS n FROM urls WHERE seed = ? AND ${IS_RESOURCE} AND status >= 400 AND problem IS NULL`;

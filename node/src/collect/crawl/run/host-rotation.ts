@@ -1,6 +1,6 @@
 /**
- * Decides which host of a run is fetched from next, and whether for a start page, a resource or another URL. The turns keep
- * one seed from using up the run's limits before the others have begun.
+ * Decides from which host a crawl fetches next, and which kind of URL: a start page, a resource such as an image, or another
+ * URL. Hosts and seeds (start URLs) take turns, so that one seed cannot use up the crawl's limits before the others have begun.
  */
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import type { Frontier } from "../frontier/frontier.ts";
@@ -8,13 +8,13 @@ import type { Stage } from "../frontier/queue-order.ts";
 import type { QueuedTarget } from "../frontier/targets.ts";
 
 /**
- * Start pages normally go first. While more than this many wait, resources get every other turn, because they would
- * otherwise be fetched hours after their pages.
+ * Start pages are normally fetched before all other URLs. While more than this many are queued, every second request goes to a
+ * resource, such as an image, because resources would otherwise be fetched hours after their pages.
  */
 const LONG_LIST = 1_000;
 /**
- * Counting the waiting start pages is slow for long lists. So a count is reused for one further turn per this many start
- * pages.
+ * Counting the queued start pages is slow if there are many, so a count is reused: once for every 100 pages that it found. For
+ * example, a count of 5,000 serves the next 50 choices of a host.
  */
 const STARTS_PER_REUSE = 100;
 
@@ -30,7 +30,7 @@ export interface HostTurn {
 export class HostRotation {
   readonly #frontier: Frontier;
   readonly #limits: CrawlConfig["limits"];
-  /** The hosts that may have queued URLs, in the order of their turns. */
+  /** For each kind of URL (lane), the hosts that may have such URLs queued. The host that is served next comes first. */
   readonly #hosts: Record<Lane, Set<string>> = { start: new Set(), resources: new Set(), others: new Set() };
   #stages: Partial<Record<Lane, Stage[]>> = {};
   #openStarts = { count: 0, reuses: 0 };
@@ -45,7 +45,10 @@ export class HostRotation {
     return LANES.every((lane) => this.#hosts[lane].size === 0);
   }
 
-  /** Reads the hosts from the queue. Only URLs of these stages are taken from now on. */
+  /**
+   * Rebuilds the lists of hosts from the crawl's queue. From now on, only URLs of the given `stages` are fetched. A stage is a
+   * class of queued URLs, such as start pages, resources or ordinary pages.
+   */
   load(stages: readonly Stage[]): void {
     this.#stages = Object.groupBy(stages, laneOf);
     for (const lane of LANES) this.#hosts[lane].clear();
@@ -54,12 +57,15 @@ export class HostRotation {
     }
   }
 
-  /** A host that already waits keeps its place. */
+  /** Puts a host at the end of the hosts that wait for their turn. A host that is already waiting keeps its place. */
   add(host: string): void {
     for (const lane of LANES) if (lane in this.#stages) this.#hosts[lane].add(host);
   }
 
-  /** Makes `isEmpty` exact without waiting for the turns of hosts that have nothing left. */
+  /**
+   * Removes hosts without queued URLs until one with URLs is found, so that `isEmpty` is correct afterwards. Otherwise such a
+   * host is removed only when its turn comes.
+   */
   dropFinished(): void {
     for (const lane of LANES) {
       for (const host of this.#hosts[lane]) {
@@ -69,7 +75,11 @@ export class HostRotation {
     }
   }
 
-  /** @param running - the number of requests in progress */
+  /**
+   * Chooses the host and the kind of URL for the next request, or `undefined` if no host is ready for one.
+   *
+   * @param running - the number of requests in progress
+   */
   next(isReady: (host: string) => boolean, running: number): HostTurn | undefined {
     // This runs ten times a second, possibly with thousands of hosts, so the sets are not copied.
     for (const lane of this.#openLanes(running)) {
@@ -86,7 +96,10 @@ export class HostRotation {
     return this.#frontier.take(host, this.#stages[lane] ?? []);
   }
 
-  /** Puts the host behind the other hosts, and the target's seed behind the other seeds of that host. */
+  /**
+   * Ends a turn after `target` was taken from the queue. Its host now waits behind all other hosts, and within that host, the
+   * start URL that led to `target` waits behind the other start URLs.
+   */
   pass({ host, lane }: HostTurn, target: QueuedTarget): void {
     this.#hosts[lane].delete(host);
     this.#hosts[lane].add(host);
@@ -99,8 +112,9 @@ export class HostRotation {
   }
 
   /**
-   * The lanes that may have the next turn, in order. Each seed that still waits for a slow or busy host has one page of the
-   * limit reserved, and an equal share of the bytes.
+   * The kinds of URL (lanes) that may be fetched next, the preferred one first. Each start page that is not fetched yet, as on
+   * a slow host, has one page of the crawl's page limit reserved, and an equal share of its byte limit. A lane is left out if
+   * fetching from it would use up that reserve.
    */
   #openLanes(running: number): readonly Lane[] {
     const starts = "start" in this.#stages ? this.#countOpenStarts() : 0;

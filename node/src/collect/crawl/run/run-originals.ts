@@ -1,6 +1,7 @@
 /**
- * Deduplicates the responses of a run. The crawl's table of originals only suggests where some content is: the archive
- * confirms each original before a revisit refers to it, and supplies those that the table lacks.
+ * Decides which responses of a crawl are stored as revisits, because an earlier capture, the original, has the same content.
+ * The crawl's database has a table of originals, but that only makes suggestions. The archive confirms that each original is
+ * intact and visible before a revisit refers to it, and finds originals that the table lacks.
  */
 import type { OriginalService, PlannedRevisit } from "../../../archive/services/revisit-service.ts";
 import { RecentValues } from "../../../platform/limits/recent-values.ts";
@@ -13,7 +14,7 @@ import type { CrawlTask } from "./crawl-calls.ts";
 export interface RunOriginalsParts {
   readonly folder: string;
   readonly frontier: Frontier;
-  /** Confirms originals. Without it, every response is stored in full. */
+  /** Confirms that an earlier capture can supply the content of a revisit. Without it, every response is stored in full. */
   readonly archive?: OriginalService | undefined;
 }
 
@@ -21,31 +22,34 @@ export interface Revisit {
   readonly planned: PlannedRevisit;
   readonly original: Original;
   /**
-   * The collection's `lossVersion` just before the original was confirmed. If it has changed since, the original is checked
-   * again.
+   * The collection's `lossVersion` just before `original` was confirmed. That value changes when captures may have been
+   * withdrawn, hidden or damaged. If it differs when the WARC file is finished, the original is checked again.
    */
   readonly lossVersion: string;
 }
 
-/** How a response was stored. Without `revisit`, it is the original itself. */
+/**
+ * How a response was stored: as a revisit that refers to `original`, or, without `revisit`, in full. It is then `original`
+ * itself.
+ */
 interface Recorded {
   readonly original: Original;
   readonly revisit: Revisit | undefined;
 }
 
 /**
- * Limits the memory for recent responses. They are needed until their URL is finished, and some, such as robots.txt, never
- * are.
+ * Limits the memory for the notes on how recent responses were stored. A note is needed until the crawl marks its URL as
+ * finished. Some requests, such as those for robots.txt, are never marked, so old notes have to be evicted.
  */
 const RECENT_BYTES = 16 * 1024 ** 2;
 
 export class RunOriginals {
   readonly #config: CrawlTask;
   readonly #parts: RunOriginalsParts;
-  /** By the digest and date of the response. */
+  /** How each recent response was stored, by the digest of its content and its date. */
   readonly #recent = new RecentValues<Recorded>(RECENT_BYTES);
   readonly #settled = new WeakSet<Recorded>();
-  /** The revisits in the open file, each with the id of the URL for which it was fetched. */
+  /** The revisits in the WARC file that is being written, each with the id of the queued URL for which it was fetched. */
   #revisits = new Map<Revisit, number>();
   #lossVersion: string | undefined;
 
@@ -55,7 +59,9 @@ export class RunOriginals {
   }
 
   /**
-   * @param openFile - the name of the file that will get the record, if it is known
+   * Looks for an earlier capture with the same content, so that the response can be stored as a revisit.
+   *
+   * @param openFile - the name of the WARC file to which the response will be written, if it is known
    * @returns `undefined` if the response has to be stored in full
    */
   async revisitFor(page: FetchedPage, openFile: string | undefined): Promise<Revisit | undefined> {
@@ -63,8 +69,9 @@ export class RunOriginals {
     const { name, collection, campaign, isFull, round } = this.#config;
     if (archive === undefined || page.isCut || page.body.size === 0) return undefined;
     const known = frontier.original(payloadKey(page));
-    // A campaign does not search its earlier files for originals, because these files may not have reached its owner. It
-    // uses only the originals that its orders name.
+    // With a name in `crawl`, the archive also searches the files of that crawl's earlier runs for the same content. A first
+    // run has none, and a full run must not refer to them. Nor may a campaign, because these files may not have reached its
+    // owner: from earlier runs, it uses only the captures that it was given together with the sites to crawl.
     const crawl = campaign !== undefined || isFull === true || round === 1 ? undefined : name;
     if (known === undefined && crawl === undefined) return undefined;
     const content = { digest: sha1Field(page.payloadSha1), isResults: page.isResults === true };
@@ -79,27 +86,33 @@ export class RunOriginals {
       const file = url === known?.url && date === known.date ? known.file : undefined;
       return { planned, lossVersion, original: { digest: payloadKey(page), url, date, file } };
     } catch {
-      // The response is stored in full. The node is stopping, or its catalog has failed and reports that itself.
+      // If the lookup fails, the response is stored in full. Nothing is logged, because either the node is stopping, or its
+      // catalog has failed and reports that itself.
       return undefined;
     }
   }
 
-  /** @param page - as it was fetched, before secrets were removed */
+  /**
+   * Remembers how a response was stored, until `settle` is called for its URL.
+   *
+   * @param page - the response as it was fetched, before the secrets of a login were removed from it
+   */
   note(page: FetchedPage, recorded: Recorded): void {
     const urlChars = page.url.length + recorded.original.url.length;
     this.#recent.set(`${payloadKey(page)} ${page.date.toISOString()}`, recorded, urlChars);
   }
 
   /**
-   * Called when a URL is finished.
+   * Call this when the crawl has finished a URL, including all that a browser loaded for it.
    *
-   * @returns its originals, which only now go into the crawl's table, because until then a crash could remove their
-   *   records
+   * @returns the captures that have the content of these responses, for the crawl's table of originals. They enter that table
+   *   only now, because a crash removes the records of an unfinished URL, and later revisits would refer to nothing
    */
   settle({ target, payload, loaded }: Settled): readonly Original[] {
     const payloads = [payload, ...loaded.map((one) => one.payload)];
     const all = payloads.flatMap((one) => (one && this.#recent.get(`${one.digest} ${one.date}`)) ?? []);
-    // Skip the responses that are settled already, because a browser lists a cached response for each page that uses it.
+    // Skip the responses that an earlier call has handled, because a browser lists a cached response for each page that uses
+    // it.
     const fresh = all.filter((one) => !this.#settled.has(one));
     for (const one of fresh) {
       this.#settled.add(one);
@@ -109,10 +122,11 @@ export class RunOriginals {
   }
 
   /**
-   * Queues again the URLs whose revisits in the open file have lost their originals since they were written. The preview of
-   * a withdrawal cannot warn of these, because the file is not stored yet.
+   * Checks the revisits in the WARC file that is being written. If the original of one has been withdrawn, hidden or damaged in
+   * the meantime, its URL is queued again, so that the content is captured. The preview of a withdrawal cannot warn of these
+   * revisits, because their file is not in the archive yet.
    *
-   * @returns whether there were any
+   * @returns whether any URL was queued again
    */
   async requeueHollow(): Promise<boolean> {
     const { archive, frontier } = this.#parts;

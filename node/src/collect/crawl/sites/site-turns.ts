@@ -1,15 +1,20 @@
-/** Counts what the sites of a campaign use in their turns, and ends the turns. Runs in the crawl thread. */
+/**
+ * A campaign can crawl a site in turns, each with a budget of pages, bytes and time. This counts what each site has used, and
+ * pauses the site when its budget is spent. Runs in the crawl thread.
+ */
 import type { OrderedSites } from "../frontier/ordered-sites.ts";
 import type { QueuedTarget } from "../frontier/targets.ts";
 import type { SiteTask } from "./site-orders.ts";
 
 interface LeftOfTurn {
-  /** The key of the order that began this turn. */
+  /** Identifies the order (the instruction to crawl the site) that granted this budget. Another key grants a new budget. */
   readonly key: string;
   readonly untilMs: number;
   pages: number;
   bytes: number;
-  /** Whether the turn has made a request. A turn never ends before its first one. */
+  /**
+   * Whether the site has had a request in this turn. It always gets at least one, even if the turn's time has already run out.
+   */
   hasBegun: boolean;
 }
 
@@ -23,7 +28,10 @@ export class SiteTurns {
     this.#nowMs = nowMs;
   }
 
-  /** A changed order begins a new turn. */
+  /**
+   * Takes the current orders, each of which names a site to crawl and its budget (`turn`). A site with an unchanged order keeps
+   * what is left of its budget. A new or changed order starts with the full budget.
+   */
   follow(orders: readonly SiteTask[]): void {
     const before = this.#left;
     this.#left = new Map();
@@ -37,10 +45,11 @@ export class SiteTurns {
   }
 
   /**
-   * If the turn of the target's site is over, takes the site's waiting pages out of the queue, and its resources too if the
-   * time or bytes are used up.
+   * Checks whether the site of the URL `target` has spent its budget for this turn. If so, the URL and the site's queued pages
+   * are set aside until its next turn. Queued resources, such as images, are set aside only if the time or the bytes are used
+   * up.
    *
-   * @returns whether the turn was over
+   * @returns whether `target` was set aside, and must not be fetched now
    */
   deferIfOver(target: QueuedTarget): boolean {
     const left = this.#left.get(target.site);
