@@ -1,7 +1,7 @@
 /**
- * Finds the collections that other archives must not rely on this one to search: those without full text, and mirrors whose
- * index is catching up. A mirror that has only just received a file is not among them, because its inventory lacks that
- * file, so callers ask another archive for that part.
+ * Finds the collections for which other archives must not rely on this one's search results: those without a full-text index,
+ * and mirrors whose index is still catching up with their files. A mirror that has only just received a file is not listed.
+ * Its inventory, which tells peers what is indexed, lacks that file, so they ask another archive for that part.
  */
 import type { LeafSearchService } from "../archive/archive.ts";
 import type { CaptureIndex } from "../archive/catalog/capture-index.ts";
@@ -9,19 +9,19 @@ import type { TextPlan } from "../archive/collections/text-plan.ts";
 import { unlessAborted } from "../platform/lifecycle/unless-aborted.ts";
 
 /**
- * A mirror counts as catching up once a file has waited this long. Readers are told that copies may lack the pages of the
- * last few minutes.
+ * A mirror's index counts as incomplete once one of its files has waited this long to be indexed. A shorter delay is
+ * acceptable, because readers are told that results from copies may lack the pages of the last few minutes.
  */
 export const GRACE_MS = 120_000;
-/** The result is cached for this long, because every search of a peer needs it. */
+/** How long the list of mirrors with an incomplete index is cached, because every search from a peer needs it. */
 const TTL_MS = 2_000;
 
 export interface UnindexedDeps {
   readonly plan: Pick<TextPlan, "reasonOf" | "indexedMirrors">;
   readonly catalog: Pick<CaptureIndex, "read">;
-  /** The indexer has seen the files up to this sequence number. */
+  /** The sequence number of the last file that the indexer has noticed. Files up to it may still wait to be indexed. */
   readonly listed: () => number;
-  /** The sequence number of the first of those files that a collection still waits for. */
+  /** The sequence number of the collection's first file that the indexer has noticed, but not yet indexed, if there is one. */
   readonly firstWaiting: (collection: string) => number | undefined;
   /** Epoch milliseconds. */
   readonly nowMs: () => number;
@@ -39,7 +39,7 @@ export function createUnindexed(deps: UnindexedDeps): LeafSearchService["unindex
   return async (collections, signal) => {
     const mirrors = plan.indexedMirrors();
     if (checked?.mirrors !== mirrors || Math.abs(nowMs() - checked.atMs) > TTL_MS) {
-      // An index whose state is unknown does not count as complete.
+      // If the check fails, all mirrors count as incompletely indexed, which is the safe assumption.
       checked = { mirrors, atMs: nowMs(), behind: catchingUp(deps, mirrors).catch(() => mirrors) };
     }
     const behind = await unlessAborted(checked.behind, signal);

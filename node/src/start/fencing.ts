@@ -1,4 +1,8 @@
-/** Creates a member's part in fencing, and the node's state, through which all other parts reach the fence. */
+/**
+ * Sets up fencing, which prevents two primaries: a primary may write only while the operator or its successor (the replica
+ * that would replace it) keeps confirming it. Also creates the `NodeState`, because all other parts ask `state.fence` whether
+ * they may write. See docs/internals/fencing.md.
+ */
 import { Confirmations } from "../archive/promotion/fencing/confirmations.ts";
 import { PrimaryLease } from "../archive/promotion/fencing/primary-lease.ts";
 import { Successor } from "../archive/promotion/fencing/successor.ts";
@@ -11,9 +15,15 @@ import type { Role } from "./role.ts";
 
 interface FencedState {
   readonly state: NodeState;
-  /** Absent if the archive has one process. */
+  /**
+   * Answers the primary's requests for confirmation, if this process is the replica that would replace it. Absent if the
+   * archive has only one process.
+   */
   readonly successor: Successor | undefined;
-  /** Set only on the primary of an archive with several processes. */
+  /**
+   * Obtains the confirmations without which a primary may not write. Set only on the primary of an archive with several
+   * processes.
+   */
   readonly confirmations: Confirmations | undefined;
 }
 
@@ -36,8 +46,8 @@ export function createFencedState({ assigned, member }: Role, identity: NodeIden
   state.check("primary-unconfirmed", () => {
     const { standing, failure } = confirmations;
     if (standing === "replaced") return "another pod is taking over as the primary, so this one accepts no changes";
-    // Nothing is reported before a question has failed, because a primary that has just started is unconfirmed until its
-    // first answer.
+    // The problem is reported only after a request for confirmation has failed. Otherwise every primary would report it at
+    // its start, since it is unconfirmed until the first answer arrives.
     if (standing !== "unconfirmed" || failure === undefined) return undefined;
     return `changes are refused, because neither the operator nor the successor confirms this primary (${failure})`;
   });

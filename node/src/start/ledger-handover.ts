@@ -1,4 +1,7 @@
-/** Decides whether a primary expects the ledger of OpenSearch from its predecessor, and connects it to that member. */
+/**
+ * Decides whether a new primary should fetch the ledger from the former primary, and opens the connection for that. The
+ * ledger is the primary's database of what OpenSearch must hold. Without it, the index in OpenSearch has to be rebuilt.
+ */
 import { readTerm } from "../archive/promotion/term-file.ts";
 import type { NodeConfig } from "../contract/config-schema.ts";
 import type { PrimaryAssignment } from "../contract/primary-assignment.ts";
@@ -12,30 +15,35 @@ import { memberCredentials } from "./control/member-proof.ts";
 export interface AwaitedLedger {
   /** The address of the former primary. */
   readonly url: string;
-  /** False if this member has been the primary of this term before. */
+  /** True at the first start after the promotion. False if this process has restarted as the primary since then. */
   readonly isFirstStart: boolean;
 }
 
 /**
- * Records which primary this replica follows, so that it knows where to fetch the ledger if it is promoted. Call this at
- * the start of a replica.
+ * Saves the address of the primary that this replica follows. If the replica is promoted, it fetches the ledger (the database
+ * of what OpenSearch holds) from there. Call this at the start of a replica.
  */
 export async function followLedger(config: NodeConfig, { state, url }: PrimaryAssignment): Promise<void> {
-  // A failure is ignored, so that a replica with a full volume still serves. Without the record, its promotion rebuilds the
-  // index.
+  // A failure to save the primary's address is ignored, so that a replica with a full volume still serves. If that replica is
+  // promoted, it rebuilds the index in OpenSearch instead of continuing it.
   if (config.openSearch !== undefined && state === "Active")
     await rememberPrimary(config.dataDir, url).catch(() => undefined);
 }
 
-/** Says from which member the ledger is expected, if any. Call this at the start of a primary, before it records its term. */
+/**
+ * Returns the former primary from which this one should fetch the ledger (the database of what OpenSearch holds), or
+ * `undefined` if there is none, as after a failover. Call this at the start of a primary, before it stores the number of its
+ * promotion (the term), because the stored number shows whether this is its first start.
+ */
 export async function expectLedger(
   { dataDir, openSearch }: NodeConfig,
   assignment: PrimaryAssignment,
 ): Promise<AwaitedLedger | undefined> {
   const url = await formerPrimary(dataDir);
   const { joined } = await readTerm(dataDir);
-  // Without the operator, a term is active at once, and nothing says whether the promotion was planned. So that does not
-  // count as a failover.
+  // A failover is recognised by a new term (the number of the promotion) that is `Starting` and may have lost changes.
+  // Without the operator, a promotion is `Active` at once, and nothing says whether it was planned. It does not count as a
+  // failover, so the new primary still tries to fetch from the former one.
   const isFailover = joined !== assignment.term && assignment.state === "Starting" && assignment.isLossless !== true;
   if (openSearch !== undefined && url !== undefined && url !== assignment.url && !isFailover)
     return { url, isFirstStart: joined !== assignment.term };

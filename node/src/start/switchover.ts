@@ -1,7 +1,8 @@
 /**
- * The node's side of a switchover: the promotion that the operator begins when the primary's pod terminates. A process that
- * is told to stop keeps running until the new primary is active, because the successor needs its last changes, and
- * readers still reach it. With OpenSearch, it also waits while the successor fetches its ledger.
+ * The node's side of a switchover: the planned promotion of a replica that the operator begins when the primary's pod
+ * terminates. A process that is told to stop keeps running until the new primary is active, because that one needs its last
+ * changes, and readers are still routed to it. With OpenSearch, it also waits while the new primary fetches the ledger, the
+ * database of what OpenSearch holds.
  */
 import { addAbortListener } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
@@ -17,30 +18,45 @@ import type { Role } from "./role.ts";
 import type { Node } from "./running-node.ts";
 
 /**
- * How long a stopping primary waits for an operator. One that is evicted together with it is replaced within this time,
- * even if it kept its Lease.
+ * How long a primary that was told to stop waits for the operator to begin a switchover. An operator that was evicted at the
+ * same time is replaced within this time, even if it did not release its leader Lease.
  */
 const LATE_OPERATOR_MS = 20_000;
-/** An operator that runs, and has begun no switchover within this time, has decided against one. */
+/**
+ * Once a stopping primary has heard from the operator, it waits at most this much longer for a switchover. An operator that
+ * is running and has not begun one by then has decided against it.
+ */
 const DECISION_MS = 5_000;
-/** Time for the Service to follow, and for clients with a kept connection to be told that it ends. */
+/**
+ * How long a stopping process keeps serving after a switchover. Meanwhile the Kubernetes Service is switched to the new
+ * primary, and clients with keep-alive connections are told to close them.
+ */
 const LINGER_MS = 2_000;
 const CHECK_MS = 50;
-/** Long transfers must end this long before the stop's time limit, which leaves that time to the successor. */
+/**
+ * A primary that is stopping waits for running transfers only until this long before its time limit for the stop. The
+ * remaining time is needed to hand its role to the new primary.
+ */
 const HANDOVER_MS = 20_000;
 const SHORT_TRANSFER_MS = 1_000;
-/** Replicas begin to copy an upload within this time. */
+/**
+ * After a long transfer, the primary pauses this long before it checks for transfers again, so that the replicas can begin to
+ * copy the uploaded file.
+ */
 const COPY_BEGINS_MS = 250;
 /** A switchover that takes longer is stuck, and reads that need the primary fail without waiting. */
 const HELD_READS_MS = 30_000;
 
 const isUnderWay = ({ isSwitchover, state }: PrimaryAssignment): boolean => isSwitchover === true && state !== "Active";
 
-/** The node that served last in this process. */
+/**
+ * Describes the node that served last in this process. When its role changes between primary and replica, the process keeps
+ * running, but replaces its `Node` object with a new one.
+ */
 interface Served {
   readonly isPrimary: boolean;
   readonly roleChanged: AbortSignal;
-  /** Monotonic time at which it began to serve, if a switchover had given it its role. */
+  /** When the node began to serve, by `performance.now()`, if a switchover gave it its role. Otherwise negative infinity. */
   readonly switchedAtMs: number;
 }
 
@@ -54,7 +70,7 @@ export class DelayedStop implements Disposable {
   #ledger: Node["ledger"];
   #served: Served | undefined;
   #requestedAtMs: number | undefined;
-  /** How long after the request a switchover may still begin. */
+  /** How long after the request to stop a primary keeps waiting for the operator to begin a switchover. */
   #patienceMs = LATE_OPERATOR_MS;
 
   constructor(requested: AbortSignal, limitMs: number, logger: Pick<Logger, "info" | "warn">) {
@@ -67,17 +83,23 @@ export class DelayedStop implements Disposable {
     return this.#stop.signal;
   }
 
-  /** The part of the limit that has not passed since the stop was requested. */
+  /** How much of the time limit for stopping is left. The limit counts from the request to stop. */
   get leftMs(): number {
     return Math.max(0, Math.round(this.#limitMs - this.#waitedMs));
   }
 
-  /** Whether a switchover has ended the role of the last node, and no other serves yet. */
+  /**
+   * Whether this process is between two roles: a switchover has ended its role as primary or replica, and it does not serve
+   * in the next one yet.
+   */
   get isSwitching(): boolean {
     return this.#served?.roleChanged.aborted === true && this.#assignment()?.isSwitchover === true;
   }
 
-  /** Called for each node of the process, before it starts. */
+  /**
+   * Call this with each new `Node` object, before it starts. The process creates one at its start, and again when its role
+   * changes.
+   */
   created({ assigned }: Role, { identity, state, confirmations, ledger }: Node): void {
     this.#assignment = () => assigned?.current(identity);
     this.#mayWrite = () => state.fence.mayWrite();
@@ -115,19 +137,22 @@ export class DelayedStop implements Disposable {
     const [served, assignment] = [this.#served, this.#assignment()];
     if (served === undefined || assignment === undefined || this.signal.aborted) return false;
     if (this.#ledger?.isWanted === true) return true;
-    // A new primary lingers longer, because if it was evicted while it started, it may have to hand the role on.
+    // A process keeps serving for a moment after a switchover. A new primary stays longer than a replica: its own pod may
+    // have been evicted while it took over, and the operator then needs time to begin another switchover.
     const lingerMs = served.isPrimary ? DECISION_MS : LINGER_MS;
     if (isUnderWay(assignment) || this.isSwitching || performance.now() < served.switchedAtMs + lingerMs) return true;
-    // The primary waits for a switchover only if one is possible. A named successor shows that the mode is automatic, and
-    // that a replica runs on another machine. An unconfirmed primary reaches neither that replica nor the operator.
+    // A stopping primary waits for a switchover only if one is possible. `fencing` names the replica that would replace it,
+    // and is set only if failover is automatic and that replica runs on another machine. A primary that may not write has
+    // lost contact with both that replica and the operator, so waiting would be useless.
     const hasSuccessor = assignment.fencing !== undefined && this.#mayWrite();
     return served.isPrimary && hasSuccessor && this.#waitedMs < this.#patienceMs;
   }
 }
 
 /**
- * Waits for long transfers before a released primary gives up its role. Meanwhile it accepts further uploads. The transfers
- * include the replicas' copies of a long upload, for which all uploads would otherwise wait after the switch.
+ * Lets running transfers finish before the primary gives up its role in a switchover. Meanwhile it accepts further uploads.
+ * After a long transfer it waits again, for the replicas to copy the uploaded file. Otherwise all uploads would have to wait
+ * for that copy after the switch.
  */
 export async function awaitLongTransfers(work: RunningWork, leftMs: number, signal: AbortSignal): Promise<void> {
   const limit = anySignal([signal, AbortSignal.timeout(Math.max(0, leftMs - HANDOVER_MS))]);
@@ -140,8 +165,9 @@ export async function awaitLongTransfers(work: RunningWork, leftMs: number, sign
 }
 
 /**
- * Holds a replica's read that needs the primary until the switchover ends. Every switchover ends by recreating each
- * replica's node, and the next node reaches a primary or is one.
+ * Returns a function with which a replica holds back a read that it could not forward to the primary, until the switchover
+ * ends. At that point every replica replaces its `Node` object, and the new one either reaches a primary or is the primary.
+ * The function returns true if the read should be passed to that new node.
  */
 export function switchoverWait(
   { assigned }: Role,

@@ -1,4 +1,7 @@
-/** Tracks the requests that one app handles on a kept port, and ends or passes them on when the app stops. */
+/**
+ * Tracks the running requests of one Fastify app, and ends them or passes them to the next app when it stops. The port stays
+ * open while the process replaces its node and app, as in a promotion: see `kept-ports.ts`.
+ */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { FastifyInstance } from "fastify";
 import { RunningWork } from "../platform/lifecycle/running-work.ts";
@@ -6,13 +9,21 @@ import { requestState } from "./requests/request-state.ts";
 
 export type RequestHandler = (request: IncomingMessage, response: ServerResponse) => void;
 
-/** A request of this age may well take minutes, so a switchover waits no longer for it. */
+/**
+ * During a switchover (a planned change of the primary), writes and downloads are cut off once they have run this long. Such
+ * a request may well take minutes more, and would hold up the switchover.
+ */
 const LONG_REQUEST_MS = 3_000;
 const CHECK_MS = 20;
 
 const postponements = requestState<ServerResponse, () => boolean>();
 
-/** Lets the next node of this process handle a read from its beginning. @returns false if the caller has to respond */
+/**
+ * Passes an unanswered read to the app that is about to replace this one in the same process, as in a promotion. That app
+ * handles the request from its beginning.
+ *
+ * @returns false if the request was not passed on, so the caller has to respond itself
+ */
 export function leaveToNextApp(response: ServerResponse): boolean {
   return postponements.get(response)?.() ?? false;
 }
@@ -28,7 +39,10 @@ export class AppRequests {
   /** The monotonic time at which each request began. */
   readonly #running = new Map<ServerResponse, number>();
 
-  /** @param nextApp - returns undefined unless another app is about to take over */
+  /**
+   * @param nextApp - returns the request handler of the app that is about to replace this one, or `undefined` if there is
+   *   none
+   */
   constructor(app: FastifyInstance, nextApp: () => RequestHandler | undefined) {
     this.#app = app;
     this.#nextApp = nextApp;
@@ -42,7 +56,8 @@ export class AppRequests {
     };
     this.#running.set(response, performance.now());
     response.once("close", release);
-    // The URL and the method are saved for the next app, because this app rewrites both.
+    // The original URL and method are saved, because this app rewrites both, and the request may have to be passed to the app
+    // that replaces it.
     const { url, method } = request;
     postponements.set(response, () => {
       const next = this.#nextApp();
@@ -55,8 +70,9 @@ export class AppRequests {
   };
 
   /**
-   * Cuts off each write and each download once it has run for `LONG_REQUEST_MS`. A download cannot be passed to the next
-   * node, because its own node checks every chunk against new restrictions.
+   * Until the result is disposed, cuts off each write and each download once it has run for `LONG_REQUEST_MS`. A download
+   * cannot simply continue while the process replaces its node, because the node that began it has to check every chunk
+   * against new access restrictions.
    */
   cutLongRequests(): Disposable {
     const timer = setInterval(() => {

@@ -1,6 +1,7 @@
 /**
- * Lets a leader finish its switchovers before it stops. A drain often evicts it together with a primary, whose uploads would
- * otherwise pause until another operator pod leads.
+ * Lets the leading operator pod finish running switchovers (planned changes of an archive's primary) before it stops. A drain
+ * often evicts the operator together with a primary. That archive's uploads would otherwise pause until another operator pod
+ * becomes the leader.
  */
 import type { ArchiveNode } from "@archivestream/crds";
 import type { Clock } from "@archivestream/kube-runtime/client/clock.ts";
@@ -12,7 +13,10 @@ interface Leader {
   readonly archives: () => Iterable<{ readonly metadata: Pick<ArchiveNode["metadata"], "annotations"> }>;
 }
 
-/** The longest wait for switchovers. The rest of the pod's grace period is for running reconciles. */
+/**
+ * The longest that a stopping operator waits for planned changes of primaries to finish. The rest of its pod's termination
+ * grace period is left for the reconciles that are still running.
+ */
 const LIMIT_MS = 10_000;
 const CHECK_MS = 200;
 

@@ -1,4 +1,8 @@
-/** Finds the impact of each word of a query in the matches: the highest of its terms. */
+/**
+ * Gets from OpenSearch the impact of each query word in each hit. An impact is a stored number from 0 to 255 that says how
+ * relevant a page is for a term. A query word can stand for several terms, such as "fern" and "ferns", and then gets the
+ * highest of their impacts.
+ */
 import { IMPACT_MAX } from "../index/impact.ts";
 import { OTHER_FORM_FACTOR, otherFormImpact } from "../text/readings.ts";
 import { type StoredDocument, WORD_FIELDS } from "./documents.ts";
@@ -7,8 +11,8 @@ import { type DocumentRef, readDocuments } from "./stored-documents.ts";
 import { appliesTo, byPlace, documentsOf, HAS_FORMS, type Term, type Unit } from "./terms.ts";
 
 /**
- * Lowers the impact of forms that were not typed. Documents with only stems are exempt, because they may well have the
- * typed form.
+ * Lowers the score that a page gets from other forms of a word than the typed one, such as "ferns" for "fern". Documents that
+ * an earlier release indexed are exempt: they store only word stems, so their pages may well have the typed form.
  */
 const LOWERING = [{ filter: HAS_FORMS, weight: OTHER_FORM_FACTOR }];
 
@@ -16,7 +20,11 @@ type ScoredHit = Hit<never, { readonly has_forms?: readonly [boolean] }>;
 
 const otherName = (unit: number): string => `${unit} other`;
 
-/** Queries whose scores add up to the rough score. The score of each named query is an impact. */
+/**
+ * Builds one OpenSearch query for each search word (`Unit`). Their scores add up to the rough score, which ignores the
+ * positions of words. The inner queries are named, so that each hit reports their scores separately. Such a score is the
+ * word's impact: its relevance in that page, from 0 to 255.
+ */
 export function scoringQueries(units: readonly Unit[], weights: Float64Array): readonly Query[] {
   return units.flatMap(({ terms }, unit) => {
     const typed = terms.filter(({ place }) => place.isTyped);
@@ -38,7 +46,11 @@ function highestImpact(terms: readonly Term[], name: string): readonly Query[] {
   return queries.length === 0 ? [] : [{ dis_max: { queries, _name: name } }];
 }
 
-/** How much lower than the rough score OpenSearch's score can be, because it cannot round the impacts of other forms up. */
+/**
+ * The most by which OpenSearch's score of a hit can be below the node's own score. Both halve a page's relevance for word
+ * forms that were not typed, but only the node rounds the result up. So each word with such forms can lose up to 1 of 255
+ * points, times its weight.
+ */
 export function scoreShortfall(units: readonly Unit[], weights: Float64Array): number {
   const rounded = weights.filter((_weight, unit) => units[unit]?.terms.some(({ place }) => !place.isTyped));
   return rounded.reduce((sum, weight) => sum + weight, 0) / IMPACT_MAX;
@@ -59,16 +71,18 @@ export function impactsOf(hit: ScoredHit, units: number): readonly number[] {
 }
 
 /**
- * Whether OpenSearch's score equals the rough score. It may not if the hit has a word only in other forms or lacks one,
- * because OpenSearch neither rounds impacts nor lowers such a hit.
+ * Whether OpenSearch's score of a hit is sure to equal the one that the node computes. That is so if each query word scores
+ * best in the form that was typed. Otherwise they can differ: only the node rounds up the halved score of other forms, and
+ * only the node penalises a hit that lacks a word.
  */
 export function hasExactScore(hit: ScoredHit, units: number): boolean {
   return namedImpacts(hit, units).every(({ typed, other }) => typed > other);
 }
 
 /**
- * Fills in the impacts for a prefix where the matching word was not in the sample of terms. Other archives would refuse a
- * hit without that impact, so it is read from the document while there is time.
+ * Fills in missing impacts (a page's relevance for a word, 0 to 255) for a prefix such as `fern*`. OpenSearch scores only a
+ * sample of the words with that prefix, so a page that matches by another word comes back with 0. Other archives would refuse
+ * such a hit, so its impact is read from the stored document, until the search runs out of time.
  */
 export async function withUnsampledImpacts<M extends DocumentRef & { readonly impacts: readonly number[] }>(
   session: SearchSession,

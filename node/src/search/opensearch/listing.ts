@@ -1,4 +1,4 @@
-/** Lists all matches of a query in parts, without ranking them. */
+/** Lists all matches of a query from OpenSearch without ranking them. Each call returns one part, and where to continue. */
 import type { IndexQuery, Level, ListedMatch, ListPosition, MatchList } from "../query/index-query.ts";
 import { BROKEN_LIST } from "../query/index-query.ts";
 import { MIN_MATCHES } from "../query/relaxation.ts";
@@ -11,7 +11,7 @@ import { all, type Hit, type Query, type SearchSession } from "./requests.ts";
 import { readDocuments } from "./stored-documents.ts";
 import { levelsFor, type MatchingWords, matchingAt } from "./words.ts";
 
-/** Documents in one part of a list. They are read whole, for their captures. */
+/** How many documents one call of `listMatches` lists. Each is fetched whole from OpenSearch, to get its captures. */
 const LISTED = 100;
 const INDEX = "OpenSearch";
 
@@ -24,7 +24,7 @@ interface ListedFields {
 interface Listing {
   readonly words: MatchingWords;
   readonly after: ListPosition | undefined;
-  /** Whether any page has several texts. */
+  /** Whether any page in the index was captured with different texts, and so has several documents. */
   readonly hasRepeats: boolean;
 }
 
@@ -34,7 +34,8 @@ export async function listMatches(
   { words, after, hasRepeats }: Listing,
 ): Promise<MatchList> {
   if (after !== undefined && after.index !== INDEX) return BROKEN_LIST;
-  // The first part chooses the level as a search does. Later parts keep it.
+  // The level says whether a page needs all words of the query, all but one, or any. The first part of a list chooses it as a
+  // ranked search does, and later parts keep it.
   const level = after?.level ?? (await levelOf(session, query, words));
   const matching = await shownMatches(session, query, matchingAt(level, words));
   const { hits } = await session.search<Hit<never, ListedFields>>({
@@ -47,8 +48,8 @@ export async function listMatches(
     ...session.timeout,
   });
   const part = hits.hits.map(({ fields }) => fields);
-  // Several texts of a page are thinned out only in the order of arrival. In an order by date, the caller chooses among
-  // them.
+  // A page has one document for each version of its text. If the caller wants only the first of each page, the others are
+  // dropped here, but only if "first" means first to arrive in the archive. In an order by date, the caller chooses.
   const isByArrival = query.order === undefined && query.isByPage !== true;
   const isThinned = hasRepeats && query.isFirstPerPage === true && isByArrival;
   const found = (isThinned ? await firstOfPages(session, query, part, matching) : part).map((fields) => ({
@@ -67,8 +68,8 @@ export async function listMatches(
 }
 
 /**
- * The sort by arrival. `unmapped_type` is needed because a read replica can search an index before the primary has added
- * `first_file` to its mapping.
+ * Sorts documents by when they were indexed, or with `isByFile` by the first file that holds their text. `unmapped_type` is
+ * needed because a read replica can search an index before the primary has added `first_file` to its mapping.
  */
 function byArrival({ isByFile }: IndexQuery, order: "asc" | "desc"): readonly object[] {
   return [...(isByFile ? [{ first_file: { order, missing: 0, unmapped_type: "long" } }] : []), { doc: order }];
@@ -78,7 +79,10 @@ async function shownMatches(session: SearchSession, query: IndexQuery, matching:
   return all([matching, await withoutOrphans(session, query, { permitted: permittedDocuments(query), matching })]);
 }
 
-/** Keeps only the documents that arrived first among the matches of their pages, so that the caller's limits count pages. */
+/**
+ * Keeps a document of `part` only if no other matching version of its page arrived earlier. Each page is then listed once, so
+ * the caller's limits count pages and not versions.
+ */
 async function firstOfPages(
   session: SearchSession,
   query: IndexQuery,
@@ -97,7 +101,10 @@ async function firstOfPages(
   return part.filter(({ doc }) => first.has(doc[0]));
 }
 
-/** The strictest level at which enough pages match, or else the loosest. */
+/**
+ * Chooses how many words of the query a page must have: all, all but one, or any. Returns the strictest of these levels at
+ * which at least `MIN_MATCHES` pages match, or else the loosest.
+ */
 async function levelOf(session: SearchSession, query: IndexQuery, words: MatchingWords): Promise<Level> {
   const levels = levelsFor(query, words);
   for (const level of levels.slice(0, -1)) {

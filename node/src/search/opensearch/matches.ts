@@ -1,4 +1,7 @@
-/** Reads what ranking needs from the doc values of a hit, and chooses the one text by which a page is ranked. */
+/**
+ * Reads what ranking needs from the doc values (stored columns) of an OpenSearch hit. A page has one document for each
+ * version of its text, so this file also chooses the version by which the page is ranked.
+ */
 import type { TextClass } from "../index/text-class.ts";
 import { tieBreakerOf } from "../index/tie-breaker.ts";
 import { yearOf } from "../index/year-unit.ts";
@@ -10,15 +13,18 @@ import { dependsOnTime } from "./filters.ts";
 import { hasExactScore, impactsOf } from "./impacts.ts";
 import type { Hit } from "./requests.ts";
 
-/** The sort of ranked hits. Each hit comes with these values, so {@link rankedFields} leaves them out. */
+/**
+ * Ranked hits are sorted by score, then by a hash that breaks ties, then by their newest capture. OpenSearch returns the sort
+ * values with each hit, so {@link rankedFields} does not request them again.
+ */
 export const RANKED_ORDER = ["_score", "tie", { last: "desc" }] as const;
 
 const NUMBERS = ["doc", "page", "depth", "simhash_a", "simhash_b"] as const;
 const TEXTS = ["urlkey", "digest", "host", "mime"] as const;
 
 /**
- * The doc values of a hit. Some are optional, because an index of an earlier format is searched until its replacement is
- * verified. Format 1 has no `text_bytes` and no stored title.
+ * The fields that OpenSearch returns with a ranked hit. Some are optional, because after an upgrade the index of an earlier
+ * format is still searched until its replacement is verified. For example, format 1 has no `text_bytes` and no stored title.
  */
 type RankedFields = Record<(typeof NUMBERS)[number], readonly [number]> &
   Record<(typeof TEXTS)[number], readonly [string]> & {
@@ -33,9 +39,15 @@ export type RankedHit = Hit<never, RankedFields | (RankedFields & CaptureFields)
 export interface Match extends Omit<Candidate, "score" | "positionFeatures"> {
   readonly tie: number;
   readonly sizeBytes: number;
-  /** False if OpenSearch may have preferred this text to a better one of its page. */
+  /**
+   * Whether this is surely the best version of its page's text. False if OpenSearch, which scores and breaks ties slightly
+   * differently from the node, may have passed over a better version. The searcher then fetches the other versions too.
+   */
   readonly isCertain: boolean;
-  /** The field `title_terms`, if the query has one word and the document has that field. */
+  /**
+   * The stems and written forms of the title's words, with which a query of one word is ranked without fetching the whole
+   * document. `undefined` for other queries, and for documents that lack the field `title_terms`.
+   */
   readonly titleTerms: string | undefined;
 }
 
@@ -44,14 +56,17 @@ export function candidateOf(match: Match, score: number, positionFeatures: Candi
   return { ...features, score, positionFeatures };
 }
 
-/** The doc values for {@link matchOf}. All captures are listed only if a hit may open another one than the newest. */
+/**
+ * The fields to request from OpenSearch for {@link matchOf}. A hit usually links to its newest capture. So the list of all
+ * captures is requested only if rules or a period may exclude that one, or if the order is oldest first.
+ */
 export function rankedFields(query: IndexQuery, units: number): readonly string[] {
   const captures = dependsOnTime(query) || query.order === "oldest" ? CAPTURE_FIELDS : [];
   const title = units === 1 && query.order === undefined ? ["title_terms"] : [];
   return [...new Set([...NUMBERS, ...TEXTS, "text_bytes", "language", "class", "has_forms", ...title, ...captures])];
 }
 
-/** `undefined` if the document has no capture to show. */
+/** Converts a hit of OpenSearch for ranking. Returns `undefined` if the query may show none of the document's captures. */
 export function matchOf(hit: RankedHit, query: IndexQuery, level: Level, units: number): Match | undefined {
   const { fields } = hit;
   const [urlkey] = fields.urlkey;
@@ -68,8 +83,9 @@ export function matchOf(hit: RankedHit, query: IndexQuery, level: Level, units: 
     page: fields.page[0],
     tie,
     sizeBytes: fields.text_bytes?.[0] ?? 0,
-    // OpenSearch orders equal scores by `tie` and then by `last`. That picks the right text of a page only if `tie` is the
-    // page's, whereas earlier programs made one for each text.
+    // Among versions of a page with equal scores, the one with the newest visible capture must win. OpenSearch sorts them by
+    // the hash `tie`, and then by `last`, the time of the newest capture. That is right only if the hit shows that capture,
+    // and all versions have the same `tie`. Earlier releases computed a different one for each version.
     isCertain: hasExactScore(hit, units) && tie === tieBreakerOf({ urlkey }) && opened.timestamp === last,
     titleTerms: fields.title_terms?.[0],
     class: fields.class?.[0] ?? "page",
@@ -85,7 +101,10 @@ export function matchOf(hit: RankedHit, query: IndexQuery, level: Level, units: 
   };
 }
 
-/** The text of each page with the highest rough score. Among equally good texts, the newest visible capture wins. */
+/**
+ * Keeps one match for each page: the version of its text with the highest score, regardless of word positions. Among equally
+ * good versions, the one with the newest visible capture wins.
+ */
 export function bestTexts(matches: readonly Match[], weights: Float64Array): readonly Match[] {
   const scoreOf = (match: Match): number =>
     weights.length === 0 ? classFactor(match.class) : hitScore(match, weights);

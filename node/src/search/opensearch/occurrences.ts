@@ -10,7 +10,10 @@ const SPACE = 0x20;
 
 export type DocumentWords = Pick<StoredDocument, "language" | "text" | "written">;
 
-/** In the order of their positions. A word that matches two words of the query counts for the first. */
+/**
+ * Lists where the words of the query (`units`) occur in the document, ordered by position. Each position is listed once, even
+ * if the word there matches several words of the query.
+ */
 export function occurrencesIn(document: DocumentWords, units: readonly Unit[]): readonly Occurrence[] {
   const unitAt = new Map<number, number>();
   for (const kind of ["forms", "stems"] as const) {
@@ -22,8 +25,9 @@ export function occurrencesIn(document: DocumentWords, units: readonly Unit[]): 
 }
 
 /**
- * Prepares the lookup from a token to its word of the query. `undefined` if no word has terms of this kind for the
- * document.
+ * Builds `unitOf`, which maps a word of the document to the index of the query word that it matches. `of` says whether words
+ * are compared as written or by their stems. Returns `undefined` if the query has nothing to look for in this document in
+ * that way.
  */
 function unitFinder(of: Place["of"], document: DocumentWords, units: readonly Unit[]) {
   const applies = ({ place }: Term): boolean => place.of === of && appliesTo(place, document);
@@ -56,13 +60,16 @@ function occurrencesOf(of: Place["of"], document: DocumentWords, units: readonly
   return occurrences;
 }
 
-/** One bit for each first character; characters can share a bit. */
+/**
+ * A 32-bit mask with a bit set for the first character of each token, for quickly skipping words that cannot match.
+ * Characters whose codes are equal modulo 32 share a bit.
+ */
 const initialsOf = (tokens: readonly string[]): number =>
   tokens.reduce((bits, token) => bits | (1 << token.charCodeAt(0)), 0);
 
 /**
- * Visits only the tokens with one of these initials. A search scans 200,000 tokens, and making a string for each would take
- * most of its time.
+ * Calls `visit` for each space-separated word of `text` whose first character has its bit set in the mask `initials`. The
+ * others are skipped, because a search scans 200,000 words, and making a string for each would take most of its time.
  */
 function visitTokens(text: string, initials: number, visit: (token: string, at: number) => void): void {
   for (let start = 0, at = 0; start < text.length; at += 1) {

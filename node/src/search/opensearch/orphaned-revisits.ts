@@ -1,21 +1,23 @@
 /**
- * Finds the documents that only seem visible: all their captures in the visible period are revisits of hidden payloads.
- * A query of OpenSearch cannot relate a revisit to its payload, so the node reads the captures of the few suspects.
+ * Finds the documents that pass OpenSearch's filters, but have no capture to show. Their only captures in the visible period
+ * are revisits, and a rule hides the originals, which hides the revisits too. An OpenSearch query cannot relate a revisit to
+ * its original, so the node reads the captures of the few documents that may be affected, and checks them itself.
  */
 import { CAPTURE_FIELDS, type CaptureFields, shownCaptures } from "./captures.ts";
 import { type Bounds, hidesSomeTimes, mayHaveOrphans, visibleDocuments } from "./filters.ts";
 import { all, type Hit, type Query, type SearchSession } from "./requests.ts";
 
 /**
- * The most suspects that are checked. Beyond that, the result is marked as incomplete, and the unchecked ones are counted
- * but never shown.
+ * The most documents that one search checks for having only revisits of hidden originals. At this limit, the result is marked
+ * as incomplete. Such a document that was not checked counts towards the total, but is never shown.
  */
 const MAX_SUSPECTS = 5_000;
 
 /**
- * @param permitted - the documents that the query may find
- * @param matching - the documents with its words
- * @returns `permitted` without those documents
+ * Narrows `permitted`, so that it leaves out the documents whose only visible captures are revisits of hidden originals.
+ *
+ * @param permitted - selects the documents that access rules and filters allow the search to find
+ * @param matching - selects the documents with the words of the search. Only these are checked
  */
 export async function withoutOrphans(
   session: SearchSession,

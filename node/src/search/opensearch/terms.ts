@@ -1,19 +1,25 @@
 /**
- * The terms that a word of a query stands for, each with the documents in which it counts. The same rules are applied in
- * queries of OpenSearch, and to documents that were read. Pure.
+ * Translates a word of a query into the index terms to look for, such as its written form and its stem in each language. Each
+ * term counts only in certain documents, for example a German stem only in German pages. This file applies these limits both
+ * in queries for OpenSearch, and to documents that the node has fetched. Pure.
  */
 import type { Clause } from "../query/index-query.ts";
 import { prefixOf, type Reading, readingsOf } from "../text/readings.ts";
 import { type StoredDocument, tokenOf, WORD_FIELDS } from "./documents.ts";
 import { all, any, oneOf, type Query } from "./requests.ts";
 
-/** Where terms are looked up, and how much they count. */
+/**
+ * Where a term is looked up: among the words as written or among their stems, and in the documents of which languages.
+ * `isTyped` is false if it stands for other forms than the one that the user typed, which score less.
+ */
 export interface Place extends Omit<Reading, "terms"> {
-  /** Restricts the place to the documents of earlier programs, which have no written forms. */
+  /**
+   * If true, the term counts only in documents that earlier releases indexed, which store stems but not the words as written.
+   */
   readonly isStemOnly?: boolean;
 }
 
-/** Tokens in a row. */
+/** Index terms that a document must have one directly after the other: those of a phrase, or the single term of a word. */
 export interface Sequence {
   readonly place: Place;
   readonly tokens: readonly string[];
@@ -24,18 +30,21 @@ export interface Term {
   readonly token: string;
 }
 
-/** One word of the query for scoring. */
+/** One word of the query, with all the index terms that can stand for it. A page gets one score for each unit. */
 export interface Unit {
   readonly terms: readonly Term[];
-  /** Every token that begins with one of these counts too. The commonest such tokens are also in `terms`. */
+  /**
+   * For a query word such as `fern*`: every indexed word that begins with one of these prefixes matches too. The commonest
+   * such words are also listed in `terms`.
+   */
   readonly prefixes: readonly Term[];
-  /** True when the prefixes match tokens that are not among the terms. */
+  /** True if `terms` may list only a sample of the indexed words that begin with one of the `prefixes`. */
   readonly isSampled: boolean;
 }
 
 export interface IndexContent {
   readonly languages: readonly string[];
-  /** Whether any document has no written forms. */
+  /** Whether any document was indexed by an earlier release, and so has only stems and not the words as written. */
   readonly hasStemOnly: boolean;
 }
 
@@ -45,7 +54,10 @@ const STEMS: Place = { ...FORMS, of: "stems" };
 export const HAS_FORMS: Query = { term: { has_forms: true } };
 export const STEM_ONLY: Query = all([], [HAS_FORMS]);
 
-/** The sequences of which a document must have one, unless it has one of {@link prefixesOf}. */
+/**
+ * The alternative sequences of index terms for a word or phrase of the query. A document matches if it has any of them. For a
+ * prefix such as `fern*`, they cover only the word itself, and {@link prefixesOf} covers the longer words.
+ */
 export function sequencesOf(clause: Clause, content: IndexContent): readonly Sequence[] {
   return readingsIn(clause, content)
     .filter(({ terms }) => clause.kind === "words" || terms.length === 1)
@@ -79,13 +91,19 @@ export function prefixesOf({ kind, text, byStems }: Clause, { hasStemOnly }: Ind
   return [FORMS, ...(hasStemOnly ? [{ ...STEMS, isStemOnly: true }] : [])].map((place) => ({ place, token }));
 }
 
-/** Groups items by their place, so that they can share a clause, because OpenSearch limits the number of clauses. */
+/**
+ * Groups terms that are looked up in the same field, in the same documents and with the same weight (their `Place`). Each
+ * group can share one clause of a query, which matters because OpenSearch limits the number of clauses.
+ */
 export function byPlace<T extends { readonly place: Place }>(items: readonly T[]): readonly [Place, readonly T[]][] {
   const groups = Map.groupBy(items, ({ place }) => [place.of, place.isTyped, place.isStemOnly, place.languages].join());
   return [...groups.values()].flatMap((same) => (same[0] === undefined ? [] : [[same[0].place, same]]));
 }
 
-/** The filters for the documents of a place. */
+/**
+ * The OpenSearch filters that limit a term to the documents in which it counts: those in certain languages, or those that
+ * store only stems. Empty if it counts in all documents.
+ */
 export function documentsOf({ languages, isStemOnly }: Place): readonly Query[] {
   return [
     ...(languages === undefined ? [] : [oneOf("language", languages)]),
@@ -100,7 +118,7 @@ export function appliesTo(
   return (languages?.includes(language) ?? true) && (isStemOnly !== true || written === undefined);
 }
 
-/** The documents that have any of the sequences or prefixes. */
+/** A query for the documents that have any of the words or phrases in `sequences`, or a word with any of the `prefixes`. */
 export function havingAny(sequences: readonly Sequence[], prefixes: readonly Term[], field: Clause["field"]): Query {
   const within = (place: Place, query: Query): Query => {
     const filters = documentsOf(place);

@@ -1,6 +1,8 @@
 /**
- * Hides the tracking variants of hidden pages in documents that an earlier release wrote. Newer documents have the key of
- * their page among their `keys`, but these do not. So searches also hide the variants' keys, which the catalog supplies.
+ * Makes a rule that hides `/page` also hide its variants with tracking parameters, such as `/page?utm_source=x`, in
+ * OpenSearch. Rules are matched against the normalised URLs in a document's field `keys`. New documents also have the URL
+ * without these parameters there, but those of an earlier release do not. So the variants are looked up in the catalog, and
+ * added to the URLs that a search hides.
  */
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { HiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
@@ -23,8 +25,8 @@ export class TrackedVariants {
   }
 
   /**
-   * Empties the cache. Call this for each new file, because a primary of an earlier release may have indexed further
-   * variants.
+   * Forgets the cached lists of URLs with tracking parameters. Call this for each new file of the archive, because it may
+   * have further such URLs, and a primary of an earlier release indexes them in a way that rules do not cover.
    */
   forget(): void {
     this.#byCollection.clear();

@@ -1,19 +1,23 @@
-/** Chooses among the captures of one text, which can have different payloads. Lists are ordered oldest first. Pure. */
+/**
+ * Chooses which captures of a search document are shown. These captures have the same extracted text, but their payloads
+ * (response bodies) can differ, for example in markup. The lists that callers pass are ordered oldest first. Pure.
+ */
 import type { DateOrder } from "../../protocol/search-messages.ts";
 
 export interface TextCapture {
-  /** 14 digits as a number. */
+  /** The time of the capture, as the number YYYYMMDDhhmmss. */
   readonly timestamp: number;
   readonly digest: string;
   readonly isRevisit: boolean;
 }
 
 /**
- * Leaves out the hidden captures. A revisit is also hidden when all captures that hold its payload are, even if another
- * payload has the same text. That does not apply to a borrowed text, which has no such capture.
+ * Leaves out the captures that a rule hides. A revisit is also left out if all its originals (the full captures with its
+ * digest) are hidden, even if a visible capture with another digest has the same text. A revisit of another URL has no
+ * original in the list, so only its own time is tested.
  *
- * @param isHidden - whether a rule hides this time. An embargo or a requested period must not count, because they hide no
- *   revisits
+ * @param isHidden - whether a rule hides the captures of this time. It must ignore embargoes and the period that the query
+ *   asks for, because an original that only these leave out does not hide its revisits
  */
 export function withoutHidden<C extends TextCapture>(captures: readonly C[], isHidden: (time: number) => boolean): C[] {
   const hasShownHolder = new Map<string, boolean>();
@@ -23,7 +27,7 @@ export function withoutHidden<C extends TextCapture>(captures: readonly C[], isH
   return captures.filter(({ timestamp, digest }) => !isHidden(timestamp) && hasShownHolder.get(digest) !== false);
 }
 
-/** Within one second, a capture that holds its payload comes first. */
+/** Sorts captures by time, newest or oldest first. Within one second, a full capture comes before a revisit. */
 function inOrder(order: DateOrder): (a: TextCapture, b: TextCapture) => number {
   const sign = order === "newest" ? -1 : 1;
   return (a, b) =>
@@ -32,12 +36,12 @@ function inOrder(order: DateOrder): (a: TextCapture, b: TextCapture) => number {
     Number(a.digest > b.digest) - Number(a.digest < b.digest);
 }
 
-/** The capture that a hit opens. */
+/** The capture to which a search hit links: the newest of `captures`, or the oldest if that is the `order`. */
 export function captureFor<C extends TextCapture>(captures: readonly C[], order: DateOrder = "newest"): C | undefined {
   return captures.toSorted(inOrder(order))[0];
 }
 
-/** The first capture of each payload, in the order. */
+/** Sorts the captures newest or oldest first, as `order` says, and keeps only the first one with each content digest. */
 export function onePerPayload<C extends TextCapture>(captures: readonly C[], order: DateOrder = "newest"): C[] {
   const digests = new Set<string>();
   return captures.toSorted(inOrder(order)).filter(({ digest }) => !digests.has(digest) && digests.add(digest));

@@ -1,4 +1,7 @@
-/** Reads the captures of documents with their digests, also from a database that has not been migrated yet. */
+/**
+ * Reads the captures of a search document, with their content digests, from the table `sightings` of the full-text index. A
+ * database that an earlier release wrote has only one digest for each document, which then counts for all its captures.
+ */
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import { prepared } from "../../archive/storage/database.ts";
 import { unpackDigest } from "../index/packed-digest.ts";
@@ -10,14 +13,21 @@ export interface StoredCapture extends TextCapture {
 }
 
 const UNSHARED_DIGEST = "(SELECT digest FROM docs WHERE id = s.doc)";
-/** Packed digests are read as hex after a space, with which no other digest begins. A buffer for each row is much slower. */
+/**
+ * SQL for a capture's digest, which is stored as bytes, as text, or not at all if the document's digest applies. Bytes are
+ * returned as hex, because creating a buffer for each row is much slower. A leading space marks the hex, since no digest that
+ * is stored as text begins with one.
+ */
 const ANY_DIGEST = `CASE typeof(s.digest) WHEN 'blob' THEN ' ' || hex(s.digest) WHEN 'text' THEN s.digest
   ELSE ${UNSHARED_DIGEST} END`;
 
-/** The databases that are known to be migrated. */
+/** The databases that are known to have the column `sightings.digest`, so that their schema need not be checked again. */
 const migrated = new WeakSet<DatabaseSync>();
 
-/** The SQL for the digest of the sighting `s`. Pass its value to {@link digestOf}. */
+/**
+ * The SQL expression for the content digest of a capture. The statement must give the table `sightings`, which has a row for
+ * each capture, the alias `s`. Decode the selected value with {@link digestOf}.
+ */
 export function digestIn(database: DatabaseSync): string {
   if (!migrated.has(database) && !hasSightingDigests(database)) return UNSHARED_DIGEST;
   migrated.add(database);
@@ -31,7 +41,10 @@ type Row = [timestamp: number, digest: string, text: number, blob: number];
 
 const OF_DOC = "docs d CROSS JOIN sightings s ON s.page = d.page AND timestamp BETWEEN first AND last AND s.doc = d.id";
 
-/** Create one for each query, because the database may be migrated before the next. */
+/**
+ * Reads the captures of search documents. Create one for each search: it keeps SQL statements for the present schema, and the
+ * database may be migrated before the next search.
+ */
 export class StoredCaptures {
   readonly #database: DatabaseSync;
   #ofDoc: StatementSync | undefined;
@@ -41,13 +54,13 @@ export class StoredCaptures {
     this.#database = database;
   }
 
-  /** Oldest first. */
+  /** All captures of a document, oldest first. */
   of(doc: number): StoredCapture[] {
     this.#ofDoc ??= this.#select(`${OF_DOC} WHERE d.id = ? ORDER BY timestamp`);
     return capturesIn(this.#ofDoc.all(doc));
   }
 
-  /** The capture that a hit of this time opens. */
+  /** The document's capture with this timestamp. If several share that second, a full capture is preferred to a revisit. */
   at(page: number, doc: number, timestamp: number): StoredCapture | undefined {
     this.#atTime ??= this.#select("sightings s WHERE page = ? AND timestamp = ? AND doc = ?");
     const captures = capturesIn(this.#atTime.all(page, timestamp, doc));

@@ -1,16 +1,19 @@
 /**
- * Finds the ranges of ids that have documents, so that arrays by id take memory only for these. Ids are never reused, so an
- * upgrade leaves as many unused ids as there are documents. The system provides memory only for the parts of an array that
- * are written, so the unused parts must be neither copied nor cleared. Pure.
+ * Finds the ranges of document ids that are in use, so that arrays which are indexed by id take memory only for these. Ids
+ * are never reused, so an upgrade that indexes every document again leaves as many unused ids as there are documents. The
+ * operating system provides memory only for the parts of an array that are written, so the unused parts must be neither
+ * copied nor cleared. Pure.
  */
 import type { DocSet } from "./doc-sets.ts";
 
 export type IdRange = readonly [from: number, end: number];
 
-/** Copies the used ranges of an array into a new one, which can hold all ids. */
+/**
+ * Copies an array that is indexed by document id into a new one with room for all ids. Ranges without documents are skipped.
+ */
 export type MoveColumn = <Column extends Uint32Array | Uint8Array>(column: Column) => Column;
 
-/** Ranges begin and end at multiples of this. So many numbers of 32 bits fill a page of memory. */
+/** Ranges of document ids are made of blocks of this many ids, because 1,024 numbers of 32 bits fill a 4 KiB page of memory. */
 const RANGE_IDS = 1_024;
 const SET_NUMBERS = RANGE_IDS / 32;
 
@@ -30,13 +33,14 @@ export function usedRangesOf(present: DocSet, maxDoc: number): readonly IdRange[
 
 export const idsIn = (ranges: readonly IdRange[]): number => ranges.reduce((sum, [from, end]) => sum + end - from, 0);
 
-/** @param size - the length of the new arrays */
+/** Returns a function that copies the given ranges of an array into a new array of length `size`. */
 export function columnMover(ranges: readonly IdRange[], size: number): MoveColumn {
   return (column) => {
     const moved = column instanceof Uint32Array ? new Uint32Array(size) : new Uint8Array(size);
     for (const [from, end] of ranges) {
       const part = column.subarray(from, end);
-      // A part with only zeros is not written, because some columns have values for few documents.
+      // The new array already reads as zeros, and writing to it would take memory. So a part with only zeros is skipped,
+      // which is common in arrays that have values for few documents.
       if (!isAllZero(part)) moved.set(part, from);
     }
     return moved as typeof column;

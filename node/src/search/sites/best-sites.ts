@@ -1,11 +1,14 @@
-/** Finds the listed sites whose descriptions match a search best. Only collections with a match need their list. */
+/**
+ * Finds the archived sites whose descriptions match a search best. The descriptions are matched first, so that a collection's
+ * list of sites is read only if one of them matches. Sites that are not in that list are left out.
+ */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { ListedSite, MatchingSite, SiteMatches } from "../../archive/services/site-list.ts";
 import type { SiteSetting } from "../../contract/settings/sites.ts";
 import type { Site } from "../../contract/site-address.ts";
 import { descriptionScorer } from "./description-match.ts";
 
-/** A listed site, with its position among those that were wanted. */
+/** A site that was found in a collection's list of sites. `at` is its index in the array of sites that were asked for. */
 export interface PickedSite {
   readonly at: number;
   readonly site: ListedSite;
@@ -13,7 +16,7 @@ export interface PickedSite {
 
 export interface PickedSites {
   readonly sites: readonly PickedSite[];
-  /** A wanted site may be missing only because it has not been counted yet. */
+  /** True if a requested site may be absent from `sites` only because its captures have not been counted for the list yet. */
   readonly isPending: boolean;
 }
 
@@ -24,7 +27,7 @@ interface Scored<T> {
   readonly score: number;
 }
 
-/** This many descriptions are matched before other work gets a turn. */
+/** After matching this many descriptions, the search yields to the event loop, so that other requests are not held up. */
 const STEP = 250;
 
 const bestFirst = (one: Scored<unknown>, other: Scored<unknown>): number => other.score - one.score;

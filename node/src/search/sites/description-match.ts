@@ -7,7 +7,10 @@ import { fold, joined, leavesOf } from "../syntax/expression.ts";
 import { kindOf, type Part, readQuery } from "../syntax/typed-query.ts";
 import { folded } from "./site-rows.ts";
 
-/** Texts have a space before and after each word. */
+/**
+ * The texts of a site's description, prepared for matching. `title` and `all` have a space before and after each word, so
+ * that a substring search can find whole words. `host` begins with a dot, so that a suffix test finds whole labels.
+ */
 interface Searched {
   readonly host: string;
   readonly title: string;
@@ -15,9 +18,12 @@ interface Searched {
 }
 type Test = (site: Searched) => boolean;
 
-/** These scripts have no spaces between words, so each character counts as one. */
+/** These scripts have no spaces between words, so each of their characters is treated as a word. */
 const UNSPACED = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}]/gu;
-/** Only a word of at least this length also matches as a prefix, because shorter ones begin too many others. */
+/**
+ * An unquoted query word of at least this length also matches longer words: "concert" finds "concerts". A shorter one needs a
+ * `*` for that, because it begins too many unrelated words.
+ */
 const MIN_PREFIX_CHARS = 4;
 
 const spaced = (text: string): string =>
@@ -60,8 +66,10 @@ function queryTest(query: Expression<Part>, field: "title" | "all"): Test {
 }
 
 /**
- * @returns a function that gives 0 without a match, and more for a match in the title and for a featured site.
- *   `undefined` if the query has no words, or a filter that only captures can meet.
+ * Builds a function that scores the description of a site for the query `q`: 0 without a match, otherwise 1, plus 2 if the
+ * title alone matches, plus 1 if the site is featured.
+ *
+ * @returns `undefined` if the query has no words to look for, or a filter other than by host, which only captures can meet
  * @throws {SearchError} `BAD_QUERY`
  */
 export function descriptionScorer(q: string): ((note: SiteSetting) => number) | undefined {

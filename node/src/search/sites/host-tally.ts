@@ -1,4 +1,8 @@
-/** Gives each capture of a host to the longest site that has it, in the order of the catalog. Pure. */
+/**
+ * Counts the captures of one host by site. Curators can define a path such as `/club/` as a site of its own. A capture
+ * belongs to the site with the longest path that matches its URL, or else to the host as a whole. Captures must be added in
+ * the order of the catalog, by normalised URL and then by time. Pure.
+ */
 import type { AccessScope } from "../../archive/catalog/access.ts";
 import type { ListedSite, StoredAmount } from "../../archive/services/site-list.ts";
 import { siteFinder } from "../../contract/site-address.ts";
@@ -6,16 +10,16 @@ import { type RecordedSite, rowKeyOf } from "./site-layout.ts";
 import { SiteTally, type TalliedCapture } from "./site-tally.ts";
 
 export interface HostCapture extends Omit<TalliedCapture, "kind"> {
-  /** `null` for a capture that only takes space. */
+  /** `null` for a capture that does not count as a page, such as an image. It adds only to the site's use of storage. */
   readonly kind: TalliedCapture["kind"] | null;
-  /** The sequence of its file. */
+  /** The sequence number, in the catalog, of the archive file that holds the capture. */
   readonly file: number;
-  /** 0 if it was compressed together with other records. */
+  /** The stored size of the capture. 0 if that is unknown, because it was compressed together with other records. */
   readonly bytes: number;
 }
 
 export interface FileFacts {
-  /** When the file arrived, as 8 digits. */
+  /** The day on which the file arrived in the archive, as YYYYMMDD. */
   readonly day: string;
   readonly bytesPerCapture: number;
 }
@@ -25,17 +29,23 @@ export interface TalliedSite {
   readonly record: RecordedSite | undefined;
   readonly doubt: Pick<RecordedSite, "goodUntil" | "detourSince">;
   readonly tally: SiteTally;
-  /** The captures that the title, the picture and the main pages come from. */
+  /**
+   * Sums up the captures from which the site's title, picture and main pages are taken. Usually the same object as `tally`.
+   * If later captures may show something other than this site, it has only those up to `doubt.goodUntil`.
+   */
   readonly described: SiteTally;
   readonly frontState?: ListedSite["frontState"];
-  /** What a site with a record stores, including hidden captures, by the day of arrival. */
+  /**
+   * The number and the bytes of the site's captures, including hidden ones, by the day on which their files arrived. Empty
+   * unless curators have made a record for the site.
+   */
   readonly days: Map<string, StoredAmount>;
 }
 
 const isTallied = (capture: HostCapture): capture is HostCapture & TalliedCapture => capture.kind !== null;
 
 export class HostTally {
-  /** The files that have captures of sites with a record. */
+  /** The archive files, by sequence number, that hold captures of sites for which curators have made a record. */
   readonly files = new Map<number, FileFacts>();
   readonly #rest: TalliedSite;
   readonly #prefixes: readonly TalliedSite[];
@@ -78,7 +88,7 @@ export class HostTally {
     days.set(facts.day, { captures: captures + 1, bytes: bytes + (capture.bytes || facts.bytesPerCapture) });
   }
 
-  /** Call it after the last capture. */
+  /** Returns the totals of the host as a whole, and then of each site with a path. Call this after the last `add`. */
   finish(): readonly TalliedSite[] {
     return [this.#rest, ...this.#prefixes].map((site) => {
       const { tally, described } = site;

@@ -1,20 +1,29 @@
 /**
- * Divides hosts into sites, and gives each site its key in `sites.db`. Pure.
+ * Divides hosts into sites, and gives each site its key in `sites.db`. A site is a whole host, or a path that curators have
+ * defined as a site. Pure. For the host `town.example`, the keys are:
  *
- *     example,town)           the host, without the sites below it
- *     example,town) /club/    a prefix
+ *     example,town)           the host, without the paths that are sites of their own
+ *     example,town) /club/    the site at /club/
  *
- * The space sorts before the key of any capture. So a range from a host up to one of its captures has all its sites.
+ * The key of a capture is its normalised URL, such as `example,town)/club/news`, and the space sorts before its slash. So the
+ * range from a host's key to the key of any of its captures includes all sites of that host.
  */
 import { surt } from "../../archive/captures/surt.ts";
 import { addressOfSite, type Site } from "../../contract/site-address.ts";
 import type { CardDoubt } from "../../contract/site-status.ts";
 
-/** A site that has a record, or a host whose card is in doubt. When a field changes, the host is counted again. */
+/**
+ * A site that needs special handling when its captures are counted. Either curators have made a record for it, or it is a
+ * host whose captures may give a wrong title and picture for the list of sites. When a field changes, the captures of the
+ * host are counted again.
+ */
 export interface RecordedSite extends Site {
-  /** 14 digits. Later captures may show other content, and do not describe the site. */
+  /**
+   * YYYYMMDDhhmmss. Captures after this time may show something other than the site, so its title and picture are taken from
+   * earlier ones.
+   */
   readonly goodUntil?: string | undefined;
-  /** 14 digits. From this time on, the host has captures because a site redirects to it. */
+  /** YYYYMMDDhhmmss. When another crawled site first redirected to this host, which is not crawled as a site itself. */
   readonly detourSince?: string | undefined;
   readonly lacksRecord?: true;
 }
@@ -36,22 +45,25 @@ export function laidOutSites(
   return [...sites.values()];
 }
 
-/** The start of a key, up to the end of its host. */
+/** Cuts a key after its host: `example,town) /club/` gives `example,town)`. */
 export const hostPart = (key: string): string => key.replace(/\).*/s, ")");
 
 export const rowKeyOf = ({ host, path }: Site): string =>
   hostPart(surt(`http://${host}/`)) + (path === undefined ? "" : ` ${path}`);
 
-/** Selects the rows of the host `:site` and of its prefixes. */
+/**
+ * An SQL condition for the rows of all sites on the host with the key `:site`: the host itself, and the sites at its paths.
+ * Their keys continue with a space, and `!` is the next character after the space.
+ */
 export const ON_HOST = "collection = :collection AND site >= :site AND site < :site || '!'";
 
-/** By the key of the host. */
+/** The sites of a collection, grouped by the key of their host, such as `example,town)`. */
 export type SiteLayout = ReadonlyMap<string, readonly RecordedSite[]>;
 
 export const layoutOf = (sites: readonly RecordedSite[]): SiteLayout =>
   Map.groupBy(sites, ({ host }) => rowKeyOf({ host }));
 
-/** The keys whose values differ. */
+/** The keys that only one of the two maps has, or whose values differ when they are compared as JSON. */
 export function changedKeys<T>(before: ReadonlyMap<string, T>, after: ReadonlyMap<string, T>): readonly string[] {
   const keys = new Set([...before.keys(), ...after.keys()]);
   return [...keys].filter((key) => JSON.stringify(before.get(key)) !== JSON.stringify(after.get(key)));

@@ -1,4 +1,4 @@
-/** Stores and sums up the captures and bytes of the sites that have a record. */
+/** Stores and sums up how many captures and bytes each site takes. Covers only sites for which curators have made a record. */
 import type { DatabaseSync } from "node:sqlite";
 import type { Days, StoredAmount } from "../../archive/services/site-list.ts";
 import { prepared } from "../../archive/storage/database.ts";
@@ -25,7 +25,10 @@ export function storeUsage(database: DatabaseSync, collection: string, { key, re
   );
 }
 
-/** By address. */
+/**
+ * The captures and bytes of each site with a record, by the site's host and path. With `days`, only the files that arrived in
+ * that range of days count.
+ */
 export function usageIn(database: DatabaseSync, collection: string, days?: Days): ReadonlyMap<string, StoredAmount> {
   const rows = prepared(database, days === undefined ? OF_ALL_DAYS : OF_DAYS).all({ collection, ...days });
   return new Map(

@@ -1,4 +1,8 @@
-/** Gathers what the thread of the site list must know about a collection. Texts are cached until their source changes. */
+/**
+ * Gathers what the worker thread that builds the list of sites must know about a collection: its settings, its withdrawn
+ * pages and its sites. They are sent as JSON strings, each of which is cached until the object that it was made from is
+ * replaced.
+ */
 import type { SettingsView } from "../../archive/settings/settings.ts";
 import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
@@ -10,7 +14,10 @@ import type { ViewInput } from "./site-view.ts";
 export interface ViewSources {
   readonly settings: Pick<SettingsView, "list" | "get">;
   readonly withdrawnIn: (collection: string) => Hiding | undefined;
-  /** By address. The same object until it changes. */
+  /**
+   * The sites whose latest captures may give a wrong title and picture, by host and path. Must return the same Map until its
+   * content changes, because the cache compares by identity.
+   */
   readonly doubtsIn: (collection: string) => ReadonlyMap<string, CardDoubt>;
 }
 
@@ -48,8 +55,9 @@ export class ViewInputs {
   }
 
   /**
-   * The collection's recorded sites, as JSON. The private parts are read too, because a record may lack its public note,
-   * but only their addresses are used.
+   * The sites into which the collection's hosts are divided, as JSON of `RecordedSite[]`. A site's record has a public part
+   * (`sites`) and a private part (`siteCare`). Both are read, because the public part may be missing, but only their hosts
+   * and paths are used.
    */
   #layoutOf(config: CollectionConfig): string {
     const entries = [this.notesIn(config.name), this.#entriesIn("siteCare", config.name)];

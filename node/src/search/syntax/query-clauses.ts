@@ -1,4 +1,7 @@
-/** Says whether a parsed query depends on the written forms of words, and makes it match by stems instead. Pure. */
+/**
+ * Says whether a parsed query needs words exactly as they are written ("ferns"), and not just their stems ("fern"). Also
+ * converts a query so that it matches by stems alone, as in archives of earlier releases. Pure.
+ */
 import type { Clause, Condition, ConditionLeaf, ParsedQuery } from "../../archive/services/search-services.ts";
 import { fold, joined, leavesOf } from "./expression.ts";
 
@@ -20,8 +23,8 @@ export function needsWrittenForms(query: Clauses): boolean {
 }
 
 /**
- * Whether an index of stems may miss hits of the query. That happens with an excluded quoted word, whose stem excludes too
- * many pages, and with a prefix, which may be longer than the stems of its words.
+ * Whether an index that stores only word stems may miss hits of the query. That happens in two cases. An excluded quoted word
+ * such as `-"ferns"` also excludes the pages with "fern". And a prefix such as `runni*` is longer than the stored stem "run".
  */
 export function mayLoseHitsByStems(query: Clauses): boolean {
   return signedClauses(query).some(({ clause, negated }) => clause.asWritten && (negated || clause.kind === "prefix"));
@@ -31,7 +34,10 @@ export function isMatchedByStems(query: Clauses): boolean {
   return signedClauses(query).some(({ clause }) => clause.byStems === true);
 }
 
-/** The query as a node without the feature `word-forms` understands it. */
+/**
+ * Converts a query so that all its words match by their stems, even quoted ones. That is how a peer of an earlier release,
+ * which lacks the protocol feature `word-forms`, understands the query.
+ */
 export function matchedByStems<Query extends Clauses>(query: Query): Query {
   const { groups, excluded, condition } = query;
   const byStems = (clause: Clause): Clause => ({ ...clause, asWritten: false, byStems: true });
@@ -47,10 +53,11 @@ export function matchedByStems<Query extends Clauses>(query: Query): Query {
 }
 
 /**
- * The languages in which the words of a query are stemmed. Those of other archives matter only when matching by stems,
- * because otherwise a stem counts only in pages of its language.
+ * The languages in which the words of a query are stemmed. Usually these are the languages of this index, because a stem
+ * counts only in pages of its language. In a query with `byStems`, every stem counts in every page, so the languages of other
+ * archives, in `query.languages`, are added.
  *
- * @param own - those of the index
+ * @param own - the languages of the pages in this archive's index
  */
 export function stemLanguagesOf(
   query: Clauses & { readonly languages?: readonly string[] },

@@ -1,6 +1,7 @@
 /**
- * Hebrew attaches "and", "that", "the" and some prepositions to the next word. A query looks for the word with each
- * combination. Removing them from the words of pages would damage the many words that begin with the same letters. Pure.
+ * Hebrew attaches "and", "that", "the" and some prepositions to the next word as prefixes. So a search also looks for the
+ * typed word with each combination of these prefixes. The alternative, removing the prefixes when pages are indexed, would
+ * damage the many words that merely begin with the same letters. Pure.
  */
 
 const AND = ["", "ו"];
@@ -11,10 +12,14 @@ const PREFIXES = AND.flatMap((and) =>
 ).filter((prefix) => prefix !== "");
 
 const HEBREW_WORD = /^[\u05d0-\u05ea]{2,}$/;
-/** A word that begins with one vav usually gets a second one after a prefix. */
+/** Matches a word that begins with a single letter vav. Hebrew spelling usually doubles that letter after a prefix. */
 const SINGLE_VAV = /^\u05d5(?!\u05d5)/;
 
-/** @param word - without points. Words of other scripts get no prefixes */
+/**
+ * Returns the word with each combination of Hebrew prefixes, or nothing for a word in another script or of one letter.
+ *
+ * @param word - must have no vowel marks (niqqud)
+ */
 export function withHebrewPrefixes(word: string): readonly string[] {
   if (!HEBREW_WORD.test(word)) return [];
   const bases = SINGLE_VAV.test(word) ? [word, `\u05d5${word}`] : [word];

@@ -1,4 +1,7 @@
-/** The ways in which a word or phrase of a query can occur in a page. Both engines search for exactly these. Pure. */
+/**
+ * Lists the ways, called readings, in which a word or phrase of a query can occur in a page: as typed, in another spelling,
+ * or in another form with the same stem. The embedded index and OpenSearch both search for exactly these. Pure.
+ */
 import type { Clause } from "../../archive/services/search-services.ts";
 import { analyse, hasEndings, queryForms } from "./analyzer.ts";
 import { withHebrewPrefixes } from "./hebrew-prefixes.ts";
@@ -7,13 +10,16 @@ import { STEMMERS } from "./stemmers.ts";
 import { foldWord, hasPhraseLigature, withLigatureSpaces, withoutInvisible } from "./tokens.ts";
 
 export interface Reading {
-  /** One for each word, in a row. */
+  /** The index terms to look for: one for each word of the phrase, in its order. */
   readonly terms: readonly string[];
   /** Whether the terms are compared with a page's words as written, or with their stems. */
   readonly of: "forms" | "stems";
   /** Only pages in these languages match. `undefined`: all pages. */
   readonly languages: readonly string[] | undefined;
-  /** False for other forms than the typed one, which count less: see {@link otherFormImpact}. */
+  /**
+   * True if the terms are the words as the user typed them. False if they stand for other forms, such as "ferns" for "fern",
+   * which score less: see {@link otherFormImpact}.
+   */
   readonly isTyped: boolean;
 }
 
@@ -23,14 +29,17 @@ export interface Reading {
  */
 export const OTHER_FORM_FACTOR = 0.5;
 
-/** The impact that a page gets from forms that were not typed. It is 0 only for hidden words. */
+/**
+ * Lowers an impact (a page's relevance for a word, 0 to 255) for a form that the user did not type. The result is rounded up,
+ * so it is 0 only if the impact was 0, as for a word that occurs only in invisible HTML elements.
+ */
 export const otherFormImpact = (impact: number): number => Math.ceil(impact * OTHER_FORM_FACTOR);
 
 /**
- * The readings of a word or phrase, the typed ones first. A query is too short to detect its language, so it is read in
- * each one.
+ * The ways in which a word or phrase of a query can occur in a page: first as typed, then in other forms, such as by its
+ * stems. A query is too short to detect its language, so it is stemmed in each of `languages`.
  *
- * @param languages - the languages of the pages
+ * @param languages - the languages of the indexed pages
  */
 export function readingsOf(
   { text, asWritten, byStems }: Pick<Clause, "text" | "asWritten" | "byStems">,
@@ -48,14 +57,16 @@ export function readingsOf(
   return readings.flatMap((reading) => [reading, { ...reading, terms: reading.terms.map(withLigatureSpaces) }]);
 }
 
-/** The beginning of the forms that a clause of the kind `prefix` stands for. */
+/**
+ * Normalises the text of a query word such as `Fern*` in the same way as indexed words, so that it can match their beginning.
+ */
 export const prefixOf = ({ text }: Pick<Clause, "text">): string => foldWord(withoutInvisible(text).toLowerCase());
 
 function distinct(sequences: readonly (readonly string[])[]): readonly (readonly string[])[] {
   return [...new Map(sequences.map((terms) => [terms.join(" "), terms])).values()].filter(({ length }) => length > 0);
 }
 
-/** Languages that give the same stems share a reading. */
+/** Stems the text in each language. Languages that give the same stems share one `Reading`, which lists them all. */
 function stemReadings(spellings: readonly string[], languages: readonly string[]): readonly Reading[] {
   const readings = new Map<string, Reading & { readonly languages: string[] }>();
   for (const language of languages.filter((name) => STEMMERS.has(name))) {

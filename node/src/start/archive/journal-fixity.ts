@@ -48,7 +48,10 @@ export function createJournalFixity(
   return fixity;
 }
 
-/** The caller must hold the folder's lock. Works without a catalog. */
+/**
+ * Creates the part that checks and repairs the journal of an archive that is not running. The caller must hold the lock of
+ * the data folder. The catalog need not exist.
+ */
 export function stoppedJournalFixity(
   dataDir: string,
   backups: BackupLocation | undefined,
@@ -56,7 +59,8 @@ export function stoppedJournalFixity(
 ): JournalFixity {
   const files = catalogFiles(dataDir);
   prepareStoppedJournal(files);
-  // Only the journal is written. The next start applies the lines to the catalog.
+  // A repair can append lines to the journal, which state again what damaged lines had said. The archive is stopped, so the
+  // catalog is not updated here: the next start applies the new lines to it.
   const restate = async ({ lines }: Restatement): Promise<void> => {
     using opened = new DisposableStack();
     const journal = opened.adopt(new Journal(files.journal, { keepsDigests: true }), (one) => one.close());

@@ -1,7 +1,8 @@
 /**
- * Repairs what a former primary did to records and backups after it was replaced. A machine whose clocks stood still wakes
- * with a valid confirmation, so it can sign records for some seconds. A primary that an administrator has confirmed also
- * makes backups. See docs/internals/fencing.md.
+ * When a replaced primary rejoins as a replica, supersedes the collection records and backups that it made after it was
+ * replaced. A frozen machine whose clocks stood still wakes up believing that it may still write, and can sign records for
+ * some seconds. If an administrator has confirmed it as the primary by hand, it also makes backups. See
+ * docs/internals/fencing.md.
  */
 import type { ReturningMembers } from "../../features/primary-services.ts";
 import { versionIn } from "../../federation/mirrors/owner/known-versions.ts";
@@ -10,7 +11,7 @@ import type { WithCopies } from "./copies.ts";
 export function returningMembers({ loaded, publishing, buckets, logger }: WithCopies): ReturningMembers {
   const term = loaded.assigned?.started.term ?? 0;
   const following = new Set<string>();
-  /** By member: the versions of records that it has sent, by collection. */
+  /** For each former primary, and then by collection: the versions of collection records that it has reported as signed. */
   const returned = new Map<string, Map<string, Set<number>>>();
   return {
     term,
@@ -21,7 +22,8 @@ export function returningMembers({ loaded, publishing, buckets, logger }: WithCo
       for (const { collection, version } of edits.flatMap((edit) => versionIn(edit) ?? []))
         versions.set(collection, (versions.get(collection) ?? new Set<number>()).add(version));
     },
-    // A member follows only after it has sent all its changes.
+    // Called when a replica follows this primary. A former primary does so only after it has sent all its changes, so its
+    // entry in `returned` is complete by now.
     onFollowing: (member) => {
       if (term === 0 || following.has(member)) return;
       following.add(member);

@@ -1,12 +1,12 @@
-/** The controls of forms. Pure. */
+/** Renders the controls of HTML forms, such as text fields and checkboxes, with their labels and hints. Pure. */
 import { type Html, html, type Part } from "./html.ts";
 
-/** What a form shows or has sent, by the name of the field. An unticked box is absent. */
+/** The values that a form shows or has submitted, by field name. An unticked checkbox has no entry. */
 export type FormValues = Readonly<Record<string, string | number | undefined>>;
 
 interface Field {
   readonly name: string;
-  /** Needed if a page has several fields of this name. */
+  /** The HTML id, by default the `name`. Set it if a page has several fields with the same name. */
   readonly id?: string;
   readonly label: string;
   readonly hint?: Part;
@@ -31,7 +31,7 @@ export function textField({ value, isMultiline = false, rows = 3, ...field }: Te
   );
 }
 
-/** A `textField` that finds its value among those of the form. */
+/** A one-line `textField` that shows the entry of `values` under the field's name. */
 export function inputField(field: Field, values: FormValues): Html {
   return textField({ ...field, value: values[field.name] });
 }
@@ -40,7 +40,11 @@ export function linesField(field: Field, values: FormValues): Html {
   return textField({ ...field, value: values[field.name], isMultiline: true, rows: 4 });
 }
 
-/** @param options - values with their labels */
+/**
+ * A drop-down list, in which the entry of `values` under the field's name is selected.
+ *
+ * @param options - pairs of the submitted value and its label
+ */
 export function selectField(
   field: Field,
   options: readonly (readonly [string, string | Html])[],
@@ -57,7 +61,7 @@ export function checkbox(name: string, label: string | Html, isTicked: boolean, 
   return html`${tickBox(attributes, html`<span>${label}</span>`, isTicked)}${hintText(name, hint)}`;
 }
 
-/** A box that sends `on` when it is ticked. Any value under its name ticks it. */
+/** A checkbox that submits `on` when it is ticked. It is shown ticked if `values` has any value under its name. */
 export function checkboxField(
   { name, label }: { readonly name: string; readonly label: string | Html },
   values: FormValues,

@@ -1,6 +1,7 @@
 /**
- * Publishes which collections have several holders on one machine. The primary reports who holds each collection, and
- * the pods of those archives say where they run.
+ * Finds the collections of which several holders run on the same Kubernetes machine, so that one failure could hit several
+ * copies. The result is shared with the operator's other controllers as the fact `sharedMachines`. An archive's primary
+ * reports who holds each collection, and the holders' pods show where they run.
  */
 import { type ArchiveNode, LABELS } from "@archivestream/crds";
 import { type KubeObject, keyText } from "@archivestream/kube-runtime/client/objects.ts";
@@ -57,7 +58,10 @@ function changes(change: Change<KubeObject>, read: (object: KubeObject) => strin
   return change.type !== "updated" || read(change.object) !== read(change.previous);
 }
 
-/** @returns undefined unless the archive is in this cluster, and all its files are with pods on one machine */
+/**
+ * The Kubernetes machine on which all pods of the archive with this node id run. `undefined` if the archive is not in this
+ * cluster, keeps its files in an external store such as a bucket, or has pods on several machines.
+ */
 function machineOf(nodeID: string, { caches, neighbourhoods }: Context): string | undefined {
   const nodes = neighbourhoods.listed.nodesWith(nodeID);
   if (nodes.some(({ spec }) => hasFileStore(spec))) return undefined;

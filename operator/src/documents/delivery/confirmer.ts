@@ -1,6 +1,7 @@
 /**
- * Confirms each primary that has a successor, and publishes what a failover needs to know: since when the primary is
- * silent, and whether the confirmations of a revoked term have expired. See docs/internals/fencing.md.
+ * Regularly confirms to each primary that it may keep writing. A primary needs that if it has a successor, a replica that was
+ * chosen to replace it. Also tells the reconciler what a failover depends on: since when the primary has not responded, and
+ * whether the last confirmation of a primary that is being replaced has expired. See docs/internals/fencing.md.
  *
  * Each archive has loops of its own, so dead pods delay no other archive.
  */
@@ -17,17 +18,20 @@ export interface ConfirmerDeps {
   readonly client: Pick<AdminClient, "confirm" | "status">;
   readonly facts: FactBoard;
   readonly clock: Clock;
-  /** Reads the present record and pods, by `namespace/name` of the ArchiveNode. */
+  /**
+   * Looks up an archive's present primary and the replica that would replace it, by `namespace/name` of the ArchiveNode.
+   * Returns `undefined` if the primary needs no confirmations.
+   */
   readonly archive: (node: string) => FencedArchive | undefined;
-  /** Whether this process can prove at this moment that it holds the Lease. */
+  /** Whether this operator process is certain, at this moment, that it still holds the Lease of the leader election. */
   readonly isLeading: () => boolean;
-  /** Makes the poller deliver documents to the pod with this UID, and publish its report. */
+  /** Makes the operator contact the pod with this UID at once, to deliver its pending configuration and to fetch its status. */
   readonly pollNow: (uid: string) => void;
-  /** Called with errors other than failed requests. */
+  /** Called with unexpected errors. A failed request to a pod is expected, and is not passed here. */
   readonly failed: (error: unknown) => void;
 }
 
-/** What is known about one term of one archive. */
+/** What the operator has observed of one archive's primary during one term, that is, from one promotion to the next. */
 interface Watch {
   readonly node: string;
   readonly id: string;
@@ -36,18 +40,27 @@ interface Watch {
   ticket?: string | undefined;
   hasAnswered?: boolean;
   silentSince?: string | undefined;
-  /** Monotonic time at which this process first saw that the successor confirms the term no more. */
+  /**
+   * When this process first saw, by the monotonic clock, that the replica which is to take over has stopped confirming the
+   * old primary. The wait for that primary's last confirmation to expire counts from here.
+   */
   acknowledgedMs?: number | undefined;
   hasExpired?: boolean;
   isWatchingSuccessor?: boolean;
 }
 
 const PERIOD_MS = 10_000;
-/** How long an idle connection is kept: longer than the period, and shorter than the 15 s for which nodes keep it. */
+/**
+ * How long an idle connection to a primary is kept: longer than `PERIOD_MS`, so that the next confirmation can reuse it, and
+ * shorter than the 15 s after which a node closes it.
+ */
 export const CONFIRMER_KEEP_ALIVE_MS = 13_000;
 const RETRY_MS = 2_000;
 const SUCCESSOR_PERIOD_MS = 1_000;
-/** The margin covers clocks that run at different rates, and a response that is on its way to a client. */
+/**
+ * How long the operator waits after the last possible confirmation of the old primary, until that has surely stopped writing.
+ * The extra 3 s cover clocks that run at different rates, and a response that is still on its way to a client.
+ */
 const EXPIRY_MS = CONFIRMATION_MS + 3_000;
 const PUBLISHER = "confirmer";
 
@@ -60,7 +73,12 @@ export class Confirmer {
     this.#deps = deps;
   }
 
-  /** Starts or ends the confirmations of an archive. To be called for each reconcile. */
+  /**
+   * Starts or stops confirming to an archive's primary that it may write, according to the archive's present state. Call this
+   * in each reconcile.
+   *
+   * @param node - `namespace/name` of the ArchiveNode
+   */
   update(node: string): void {
     const archive = this.#isStopped ? undefined : this.#deps.archive(node);
     const before = this.#watches.get(node);
@@ -74,7 +92,7 @@ export class Confirmer {
     this.#watchPrimary(watch).catch(this.#deps.failed);
   }
 
-  /** Ends all confirmations when the signal aborts. */
+  /** Waits until the signal aborts, and then stops confirming the primaries of all archives. */
   async run(signal: AbortSignal): Promise<void> {
     await aborted(signal);
     this.#isStopped = true;
@@ -96,13 +114,19 @@ export class Confirmer {
     }
   }
 
-  /** @returns whether the primary needs its new ticket back at once */
+  /**
+   * Calls the primary once. Each of its responses has a ticket, and sending that back in the next call confirms that it may
+   * keep writing.
+   *
+   * @returns whether the primary needs a confirmation now, so that the caller should call again at once with the new ticket
+   */
   async #callPrimary(watch: Watch): Promise<boolean> {
     const { client, clock, isLeading } = this.#deps;
     const { term, ticket, ended } = watch;
     watch.ticket = undefined;
     const archive = this.#archiveOf(watch);
-    // `silentSince` is kept when the pod is removed, so that tainting its machine does not start the delay again.
+    // If the primary's pod is gone, `silentSince` (when it stopped responding) stays as it is. Otherwise an administrator who
+    // taints the dead machine to remove the pod would restart the delay before the failover.
     if (archive === undefined || archive.primary === "absent") return false;
     const calledAt = wholeSeconds(new Date(clock.now()));
     const note = (hasAnswered: boolean): void => {
@@ -113,7 +137,8 @@ export class Confirmer {
       note(true);
       return false;
     }
-    // Checked after the ticket was received, because the confirmation counts from the moment at which it was issued.
+    // A confirmation counts from the moment at which the primary issued the ticket. Leadership is checked after the ticket
+    // was received, so every confirmation by this process counts from before another operator became the leader.
     const mayConfirm = isLeading() && archive.revokedChoice === undefined;
     try {
       const request = mayConfirm && ticket !== undefined ? { term, ticket } : { term };
@@ -128,7 +153,7 @@ export class Confirmer {
     }
   }
 
-  /** Runs while a failover is possible or in progress. */
+  /** Polls the replica that would take over, as long as the primary does not respond or its right to write is revoked. */
   async #watchSuccessor(watch: Watch): Promise<void> {
     watch.isWatchingSuccessor = true;
     for (;;) {
@@ -142,9 +167,11 @@ export class Confirmer {
   }
 
   /**
-   * Asks the successor whether it has stopped confirming the revoked term.
+   * Asks the successor (the replica that is to take over) whether it has learnt that the primary's right to write is revoked,
+   * and so has stopped confirming that primary.
    *
-   * @returns whether it may be promoted. That needs a response after the wait, because it may have died meanwhile
+   * @returns whether the successor may be promoted: it has said so again in reply to a request that was sent at least
+   *   `EXPIRY_MS` after it first did. Waiting alone is not enough, because it may have died meanwhile
    */
   async #callSuccessor(watch: Watch, { successor, revokedChoice }: FencedArchive): Promise<boolean> {
     const { clock, pollNow } = this.#deps;
@@ -162,8 +189,8 @@ export class Confirmer {
   }
 
   /**
-   * Asks a pod for its role. If that differs from its published report, a poll is triggered, because routine polls are a
-   * minute or more apart.
+   * Fetches the `role` part of a pod's status. If it differs from the report that the reconciler has, the pod is polled at
+   * once to update that report, because routine polls are a minute or more apart.
    */
   async #roleOf({ node, ended }: Watch, pod: FencedPod): Promise<RoleReport | undefined> {
     const { client, facts, pollNow, failed } = this.#deps;

@@ -1,4 +1,7 @@
-/** Which primary the operator confirms, and where it reaches that pod and its successor. Pure. */
+/**
+ * Works out whether an archive's primary needs the operator's regular confirmations to keep writing. If so, also finds the
+ * addresses of that pod and of its successor, the replica that would replace it. Pure.
+ */
 import { type ArchiveNode, LABELS } from "@archivestream/crds";
 import { podHost, podName } from "../../cluster/names.ts";
 import type { PodObject } from "../../cluster/workload-objects.ts";
@@ -12,16 +15,22 @@ export interface FencedPod extends AdminTarget {
 }
 
 export interface FencedArchive {
-  /** Identifies this term of this ArchiveNode. */
+  /** The UID of the ArchiveNode and its term (the number of promotions so far). So the id changes with each promotion. */
   readonly id: string;
   readonly term: number;
-  /** A terminating pod is confirmed too. `starting`: the pod has a machine, but no address yet. */
+  /**
+   * Where the primary's pod is reached, even while it terminates. `starting`: the pod has a machine, but no address yet.
+   * `absent`: there is no pod, or one that has no address and is unscheduled or terminating.
+   */
   readonly primary: FencedPod | "starting" | "absent";
   readonly successor: FencedPod | undefined;
   readonly revokedChoice: number | undefined;
 }
 
-/** @returns undefined if the primary needs no confirmation */
+/**
+ * @returns `undefined` if the primary may write without the operator's confirmations, because no replica is chosen to replace
+ *   it
+ */
 export function fencedArchive(
   { metadata: { namespace, name, uid, annotations } }: ArchiveNode,
   pods: readonly PodObject[],
@@ -30,7 +39,8 @@ export function fencedArchive(
 ): FencedArchive | undefined {
   const { term, ordinal, fencing, lastChoice } = primaryRecord(annotations);
   const report = reports.get(podName(name, ordinal));
-  // A primary needs confirmations until it has learnt that fencing is switched off.
+  // After the operator has removed the successor from its record, the primary still expects to be confirmed until it learns
+  // of that. So confirmations continue as long as the primary's own report has a successor.
   const hasSuccessor = report?.state === "answered" && report.status.role?.fencing?.choice !== undefined;
   if (lastChoice === undefined || (fencing === undefined && !hasSuccessor)) return undefined;
   const podAt = (at: number) =>

@@ -1,4 +1,7 @@
-/** Runs the work on a ledger that is being handed over in its own thread, because it takes minutes for a large one. */
+/**
+ * Prepares, checks and converts a ledger in a separate thread, because that takes minutes for a large one. The ledger is the
+ * primary's database of what OpenSearch must hold. After a planned promotion, the former primary hands it to the new one.
+ */
 import { ThreadPool } from "../../../platform/threads/thread-pool.ts";
 import type { adoptLedger, checkLedger, readIdentity, sealLedger } from "../../index/sealed-ledger.ts";
 
@@ -20,7 +23,7 @@ export class LedgerThread implements AsyncDisposable {
     queue: 1,
   });
 
-  /** @param stop - terminates the thread. Without it, disposing waits for the call */
+  /** @param stop - aborting it terminates the thread. Without it, disposing this object waits until the call has finished */
   run<N extends keyof LedgerCalls>(name: N, input: Parameters<LedgerCalls[N]>[0], stop?: AbortSignal) {
     return this.#pool.runWithin(name, input, UNLIMITED, { stop });
   }

@@ -1,4 +1,7 @@
-/** A thread that works on a ledger which is being handed over. */
+/**
+ * The thread behind `LedgerThread`. It prepares, checks and converts the ledger (the primary's database of what OpenSearch
+ * must hold) when that moves to a new primary.
+ */
 import { threadMain } from "../../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../../platform/threads/worker-calls.ts";
 import { adoptLedger, checkLedger, readIdentity, sealLedger } from "../../index/sealed-ledger.ts";

@@ -1,7 +1,10 @@
 /**
- * The new primary's side of a handover: fetches the former primary's ledger, compares it with the index, translates it,
- * and takes the index over. The archive accepts changes meanwhile, and nothing writes to the index. A crash at any step
- * repeats some of them. Import this file lazily.
+ * Lets a newly promoted primary continue the former primary's index in OpenSearch, instead of rebuilding it. That needs the
+ * ledger, the primary's database of what OpenSearch must hold. The new primary fetches the ledger, compares it with the
+ * index, converts its file numbers to those of its own catalog, and makes itself the only writer of the index.
+ *
+ * Meanwhile the archive accepts changes, but nothing writes to the index. After a crash, the next start repeats some of the
+ * steps. Import this file lazily.
  */
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
@@ -32,29 +35,32 @@ export interface TakeOverParts extends Pick<FetchParts, "former" | "checkRoom" |
   readonly config: OpenSearchConfig;
   /** Node id of the archive. */
   readonly owner: string;
-  /** The epoch of this member's catalog. */
+  /** Identifies how this process's catalog numbers its files. The epoch changes when the catalog is rebuilt. */
   readonly epoch: string;
   readonly captures: number;
   readonly whenWritable: () => Promise<void>;
-  /** Called with `undefined` when OpenSearch works again. */
+  /** Called with the fault after each failed request to OpenSearch, and with `undefined` when OpenSearch works again. */
   readonly onFault: (fault: Fault | undefined) => void;
 }
 
 export interface HandoverResult extends Pick<ExportOptions, "servingGeneration"> {
-  /** Why the index is not continued. */
+  /** Why the former primary's index cannot be continued, so that a new one is built. Absent if it is continued. */
   readonly refusal?: string;
 }
 
-/** How long the ledger is waited for: about as long as a rebuild of the index would take. */
+/**
+ * How long the new primary waits for the former primary's ledger (its database of what OpenSearch holds). The limit grows
+ * with the number of captures, so that it is about as long as a rebuild of the index would take.
+ */
 const PATIENCE = { msPerCapture: 1, minMs: 5 * 60_000, maxMs: DAY_MS } as const;
 const RETRY = { firstMs: 500, maxMs: 15_000 } as const;
 const RELEASE_MS = 2_000;
 
 /**
- * Continues the former primary's index if possible. After a refusal this member has no ledger, so the exporter fills a new
- * index.
+ * Continues the former primary's index in OpenSearch if possible. Otherwise the result has a `refusal`, and this primary has
+ * no ledger (database of what OpenSearch holds), so it will fill a new index from the start.
  *
- * @throws only when it is aborted
+ * @throws only when `signal` aborts
  */
 export async function takeOverIndex(parts: TakeOverParts, signal: AbortSignal): Promise<HandoverResult> {
   await using takeOver = new TakeOver(parts, signal);
@@ -62,7 +68,8 @@ export async function takeOverIndex(parts: TakeOverParts, signal: AbortSignal): 
     signal.throwIfAborted();
     return { refusal: messageOf(error) };
   });
-  // A failure is ignored: if the volume cannot be written, the record stays, and the next start looks at the ledger again.
+  // Delete the saved address of the former primary, which marks the takeover as unfinished. A failure is ignored: if the
+  // volume cannot be written, the address stays, and the next start only repeats the attempt.
   await forgetPrimary(parts.dataDir).catch(() => undefined);
   await takeOver.release();
   return result;
@@ -87,11 +94,12 @@ class TakeOver implements AsyncDisposable {
     const { dataDir, config, captures } = this.#parts;
     const { openSearch: own, ledgerHandover: folder, catalog } = dataFiles(dataDir);
     const [received, adopted] = [join(folder, "received.db"), join(folder, "adopted.db")];
-    // The ledger has this name during its translation, because one whose translation was interrupted can look intact.
+    // The received ledger database has this name while its file numbers are converted to those of this catalog. A
+    // half-converted database can look intact, so a leftover is recognised by this name, and deleted.
     const translating = join(folder, "translating.db");
     removeDatabase(translating);
-    // This member may already have a usable ledger: after a crash, or if no other member has taken the index since it was
-    // the primary.
+    // Nothing needs to be fetched if this process already has a usable ledger database. That happens after a crash late in
+    // the takeover, or if it was the primary before and no other primary has taken the index over since.
     const kept = (await this.#continued(own)) ?? (await this.#continued(adopted));
     if (kept !== undefined) return kept;
 
@@ -124,7 +132,8 @@ class TakeOver implements AsyncDisposable {
     await rename(translating, adopted);
     await syncFolder(folder);
     await this.#patiently(async () => {
-      // The index may already be passed on, if the response to an earlier attempt was lost.
+      // If the response to an earlier attempt was lost, the right to write has already moved to the new `writer`. The index
+      // is then no longer writable under the former one, and nothing is left to do.
       if (await index.isWritable()) await index.passOn(writer);
     });
     const result = await this.#continued(adopted);
@@ -133,8 +142,8 @@ class TakeOver implements AsyncDisposable {
   }
 
   /**
-   * Tells the former primary to delete its ledger. If that fails, it does so by itself once the index is taken over or
-   * replaced.
+   * Tells the former primary to delete its copy of the ledger database. If the request fails, the former primary deletes the
+   * copy by itself once the index in OpenSearch is taken over or replaced.
    */
   async release(): Promise<void> {
     if (this.#offered === undefined) return;
@@ -147,7 +156,11 @@ class TakeOver implements AsyncDisposable {
     await this.#client[Symbol.asyncDispose]();
   }
 
-  /** Puts a ledger in the exporter's place if it belongs to this catalog and may write to its index. Deletes any other. */
+  /**
+   * Makes `file` this primary's ledger (database of what OpenSearch holds), if it was made for this catalog and
+   * configuration, and OpenSearch still accepts it as the writer of its index. Otherwise deletes the file, and returns
+   * `undefined`.
+   */
   async #continued(file: string): Promise<HandoverResult | undefined> {
     const ledger = existsSync(file)
       ? await this.#thread.run("identity", file, this.#signal).catch(() => undefined)
@@ -173,7 +186,10 @@ class TakeOver implements AsyncDisposable {
     return new RemoteIndex({ request }, { ...this.#parts, ...ledger }, this.#signal);
   }
 
-  /** Retries until OpenSearch responds. There is no limit, because a rebuild would need OpenSearch too. */
+  /**
+   * Repeats `work` as long as it fails with an error of OpenSearch. There is no limit, because the alternative, rebuilding
+   * the index, would need OpenSearch too.
+   */
   async #patiently<T>(work: () => Promise<T>): Promise<T> {
     for (let failures = 1; ; failures += 1) {
       try {

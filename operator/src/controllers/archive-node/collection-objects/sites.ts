@@ -1,6 +1,7 @@
 /**
- * Converts the sites of an ArchiveCollection to entries. Its author may describe any site, but a site is crawled only
- * as far as the ArchiveNode allows. Pure.
+ * Converts the sites that an ArchiveCollection lists into entries of the node's settings: a public description (`notes`), and
+ * private notes and crawl settings (`care`). The author of the ArchiveCollection may describe any site, but a site is crawled
+ * only as far as the ArchiveNode allows. Pure.
  */
 import {
   addressOfSite,
@@ -34,8 +35,8 @@ export interface ObjectSites {
 }
 
 /**
- * Only this many refusals are reported, because a condition's message is limited, and a list can have the same mistake a
- * thousand times.
+ * The most messages about refused sites that are reported for one ArchiveCollection. The message of a status condition has a
+ * limited length, and a list of sites can have the same mistake a thousand times.
  */
 const MAX_REFUSALS = 5;
 
@@ -106,8 +107,8 @@ function invalidCare(entry: SiteCareSetting, index: number): CollectionRefusal |
 }
 
 /**
- * Refuses a crawl that the ArchiveNode does not allow. A site without a frequency is checked too, because a contributor can
- * crawl it by hand with these settings.
+ * Returns a refusal if the ArchiveNode does not allow a site's crawl settings. A site that is not crawled on a schedule is
+ * checked only if it sets `ignoreRobots` or `privateNetworks`, because a contributor can start a crawl with these by hand.
  */
 function forbiddenCrawl(node: EffectiveNode, entry: SiteCareSetting, item: Item): CollectionRefusal | undefined {
   if (entry.frequency === undefined && item.ignoreRobots !== true && item.privateNetworks !== true) return undefined;

@@ -1,6 +1,7 @@
 /**
- * Keeps a new leader from acting on an outdated record of the primary. Its cache may lack the last steps of its
- * predecessor, so it would confirm a revoked primary, or send the pods an earlier assignment in a newer document.
+ * Keeps an operator pod that has just become the leader from acting on an outdated primary record: the annotation of an
+ * ArchiveNode that says which pod is the primary. The pod's cache may lack the last changes of the previous leader. It could
+ * then let a primary keep writing that is being replaced, or tell the pods to return to an earlier primary.
  */
 import { ANNOTATIONS, type ArchiveNode } from "@archivestream/crds";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
@@ -21,8 +22,9 @@ export class CurrentRecords {
   }
 
   /**
-   * Whether the cached record of the primary is current. The API server is asked once for each archive with replicas,
-   * because from then on only this process changes the record.
+   * Whether the cached ArchiveNode has the same annotation about its primary as the API server. After one match, the server
+   * is not asked again for that archive, because from then on only this process changes the annotation. It is never asked for
+   * an archive with one pod and no such annotation.
    */
   async isCurrent(key: ObjectKey, cached: ArchiveNode | undefined, signal: AbortSignal): Promise<boolean> {
     if (cached === undefined) this.#checked.delete(keyText(key));

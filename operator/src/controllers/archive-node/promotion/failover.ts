@@ -1,6 +1,7 @@
 /**
- * Decides when a failed primary is replaced, and by which replica. Either the primary is unreachable and has a successor
- * (docs/internals/fencing.md), or its pod is gone and the replacement cannot be scheduled. Pure.
+ * Decides when a failed primary is replaced, and by which replica. There are two cases. Either the primary is unreachable and
+ * has a successor, a replica that was chosen in advance to replace it (docs/internals/fencing.md). Or its pod is gone, and
+ * Kubernetes cannot schedule the new one. Pure.
  */
 import { durationMs } from "../../../cluster/duration.ts";
 import { podName } from "../../../cluster/names.ts";
@@ -21,15 +22,16 @@ import { type PromotionInput, type PromotionStep, release, waitingStep } from ".
 
 const DEFAULT_DELAY = "2m";
 /**
- * How long before the failure a replica must have been in sync. This covers the time until a failure is noticed, even if
- * the operator ran on the same machine.
+ * A replica is promoted automatically only if it was in sync with the primary at most this long before the operator noticed
+ * the failure. The margin is generous, because an operator that ran on the failed machine must first start elsewhere.
  */
 const MAX_LAG_MS = 15 * 60_000;
 
 export function failover(input: PromotionInput): PromotionStep {
   const { node, observed } = input;
   if (node.spec.failover?.mode === "Manual" || node.replicas === 1) return {};
-  // A StatefulSet creates a pod only after the one before it is gone. If the new one was never scheduled, no primary runs.
+  // A StatefulSet creates a pod only after the previous pod of that name is gone. So if the primary's present pod has never
+  // been scheduled, no primary is running.
   const isGone = podAt(node, observed, node.primary.ordinal)?.isUnscheduled === true;
   const problem = `pod ${primaryPod(node)} ${isGone ? "cannot be scheduled" : "does not respond"}`;
   const fencing = bindingFencing(input);
@@ -38,7 +40,8 @@ export function failover(input: PromotionInput): PromotionStep {
 
   const successor = currentSuccessor(input, fencing);
   if (successor !== undefined) return toSuccessor(input, problem, fencing, successor);
-  // A new leader may not have polled the successor yet.
+  // The replica that should take over has not reported yet, but does not seem to be down. Wait, because an operator that has
+  // just started may not have polled it.
   if (!isLost(input, fencing.successor) && memberAt(node, observed, fencing.successor) === undefined) return {};
   if (isGone) return toAnyReplica(input, problem);
   const name = podName(node.name, fencing.successor);
@@ -49,8 +52,9 @@ export function failover(input: PromotionInput): PromotionStep {
 }
 
 /**
- * The successor, if it is current enough to be promoted. One that has restarted since the primary fell silent cannot tell
- * how far it is behind, so `wasCurrentAt` in the record counts instead.
+ * Returns the successor (the replica that was chosen in advance to replace the primary), if it has enough of the primary's
+ * changes to be promoted. One that has restarted since the primary stopped responding cannot tell how far it is behind. It
+ * qualifies if the operator noted in `wasCurrentAt`, during this same outage, that it was nearly up to date.
  */
 function currentSuccessor(input: PromotionInput, { successor, wasCurrentAt }: RecordedFencing): Member | undefined {
   const member = memberAt(input.node, input.observed, successor);
@@ -67,7 +71,8 @@ function toSuccessor(
 ): PromotionStep {
   const { primary } = input.node;
   const wait = delayed(input, problem, successor);
-  // The term is revoked also when the pod is gone, because a pod that was deleted by force may still run.
+  // The delay is over, so the primary's right to write is revoked, and the promotion waits until that has taken effect. This
+  // is needed even if the pod is gone, because a pod that was deleted by force may still run.
   if (wait === undefined) return revoke(primary, fencing, "Failover");
   const wasCurrentAt = silentSinceOf(input);
   if (wasCurrentAt === undefined || wasCurrentAt === fencing.wasCurrentAt) return wait;
@@ -87,7 +92,7 @@ function needsUser({ node }: PromotionInput, reason: string): PromotionStep {
   return waitingStep("WaitingForReplica", message);
 }
 
-/** @returns undefined when `failover.delay` is over */
+/** Returns a step that announces the failover and waits for it, or `undefined` once `spec.failover.delay` has passed. */
 function delayed(input: PromotionInput, problem: string, { pod }: Member): PromotionStep | undefined {
   const dueMs = failedSinceMs(input) + durationMs(input.node.spec.failover?.delay ?? DEFAULT_DELAY);
   const recheckMs = dueMs - input.now.getTime();
@@ -96,11 +101,11 @@ function delayed(input: PromotionInput, problem: string, { pod }: Member): Promo
 }
 
 /**
- * The choice of a successor, if the primary is known to obey it. A new pod of the primary may run another version, so it
- * has to acknowledge the choice again, unless it was created after the primary was released.
+ * Returns the recorded choice of a successor (the replica that would replace the primary), if the primary is known to obey
+ * it, that is, to stop writing when neither that replica nor the operator confirms it. Otherwise returns `undefined`.
  *
- * @returns the choice of a successor if the primary is known to obey it. A later pod of the primary may run another
- *   version, so it has to acknowledge the choice again, unless it was created after the release.
+ * The primary's pod must have acknowledged the choice. A new pod of the primary has to do so again, because it may run
+ * another version. The exception is a pod that was created after the primary was told to give up its role.
  */
 export function bindingFencing(input: PromotionInput): RecordedFencing | undefined {
   const { fencing, uninformedPod } = input.node.primary;
@@ -111,8 +116,9 @@ export function bindingFencing(input: PromotionInput): RecordedFencing | undefin
 }
 
 /**
- * Whether the primary counts as unreachable. Kubernetes or the successor must agree with the operator, whose own connection
- * may be at fault.
+ * Whether the primary counts as unreachable. It is not enough that the operator gets no response, because its own connection
+ * may be at fault. Kubernetes must also find the pod not ready, or the replica that would replace it must get no response
+ * either.
  */
 function isUnreachable(input: PromotionInput, fencing: RecordedFencing | undefined): boolean {
   const { node, observed } = input;
@@ -137,15 +143,18 @@ export function revoke(
 }
 
 /**
- * The replicas that were nearly current when the primary failed, the most complete first. Any other may be months behind,
- * so only a user may promote it.
+ * The replicas that were nearly up to date when the primary failed, the most complete first. Only these are promoted
+ * automatically. Any other may be months behind, so only a user may promote it.
  */
 export function currentCandidates(input: PromotionInput): readonly Member[] {
   const { node, observed, stored } = input;
-  // The failure is dated by the earlier of two times, because the pod of a failed machine may be replaced days later.
+  // The time of the failure is the earlier of two: when the primary stopped responding or got a pod that cannot be scheduled,
+  // and when it became unready. The first alone can be far too late, because the pod of a failed machine may be replaced only
+  // days later.
   const sinceMs = Math.min(failedSinceMs(input), timeOrNever(unreadySinceOf(node, stored))) - MAX_LAG_MS;
-  // `completeUntil` is preferred, because `behind` is from the last contact, however long ago that was. A replica that has
-  // not noticed the failure yet reports no position.
+  // Whether a replica was still in sync shortly before the failure. The best evidence is `completeUntil`, the time up to
+  // which it has all changes. Without that, the replica passes if it lacked no files at its last contact (`behind`), however
+  // long ago, or if it has not noticed the failure yet, in which case it reports no `journalBytes`.
   const wasFollowing = ({ status, role: { completeUntil, journalBytes } }: Member) =>
     completeUntil === undefined
       ? status.behind === 0 || journalBytes === undefined

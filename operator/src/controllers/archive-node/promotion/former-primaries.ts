@@ -5,13 +5,19 @@ import type { EffectiveNode } from "../effective.ts";
 import { memberAt } from "./promotion-candidates.ts";
 import type { PromotionInput } from "./promotion-step.ts";
 
-/** @returns the record without the pods that have been merged or removed; undefined if there are none */
+/**
+ * Updates `unmerged`, the list of former primaries that may have changes which the present one lacks. A pod leaves the list
+ * when it has handed over its changes, is the primary again, or was removed together with its volume.
+ *
+ * @returns the updated record, or `undefined` if no pod leaves the list
+ */
 export function withoutMerged({ node, observed }: PromotionInput): PrimaryRecord | undefined {
   const { unmerged = [], ...primary } = node.primary;
   if (primary.state !== "Active") return undefined;
   const remaining = unmerged.filter((ordinal) => {
     const member = memberAt(node, observed, ordinal);
-    // A replica follows, and so knows how far it is behind, only after it has handed over its changes.
+    // A former primary starts to follow the new one only after it has handed over its changes, and only then reports
+    // `behind`, the number of files that it lacks. So that field proves that its changes have been merged.
     const isFollowing = member?.role.term === primary.term && member.pod.ready && member.status.behind !== undefined;
     const claim = `${DATA_VOLUME}-${podName(node.name, ordinal)}`;
     const hasClaim = [...observed.claims, ...observed.leavingClaims].some(({ name }) => name === claim);

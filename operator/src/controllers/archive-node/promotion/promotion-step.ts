@@ -1,4 +1,4 @@
-/** The input and the result of the decisions about the primary. Pure. */
+/** The input and the result of the functions that decide which pod of an archive is the primary. Pure. */
 import type { ArchiveNodeReason, ArchiveNodeStatus } from "@archivestream/crds";
 import type { PrimaryRecord } from "../../../model/primary-record.ts";
 import type { EffectiveNode } from "../effective.ts";
@@ -7,24 +7,28 @@ import type { ObservedPod, ObservedState } from "../observed.ts";
 export interface PromotionInput {
   readonly node: EffectiveNode;
   readonly observed: ObservedState;
-  /** Value of the annotation by which users request a promotion: `POD@TERM`. */
+  /** The value of the annotation by which users request a promotion: `POD@TERM`. A term is the number of promotions so far. */
   readonly request: string | undefined;
   readonly stored: ArchiveNodeStatus["primary"];
-  /** The `unfitSinceMs` that the previous step returned. */
+  /**
+   * Since when the replica that was chosen to replace the primary has been unfit for that, as the previous reconcile returned
+   * it in `PromotionStep.unfitSinceMs`.
+   */
   readonly unfitSinceMs?: number | undefined;
   readonly now: Date;
 }
 
 export interface PromotionStep {
-  /** The record to store. */
+  /** The new record of which pod is the primary, to be stored in the ArchiveNode's annotation. Absent if nothing changes. */
   readonly next?: PrimaryRecord;
-  /** Pod to delete, so that its replacement starts with the current document. */
+  /** A pod to delete, so that its replacement starts with the current federation document, which says who is the primary. */
   readonly replace?: ObservedPod;
   readonly waiting?: { readonly reason: ArchiveNodeReason<"Promoted">; readonly message: string };
   readonly recheckMs?: number;
   /**
-   * Since when the successor has been unfit for promotion. This is kept in memory and not in the record, so that a restart
-   * of that pod causes no write.
+   * Since when the successor (the replica that was chosen to replace the primary) has been unfit for promotion, for example
+   * because it is not ready. The caller keeps this in memory and not in the annotation, so that a mere restart of that pod
+   * causes no write to Kubernetes.
    */
   readonly unfitSinceMs?: number;
 }

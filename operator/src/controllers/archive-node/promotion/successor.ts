@@ -1,31 +1,43 @@
-/** Decides which replica is the primary's successor, and when that choice counts (docs/internals/fencing.md). Pure. */
+/**
+ * Chooses the primary's successor: the replica that would replace it in a failover. Also records whether the primary has
+ * acknowledged the choice, because the operator relies on it only then. See docs/internals/fencing.md. Pure.
+ */
 import type { PrimaryRecord } from "../../../model/primary-record.ts";
 import { type EffectiveNode, replicasOf } from "../effective.ts";
 import { podResponses } from "../observed.ts";
 import { candidatesOf, isNearlyCurrent, memberAt, podAt, silentSinceOf } from "./promotion-candidates.ts";
 import type { PromotionInput, PromotionStep } from "./promotion-step.ts";
 
-/** A successor keeps its place through a restart or a short lag. This spans two routine polls. */
+/**
+ * How long the replica that was chosen to replace the primary may be unfit before the operator drops it. So a restart or a
+ * short lag does not change the choice. The time spans two of the operator's routine status polls.
+ */
 const GRACE_MS = 120_000;
 
 /**
- * Removes the successor from the record.
+ * Returns the record without its successor (the replica that would replace the primary), so that the primary may write
+ * without being confirmed.
  *
- * @returns `undefined` if there is none, or if the term is revoked, because only a new term ends that
+ * @returns `undefined` if there is no successor, or if the primary's right to write has been revoked. Only the next promotion
+ *   ends a revocation
  */
 export function withoutFencing({ fencing, ...rest }: PrimaryRecord): PrimaryRecord | undefined {
   return fencing === undefined || fencing.isRevoked ? undefined : rest;
 }
 
 /**
- * Whether the archive should have a successor. Cache replicas do not count as replicas here, because they cannot be
- * promoted.
+ * Whether a replica should be chosen in advance to replace the primary: failover is automatic, and there are several pods.
+ * Cache replicas do not count here, because they cannot be promoted.
  */
 function wantsFencing({ spec }: EffectiveNode): boolean {
   return spec.failover?.mode !== "Manual" && replicasOf(spec) > 1;
 }
 
-/** The steps that must be recorded before a failover is considered: switching fencing off, and acknowledgements. */
+/**
+ * Brings the recorded choice of a successor (the replica that would replace the primary) up to date, which must happen before
+ * a failover is considered. Removes the choice if the archive no longer needs one, or a pod is too old to support it.
+ * Otherwise records which pod of the primary has acknowledged it. Returns `undefined` if nothing changes.
+ */
 export function correctFencing(input: PromotionInput): PrimaryRecord | undefined {
   const { node, observed } = input;
   const { primary } = node;
@@ -33,8 +45,9 @@ export function correctFencing(input: PromotionInput): PrimaryRecord | undefined
   if (!wantsFencing(node) || hasOlderPod(input)) return withoutFencing(primary);
   const { acknowledgedBy, ...choice } = primary.fencing;
   const member = memberAt(node, observed, primary.ordinal);
-  // A successor in the status shows that this choice is still in force: an operator of an earlier release keeps the record,
-  // but removes the successor from both the document and the status.
+  // The primary does not respond, so its earlier acknowledgement is kept, provided that the ArchiveNode's status still names
+  // a successor. If not, an operator of an earlier release may have run in between. Such an operator leaves the annotation
+  // alone, but removes the successor from the status and from what the pods are told.
   if (member === undefined && input.stored?.successor !== undefined) return undefined;
   const hasChoice = member?.role.term === primary.term && member.role.fencing?.choice === choice.choice;
   const uid = hasChoice ? member.pod.uid : undefined;
@@ -48,13 +61,14 @@ function hasOlderPod({ observed }: PromotionInput): boolean {
 }
 
 /**
- * Whether the successor may be chosen or changed now. Not while the primary is silent: it could not acknowledge the change,
- * and then could not be replaced.
+ * Whether the replica that would replace the primary may be chosen or changed now. That is not allowed while the primary does
+ * not respond: it could not acknowledge the new choice, and without an acknowledged choice it cannot be replaced.
  */
 function mayChoose(input: PromotionInput): boolean {
   const { node, observed } = input;
   if (node.primary.state !== "Active" || !wantsFencing(node) || silentSinceOf(input) !== undefined) return false;
-  // Only the first choice waits for all pods. Otherwise a dead former primary would prevent the next failover.
+  // The archive's first choice of a successor waits until all pods have reported their status. Later ones do not, because a
+  // dead former primary never reports, and would leave the archive without a successor for the next failover.
   const haveReported = node.primary.lastChoice !== undefined || podResponses(observed).length >= node.replicas;
   return haveReported && !hasOlderPod(input);
 }
@@ -73,7 +87,7 @@ export function chooseSuccessor(input: PromotionInput): PromotionStep {
       isWellPlaced(one.ordinal) &&
       isNearlyCurrent(one) &&
       one.role.term === primary.term &&
-      // A replica reports its position only while it cannot follow.
+      // A replica reports `journalBytes` only while it cannot get new files from the primary, so this tests that it can.
       one.role.journalBytes === undefined,
   );
   if (fit.some(({ ordinal }) => ordinal === fencing?.successor)) return {};
@@ -84,8 +98,8 @@ export function chooseSuccessor(input: PromotionInput): PromotionStep {
   }
   const [chosen] = fit;
   if (chosen === undefined) return fencing === undefined ? {} : { next: primary };
-  // The number is also above the sequence of the primary's document, so that none is used twice even if the record was
-  // lost.
+  // Each choice of a successor gets a new number, by which the primary acknowledges it. The number also exceeds the sequence
+  // number of the federation document that the primary has, so that none is used twice even if `lastChoice` was lost.
   const choice = Math.max(primary.lastChoice ?? 0, current.status.federation.sequence) + 1;
   return { next: { ...primary, lastChoice: choice, fencing: { choice, successor: chosen.ordinal } } };
 }

@@ -1,4 +1,7 @@
-/** Switches fencing off for a suspended archive, whose pods get no other change. */
+/**
+ * Switches fencing off for a suspended archive, so that its primary may write without being confirmed by the operator or a
+ * replica. This is the only change that the operator delivers to the pods of such an archive.
+ */
 import type { ArchiveNode } from "@archivestream/crds";
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
@@ -36,7 +39,12 @@ interface Archive {
   readonly now: Date;
 }
 
-/** Changes the record in one reconcile, and the federation document in the next. @returns the record if it was changed */
+/**
+ * Removes the successor (the replica that would replace the primary) in two reconciles: first from the ArchiveNode's
+ * annotation, and then from the federation document, which the pods read.
+ *
+ * @returns the new record for the annotation if this call has stored one, otherwise `undefined`
+ */
 export async function switchFencingOff(
   deps: Deps,
   { object, node, observed, now }: Archive,

@@ -13,14 +13,18 @@ interface Archive {
   readonly observed: ObservedState;
 }
 
-/** @returns no record if the primary stays, or is simply to be restarted */
+/**
+ * Begins a switchover if the primary's pod is terminating but still serves, and a replica can take over. `next` is then the
+ * record to store, which names that replica. Without `next`, the primary keeps its role, even if its pod restarts.
+ */
 export function switchover(archive: Archive): { readonly next?: PrimaryRecord } {
   const { node, observed } = archive;
   const { term, state, ordinal } = node.primary;
   if (state !== "Active" || node.spec.failover?.mode === "Manual") return {};
   const pod = terminatingPrimary(archive);
   const report = pod && reportOf(observed, pod);
-  // A report from before the deletion does not show that the pod's machine is alive.
+  // The status report must have been fetched while the pod was terminating. An older one does not show that the pod's machine
+  // is still alive.
   if (report?.state !== "answered" || report.isTerminating !== true) return {};
   const { phase, member, role } = report.status;
   const isServing = member === "primary" && (phase === "Serving" || phase === "Degraded");
@@ -35,8 +39,8 @@ export function terminatingPrimary({ node, observed }: Archive): LeavingPod | un
 }
 
 /**
- * The ordinals of the replicas that could stand in for the chosen one. Ready pods that have not reported yet are included,
- * because a new leader must first hear from them.
+ * The pod ordinals of the replicas that could take over in a switchover if the chosen replica is slow, or is evicted too.
+ * Ready pods without a status report are included, because an operator that has just started has not polled them yet.
  */
 export function standIns(archive: Archive): readonly number[] {
   const { node, observed } = archive;
@@ -48,14 +52,15 @@ export function standIns(archive: Archive): readonly number[] {
 }
 
 /**
- * Whether a member can take part in a switchover. With OpenSearch it must be able to hand over the ledger, because
- * rebuilding the index takes longer than a restart.
+ * Whether a pod's version supports switchovers. With OpenSearch, the pod must also be able to hand over or receive the
+ * ledger, the primary's database of what OpenSearch holds. Otherwise the new primary would rebuild the index, which takes
+ * longer than simply restarting the old one.
  */
 function canSwitch(node: EffectiveNode, role: Member["role"] | undefined): boolean {
   return role?.hasSwitchover === true && (!enabledOpenSearch(node) || role.canHandOverLedger === true);
 }
 
-/** Whether a replica follows the primary. It reports the length of its journal only while it does not. */
+/** Whether a replica is getting new files from the primary. A replica reports `journalBytes` only while it cannot get them. */
 function isFollowing({ role }: Member): boolean {
   return role.state === "Active" && role.journalBytes === undefined;
 }
@@ -69,7 +74,8 @@ function possibleSuccessors(archive: Archive): readonly Member[] {
   const { statefulSet: set } = observed;
   const leaving = terminatingPrimary(archive);
   if (leaving === undefined || set === undefined || set.terminating || !set.upToDate) return [];
-  // With `OnDelete`, no rollout is about to replace the outdated pods.
+  // A new primary must run the newest pod template, or a rollout would soon replace it too. With `OnDelete` there is no
+  // automatic rollout, so the template of the terminating primary is acceptable as well.
   const revisions = [set.updateRevision, ...(node.updateStrategy === "OnDelete" ? [leaving.revision] : [])];
   const stays = ({ ordinal, pod }: Member) =>
     ordinal < replicasOf(node.spec) && pod.machine !== leaving.machine && revisions.includes(pod.revision);

@@ -1,4 +1,4 @@
-/** Names the machine of a pod that is out of reach, and says what brings the pod back. Pure. */
+/** Writes the status messages about a pod whose machine is down or unreachable: which machine it is, and what to do. Pure. */
 import { machineRemedy } from "@archivestream/crds";
 import { primaryPod } from "../../../model/primary-record.ts";
 import { hasFileStore } from "../destinations.ts";
