@@ -1,32 +1,36 @@
 /**
- * The feature `word-forms`: matching words as they are written. Nodes without it compare only stems, both when they
- * search and when they verify the hits of a peer. Pure.
+ * The protocol feature `word-forms`: a search can match a word exactly as it is written, and so tell "ferns" from "fern".
+ * Nodes without the feature compare only word stems, both when they search and when they verify the hits of a peer. Pure.
  */
 import type { SearchRequestMessage } from "./search-messages.ts";
 
 export const WORD_FORMS_FEATURE = "word-forms";
 
 /**
- * Whether the caller verifies hits by stems alone, and so would take a hit that matches only as written for a false claim.
- * Only callers that ask for `features` verify hits.
+ * Whether the peer that sent this search verifies our hits by word stems alone. Such a peer would take a hit that matches
+ * only by the exact spelling for a false claim. Only peers that set `features`, and so ask for details of each hit, verify
+ * hits.
  */
 export function expectsStems({ features, word_forms: hasWordForms }: SearchRequestMessage): boolean {
   return features === true && hasWordForms !== true;
 }
 
 /**
- * Removes the marks of written forms (`=`) for a node without the feature, which might search for them or count them
- * towards its limits.
+ * Rewrites a search for a node that lacks the feature `word-forms`. It removes the `=` with which a phrase asks for its
+ * exact spelling, as in `"=ferns"`, because that node might search for the sign, or count it towards its limits for a query.
  */
 export function withoutWordForms({ word_forms: _forms, ...message }: SearchRequestMessage): SearchRequestMessage {
   const { query, condition } = message;
   return { ...message, query: withoutMarks(query), ...(condition && { condition: condition.map(withoutMarks) }) };
 }
 
-/** A phrase, with the name of a filter before it if it has one, or a word. */
+/** Matches one part of a query: a single word, or a quoted phrase with the name of a filter before it, if any (`tag:"a b"`). */
 const PART = /(-?(?:host|site|url|type|lang|year|tag):)?"([^"]*)"?|[^\s"]+/giu;
 
-/** Removes the `=` at the start of phrases. The value of a filter keeps it, because there it is part of the value. */
+/**
+ * Turns each phrase such as `"=ferns"` into `"ferns"`. A filter such as `tag:"=a"` keeps its `=`, which is part of the
+ * value.
+ */
 function withoutMarks(text: string): string {
   return text.replace(PART, (part, filter?: string, phrase?: string) =>
     filter === undefined && phrase?.startsWith("=") === true ? part.replace('"=', '"') : part,

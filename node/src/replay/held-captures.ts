@@ -1,4 +1,7 @@
-/** Opens all of this archive's copies of a capture. Replay chooses one, and may substitute another; this does neither. */
+/**
+ * Opens every copy that this archive has of one capture, given by its exact URL and time. Replay, in contrast, opens only
+ * one copy, and may show another capture in its place.
+ */
 
 import { recordTimestamp } from "../archive/captures/record-date.ts";
 import { surt } from "../archive/captures/surt.ts";
@@ -55,7 +58,10 @@ async function* heldAt(
   }
 }
 
-/** As in replay, a text that was extracted from a page counts only if the page itself is missing. */
+/**
+ * Lists the visible captures with exactly this URL and time. A WARC `conversion` record, which has only the text that was
+ * extracted from a page, is listed only if the page itself is missing. Replay has the same rule.
+ */
 async function* storedAt(
   { captures, scope }: Reading,
   { url, timestamp }: Pick<StoredCapture, "url" | "timestamp">,
@@ -99,7 +105,10 @@ async function open(
   return { capture: await openCapture({ captures, open: parts.open, onRecord }, scope, wanted, signal), records };
 }
 
-/** A damaged file may still open, but its bytes are not those that the archive received. */
+/**
+ * Adds the catalog's entry of the file to each record of an opened capture. A capture in a file that is known to be damaged
+ * counts as unreadable even though it opened, because the file's bytes are not those that the archive received.
+ */
 async function withFiles(
   { index, damaged }: HeldParts,
   { capture, records }: Opened,

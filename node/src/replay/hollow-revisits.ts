@@ -1,4 +1,7 @@
-/** Finds the revisits that replay cannot show for lack of an original. Damaged files are reported elsewhere. */
+/**
+ * Finds hollow revisits: revisits that replay cannot show, because the original, which is the capture with their content, is
+ * missing or hidden. Damaged files are reported elsewhere.
+ */
 import { createHash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { type AccessScope, isVisible, scopeOf } from "../archive/catalog/access.ts";
@@ -31,14 +34,17 @@ interface Parts extends RevisitParts {
 
 const REVISITS_PER_PAGE = 500;
 const EXAMPLES = 20;
-/** The most hollow revisits that are remembered for a collection. They are checked again when it gets a file. */
+/**
+ * Of the revisits without an original, at most this many are remembered one by one for a collection; the rest is only
+ * counted. The remembered ones are checked again when the collection gets a new file, which may bring their originals.
+ */
 const MAX_KNOWN = 200;
 const CHECK_MS = 60_000;
-/** After this long, a search saves its progress and pauses. */
+/** The background search for revisits without an original works for this long, then saves its progress and pauses. */
 const STEP_MS = 3_000;
-/** A step is followed by a pause of this many times its duration. */
+/** After each period of work, the background search pauses for at least this many times as long as it has worked. */
 const PAUSE_FACTOR = 20;
-/** Greater than the id of any capture. */
+/** Greater than the id of any capture. So a position with this id lies after the last capture of its file. */
 const END_OF_FILE = 2 ** 52;
 const NOTHING: HollowFindings = { total: 0, latest: 0, known: [] };
 
@@ -47,7 +53,10 @@ export class HollowRevisits implements HollowRevisitService {
   readonly #parts: Parts;
   readonly #searches = new Map<string, HollowSearch>();
   #saved: readonly HollowSearch[] = [];
-  /** The state of the archive for which all searches are complete. */
+  /**
+   * The state of the files and rules when all collections were last searched to their end. While it stays the same, no
+   * search is needed. `fileEvent` is compared by identity: each change of the files replaces that promise.
+   */
   #completeFor: { readonly fileEvent: Promise<void>; readonly rules: string } | undefined;
   #scheduler: Scheduler | undefined;
 
@@ -82,7 +91,10 @@ export class HollowRevisits implements HollowRevisitService {
     return { captures: hollow.map(({ revisit }) => revisit), next };
   };
 
-  /** The captures that are searched. Those under an embargo are included, because they will be shown later. */
+  /**
+   * Selects the captures whose revisits are checked: those that no rule or withdrawal hides. Captures under an embargo are
+   * included, because they will be shown later.
+   */
   #scopeOf(config: CollectionConfig): AccessScope {
     return scopeOf({ ...config, embargoSeconds: 0 }, new Date(), this.#parts.withdrawnPages.hiddenIn(config.name));
   }
@@ -117,7 +129,8 @@ export class HollowRevisits implements HollowRevisitService {
     const { index, integrity } = this.#parts;
     const needsNoContent = isRedirect(revisit) && revisit.redirect !== undefined;
     if (needsNoContent || revisit.original !== undefined || !isVisible(scope, revisit)) return false;
-    // Most revisits repeat a capture of their own URL, so their records need not be read.
+    // Most revisits repeat an earlier capture of their own URL. The catalog finds such an original by its digest, so the
+    // revisit's WARC record need not be read.
     const own = { urlkey: revisit.urlkey, at: revisit.timestamp, fits: sameBytes(revisit), onlyBefore: true };
     if (digestKey(revisit.digest) !== EMPTY_DIGEST && (await nearest(index, scope, own, signal))) return false;
     const lookUp = await unlessDamaged(originalLookUp(integrity.open, revisit, signal));
@@ -125,8 +138,8 @@ export class HollowRevisits implements HollowRevisitService {
   }
 
   /**
-   * Searches only this archive's own collections. A mirror may hold only a part of its collection, and only the owner can
-   * repair it.
+   * Continues the search for revisits without an original, and returns the milliseconds until the next run. Mirrors are
+   * skipped, because a mirror may hold only a part of its collection, and only the owner can repair it.
    */
   async #run(signal: AbortSignal): Promise<number> {
     const { collectionList, withdrawnPages, fileEvents, logger } = this.#parts;
@@ -170,8 +183,8 @@ export class HollowRevisits implements HollowRevisitService {
     do {
       const end = (await this.#lastFile(name, signal))?.sequence ?? 0;
       const { hollow, next } = await this.#page(scope, search.after, signal);
-      // A file has arrived meanwhile, and the page may include it. Repeat the step later, or the file would be counted
-      // twice.
+      // Give up this step if a file has arrived during the last query. The results may include that file, but the saved
+      // position, `end`, would lie before it, so the next step would count its revisits again.
       if (next === undefined && (await this.#lastFile(name, signal))?.sequence !== end) return false;
       search.found = withMore(search.found, hollow);
       search.after = next === undefined ? { file: end, id: END_OF_FILE } : { ...next };
@@ -188,7 +201,10 @@ export class HollowRevisits implements HollowRevisitService {
     return last && { sequence: last.sequence, hash: last.hash };
   }
 
-  /** A copy of the collection's search, or a new one if its findings are no longer valid. */
+  /**
+   * Returns a copy of the saved progress and findings for a collection, from which its search goes on. If the findings are
+   * no longer valid, for example after a withdrawal, it returns a search that starts at the first file.
+   */
   async #resumed(
     config: CollectionConfig,
     lastFile: HollowSearch["lastFile"],
@@ -201,12 +217,14 @@ export class HollowRevisits implements HollowRevisitService {
     const anew = { collection, losses, lastFile, after: { file: 0, id: END_OF_FILE }, found: NOTHING, reported };
     if (before === undefined || before.losses !== losses) return anew;
     if (isDeepStrictEqual(before.lastFile, lastFile)) return { ...before };
-    // Start anew if the last file has another sequence now, because after a restore the same numbers may refer to other
-    // files.
+    // Start anew if the newest file that the search knew has another sequence number now. After a restore, the same numbers
+    // may refer to other files, so the saved position would be wrong.
     const { hash, sequence } = before.lastFile;
     if ((await this.#parts.index.read("sequenceOf", { collection, hash }, signal)) !== sequence) return anew;
     const found = await this.#checkedAgain(before.found, this.#scopeOf(config), signal);
-    // Start anew if all known examples are repaired, because a count is never reported without an example that proves it.
+    // Only some of the counted revisits are remembered as examples. Start anew if the count is above 0 although new files
+    // have repaired all examples, because a count is never reported without an example that proves it. The same holds for
+    // `latest`, the count of those that are the newest capture of their URL.
     const isProven = found.latest > 0 ? latestAmong(found.known) > 0 : found.total === 0 || found.known.length > 0;
     return isProven ? { ...before, lastFile, found } : anew;
   }
@@ -222,8 +240,8 @@ export class HollowRevisits implements HollowRevisitService {
   }
 
   /**
-   * Checks whether the known hollow revisits are still hollow. Others need no check, because new files can repair revisits,
-   * but never break them.
+   * Updates the findings after new files have arrived, by checking whether each remembered revisit still lacks its original.
+   * Revisits that had an original need no check, because a new file can supply an original, but never takes one away.
    */
   async #checkedAgain(
     { total, latest, known }: HollowFindings,

@@ -1,4 +1,7 @@
-/** Keeps the progress and the findings of the search for hollow revisits across restarts. */
+/**
+ * Saves the progress and the findings of the background search for hollow revisits, which are revisits whose original is
+ * missing or hidden. So the search goes on after a restart.
+ */
 import Type, { type Static } from "typebox";
 import { dataFiles } from "../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../platform/files/durable-file.ts";
@@ -14,7 +17,10 @@ const SEARCH = Type.Object({
   collection: Type.String(),
   /** A digest of the collection's rules and withdrawals. When it changes, the search starts anew. */
   losses: Type.String(),
-  /** The newest file when the known revisits were last checked. */
+  /**
+   * The collection's newest file when the revisits in `found.known` were last checked. A newer file may bring their
+   * originals.
+   */
   lastFile: Type.Object({ sequence: Type.Number(), hash: Type.String() }),
   after: Type.Object({ file: Type.Number(), id: Type.Number() }),
   found: FINDINGS,

@@ -32,12 +32,21 @@ interface Parts extends RevisitParts {
 }
 
 const LOOKUP_MS = 30_000;
-/** The slowest reading of an original that a crawl waits for. */
+/**
+ * The time limit for reading an original (the earlier capture to which a revisit would refer) grows with its size, at this
+ * rate.
+ */
 const MIN_BYTES_PER_MS = 5_000;
-/** A file that could not be read is not tried again for this long, so that a silent bucket does not delay every page. */
+/**
+ * After a file could not be read, no original is looked for in it for this long. Otherwise a bucket that does not answer
+ * would delay every page of a crawl.
+ */
 const AVOIDED_MS = 600_000;
 const CACHE_BYTES = 1024 ** 2;
-/** Limits for one URL: captures that are listed, and records that are read. */
+/**
+ * Limits for finding an earlier capture of a URL with the same content: how many of the URL's captures are listed from the
+ * catalog, and how many of the matching ones are then read from their files to verify them.
+ */
 const MAX_LISTED = 10_000;
 const MAX_READ = 3;
 
@@ -48,9 +57,12 @@ const seenAs = ({ url, date }: OriginalRef): SeenCapture => ({
 
 export class UsableOriginals implements OriginalService {
   readonly #parts: Parts;
-  /** Until when each file is avoided, by hash. */
+  /** For the hash of each file that could not be read, the time (`performance.now()`) until which it is not tried again. */
   readonly #avoided = new RecentValues<number>(CACHE_BYTES);
-  /** Results of `#isKeptFromHolders`, by file and restrictions. */
+  /**
+   * Caches whether a file is withheld from some holders (`#isKeptFromHolders`), by the file and the current rules and
+   * withdrawals.
+   */
   readonly #keptFromHolders = new RecentValues<boolean>(CACHE_BYTES);
 
   constructor(parts: Parts) {
@@ -91,8 +103,8 @@ export class UsableOriginals implements OriginalService {
   };
 
   /**
-   * Whether this archive crawls for a collection that it may not hold. It then gets no feed, and knows neither the owner's
-   * files nor its withdrawals.
+   * Whether this archive crawls for another owner's collection of which it may not keep a copy. It then does not receive the
+   * owner's list of files and withdrawals, so it cannot know whether an original still exists there.
    */
   #lacksWithdrawals(collection: string): boolean {
     const state = this.#parts.mirrorStates.all.get(collection);
@@ -108,11 +120,12 @@ export class UsableOriginals implements OriginalService {
   }
 
   /**
-   * Whether some holders would not get this file, so that a revisit must not refer to it. Only custodians get a file with
-   * hidden captures, and any collection may get other holders later. A plain embargo does not count, because it releases
-   * earlier files first.
+   * Whether some holders would not get this file, so that a revisit must not refer to a capture in it. Only custodians get a
+   * file with hidden captures. The present holders do not matter, because any collection may get others later. A plain
+   * embargo does not count, because it ends for the original's older file before it ends for the revisit.
    *
-   * @param hash - absent if the catalog does not have the file yet, so that it may contain anything
+   * @param hash - the file. `undefined` if the catalog does not have it yet; it is then assumed to contain any captures that
+   *   the rules hide
    */
   async #isKeptFromHolders(hash: string | undefined, { collection }: PlannedRevisit): Promise<boolean> {
     const { index, collectionList, withdrawnPages } = this.#parts;
@@ -122,7 +135,7 @@ export class UsableOriginals implements OriginalService {
     const config = collectionList.all().find(({ name }) => name === collection);
     if (config === undefined) return true;
     const rules = ruleSetOf(config, new Date());
-    // Rules with an age hide other captures as time passes, so any file may be refused later.
+    // Some rules hide captures by their age, and so hide different ones as time passes. Any file may then be withheld later.
     if (rules.isMoving) return true;
     const captures = [...rules.ranges(), ...(withdrawnPages.hiddenIn(collection)?.ranges() ?? [])];
     if (captures.length === 0) return false;
@@ -133,7 +146,13 @@ export class UsableOriginals implements OriginalService {
     return isKept;
   }
 
-  /** The captures of a key that have the content according to the catalog, newest first. @param time - absent: any */
+  /**
+   * Lists the captures of one URL that have the same content as the planned revisit, newest first. Only the digests in the
+   * catalog are compared; no file is read.
+   *
+   * @param keyFrom - the URL in the normalised form by which the catalog sorts (SURT)
+   * @param time - 14 digits: only captures of exactly this second are listed. `undefined` lists those of all times
+   */
   async #sameContent(
     { collection, digest }: PlannedRevisit,
     keyFrom: string,
@@ -170,8 +189,9 @@ export class UsableOriginals implements OriginalService {
   }
 
   /**
-   * Verifies an original by hashing its whole payload. The stated digest is not enough, because damage may not have been
-   * noticed yet, and a peer's record may state a false digest.
+   * Checks that an earlier capture really has the content of the planned revisit, by reading and hashing its whole payload.
+   * The digest in the catalog is not enough, because damage may not have been noticed yet, and a peer's record may state a
+   * false digest.
    */
   async #verified(
     { hash, place, url }: StoredCapture,
@@ -191,8 +211,8 @@ export class UsableOriginals implements OriginalService {
 }
 
 /**
- * Whether a capture can serve as an original. One inside a shared gzip member cannot, because reading it decodes all
- * records before it.
+ * Whether a capture has a complete response to which a revisit can refer. A record that was compressed in one gzip stream
+ * with earlier ones (`place.skip` above 0) does not qualify, because reading it means decompressing all of those first.
  */
 function hasContent({ type, status, original, method, place }: StoredCapture): boolean {
   const isWhole = type === "response" && status !== 206 && status !== 304;

@@ -1,4 +1,7 @@
-/** Lists every hit of a search in this node's index as a search shows it, one for each page, part by part. */
+/**
+ * Lists all hits of a search in this node's own index, in batches. Each page gives one hit, with the same details, such as
+ * the title, that an ordinary search shows.
+ */
 import type { ParsedQuery, SearchHit, SearchService } from "../archive/archive.ts";
 import type { ExportedSearch, HitBatch } from "../archive/services/export-service.ts";
 import { type MatchListing, withAllWords } from "./match-listing.ts";
@@ -13,10 +16,17 @@ interface AllHitsDeps {
 
 type ParsedSearch = ExportedSearch & { readonly parsed: ParsedQuery };
 
-/** The list of matches has no titles, so its pages are searched for again, this many at a time. */
+/**
+ * The index can list all matching pages, but without their titles. To get complete hits, the search is repeated with a
+ * filter for this many of the listed pages at a time.
+ */
 const PAGES_PER_SEARCH = 500;
 
-/** @param needsAllWords - whether pages that lack a word are left out, however few remain. @throws {SearchError} */
+/**
+ * @param needsAllWords - if true, only pages with all words of the query are listed. Otherwise a search with few matches
+ *   also lists pages that lack some of the words
+ * @throws {SearchError}
+ */
 export async function* allHits(
   deps: AllHitsDeps,
   search: ExportedSearch,
@@ -25,8 +35,8 @@ export async function* allHits(
 ): AsyncGenerator<HitBatch, void> {
   const typed = parseQuery(search.q, search);
   const parsed = needsAllWords ? withAllWords(typed) : typed;
-  // A list by date comes in a single part, in which an engine may list several texts of one page. Only other lists are
-  // asked for by page.
+  // `isByPage` makes sure that no page appears in two parts of the list, so that removing duplicates within each part is
+  // enough. A list that is sorted by date does not need that, because it comes in a single part.
   const isByPage = parsed.order === undefined;
   for await (const part of deps.matches({ ...search, parsed, isFirstPerPage: true, isByPage }, signal)) {
     const lacksForms = part.isInexact === true && mayLoseHitsByStems(parsed);
@@ -55,8 +65,8 @@ async function batchOf(
 }
 
 /**
- * Searches for a batch of pages. If the search returns fewer hits than it counts, each half of the batch is searched
- * separately.
+ * Repeats the search for just these pages, to get their hits. If the answer has fewer hits than the total that it reports,
+ * it is incomplete, and each half of the pages is searched separately.
  */
 async function hitsOf(
   deps: AllHitsDeps,

@@ -1,24 +1,28 @@
 /**
- * Makes a page printable from the archive's page around it (`features/replay/replay-print.js`). Runs in the browser, on
- * the replay host and in rewritten pages.
+ * Runs in the browser inside an archived page, which the archive shows in a frame. Browsers print only the visible part of a
+ * frame. So this script prints the page by itself on request, and reports its height to the surrounding page
+ * (`features/replay/replay-print.js`), which enlarges the frame for printing. Used on the replay host and in rewritten
+ * pages.
  */
 /**
- * The height is polled, because no event reports every change of it, and measuring at the start of printing would be too
- * late.
+ * How often the height of the archived page is measured for printing. It is polled, because no event reports every change of
+ * it, and measuring at the start of printing would be too late.
  */
 const MEASURE_MS = 1000;
 
 const documentHeight = () => (document.scrollingElement ?? document.documentElement)?.scrollHeight ?? 0;
 /**
- * Applications fill the window, and scroll in an element that grows with it.
- * @param {Element[]} central - the elements in the middle of the window
+ * The height that the page needs to show all its content. Usually that is the height of the document. But a web application
+ * often just fills the window, and scrolls in an inner element; then the overflow of that element is added.
+ * @param {Element[]} central - the elements in the middle of the window, among which the scrolling one is looked for
  */
 const contentHeight = (central) => {
   if (documentHeight() > innerHeight) return documentHeight();
   return innerHeight + Math.max(0, ...central.map((box) => box.scrollHeight - box.clientHeight));
 };
 /**
- * Narrows the page without showing it. Unlike styles, animations leave the page's elements unchanged.
+ * Measures the height that the page would have at the width of the paper. The page is narrowed only during this call, so the
+ * reader never sees it. An animation does that, because setting a style would change the attributes of the page's elements.
  * @param {number} width
  * @param {Element[]} central
  */
@@ -33,9 +37,10 @@ const heightAtWidth = (width, central) => {
 };
 
 /**
- * Notes the elements whose height must stay as it is in print. The printed frame is as high as the page, so a banner of
- * `100vh` would grow with it and push the rest out. The heights are noted in advance, because a frame in its own process
- * has already grown when printing begins.
+ * Lists the large elements with a set height or minimum height, each with its present value, which must stay the same in
+ * print. For printing, the frame is made as high as the whole page, so a banner of `100vh` would grow with it and push the
+ * rest out. Call this before printing: a frame that runs in its own browser process has already grown when `beforeprint`
+ * fires.
  */
 const heightsToKeep = () => {
   if (documentHeight() <= innerHeight) return [];
@@ -55,7 +60,7 @@ const keepHeights = (sizes) => {
   }
 };
 
-/** @param {Window} around - the window with the frame */
+/** @param {Window} around - the window of the surrounding page, which shows this page in a frame */
 // biome-ignore lint/correctness/noUnusedVariables: for the scripts that run after this one
 const offerPrinting = (around) => {
   let isPrintedAlone = false;
@@ -82,7 +87,10 @@ const offerPrinting = (around) => {
     printAlone();
   });
 
-  /** Stays 0 in the frame of another site, which does not ask for the size. */
+  /**
+   * The width in pixels at which the surrounding page wants this page measured. It stays 0, and nothing is measured, if
+   * another site has framed this page, because only the archive's own page sends that request.
+   */
   let printWidth = 0;
   let measured = "";
   const measure = () => {

@@ -3,7 +3,7 @@
  * is not parsed. Pure.
  */
 
-/** An expression, and the text on both sides. */
+/** The source text directly before and after an expression in a script. */
 export interface Surroundings {
   readonly before: string;
   readonly after: string;
@@ -17,8 +17,8 @@ export function surroundingsOf(script: string, from: number, to: number): Surrou
 }
 
 /**
- * The nearby part of the block around an offset. It ends at the block's braces, because minified functions reuse the names
- * of their neighbours.
+ * Returns the code around an offset in a script, up to `BLOCK_CHARS` on each side. It ends at the braces of the enclosing
+ * block, because in minified code the same variable name means something else in the next function.
  */
 export function blockAround(script: string, at: number): { readonly from: number; readonly text: string } {
   const inTemplate = /\$\{[^{}]*$/.test(surroundingsOf(script, at, at).before);
@@ -38,8 +38,8 @@ function blockEdge(script: string, start: number, step: 1 | -1, openBraces: numb
 
 const AFTER_LITERAL = /(?:["'`]\s*[=!]==?\s*|switch\s*\(\s*|\/[a-z]*\.test\(\s*|\]\.(?:includes|indexOf)\(\s*)$/;
 /**
- * Matches a comparison with a string literal. A literal that only begins a longer string, as in
- * ``origin === `${protocol}//${host}` ``, does not count.
+ * Matches the text after an expression that is compared with a literal, as in `host === "example.org"`. A literal that only
+ * begins a longer string, as in ``origin === `${protocol}//${host}` ``, does not count.
  */
 const BEFORE_LITERAL = /^\s*(?:\.toLowerCase\(\)\s*)?(?:[=!]==?\s*|\.\w+\(\s*)(?!`[^`]*\$\{|""\.concat)["'`/]/;
 
@@ -51,12 +51,15 @@ export function meetsLiteral({ before, after }: Surroundings): boolean {
 const AFTER_MEMBER = /\.(\w+)\s*[=!]==?\s*$/;
 const BEFORE_MEMBER = /^\s*[=!]==?\s*(?:new )?[\w$.?()[\]]+\.(\w+)\b(?!\s*\+)/;
 
-/** The member on the other side of a comparison. */
+/** The name of the property with which the expression is compared: "host" for `location.hostname === link.host`. */
 export function comparedMember({ before, after }: Surroundings): string | undefined {
   return (AFTER_MEMBER.exec(before) ?? BEFORE_MEMBER.exec(after))?.[1];
 }
 
-/** `protocol + "//" +`, also as a template, as a list, and as compilers translate templates. */
+/**
+ * Matches the text before a host name that is appended to a protocol: `protocol + "//" +`, the same in a template literal or
+ * a list of strings, and the `.concat(` calls into which compilers translate template literals.
+ */
 const AFTER_PROTOCOL = /(?:[+,]\s*["'`]:?\/\/["'`]\s*(?:[+,]|\)\.concat\()|\}:?\/\/\$\{)\s*$/;
 const AFTER_TEXT = /(?:["'`]\s*(?:\+|\)?\.concat\()|[^`]\$\{)\s*$/;
 const BEFORE_COLON = /^\s*(?:[+,]\s*["'`]|\}):/;
@@ -65,16 +68,17 @@ const BEFORE_PATH = /^\s*(?:[+,]\s*|\}(?:\$\{)?)(?:["'`]?\/|[\w$.]*pathname)/;
 const SEARCHED_IN =
   /([\w$.]+)["')]{0,3}\.(?:indexOf|includes|search|match|split|replace|startsWith|endsWith)\(\s*(?:["'](?:https?:)?\/\/["']\s*\+\s*)?$/;
 const REAL_ADDRESS = /(?:href|url|src|location\.(?:host|origin)|^origin)$/i;
-/** A regular expression, or a selector for links. */
+/** Matches the text before an expression that goes into `RegExp(…)`, or into a CSS selector for links such as `[href^=…]`. */
 const IN_PATTERN = /RegExp\([^()]*$|\[href[*^]=[^\]]*$/;
 const ADDRESS_VARIABLE = /\b(\w+)\s*=\s*[\w$.]+\.href\b|\bhref\s*:\s*(\w+)/g;
 
 /**
- * How a host name is combined with the other parts of an address.
+ * Guesses whether a script uses a host name, such as `location.hostname`, to build a URL or to search in one.
  *
  * @param block - the code around the use
- * @param readsPort - the block reads the port of the same address
- * @returns `with-port`: the script adds the port. `as-host`: it expects none. `undefined`: the name stands alone
+ * @param readsPort - whether that code also reads the `port` of the same object
+ * @returns `with-port` if the script appends the port itself. `as-host` if it takes the name for the whole host of a URL,
+ *   without adding a port. `undefined` for any other use, such as a comparison with a literal
  */
 export function addressUse(use: Surroundings, block: string, readsPort: boolean): "with-port" | "as-host" | undefined {
   const { before, after } = use;
@@ -95,9 +99,15 @@ function isSearchedInAddress(use: Surroundings, block: string): boolean {
   return REAL_ADDRESS.test(searched) || [...block.matchAll(ADDRESS_VARIABLE)].some((names) => names.includes(searched));
 }
 
-/** Matches an operator before the expression. It must be on the same line, because the line before may end in a comment. */
+/**
+ * Matches text before a variable that suggests that the variable is read, such as `==`, `+` or `return`. That text must be
+ * on the same line, because the line before may end in a comment.
+ */
 const AFTER_OPERATOR = /(?:[=!]=|[^+]\+|\$\{|switch\s*\(|\.\w+\(|\breturn|[\w$](?<!\b(?:var|let|const))\[)[ \t]*$/;
-/** Matches the end of a call. A list of parameters does not match, because a body would follow it. */
+/**
+ * Matches the text after the last argument of a call, as in `f(host);`. The parameters of a function definition do not
+ * match, because `{` or `=>` follows their parenthesis.
+ */
 const ENDS_CALL = /^\s*\)\s*[;,)&|?]/;
 const ENDS_OPERAND = /^\s*(?:[)\]},;:]|(?:&&|\|\|)(?!=)|\+(?![+=])|\?(?!\?=)|$)/;
 

@@ -1,15 +1,19 @@
 /**
- * Returns combining marks to their letters. PDFium sorts the operators of a line by position, and word processors draw
- * a mark with an operator of its own, often a little beyond the start of the next letter. Pure.
+ * Puts combining marks, such as accents, back after their letters in the text of a PDF. Word processors draw a mark with a
+ * separate drawing operator, often a little beyond the start of the next letter. The PDF library, PDFium, sorts the
+ * operators of a line by their position, so such a mark ends up after the wrong letter. Pure.
  */
 
 export interface Glyph {
   readonly text: string;
-  /** The number of the operator that draws it, in drawing order; 0 if none. */
+  /** Numbers the PDF drawing operator that draws this glyph, in the order in which the page is drawn; 0 if none draws it. */
   readonly object: number;
-  /** Identifies the `ActualText` that it is a part of; 0 if none. */
+  /**
+   * A PDF can state the text for a run of glyphs (`ActualText`). All glyphs of such a run have the same number here; others
+   * have 0.
+   */
   readonly span: number;
-  /** Whether it is a space that the library has inserted. */
+  /** Whether the glyph is a space that is not in the PDF, but was inserted by the library that extracts the text. */
   readonly isGuessed: boolean;
   readonly x: number;
   readonly right: number;
@@ -20,19 +24,32 @@ export const RIGHT_TO_LEFT = /[\u0590-\u08ff]/;
 export const LETTER = /\p{L}/u;
 export const MARK = /\p{M}/u;
 const MAX_LINE_GLYPHS = 120;
-/** How far a mark may stand beyond its letter, relative to the font size. */
+/**
+ * How far a combining mark, such as an accent, may lie beyond its letter and still belong to it, as a share of the font
+ * size.
+ */
 const MAX_OVERHANG = 0.4;
-/** In right-to-left text, the library leaves a mark within this many glyphs of its letter. */
+/**
+ * In right-to-left text, PDFium lists a combining mark at most this many glyphs before or after the letter to which it
+ * belongs.
+ */
 const MAX_DRIFT_GLYPHS = 6;
 
-/** @param texts - the text at the place of each glyph, which is changed */
+/**
+ * Moves each misplaced combining mark, such as an accent, to the letter to which it belongs.
+ *
+ * @param texts - the text to output for each glyph, at the same index as in `glyphs`. This array is changed in place
+ */
 export function returnMarks(glyphs: readonly Glyph[], texts: string[]): void {
   if (!glyphs.some(({ text, span }) => span === 0 && MARK.test(text))) return;
   const inDrawingOrder = [...glyphs.entries()]
     .filter(([, { object, isGuessed, text }]) => object !== 0 && !isGuessed && text !== "" && text !== "\n")
     .toSorted(([, a], [, b]) => a.object - b.object);
   const objectsWithLetters = new Set(glyphs.filter(({ text }) => LETTER.test(text)).map(({ object }) => object));
-  /** `letter` is the last glyph drawn that is not a mark, and `end` is the place after which its next mark belongs. */
+  /**
+   * `letter` is the last glyph drawn that is not a combining mark. `end` is the index of the glyph to whose text the next
+   * mark of that letter is appended.
+   */
   let letter: Glyph | undefined;
   let end = -1;
   const placeOf = (mark: Glyph, at: number): number | undefined => {
@@ -49,7 +66,10 @@ export function returnMarks(glyphs: readonly Glyph[], texts: string[]): void {
   }
 }
 
-/** Moves a mark to the place `to`. A space that the library has added after either glyph stays behind the mark. */
+/**
+ * Moves a combining mark from `texts[from]` to the end of `texts[to]`. If `texts[to]` ends in a space, the mark goes before
+ * it. A space after the mark stays in `texts[from]`.
+ */
 function move(texts: string[], from: number, mark: Glyph, to: number | undefined): void {
   const source = texts[from] ?? "";
   if (to === undefined || !source.startsWith(mark.text)) return;
@@ -57,7 +77,10 @@ function move(texts: string[], from: number, mark: Glyph, to: number | undefined
   texts[to] = (texts[to] ?? "").replace(/ ?$/, (space) => mark.text + space);
 }
 
-/** Whether the mark stands on this letter. A mark in the first quarter of a letter belongs to the letter before. */
+/**
+ * Whether a combining mark is drawn over or under this letter, judging by its horizontal position. A mark in the first
+ * quarter of the letter's width belongs to the letter before.
+ */
 function standsOn(mark: Glyph, { text, x, right, size }: Glyph): boolean {
   return text !== " " && mark.x > x + (right - x) / 4 && mark.x < right + size * MAX_OVERHANG;
 }
@@ -68,9 +91,10 @@ function isSameLine(glyphs: readonly Glyph[], one: number, other: number): boole
 }
 
 /**
- * Finds the letter of a mark that is not drawn directly after its letter.
+ * Finds the letter for a combining mark that the PDF does not draw directly after its letter. That is the nearest earlier
+ * glyph of the line whose centre is to the left of the mark.
  *
- * @returns `undefined` if the mark can stay where it is
+ * @returns the index of that glyph; `undefined` if the mark can stay where it is
  */
 function letterToTheLeft(
   glyphs: readonly Glyph[],
@@ -88,8 +112,9 @@ function letterToTheLeft(
 }
 
 /**
- * Finds the letter of a mark in right-to-left text. Such text is drawn in either direction, so only the position tells.
- * Marks begin near a letter's left edge.
+ * Finds the index of the letter to which a combining mark in right-to-left text belongs. PDFs draw such text in either
+ * direction, so the drawing order says nothing. A mark begins near the left edge of its letter, so the letter with the
+ * nearest one is chosen.
  */
 function nearestLetter(glyphs: readonly Glyph[], at: number, mark: Glyph): number | undefined {
   let nearest: number | undefined;

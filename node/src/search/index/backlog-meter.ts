@@ -1,24 +1,34 @@
-/** Estimates from an indexer's reports when its backlog, and then its renewal, will be done. Pure. */
+/**
+ * Estimates from the progress reports of the full-text indexer how long it still needs: first for the files that wait to be
+ * indexed (the backlog), then for those that an earlier version indexed and that must be checked again (the renewal). Pure.
+ */
 import type { TextBacklog } from "../../contract/text-backlog.ts";
 import { type BacklogState, backlogAfter, type IsOff, waitingIn } from "./backlog-state.ts";
 
 const WINDOW_MS = 10 * 60_000;
-/** No estimate is made before this time, because the first moments say more about starting threads than about the files. */
+/**
+ * The remaining time is estimated only after progress was measured for this long, because the first moments say more about
+ * starting threads than about the files.
+ */
 const MIN_ELAPSED_MS = 5_000;
-/** Starting takes longer on a busy machine. So at first, there is no estimate while more than `factor` times the finished work is left. */
+/**
+ * In the first `ms` of indexing, the remaining time is not estimated while the remaining work is more than `factor` times
+ * the finished work. On a busy machine, starting the threads takes long, which would distort an estimate from so little
+ * work.
+ */
 const EARLY = { ms: 60_000, factor: 20 };
 /** Opening a file takes about as long as indexing this many bytes. */
 const BYTES_PER_FILE = 10_000;
 
 const workOf = ({ files, bytes }: BacklogState["done"]): number => bytes + files * BYTES_PER_FILE;
 
-/** How fast a measure of finished work has grown recently. */
+/** Measures how fast work was finished during the last `WINDOW_MS`, to estimate how long further work will take. */
 class Pace {
-  /** Oldest first. */
+  /** The total of finished work at recent times, oldest first. */
   #samples: { readonly atMs: number; readonly work: number }[] = [];
 
   note(work: number, nowMs: number): void {
-    // Less work than before means that a new thread counts from zero.
+    // The total of finished work falls only when the indexing thread was replaced, because the new one counts from zero.
     if (work < (this.#samples.at(-1)?.work ?? work)) this.reset();
     while ((this.#samples[1]?.atMs ?? nowMs) < nowMs - WINDOW_MS) this.#samples.shift();
     this.#samples.push({ atMs: nowMs, work });
@@ -28,7 +38,7 @@ class Pace {
     this.#samples = [];
   }
 
-  /** `undefined` while the pace is unknown. */
+  /** Estimates how many seconds this much work will take. `undefined` until enough progress has been measured. */
   secondsFor(work: number, nowMs: number): number | undefined {
     if (work === 0) return 0;
     const [first, last] = [this.#samples[0], this.#samples.at(-1)];
@@ -44,7 +54,10 @@ export class BacklogMeter {
   readonly #isOff: IsOff;
   #state = backlogAfter(0);
   readonly #pace = new Pace();
-  /** The files that a renewal still has to check. Their sizes are not known. */
+  /**
+   * How many of the files that an earlier version indexed still have to be checked for outdated texts. Their sizes are not
+   * known, so their time is estimated separately, from their number.
+   */
   #renewalFiles = 0;
   readonly #renewalPace = new Pace();
 
@@ -68,7 +81,7 @@ export class BacklogMeter {
     else this.#renewalPace.note(-filesLeft, nowMs);
   }
 
-  /** `undefined` while no file waits. */
+  /** How much is left to index and, if it can be estimated, how long that takes. `undefined` while no file waits. */
   summary(nowMs: number): TextBacklog | undefined {
     const waiting = waitingIn(this.#state, this.#isOff);
     const left = { files: waiting.files + this.#renewalFiles, bytes: waiting.bytes };

@@ -1,27 +1,39 @@
-/** Says which files an index still lacks. Files are indexed in any order, so a single sequence number cannot say that. Pure. */
+/**
+ * Describes which files still wait to be added to the full-text index. The catalog gives each file a sequence number when it
+ * arrives, but files are indexed in any order, so a single "done up to" number would not be enough. Pure.
+ */
 
 export interface CollectionBacklog {
   readonly files: number;
-  /** The size of the waiting files, without the parts that are indexed. */
+  /** The total size of the files that wait to be indexed. Of a partly indexed file, only the estimated rest counts. */
   readonly bytes: number;
   /** The lowest sequence number of a waiting file. */
   readonly first: number;
 }
 
 export interface BacklogState {
-  /** The indexer knows the files up to this sequence number. All later ones wait. */
+  /**
+   * The indexer has fetched the catalog's list of files up to this sequence number. All later files count as not yet
+   * indexed.
+   */
   readonly listed: number;
-  /** The collections in which listed files wait, including those whose full text is switched off. */
+  /**
+   * For each collection, how many of its files up to `listed` wait to be indexed. Collections whose full-text search is
+   * switched off are included; those without such files are not.
+   */
   readonly collections: ReadonlyMap<string, CollectionBacklog>;
-  /** One bit for each sequence number, set if its file waits. The first `offset` bytes are zero, and left out. */
+  /**
+   * A bitmap with one bit for each sequence number, which is set if that file waits to be indexed. The first `offset` bytes
+   * of the bitmap are all zero, and are left out of `bits`.
+   */
   readonly waiting: { readonly offset: number; readonly bits: Uint8Array };
-  /** What the current thread has worked off. */
+  /** How many files and bytes the indexing thread has finished since it started. A new thread counts from zero. */
   readonly done: Pick<CollectionBacklog, "files" | "bytes">;
 }
 
 export type IsOff = (collection: string) => boolean;
 
-/** The state in which exactly the files after a sequence number wait. */
+/** The state in which all files up to the sequence number `listed` are indexed, and all later ones wait. */
 export const backlogAfter = (listed: number): BacklogState => ({
   listed,
   collections: new Map(),
@@ -33,21 +45,30 @@ export function isWaiting({ listed, waiting: { offset, bits } }: BacklogState, s
   return sequence > listed || ((bits[Math.floor(sequence / 8) - offset] ?? 0) & (1 << (sequence % 8))) !== 0;
 }
 
-/** No file up to this sequence number waits, except in collections whose full text is switched off. */
+/**
+ * Returns the sequence number up to which no file waits to be indexed. Collections whose full-text search is switched off
+ * are ignored.
+ */
 export function completeUpTo({ listed, collections }: BacklogState, isOff: IsOff): number {
   let sequence = listed;
   for (const [name, { first }] of collections) if (!isOff(name)) sequence = Math.min(sequence, first - 1);
   return sequence;
 }
 
-/** The share of the files up to the catalog's last sequence number that no longer wait, from 0 to 1. */
+/**
+ * The progress of indexing, from 0 to 1: the share of all files, up to the catalog's last sequence number, that no longer
+ * wait.
+ */
 export function doneShare({ listed, collections }: BacklogState, lastSequence: number): number {
   let done = listed;
   for (const { files } of collections.values()) done -= files;
   return Math.max(0, done) / Math.max(1, listed, lastSequence);
 }
 
-/** The listed files that wait, except in collections whose full text is switched off. */
+/**
+ * Sums up the files and bytes that the indexer knows of and still has to index. Collections whose full-text search is
+ * switched off are left out.
+ */
 export function waitingIn({ collections }: BacklogState, isOff: IsOff): BacklogState["done"] {
   const total = { files: 0, bytes: 0 };
   for (const [name, { files, bytes }] of collections) {

@@ -1,7 +1,8 @@
 /**
- * The table of files that wait for the indexer, each with how far it has been indexed. A file up to `listed` that has no
- * row here is indexed or set aside. Rows change in the writer's transaction, so they agree with the documents after a
- * crash.
+ * The table of the files that wait to be added to the full-text index, each with how far it has been indexed. The indexer
+ * has fetched the catalog's files up to the sequence number `listed`. So a file up to that number without a row here is
+ * either indexed, or was set aside because indexing it failed. Rows change in the same transaction as the indexed texts, so
+ * both agree after a crash.
  */
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../archive/storage/database.ts";
@@ -14,11 +15,14 @@ export interface WaitingBlob {
   readonly size: number;
   /** How many captures at the start of the file are indexed and committed. */
   readonly ordinal: number;
-  /** 1 if the index may have outdated texts of the file. */
+  /** 1 if the file was indexed before, so that the index may have outdated texts of it that must be replaced; otherwise 0. */
   readonly renews: number;
 }
 
-/** Which waiting files of a collection are wanted. */
+/**
+ * Selects files of one collection that wait to be indexed: at most `limit`, with a sequence number above `after` and a size
+ * up to `maxSize`. Files that came from a source are included only with `withSources`.
+ */
 export interface BlobFilter {
   readonly collection: string;
   readonly after: number;
@@ -56,8 +60,8 @@ const statements = (database: DatabaseSync) => ({
   all: database.prepare(
     "SELECT collection, total(size) AS bytes, json_group_array(blob) AS blobs FROM backlog GROUP BY collection",
   ),
-  // `attempts` restarts at 1 and not at 0, because the current attempt goes on from the new position, and may still crash
-  // the thread there.
+  // `attempts` counts how often indexing began at the stored position, to detect a capture that crashes the thread. When the
+  // position moves, it restarts at 1 and not at 0, because the running attempt goes on from there, and may still crash.
   advance: database.prepare("UPDATE backlog SET ordinal = ?2, attempts = 1 WHERE blob = ?1 AND ordinal <> ?2"),
   count: database.prepare("UPDATE backlog SET attempts = max(0, attempts + ?2) WHERE blob = ?1 RETURNING attempts"),
   discount: database.prepare(`UPDATE backlog SET attempts = max(0, attempts - 1) WHERE ${IS_BEGUN}`),
@@ -72,13 +76,19 @@ interface Amount {
 export class Backlog {
   readonly #database: DatabaseSync;
   readonly #sql: ReturnType<typeof statements>;
-  /** Positions that the next commit stores. */
+  /**
+   * For the sequence number of each file that is being indexed, how many of its captures are done. The next commit stores
+   * these.
+   */
   readonly #ordinals = new Map<number, number>();
-  /** `#totals` and `#bits` mirror the table, because summing up a million rows after each commit would take too long. */
+  /**
+   * `#totals` has the number and size of the waiting files of each collection, and `#bits` has one bit for each waiting
+   * file. Both repeat the table in memory, because summing up a million rows after each commit would take too long.
+   */
   readonly #totals = new Map<string, Amount>();
   #bits = new Uint8Array();
   readonly #done: Amount = { files: 0, bytes: 0 };
-  /** The collections that were switched off in the last report. */
+  /** The collections with waiting files whose full-text search was switched off when `takeReport` last returned a state. */
   #reportedOff: readonly string[] = [];
   #hasChanged = true;
 
@@ -92,7 +102,7 @@ export class Backlog {
     return Number(this.#sql.listed.get()?.["sequence"]);
   }
 
-  /** The collections in which files wait. */
+  /** The collections that have files which wait to be indexed. */
   get collections(): readonly string[] {
     return [...this.#totals.keys()];
   }
@@ -105,12 +115,12 @@ export class Backlog {
     return this.#sql.get.get(sequence) as WaitingBlob | undefined;
   }
 
-  /** The files that arrived last, in any collection. */
+  /** Of the files that wait to be indexed, those that arrived last, in any collection. The newest comes first. */
   last(limit: number): readonly WaitingBlob[] {
     return this.#sql.last.all(limit) as unknown as WaitingBlob[];
   }
 
-  /** The files whose indexing was interrupted. Those at which a thread died come first. */
+  /** The files whose indexing has begun but not ended. Those during which the indexing thread died most often come first. */
   begun(): readonly WaitingBlob[] {
     return this.#sql.begun.all() as unknown as WaitingBlob[];
   }
@@ -128,7 +138,10 @@ export class Backlog {
     this.#mark(sequence, true);
   }
 
-  /** The files that an earlier version left waiting. It did not record their sizes. */
+  /**
+   * The sequence numbers of the waiting files whose size is not recorded yet. Such rows come from an earlier version, or
+   * from taking over the database of another replica (`sealed-ledger.ts`). `measure` fills in their sizes.
+   */
   unmeasured(): readonly number[] {
     return this.#sql.unmeasured.all().map((row) => Number(row["blob"]));
   }
@@ -138,18 +151,24 @@ export class Backlog {
     if (row !== undefined) this.#count(String(row["collection"]), 0, size);
   }
 
-  /** Records that all files up to this one were added. */
+  /**
+   * Records that all files of the catalog up to this sequence number were passed to `add`, so that they are not fetched
+   * again.
+   */
   noteListed(sequence: number): void {
     this.#sql.list.run(sequence);
     this.#hasChanged = true;
   }
 
-  /** Notes how many captures at the start of a file are in the open batch, or committed. */
+  /**
+   * Notes in memory that the first `ordinal` captures of a file are indexed, whether committed or not. `storePositions`
+   * saves it.
+   */
   advance(sequence: number, ordinal: number): void {
     this.#ordinals.set(sequence, ordinal);
   }
 
-  /** Writes the noted positions into the open transaction. Call this before each commit. */
+  /** Writes how far each file is indexed, as noted by `advance`, into the open transaction. Call this before each commit. */
   storePositions(): void {
     for (const [sequence, ordinal] of this.#ordinals) {
       if (this.#sql.advance.run(sequence, ordinal).changes > 0) this.#hasChanged = true;
@@ -158,7 +177,8 @@ export class Backlog {
   }
 
   /**
-   * Counts an attempt at a file, or takes one back. The count survives a crash, unless a batch is open.
+   * Counts an attempt to index a file (`step` 1), or takes one back (-1). Attempts that never end reveal a file that crashes
+   * the thread. The count survives a crash, unless it was written into a transaction that was still open.
    *
    * @returns how many attempts began at the file's present position and have not ended
    */
@@ -166,7 +186,10 @@ export class Backlog {
     return Number(this.#sql.count.get(sequence, step)?.["attempts"] ?? 0);
   }
 
-  /** Discounts the last attempt, whichever file it was for. */
+  /**
+   * Takes back one counted attempt from each file whose indexing has begun. Call this if the previous thread died of a
+   * database error, so that the file that it was reading is not blamed for the crash.
+   */
   discountAttempt(): void {
     this.#sql.discount.run();
   }
@@ -195,7 +218,11 @@ export class Backlog {
     }
   }
 
-  /** Returns the state if it has changed since the last call. Call this only while no batch is open. */
+  /**
+   * Returns the state of the waiting files if it has changed since the last call, with the `sequence` number up to which
+   * indexing is complete. Call this only while no indexing transaction is open, or it would report work that is not
+   * committed.
+   */
   takeReport(isOff: IsOff): (BacklogState & { readonly sequence: number }) | undefined {
     const off = this.collections.filter(isOff);
     if (!this.#hasChanged && off.join() === this.#reportedOff.join()) return undefined;
@@ -209,7 +236,7 @@ export class Backlog {
     return this.#reportedOff.includes(collection);
   }
 
-  /** Read this only while no batch is open. */
+  /** Which files wait to be indexed. Read this only while no indexing transaction is open, or it includes uncommitted work. */
   get state(): BacklogState {
     const { listed } = this;
     const read = Map.groupBy(this.#sql.read.all(), (row) => row["collection"]);

@@ -1,5 +1,6 @@
 /**
- * Checks again whether a rendered text adds anything to its page's own text, after that own text has changed. See
+ * A rendered text is what a browser showed during a crawl. It is indexed only if it adds words to the page's own text, which
+ * is extracted from the server's response. This file repeats that comparison after the own text has changed. See
  * `rendered-texts.ts`.
  */
 import { setImmediate } from "node:timers/promises";
@@ -18,10 +19,16 @@ import { blobAt, type SourceBlob } from "./source.ts";
 
 /** Retry interval for a text that could not be read. Its bucket may recover, or the file may be repaired. */
 const RETRY_MS = 15 * 60_000;
-/** The most texts that are compared for a blob that has interrupted other work. The rest is left for later. */
+/**
+ * While a new file has interrupted other indexing, at most this many browser-rendered texts are compared with the texts of
+ * their pages, so that the interruption stays short. The rest is compared later.
+ */
 const MAX_URGENT_TEXTS = 256;
 
-/** Handles the texts that are due. The caller commits. */
+/**
+ * Takes each browser-rendered text that is marked for a new comparison with the text of its page's response, and indexes it
+ * or removes it from the index, depending on whether it adds words. The caller must commit afterwards.
+ */
 export async function compareRendered(deps: RevisitDeps, signal: AbortSignal): Promise<void> {
   const { writer, source } = deps;
   const most = deps.urgentBlob === undefined ? Number.POSITIVE_INFINITY : MAX_URGENT_TEXTS;
@@ -91,8 +98,8 @@ async function readRecord(
 }
 
 /**
- * The document for a rendered text at the time of this capture. `undefined` if the text then adds nothing to the page's
- * own.
+ * Builds the index entry for a browser-rendered text. `undefined` if that text adds nothing to the text that the page's
+ * response had at the time of this capture.
  */
 async function documentAt(
   { extractionOf }: RevisitDeps,

@@ -1,10 +1,11 @@
 /**
- * Packs the payload digest of a capture for the table `sightings`. Its size matters, because it is most of what a repeated
- * crawl adds to the index. Pure.
+ * Converts the payload digest of a capture to raw bytes for the table `sightings`, which has a row for each capture in the
+ * full-text index. The size matters, because the digests are most of what crawling unchanged pages again adds to the index.
+ * Pure.
  */
 import { isUsualDigest, parseDigest, toBase32 } from "../../archive/warc/digest.ts";
 
-/** The bytes of a digest, whose length tells the algorithm. Any other value stays a string. */
+/** A digest as raw bytes, whose length tells the algorithm. A digest in an unusual notation stays the original string. */
 export type PackedDigest = Uint8Array | string;
 
 const ALGORITHMS: Readonly<Record<number, string>> = {
@@ -20,7 +21,11 @@ export function packDigest(digest: string): PackedDigest {
   return bytes !== undefined && (isUsualDigest(digest) || unpackDigest(bytes) === digest) ? bytes : digest;
 }
 
-/** @param stored - a value of the column `digest` of `sightings`, or that of an unshared document */
+/**
+ * Turns a stored payload digest back into text such as `sha1:…`.
+ *
+ * @param stored - the column `digest` of the table `sightings` or, where that is NULL, of the capture's row in `docs`
+ */
 export function unpackDigest(stored: unknown): string {
   return stored instanceof Uint8Array ? `${ALGORITHMS[stored.length]}:${toBase32(stored)}` : String(stored);
 }

@@ -1,16 +1,23 @@
 /**
- * The withdrawals whose pages are removed, but whose words may still be in the posting lists. The queue is not stored:
- * a new thread repeats the withdrawals that were not completed.
+ * The queue of withdrawn files whose pages are removed from the full-text index, but whose words may still be in the posting
+ * lists, which say where each word occurs. The queue is only in memory: a new indexing thread repeats the withdrawals that
+ * were not completed.
  */
 import type { WithdrawnBlob } from "./source.ts";
 
 interface DuePurge extends WithdrawnBlob {
-  /** The revision of the index after the pages were removed. */
+  /**
+   * The index's change counter after the file's pages were removed. The words of all pages removed up to then must be
+   * deleted.
+   */
   readonly rev: number;
 }
 
 export class PurgeQueue {
-  /** Other work goes first until this monotonic time. */
+  /**
+   * Deleting the words of withdrawn files pauses until this time of the monotonic clock, so that indexing can go on
+   * meanwhile.
+   */
   restsUntilMs = Number.NEGATIVE_INFINITY;
   readonly #due: DuePurge[] = [];
 

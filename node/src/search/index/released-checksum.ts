@@ -1,13 +1,17 @@
 /**
- * Computes the checksum that version 8 of the embedded index stored in `docs.text_hash`. It covers the text, and each stem
- * with its positions and its impact. This encoding is frozen, whatever the index writes today. Pure.
+ * Computes the checksum that version 8 of the embedded full-text index stored for each text in `docs.text_hash`. It covers
+ * the text, and each word stem with its positions and its ranking weight (impact). An upgrade compares it with the stored
+ * value (`stored-texts.ts`), so this encoding must never change, whatever the index writes today. Pure.
  */
 import { crc32 } from "node:zlib";
 import { ByteWriter } from "./byte-writer.ts";
 import type { IndexDocument } from "./document.ts";
 import type { PackedPassage } from "./passages.ts";
 
-/** The first position of each field, and the number of its words that have one. */
+/**
+ * How version 8 numbered the words of a page. For each field: the position of its first word, and how many of its words at
+ * most get a position.
+ */
 const FIELDS = [
   ["title", 0, 126],
   ["url", 128, 383],
@@ -15,7 +19,10 @@ const FIELDS = [
 ] as const;
 const NOWHERE = 127;
 
-/** @param stored - its passages as that version compressed them, because another zlib may give other bytes */
+/**
+ * @param stored - the pieces of the document's text exactly as version 8 of the index compressed and stored them. The
+ *   checksum covers the compressed bytes, and compressing again with another version of zlib may give different ones
+ */
 export function releasedChecksum(document: IndexDocument, stored: readonly PackedPassage[]): number {
   const { mime, language, title, shownTitle, simhash, mainWords, omission, passages, terms, impacts } = document;
   const content = new ByteWriter();

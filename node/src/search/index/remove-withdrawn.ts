@@ -1,18 +1,21 @@
 /**
- * Removes withdrawn blobs from the index. Their pages go before any other work, so that searches no longer find them.
- * Purging their words rewrites whole segments, which can take minutes, so it takes turns with indexing. A withdrawal is
- * reported after both. The files of the database are scrubbed last.
+ * Removes withdrawn blobs from the full-text index, in three stages:
+ *
+ * 1. Their pages are removed before any other work, so that searches no longer find them.
+ * 2. Their words are purged: deleted from the lists of where each word occurs. That rewrites large parts of the index, which
+ *    can take minutes, so it alternates with indexing. The withdrawal is then reported as done.
+ * 3. Leftover bytes of the deleted text are overwritten in the database's files (`scrubber.ts`).
  */
 import { setImmediate } from "node:timers/promises";
 import { BLOBS_PER_LISTING, type CommitDeps, commit, reportSetAside } from "./commits.ts";
 import type { FailureDeps } from "./failed-blobs.ts";
 
-/** Purging pauses after this time, and lets other work run for as long. */
+/** Deleting the words of withdrawn files from the index pauses after this time, and lets other work run for as long. */
 const PURGE_SLICE_MS = 5_000;
 
 /**
- * Takes the next step in removing withdrawn blobs. Call this often, because one call may leave words to purge. It may
- * commit.
+ * Takes the next step in removing withdrawn blobs from the index. Call this often, because one call removes all their pages,
+ * but may delete only some of their words. It may commit the open transaction.
  */
 export async function removeWithdrawn(deps: CommitDeps, signal: AbortSignal): Promise<void> {
   const { writer, nowMs } = deps;
@@ -24,8 +27,9 @@ export async function removeWithdrawn(deps: CommitDeps, signal: AbortSignal): Pr
 }
 
 /**
- * Removes withdrawn blobs before a new thread is ready. If the last thread failed, it completes all withdrawals, because on
- * a full volume indexing would fail again before they get their turn.
+ * Removes the pages of withdrawn blobs when an indexing thread starts, and begins to delete their words from the index. If
+ * the previous thread failed, it deletes all those words first: the cause may be a full volume, on which indexing would fail
+ * again before the deletion is continued.
  */
 export async function removeAtStart(
   deps: CommitDeps & Pick<FailureDeps, "lastEnd">,
@@ -35,12 +39,14 @@ export async function removeAtStart(
   while (deps.lastEnd !== undefined && deps.writer.purges.next !== undefined && !signal.aborted);
 }
 
-/** Whether words wait to be purged, or the files to be scrubbed. */
+/**
+ * Whether text of withdrawn blobs may still be on disk: as words in the index, or as leftover bytes in the database's files.
+ */
 export function hasWithdrawnText({ purges, scrubber, withdrawn }: CommitDeps["writer"]): boolean {
   return purges.next !== undefined || !scrubber.isDone(withdrawn);
 }
 
-/** Removes all withdrawn pages, and then purges words for one slice of time. */
+/** Removes the pages of all withdrawn blobs, and then deletes their words from the index for about `PURGE_SLICE_MS` at most. */
 export async function purgeWithdrawn(deps: CommitDeps, signal: AbortSignal): Promise<void> {
   const { writer, post, nowMs } = deps;
   await removePages(deps, signal);
@@ -57,7 +63,10 @@ export async function purgeWithdrawn(deps: CommitDeps, signal: AbortSignal): Pro
   writer.purges.restsUntilMs = nowMs() + PURGE_SLICE_MS;
 }
 
-/** Removes the pages of all withdrawn blobs, and yields to commands and the heartbeat after each step. */
+/**
+ * Removes the pages of all withdrawn blobs from the index. It yields to the event loop after each step, so that the thread
+ * still handles commands, and signals to its watchdog that it is alive.
+ */
 async function removePages(deps: CommitDeps, signal: AbortSignal): Promise<void> {
   const { source, writer } = deps;
   for (;;) {

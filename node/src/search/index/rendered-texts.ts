@@ -1,8 +1,10 @@
 /**
- * Keeps track of rendered texts, which a browser saw during a crawl, inside the writer's transaction. Such a text is
- * indexed only if it adds something to the page's own text of that time, and from the first capture at which it does. Files
- * are indexed in any order, and can be withdrawn, so the own text may change afterwards. The rendered text is then due to
- * be compared again (`compare-rendered.ts`).
+ * Keeps track of rendered texts, inside the indexer's transaction. A rendered text is what a browser showed during a crawl,
+ * after the page's scripts ran. The page's own text, in contrast, is extracted from the server's response.
+ *
+ * A rendered text is indexed only if it adds something to the own text of that time, starting with the first capture at
+ * which it does. Files are indexed in any order, and can be withdrawn, so the own text of that time may change afterwards.
+ * The rendered text is then marked as due to be compared again (`compare-rendered.ts`).
  */
 import type { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
@@ -11,31 +13,43 @@ import { unpackDigest } from "./packed-digest.ts";
 import { RENDERED_TEXT } from "./schema.ts";
 
 export interface RenderedCapture {
-  /** 14 digits as a number. */
+  /** The time of the capture as the number YYYYMMDDhhmmss. */
   readonly timestamp: number;
   readonly blob: number;
   readonly url: string;
 }
 
 export interface ComparedCapture extends RenderedCapture {
-  /** Whether it adds to the page's own text; `undefined` unless it was compared with the current one. */
+  /**
+   * Whether the text that the browser rendered at this capture adds words to the text of the page's response. `undefined` if
+   * the two were not compared, or if the response's text has changed since.
+   */
   readonly adds: boolean | undefined;
 }
 
-/** The capture that supplies a page's own text, as opposed to a rendered one, at some time. */
+/** The capture whose response gives a page's text at some time. A text that a browser rendered is compared with that text. */
 export interface OwnCapture {
   readonly doc: number;
   readonly timestamp: number;
   readonly digest: string;
-  /** The type as which the payload was read. An earlier capture can change it. */
+  /**
+   * The media type as which the response body was parsed for its text. If captures of a page have the same body but
+   * different types, the oldest capture decides. So this value can change when an older capture is indexed later.
+   */
   readonly mime: string;
 }
 
-/** The value of `ownTime` for a page that has no capture with its own text. */
+/**
+ * Later than any real timestamp. The column `own_time` has the time of the response with which a browser-rendered text was
+ * compared, or this value if the page has no indexed response.
+ */
 const NEVER = 10 ** 14;
 const OF_TEXT = "collection = :collection AND urlkey = :urlkey AND digest = :digest";
 const OF_PAGE = "(collection, urlkey) = (SELECT collection, urlkey FROM pages WHERE id = :page)";
-/** Selects the captures with a page's own text. Revisits count too, except those of a rendered text. */
+/**
+ * Selects the captures of a page whose text comes from the server's response, and not from a browser's rendering. These are
+ * the captures with a body (`text = 1`), and the revisits (`text = 0`) unless they repeat a rendered text.
+ */
 const OWN = `SELECT doc, timestamp, coalesce(digest, (SELECT digest FROM docs WHERE id = doc)) AS payload,
     (SELECT mime FROM docs WHERE id = doc) AS mime FROM sightings s
   WHERE page = (SELECT id FROM pages WHERE collection = ?1 AND urlkey = ?2) AND (text = 1 OR text = 0 AND NOT EXISTS (
@@ -76,14 +90,14 @@ const statements = (database: DatabaseSync) => ({
 });
 
 /**
- * Identifies the own text with which a rendered one was compared. Only a checksum is stored, because no trace of the digest
- * may stay after a withdrawal.
+ * Identifies the response with whose text a browser-rendered text was compared, to notice when the comparison is outdated.
+ * Only a checksum is stored, because the response may be withdrawn, and its digest must then not stay in the database.
  */
 const ownHashOf = (own: OwnCapture | undefined): number => crc32(own === undefined ? "" : `${own.digest} ${own.mime}`);
 
 export class RenderedTexts {
   readonly #sql: ReturnType<typeof statements>;
-  /** False until the first rendered text. Many archives have none, and need not look for them. */
+  /** False until the first browser-rendered text is recorded. Many archives have none, and skip the queries for them. */
   #hasAny: boolean;
 
   constructor(database: DatabaseSync) {
@@ -91,7 +105,10 @@ export class RenderedTexts {
     this.#hasAny = this.#sql.any.get() !== undefined;
   }
 
-  /** The last capture of a page up to this time, or else its first one. */
+  /**
+   * Finds the response that gives a page's text at this time: the last capture up to then or, if there is none, the first
+   * one after it. Texts that a browser rendered do not count.
+   */
   ownCapture(collection: string, urlkey: string, time: number): OwnCapture | undefined {
     const row = this.#sql.before.get(collection, urlkey, time) ?? this.#sql.after.get(collection, urlkey, time);
     if (row === undefined) return undefined;
@@ -100,8 +117,9 @@ export class RenderedTexts {
   }
 
   /**
-   * Records a capture of a rendered text that the indexer has just met. If it arrives out of the order of time, the text
-   * becomes due to be compared again.
+   * Records that a browser rendered this text at one capture. Such a text is indexed from the first capture at which it adds
+   * words to the page's response. If captures are indexed out of the order of their times, that first capture may change,
+   * and the text is then marked to be compared again.
    */
   noteCapture(text: TextKey, capture: ComparedCapture): void {
     const { timestamp, blob, adds } = capture;
@@ -115,9 +133,11 @@ export class RenderedTexts {
   }
 
   /**
-   * Call this when a page gets or loses a capture with its own text.
+   * Marks the browser-rendered texts of a page to be compared again with the text of its responses. Call this when a
+   * response or a revisit of the page is added to the index or removed from it, but not for a rendered text.
    *
-   * @param time - the time of that capture. Absent if any of the page's captures may be gone
+   * @param time - the time of that capture, which limits the marks to the texts that it can affect. Omit it if you do not
+   *   know which captures were removed, to mark all rendered texts of the page
    */
   notePageChanged(page: number, time?: number): void {
     if (!this.#hasAny) return;
@@ -125,13 +145,17 @@ export class RenderedTexts {
     else this.#sql.dueByCapture.run({ page, time });
   }
 
-  /** @param nowMs - epoch milliseconds */
+  /**
+   * Returns a browser-rendered text that is due to be compared again with the text of its page's response, if there is one.
+   *
+   * @param nowMs - epoch milliseconds
+   */
   nextDue(nowMs: number): TextKey | undefined {
     // The cast is safe, because the query's columns are the members of the type.
     return this.#hasAny ? (this.#sql.next.get(nowMs) as TextKey | undefined) : undefined;
   }
 
-  /** In the order of their times. */
+  /** Lists the captures at which a browser rendered this text, oldest first. */
   *capturesOf(text: TextKey): Generator<ComparedCapture, void> {
     for (const row of this.#sql.captures.all({ ...text })) {
       const capture = { timestamp: Number(row["timestamp"]), blob: Number(row["blob"]), url: String(row["url"]) };
@@ -142,14 +166,21 @@ export class RenderedTexts {
     }
   }
 
-  /** Records the result of a new comparison, after which the text is no longer due. */
+  /**
+   * Records for each capture of a browser-rendered text whether it adds words to the page's response, and removes the mark
+   * that the text must be compared again.
+   */
   settle(text: TextKey, captures: readonly ComparedCapture[]): void {
     this.#sql.reset.run({ ...text });
     for (const capture of captures) if (capture.adds !== undefined) this.#store(text, capture);
     this.postpone(text, undefined);
   }
 
-  /** @param dueMs - epoch milliseconds. `undefined` if the text is no longer due */
+  /**
+   * Changes when a browser-rendered text that waits for a new comparison with its page's response is compared.
+   *
+   * @param dueMs - epoch milliseconds. `undefined` if no comparison is needed any more
+   */
   postpone(text: TextKey, dueMs: number | undefined): void {
     this.#sql.postpone.run({ ...text, dueMs: dueMs ?? null });
   }

@@ -1,8 +1,12 @@
 /**
- * Removes deleted text from the files of a database after a withdrawal. The writer's `secure_delete` overwrites deleted
- * rows, but leaves three kinds of copies: earlier pages in the write-ahead log, pages that were freed without that setting,
- * and remains inside pages that are in use, of rows that were deleted without that setting or, rarely, moved to another
- * page. Only rewriting the whole database removes the last kind.
+ * Scrubs the files of an SQLite database after a withdrawal: overwrites the bytes of deleted text that are still on disk.
+ * SQLite's setting `secure_delete` overwrites deleted rows, but leaves three kinds of copies:
+ *
+ * - earlier versions of database pages in the write-ahead log
+ * - database pages that were freed without that setting
+ * - remains, inside pages that are in use, of rows that were deleted without that setting or, rarely, moved to another page
+ *
+ * Only rewriting the whole database removes the last kind.
  */
 import { statfsSync } from "node:fs";
 import { dirname } from "node:path";
@@ -14,31 +18,49 @@ import { isDamage, isDatabaseError, removeSetAside } from "./schema.ts";
 const MAX_REWRITTEN_BYTES = 32 * 1024 ** 2;
 const PAGES_PER_STEP = 8_192;
 /**
- * After a step, scrubbing rests for a multiple of the step's duration. Otherwise a growing file, which is withdrawn with
- * each new version, could keep it busy.
+ * After each step of overwriting deleted text, the next one waits `factor` times as long as the step took, but at most
+ * `longestMs`. Otherwise a growing archive file, whose previous version is withdrawn each time, could keep the indexer busy.
+ * After a failed step, the wait is at least `afterFailureMs`.
  */
 const REST = { factor: 20, longestMs: 60_000, afterFailureMs: 10_000 };
 /**
- * How long a checkpoint waits for readers. That is enough for searches to end, but not for a snapshot, so the step is then
- * repeated later.
+ * How long emptying SQLite's write-ahead log waits for readers that still use it. That is enough for searches to end.
+ * Copying the database for a snapshot takes longer, and the attempt is then repeated later.
  */
 const READERS_MS = 200;
-/** SQLite keeps this many bytes of a value in its row if the rest fills whole overflow pages. */
+/**
+ * SQLite keeps the start of a large value in its row, and the rest in separate overflow pages. A value of this many bytes
+ * plus the capacity of N overflow pages takes exactly N such pages, which lets one row of zeros fill a chosen number of free
+ * pages.
+ */
 const INLINE_BYTES = 1_000;
 
 export class Scrubber {
   readonly #database: DatabaseSync;
   readonly #file: string | null;
   readonly #maxRewrittenBytes: number;
-  /** The last withdrawal that is scrubbed; 0 before the first. */
+  /**
+   * The sequence number of the last withdrawal whose deleted text was overwritten in the database's files; 0 before the
+   * first.
+   */
   #done: number;
-  /** The withdrawal for which the database file is clean, so that only the write-ahead log is left to empty. */
+  /**
+   * The sequence number of the last withdrawal whose text is gone from the main database file. The write-ahead log may still
+   * have it.
+   */
   #cleaned = 0;
-  /** Before the first scrubbing, free pages may come from a program that did not overwrite them. */
+  /**
+   * What the unused pages of the database file contain. `unknown`: perhaps deleted text, because an earlier version did not
+   * overwrite it. `filled`: all were taken for temporary rows of zeros, which still have to be deleted. `clean`: no deleted
+   * text.
+   */
   #freePages: "unknown" | "filled" | "clean";
   #restsUntilMs = Number.NEGATIVE_INFINITY;
 
-  /** @param database - its only writer. It needs the table `meta`. */
+  /**
+   * @param database - the only connection that writes to the database. Progress is stored in its table `meta`, which must
+   *   exist
+   */
   constructor(database: DatabaseSync, maxRewrittenBytes = MAX_REWRITTEN_BYTES) {
     this.#database = database;
     this.#file = database.location();
@@ -47,7 +69,11 @@ export class Scrubber {
     this.#freePages = this.#done === 0 ? "unknown" : "clean";
   }
 
-  /** @param withdrawal - the sequence number of the last one whose rows are deleted */
+  /**
+   * Whether overwriting the deleted text in the database's files is finished, up to this withdrawal.
+   *
+   * @param withdrawal - the sequence number of the last withdrawal whose rows are deleted
+   */
   isDone(withdrawal: number): boolean {
     return this.#file === null || withdrawal === this.#done;
   }
@@ -56,21 +82,31 @@ export class Scrubber {
     return !this.isDone(withdrawal) && nowMs() >= this.#restsUntilMs;
   }
 
-  /** Scrubs for a short time. Call this outside of transactions whenever `isDue`. One step is usually enough. */
+  /**
+   * Works for a short time on overwriting the withdrawn text that is left in the database's files after its rows were
+   * deleted. Call this outside of transactions whenever `isDue`. One step is usually enough.
+   *
+   * @param withdrawal - the sequence number of the last withdrawal whose rows are deleted
+   */
   step(withdrawal: number, nowMs: () => number): void {
     const beganMs = nowMs();
     let hasAdvanced = false;
     try {
       hasAdvanced = this.#file !== null && this.#advance(this.#file, withdrawal);
     } catch (error) {
-      // A full volume must not end the thread that removes withdrawn pages. The node's status reports the volume.
+      // Errors of SQLite other than damage, such as a full volume, are ignored, and the step is repeated later. They must
+      // not end this thread, which also removes withdrawn pages. The node's status already reports a full volume.
       if (!isDatabaseError(error) || isDamage(error)) throw error;
     }
     const restMs = Math.min(REST.longestMs, REST.factor * (nowMs() - beganMs));
     this.#restsUntilMs = nowMs() + Math.max(restMs, hasAdvanced ? 0 : REST.afterFailureMs);
   }
 
-  /** @returns false if a reader still needs the log */
+  /**
+   * Does the next part of overwriting deleted text: first in the main database file, then in the write-ahead log.
+   *
+   * @returns false if the log could not be emptied, because a reader still uses it
+   */
   #advance(file: string, withdrawal: number): boolean {
     if (this.#cleaned !== withdrawal) {
       if (this.#canRewrite(file)) {
@@ -94,8 +130,8 @@ export class Scrubber {
   }
 
   /**
-   * Overwrites free pages, some in each call: first it fills them with rows of zeros, and once none is left, it deletes
-   * these rows one at a time.
+   * Overwrites the unused pages of the database file, which may contain deleted text, some in each call. It first inserts
+   * rows of zeros until no unused page is left, and then deletes these rows one at a time.
    */
   #overwriteFreePages(): void {
     const database = this.#database;
@@ -123,7 +159,7 @@ export class Scrubber {
     }
   }
 
-  /** @returns the first column */
+  /** Runs a PRAGMA, and returns the first column of its result as a number. */
   #pragma(name: string): number {
     return Number(Object.values(this.#database.prepare(`PRAGMA ${name}`).get() ?? {})[0]);
   }

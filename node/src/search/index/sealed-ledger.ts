@@ -1,6 +1,8 @@
 /**
- * Prepares the ledger of OpenSearch for its move to a promoted primary, and adopts it there. Each member numbers its files
- * itself, so the former primary seals the ledger with the list of its files, and the new one translates the numbers.
+ * Moves the ledger, the primary's SQLite database of what OpenSearch must hold, to a replica that was promoted to primary.
+ * The ledger refers to archive files by sequence numbers, which differ between replicas. So the former primary seals the
+ * ledger, which means that it adds the list of its files, and the new primary uses that list to translate the numbers.
+ *
  * Nothing else may have the ledger open. These functions take minutes for a large ledger, so call them in a thread.
  */
 import { randomUUID } from "node:crypto";
@@ -19,23 +21,26 @@ import { openWriter } from "./schema.ts";
 
 interface LedgerPlace {
   readonly file: string;
-  /** The catalog of this member. */
+  /** The path of the catalog database of the replica or primary on which this code runs. */
   readonly catalog: string;
 }
 
-/** What the index in OpenSearch must hold if this ledger really describes it. */
+/**
+ * What OpenSearch must hold according to a ledger, the former primary's database of the documents that it has sent there.
+ * The new primary checks this before it continues that index.
+ */
 interface ExpectedDocuments {
-  /** The totals of all documents except the pending ones. */
+  /** The number of documents and a checksum of their revision numbers, both without the documents in `pending`. */
   readonly totals: Totals;
-  /** Ids of the documents whose last change may or may not have reached the index. */
+  /** Ids of the documents whose last change OpenSearch has not acknowledged, so that it may or may not have that change. */
   readonly pending: readonly number[];
 }
 
 const FILES_PER_STEP = 1_000;
 
 /**
- * Pairs the files of the two members. The number of captures must match too, because a file can give other captures when it
- * is read again.
+ * Fills the table `numbers`, which maps each file's sequence number on the former primary to its number on this one. Besides
+ * collection and hash, the number of captures must match, because a file can give other captures when it is read again.
  */
 const MATCH_FILES = `
 CREATE TABLE numbers(former INTEGER PRIMARY KEY, own INTEGER NOT NULL UNIQUE);
@@ -53,8 +58,9 @@ export function readIdentity(file: string): LedgerIdentity {
 }
 
 /**
- * Adds the list of this member's files to the ledger. Safe to repeat. The seal lasts until the ledger is opened for
- * indexing, even if the catalog is rebuilt meanwhile.
+ * Prepares the ledger (the database of what OpenSearch holds) for the new primary, by adding the list of this replica's
+ * files with their sequence numbers. Safe to repeat: the first list is kept, even if the catalog is rebuilt meanwhile, until
+ * the ledger is opened for indexing.
  */
 export function sealLedger({ file, catalog }: LedgerPlace): OfferedLedger {
   using database = openKnown(file);
@@ -72,7 +78,12 @@ export function sealLedger({ file, catalog }: LedgerPlace): OfferedLedger {
   return { ...identityOf(database), ...seal, sizeBytes: statSync(file).size };
 }
 
-/** Reads all of a received ledger. @throws if it is damaged, or of a version that this program cannot use */
+/**
+ * Checks the whole of a ledger (the database of what OpenSearch holds) that came from the former primary, and returns which
+ * documents OpenSearch must have according to it.
+ *
+ * @throws if the ledger is damaged, or of a version that this program cannot use
+ */
 export function checkLedger(file: string): Pick<OfferedLedger, "epoch"> & LedgerIdentity & ExpectedDocuments {
   {
     using unchanged = new DatabaseSync(file);
@@ -98,8 +109,9 @@ export function checkLedger(file: string): Pick<OfferedLedger, "epoch"> & Ledger
 }
 
 /**
- * Translates a sealed ledger to this member's catalog. Files that the catalog lacks are removed like withdrawn ones, and
- * files that the ledger lacks wait to be indexed. An interruption leaves the ledger unusable.
+ * Makes the former primary's ledger (the database of what OpenSearch holds) usable on the new primary, by translating its
+ * file numbers to those of the local catalog. Files that the catalog lacks are removed like withdrawn ones, and files that
+ * the ledger lacks are queued for indexing. An interruption leaves the ledger unusable.
  */
 export function adoptLedger(input: LedgerPlace & Pick<LedgerIdentity, "source" | "writer">): void {
   const { file, catalog, source } = input;
@@ -112,7 +124,7 @@ export function adoptLedger(input: LedgerPlace & Pick<LedgerIdentity, "source" |
   }
   keepFilePlaces(database, "SELECT former AS blob FROM numbers");
   renumber(database);
-  // The log must be flushed before the file is renamed.
+  // The caller renames the database file afterwards, so the last changes must really be on disk by then.
   database.exec("PRAGMA synchronous = FULL");
   inTransaction(database, () => {
     carryProgress(database, lastSequence);
@@ -124,8 +136,8 @@ export function adoptLedger(input: LedgerPlace & Pick<LedgerIdentity, "source" |
 }
 
 /**
- * Opens a ledger, and refuses an empty one: `openWriter` replaces a damaged database, or one of an unknown version, with an
- * empty one.
+ * Opens a ledger (the database of what OpenSearch holds), and throws if it is unusable. `openWriter` silently replaces a
+ * damaged database, or one of an unknown version, with an empty one, which is recognised here by the missing table `export`.
  */
 function openKnown(file: string): DatabaseSync {
   const database = openWriter(file);
@@ -140,7 +152,10 @@ function checkpoint(database: DatabaseSync, file: string): void {
     throw new FullTextError("LEDGER_UNUSABLE", { reason: `${file} is in use` });
 }
 
-/** Copies one consistent state of the catalog's files into a new table. */
+/**
+ * Copies the list of all files from the catalog into a new table of `ledger`. One read transaction keeps the list
+ * consistent.
+ */
 function copyFileList(
   catalog: string,
   ledger: DatabaseSync,
@@ -162,11 +177,12 @@ function copyFileList(
 }
 
 /**
- * Gives the files their new numbers, in the rows where these differ. The numbers are negative in between, because two files
- * may swap theirs.
+ * Replaces the former primary's sequence numbers of files with the local ones, in all tables. Each new number is first
+ * written as a negative one, and made positive in a second pass, because two files may swap their numbers.
  */
 function renumber(database: DatabaseSync): void {
-  // A document that has only revisits left may still have the number of a withdrawn file, which has no new number.
+  // `docs.blob` is the file that a text came from. If that file was withdrawn and only revisits of the text are left, the
+  // column may still have its number. That number cannot be translated, so it becomes 0.
   database.exec("UPDATE docs SET blob = 0 WHERE blob NOT IN (SELECT former FROM numbers)");
   const last = Number(
     database.prepare("SELECT coalesce(max(max(former, own)), 0) AS last FROM numbers").get()?.["last"],
@@ -192,7 +208,10 @@ function renumber(database: DatabaseSync): void {
   }
 }
 
-/** Translates the positions in the order of files, which may differ between the two catalogs. */
+/**
+ * Translates the progress of indexing, of sending to OpenSearch, and of renewing outdated texts to the local catalog. Each
+ * is stored as "done up to this sequence number", but the two catalogs may have the files in different orders.
+ */
 function carryProgress(database: DatabaseSync, lastSequence: number): void {
   const notUpTo = (position: string): string =>
     `FROM own_files WHERE sequence NOT IN (SELECT own FROM numbers WHERE former <= (SELECT sequence FROM ${position}))`;
@@ -200,7 +219,8 @@ function carryProgress(database: DatabaseSync, lastSequence: number): void {
   database.exec(`INSERT OR IGNORE INTO backlog(blob, collection, captures, renews)
     SELECT sequence, collection, -1, sequence IN (SELECT blob FROM blob_stats) ${notUpTo("cursor")}`);
   database.prepare("UPDATE cursor SET sequence = :lastSequence, withdrawn = :lastSequence").run({ lastSequence });
-  // The former primary's number could equal the new one, although files were just removed.
+  // Forget after which withdrawal deleted text was last overwritten on disk (`scrubber.ts`). The former primary's number
+  // could by chance equal the local one, and the text of the files that were just removed would then not be overwritten.
   database.exec("DELETE FROM meta WHERE key = 'scrubbed'");
   database
     .prepare(`UPDATE export SET withdrawn = 0, sequence = (SELECT coalesce(min(sequence) - 1, ?) ${notUpTo("export")})`)
@@ -211,8 +231,8 @@ function carryProgress(database: DatabaseSync, lastSequence: number): void {
     .prepare(`SELECT coalesce(min(own) - 1, 0) AS done, coalesce(max(own), 0) AS last FROM numbers
       WHERE former > :done AND former <= :last`)
     .get({ done: renewal.done, last: renewal.last });
-  // If no file is left, `last` must still not be 0, because that would skip the renewal's final steps, which concern no
-  // file.
+  // `last` = 0 would mean that the renewal of outdated texts has ended. So if it has no file left to read, both numbers
+  // become 1, and it still runs its final steps, which belong to no particular file.
   const [done, last] = unread?.["last"] === 0 && renewal.last > 0 ? [1, 1] : [unread?.["done"], unread?.["last"]];
   storeRenewalState(database, { ...renewal, done: Number(done), last: Number(last), attempts: 0 });
 }

@@ -1,40 +1,50 @@
 /**
- * The captures of documents, each with the digest of its payload. The digests have no index, which would nearly double
- * the size of a repeated crawl, so a payload is found among the captures of its page. A page with many captures has
- * hints, which lead to the captures of a payload without such a scan.
+ * The table `sightings`, which lists the captures of each document (one indexed text of a page), with their payload digests.
+ * The digests have no SQL index, because that would nearly double the space that crawling unchanged pages again takes. So a
+ * digest is found by scanning the captures of its page. A page with many captures also has hints: rows in `digest_times`
+ * that lead from a checksum of the digest to the times of its captures, without a scan.
  */
 import type { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
 import { type PackedDigest, packDigest, unpackDigest } from "./packed-digest.ts";
 import { RENDERED_TEXT } from "./schema.ts";
 
-/** The document that has the text of a payload. */
+/** Says under which page and document (row of `docs`) the text of a response body is indexed. */
 export interface HeldPayload {
   readonly page: number;
   readonly doc: number;
-  /** The value of the column `digest` in its sightings. `null`: the document is unshared. */
+  /**
+   * The digest of the response body, as the table `sightings` stores it for each capture. `null` if the document stands for
+   * only this one body, and has the digest in its own row of `docs`.
+   */
   readonly stored: PackedDigest | null;
 }
 
 type NamedPayload = HeldPayload & { readonly digest: string };
 
 export interface StoredSighting {
-  /** 14 digits as a number. */
+  /** The time of the capture as the number YYYYMMDDhhmmss. */
   readonly timestamp: number;
   readonly blob: number;
-  /** See the table `sightings`. */
+  /**
+   * 0 for a revisit, 1 if the blob contains the response body itself, 2 (`RENDERED_TEXT`) for a text that a browser
+   * rendered.
+   */
   readonly text: number;
 }
 
-/** What is left of a document once some of its captures are gone. */
+/** The first and last capture time of an indexed text, and a file that still contains it, after some captures were removed. */
 interface Remainder {
   readonly first: number;
   readonly last: number;
-  /** A blob that holds one of the document's payloads; `undefined` when only revisits are left. */
+  /** The sequence number of a blob from which the text can still be read; `undefined` when only revisits are left. */
   readonly holder: number | undefined;
 }
 
-/** A page with more captures gets hints. Up to this many, a scan takes about 50 µs. */
+/**
+ * Up to this many captures of a page are simply scanned to find a digest, which takes about 50 µs. A page with more gets
+ * rows in the lookup table `digest_times`.
+ */
 const MAX_SCANNED = 256;
 
 /**
@@ -81,7 +91,8 @@ const statements = (database: DatabaseSync) => ({
        AND timestamp IN (SELECT timestamp FROM digest_times WHERE page = :page AND hint = :hint)
      RETURNING timestamp, blob, text`,
   ),
-  // Each part stops at its first row, because a renewal runs this for every payload of a document.
+  // Each subquery stops at its first row. This must be fast, because replacing an outdated text runs it once for each of the
+  // response bodies that have that text.
   remainder: database.prepare(
     `SELECT (SELECT min(timestamp) FROM sightings WHERE ${OF_DOC}) AS first,
        (SELECT max(timestamp) FROM sightings WHERE ${OF_DOC}) AS last,
@@ -93,7 +104,10 @@ const statements = (database: DatabaseSync) => ({
 
 export type DocumentPlace = Pick<HeldPayload, "page" | "doc">;
 
-/** Is told when the captures of a page change, because the page's rendered texts must then be compared again. */
+/**
+ * Is told when a capture of a page is added or removed. Texts that a browser rendered are indexed only if they add words to
+ * the page's responses, so they must then be compared with those again.
+ */
 interface PageObserver {
   notePageChanged(page: number, timestamp?: number): void;
 }
@@ -112,7 +126,7 @@ export class Sightings {
     return this.#sql.page.get(collection, urlkey)?.["id"] as number | undefined;
   }
 
-  /** `undefined` if the payload's text is not indexed for this page. */
+  /** Finds the indexed text of the response body with this digest. `undefined` if that text is not indexed for this page. */
   find(page: number | undefined, digest: string): HeldPayload | undefined {
     if (page === undefined) return undefined;
     const unshared = this.#sql.unshared.get(page, digest);
@@ -124,7 +138,7 @@ export class Sightings {
     return shared && { page, doc: Number(shared["doc"]), stored };
   }
 
-  /** Adds a capture. The caller must update the document's first and last time. */
+  /** Adds a capture to an indexed text. The caller must update that text's first and last capture time in the table `docs`. */
   add({ page, doc, stored }: HeldPayload, { timestamp, blob, text }: StoredSighting, isNewPage = false): void {
     this.#sql.add.run(page, timestamp, doc, blob, text, stored);
     if (text !== RENDERED_TEXT) this.#rendered.notePageChanged(page, timestamp);
@@ -137,19 +151,26 @@ export class Sightings {
     }
   }
 
-  /** Removes the captures that a page has in a blob, and every trace of their digests. */
+  /**
+   * Removes the captures that a page has in a blob. The page's rows in the lookup table `digest_times` go too, because they
+   * have checksums of the removed digests; `add` builds them again.
+   */
   dropOfBlob(page: number, blob: number): void {
     this.#sql.dropOfBlob.run(blob, page);
     this.#sql.dropHints.run(page);
     this.#rendered.notePageChanged(page);
   }
 
-  /** @returns whether the document had this rendered text */
+  /**
+   * Removes the row which says that a browser rendered this text at this time, in this blob.
+   *
+   * @returns whether there was such a row
+   */
   dropRendered({ page, doc }: DocumentPlace, { timestamp, blob }: Omit<StoredSighting, "text">): boolean {
     return this.#sql.dropRendered.run(page, timestamp, doc, blob).changes > 0;
   }
 
-  /** Whether a document has a capture of the same second in the same blob. The table cannot hold a second one. */
+  /** Whether this indexed text already has a capture with the same second and blob. The table's primary key allows only one. */
   isTaken({ page, doc }: DocumentPlace, { timestamp, blob }: StoredSighting): boolean {
     return this.#sql.has.get(page, timestamp, doc, blob) !== undefined;
   }
@@ -158,12 +179,15 @@ export class Sightings {
     return this.#payloads(place, RENDERED_TEXT);
   }
 
-  /** The payloads of a document of which it has only revisits. */
+  /**
+   * Lists the response bodies with this indexed text for which the page has only revisits, and no capture that contains the
+   * body.
+   */
   unheldPayloadsOf(place: DocumentPlace): readonly NamedPayload[] {
     return this.#payloads(place, 0);
   }
 
-  /** The time of the earliest capture that holds the payload itself; infinity if none does. */
+  /** The time of the earliest capture that contains this response body and is not a revisit; infinity if there is none. */
   firstHeldAt({ page, doc, stored }: HeldPayload): number {
     return Number(this.#sql.firstHeld.get({ page, doc, stored })?.["timestamp"] ?? Number.POSITIVE_INFINITY);
   }
@@ -172,7 +196,7 @@ export class Sightings {
     return stored === null || this.#sql.other.get({ page, doc, stored }) === undefined;
   }
 
-  /** Removes the captures of a payload, and returns them. */
+  /** Removes the page's captures of one response body, including its revisits, and returns them. */
   take({ page, doc, stored }: HeldPayload): readonly StoredSighting[] {
     const rows =
       stored !== null && this.#sql.hasHints.get(page)
@@ -186,8 +210,10 @@ export class Sightings {
   }
 
   /**
-   * @param owner - the blob that is preferred as the holder
-   * @returns `undefined` if the document has no captures
+   * Finds the first and last capture time of an indexed text, and a blob that contains the text (`holder`).
+   *
+   * @param owner - the blob to return as `holder` if it still contains the text
+   * @returns `undefined` if the text has no captures left
    */
   remainderOf({ page, doc }: DocumentPlace, owner: number): Remainder | undefined {
     const { first, last, holder } = this.#sql.remainder.get({ page, doc, owner }) ?? {};
@@ -195,7 +221,12 @@ export class Sightings {
     return { first, last: Number(last), holder: (holder ?? undefined) as number | undefined };
   }
 
-  /** @param text - only captures whose column `text` is at most this count */
+  /**
+   * Lists the distinct response bodies among the captures of an indexed text.
+   *
+   * @param text - a body is listed only if none of its captures has a higher value in the column `text`. So 0 lists the
+   *   bodies that have only revisits, and `RENDERED_TEXT` lists all
+   */
   #payloads({ page, doc }: DocumentPlace, text: number): readonly NamedPayload[] {
     return this.#sql.payloads.all({ page, doc, text }).map((row) => ({
       page,

@@ -1,4 +1,8 @@
-/** Finds the documents that an earlier version indexed without written forms, and reads what the database has of them. */
+/**
+ * Finds the documents (indexed texts of pages) of which an earlier version indexed only the word stems, such as "fern", and
+ * not the words as they are written, such as "ferns". Also reads what the database has of them, so that they can be
+ * upgraded.
+ */
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../archive/storage/database.ts";
 import { ByteReader } from "./byte-reader.ts";
@@ -14,10 +18,13 @@ const BLOCKS = `SELECT block FROM segments s CROSS JOIN term_blocks t ON t.segme
   WHERE s.first <= :to AND s.last >= :from`;
 const SEGMENT_END = "SELECT min(last) AS last FROM segments WHERE last >= ?";
 
-/** Limits for the documents whose words are held in memory together. */
+/** Old documents are upgraded in groups, whose words are all held in memory at once. These are the limits of one group. */
 const GROUP = { documents: 5_000, words: 2_000_000 } as const;
 
-/** Whether a full-text database has or had such documents. False if it is missing or damaged, because it is then built anew. */
+/**
+ * Whether a full-text database has or had texts of which an earlier version indexed only the word stems. False if the
+ * database is missing or damaged, because it is then built anew.
+ */
 export function wasIndexedByStems(file: string): boolean {
   try {
     using database = openReader(file);
@@ -36,7 +43,7 @@ export class StemOnlyDocuments {
     this.#last = lastStemOnlyDoc(database);
   }
 
-  /** The documents that were first found in a file. */
+  /** The ids of the documents that came from this file, and of which an earlier version indexed only the word stems. */
   ofFile(blob: number): readonly number[] {
     const sql = `SELECT DISTINCT doc ${IN_FILE} AND d.blob = :blob ORDER BY doc`;
     return prepared(this.#database, sql)
@@ -44,13 +51,16 @@ export class StemOnlyDocuments {
       .map((row) => Number(row["doc"]));
   }
 
-  /** Whether a file has the payload of such a document. */
+  /** Whether a file contains the content, and not just a revisit, of a text of which only the word stems are indexed. */
   hasPayloadIn(blob: number): boolean {
     const sql = `SELECT 1 ${IN_FILE} AND s.text > 0 LIMIT 1`;
     return prepared(this.#database, sql).get({ blob, last: this.#last }) !== undefined;
   }
 
-  /** The next documents, all of one segment. */
+  /**
+   * The ids of the next documents after `doc` of which only the word stems are indexed. All are in the same segment
+   * (separately stored part of the index), because `wordsOf` has to read each segment that they are in completely.
+   */
   groupAfter(doc: number): readonly number[] {
     const sql = `SELECT id, length FROM docs WHERE id > :doc AND id <= :last ORDER BY id LIMIT ${GROUP.documents}`;
     const rows = prepared(this.#database, sql).all({ doc, last: this.#last });
@@ -71,14 +81,17 @@ export class StemOnlyDocuments {
     return prepared(this.#database, ROW).get(doc) as StoredRow | undefined;
   }
 
-  /** The stored text of a document. Empty in a ledger, whose texts are in OpenSearch. */
+  /**
+   * The stored text of a document, in compressed pieces. Empty if the archive searches with OpenSearch, which then has the
+   * texts.
+   */
   passages(doc: number): readonly PackedPassage[] {
     return prepared(this.#database, PASSAGES_OF_DOCUMENT).all(doc * PASSAGE_IDS) as unknown as PackedPassage[];
   }
 
   /**
-   * The stored words of a group of documents. This reads their whole segment, because nothing else lists the terms of a
-   * document.
+   * Returns the stored text and all indexed word stems of each of these documents. The index leads only from a word to its
+   * documents, so this reads all words of the segment (separately stored part of the index) that has the documents.
    */
   wordsOf(group: readonly number[]): ReadonlyMap<number, StoredWords> {
     const stems = new Map(group.map((doc): [number, string[]] => [doc, []]));
@@ -86,7 +99,7 @@ export class StemOnlyDocuments {
     for (const entry of readEntries(this.#blocksOf(range))) {
       const reader = new ByteReader(entry.bytes.subarray(entry.docs, entry.positions));
       let term: string | undefined;
-      // The byte after each id is the impact.
+      // Each document id is followed by one byte with the word's ranking weight, which `reader.at += 1` skips.
       for (let doc = 0; !reader.isAtEnd && doc < range.to; reader.at += 1) {
         doc += reader.integer();
         if (!stems.has(doc)) continue;
@@ -98,8 +111,9 @@ export class StemOnlyDocuments {
   }
 
   /**
-   * Marks a document as outdated, so that the next retry of its file, or the next renewal, reads its payload again. Its
-   * replacement inherits the mark.
+   * Marks a document's text as extracted by an outdated version. It is then extracted from the archive file again when that
+   * file is retried after a failure, or when a later version renews old texts. A document that replaces this one inherits
+   * the mark.
    */
   markOutdated(doc: number): void {
     prepared(this.#database, "UPDATE docs SET reader = 0 WHERE id = ?").run(doc);

@@ -1,6 +1,8 @@
 /**
- * Builds a document with written forms from what an earlier version stored, without reading its payload. That version
- * stored the title and the body, but not the headings, the hidden words or the variants. Pure.
+ * Upgrades a document (an indexed text of a page) from its stored text, without reading the archive file. Earlier versions
+ * indexed only word stems, and the new document also has the words as they are written. Those versions stored the title and
+ * the body, but not the headings, the text that the page hides from view, or the variants: other readings of words with a
+ * superscript or subscript. Pure.
  */
 import { isDocument } from "../../archive/captures/document-formats.ts";
 import type { Omission } from "../../contract/text-omissions.ts";
@@ -10,7 +12,7 @@ import { type AnalysedWords, type IndexDocument, makeDocument } from "./document
 import { type PackedPassage, textOrNothing } from "./passages.ts";
 import { releasedChecksum } from "./released-checksum.ts";
 
-/** The row of a document that has only stems. */
+/** What the table `docs` says about a text of which an earlier version indexed only the word stems. */
 export interface StoredRow {
   readonly doc: number;
   readonly url: string;
@@ -20,24 +22,33 @@ export interface StoredRow {
   readonly shownTitle: string | null;
   readonly mainWords: number | null;
   readonly omission: Omission | null;
-  /** `null` if a version before 0.2.3784 indexed it. */
+  /**
+   * The checksum of the text and its indexed words (`released-checksum.ts`). `null` if a version before 0.2.3784 indexed it.
+   */
   readonly checksum: number | null;
 }
 
-/** What an index holds of a document, apart from its row. */
+/** The stored text of an indexed page, and the word stems under which the page is found. */
 export interface StoredWords {
   readonly body: string;
-  /** May leave out the stems that occur in the title, the URL or the body. */
+  /**
+   * The page's indexed word stems. Those that occur in the title, the URL or the body may be missing, as these give them
+   * again.
+   */
   readonly stems: readonly string[];
 }
 
 /**
- * Markup is always read again from its payload. It often has hidden words, which the checksum cannot reveal if the visible
- * text has the same stems, and it is cheap to parse.
+ * Media types, such as HTML and XML, that an upgrade always parses again from the archive file, which is cheap. Such pages
+ * often have text that is hidden from view, which was indexed but not stored. The stored checksum covers only word stems, so
+ * it does not reveal that such text is missing if the visible text has the same stems.
  */
 const MARKUP = /html|[/+]xml$|wml$|^multipart\/|^message\/|mimearchive/;
 
-/** Whether {@link provenDocument} can succeed, which spares loading the text. */
+/**
+ * Whether the stored text may be enough to index this page again ({@link provenDocument}). If not, the caller need not load
+ * it.
+ */
 export const mayBeProven = ({ mime, checksum, omission }: StoredRow): boolean =>
   checksum !== null && !MARKUP.test(mime) && omission !== "too-slow" && omission !== "no-space";
 
@@ -50,8 +61,8 @@ export function provenDocument(row: StoredRow, passages: readonly PackedPassage[
   const body = textOrNothing(passages);
   // Earlier versions misplaced combining marks in PDFs, which other documents may embed.
   if (isDocument(row.mime) && /\p{M}/u.test(row.title + body)) return undefined;
-  // The variants were not stored. In formats without superscripts they follow from the text, so both possibilities are
-  // tried.
+  // Variants, which are other readings of a word, such as "fern" for "fern2" with a footnote number, were indexed but not
+  // stored. Formats that cannot mark superscripts derive them from the text alone. So try both none and the derived ones.
   for (const variants of new Set(["", unnumberedWords(body)])) {
     const document = documentOf(row, body, variants);
     if (releasedChecksum(document, passages) === row.checksum) return document;
@@ -60,8 +71,9 @@ export function provenDocument(row: StoredRow, passages: readonly PackedPassage[
 }
 
 /**
- * A document for a payload that cannot be read again. Every word is still found, but headings lose their weight, and
- * words that are not in the stored text keep their stem as their only form.
+ * Builds the index entry of a page from what an earlier version stored, if its archive file cannot be read again. Every word
+ * is still found, but words in headings no longer rank higher. Of words that were indexed but are not in the stored text,
+ * such as text hidden from view, only the stem is known, so it also serves as their spelling.
  */
 export function salvagedDocument(row: StoredRow, { body, stems }: StoredWords): IndexDocument {
   const document = documentOf(row, body, "");
@@ -90,7 +102,9 @@ function documentOf(row: StoredRow, body: string, variants: string): IndexDocume
   });
 }
 
-/** @param number - from 0 */
+/**
+ * The offset in the text at which the word with this number begins, counting words from 0. `undefined` if there are too few.
+ */
 function startOfWord(text: string, number: number): number | undefined {
   let found: number | undefined;
   let seen = 0;

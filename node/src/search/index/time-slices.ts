@@ -1,21 +1,30 @@
-/** Decides when long work gives way to new blobs, and how large those may be. */
+/**
+ * Decides when long work of the full-text indexer pauses so that newly arrived blobs are indexed, and how large those may
+ * be.
+ */
 import { SMALL_BYTES } from "./turns.ts";
 
-/** Work gives way after this time, and new blobs get as long. */
+/** Long work of the indexer pauses after this time if new blobs have arrived. These are then indexed for about as long. */
 export const SLICE_MS = 2_000;
 /**
- * The slice while the backlog is short. It is longer, so that a short backlog is usually done in its order, without
- * interruptions.
+ * While only a few small files wait, the indexer works this long, instead of `SLICE_MS`, before new blobs may interrupt it.
+ * So such files are usually indexed in the order of their arrival, without interruptions.
  */
 const LONG_SLICE_MS = 10_000;
-/** A blob that is not small may interrupt one that is this many times larger. */
+/**
+ * A new blob above `SMALL_BYTES` may interrupt the indexing of another blob only if that one is at least this many times
+ * larger.
+ */
 const SIZE_RATIO = 8;
 
 /** Work that can be interrupted. */
 export interface Interruptible {
   /** The size of the blob that is being read. */
   readonly size?: number | undefined;
-  /** Takes the work's attempt back during the interruption, so that a crash meanwhile does not count against this work. */
+  /**
+   * Changes the stored count of unfinished attempts at this work, by which work that crashes the thread is detected. Called
+   * with -1 before an interruption and with 1 after it, so that a crash in between is not blamed on this work.
+   */
   readonly countAttempt?: (step: 1 | -1) => unknown;
 }
 
@@ -24,7 +33,7 @@ interface SliceParts {
   readonly mayInterrupt: () => boolean;
   readonly listNewBlobs: () => Promise<void>;
   readonly isBacklogShort: () => boolean;
-  /** Indexes new blobs up to a size, for one slice. */
+  /** Indexes newly arrived blobs of at most `maxSize` bytes each, for about `SLICE_MS`, while `work` is paused. */
   readonly interrupt: (maxSize: number, work: Interruptible) => Promise<void>;
 }
 
@@ -32,7 +41,10 @@ export class TimeSlices {
   readonly #parts: SliceParts;
   #sinceMs: number;
   #dueMs: number;
-  /** How much longer the interruptions have taken than the work itself. */
+  /**
+   * How much longer indexing new blobs has taken than the work that they interrupted. Until the work has made up for this
+   * time, only small blobs may interrupt it.
+   */
   #owedMs = 0;
 
   constructor(parts: SliceParts) {
@@ -41,7 +53,10 @@ export class TimeSlices {
     this.#dueMs = this.#sinceMs + SLICE_MS;
   }
 
-  /** Interrupts the work if its slice is over. */
+  /**
+   * Call this often during long work. If the work has run long enough since its last pause, this indexes newly arrived
+   * blobs.
+   */
   async giveWay(work: Interruptible): Promise<void> {
     const { nowMs, mayInterrupt, listNewBlobs, isBacklogShort, interrupt } = this.#parts;
     const { size = 0 } = work;

@@ -1,16 +1,26 @@
-/** The steps of a renewal that give the documents of earlier versions their written forms from stored texts. */
+/**
+ * Upgrades the documents (indexed texts of pages) of earlier versions, which indexed only word stems, so that words are also
+ * found as they are written. The steps here use the stored texts; `renew-documents.ts` calls them, and reads the archive
+ * files if needed.
+ */
 import { CommitSchedule, commit, commitIfDue } from "./commits.ts";
 import type { IndexDocument } from "./document.ts";
 import { afterBlob, type FollowDeps, givingWay } from "./follow-blobs.ts";
 import type { StoredRow } from "./stored-texts.ts";
 
-/** After this many documents, yield to commands and the heartbeat, and check for withdrawals. */
+/**
+ * After this many documents, the upgrade applies new withdrawals and yields to the event loop, so that the thread still
+ * handles commands, and signals to its watchdog that it is alive.
+ */
 const DOCUMENTS_PER_YIELD = 16;
 
 /** Loaded on demand, because that module needs the stemmers, which an idle thread does not load. */
 const loadStoredTexts = () => import("./stored-texts.ts");
 
-/** Replaces the documents of a file for which the stored text gives the same result as the payload. */
+/**
+ * Indexes the pages of a file again from their stored texts, to add the words as they are written. This covers only the
+ * pages for which a checksum proves that reading the archive file would give the same result.
+ */
 export async function upgradeFromStoredTexts(
   deps: FollowDeps,
   blob: number,
@@ -18,7 +28,8 @@ export async function upgradeFromStoredTexts(
   signal: AbortSignal,
 ): Promise<void> {
   const { stemOnly } = deps.writer;
-  // A ledger is skipped, because its checksums have another encoding, and its texts are in OpenSearch.
+  // Nothing is done if the archive searches with OpenSearch (`exportedWords` is set). The local database then has no texts,
+  // and its checksums are computed differently.
   const docs = deps.exportedWords === undefined ? stemOnly.ofFile(blob) : [];
   if (docs.length === 0) return;
   const { mayBeProven, provenDocument } = await loadStoredTexts();
@@ -28,10 +39,11 @@ export async function upgradeFromStoredTexts(
 }
 
 /**
- * Replaces a group of the documents that no new reading has replaced, because their file or their payload cannot be read.
+ * Upgrades the next group of documents that still have only word stems after all files were read again, because their file
+ * or their content was unreadable. They are rebuilt as well as possible from what the index has stored.
  *
  * @param after - the result of the last call, or 0
- * @returns the last document that was handled; `undefined` if none is left
+ * @returns the id of the last document that was handled; `undefined` if none is left
  */
 export async function salvageDocuments(
   deps: FollowDeps,

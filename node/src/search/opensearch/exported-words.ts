@@ -1,4 +1,7 @@
-/** Reads documents of earlier versions back from OpenSearch, for those whose payload cannot be read again. */
+/**
+ * Reads the texts and word stems that earlier versions indexed back from OpenSearch. An upgrade of the index needs them for
+ * the pages whose archive file cannot be read again.
+ */
 import type { StoredWords } from "../index/stored-texts.ts";
 import type { OpenSearchRequest } from "./client.ts";
 import type { StoredDocument } from "./documents.ts";
@@ -6,7 +9,10 @@ import { OpenSearchError } from "./errors.ts";
 
 /** Few documents are read at a time, because one can have several megabytes. */
 const DOCUMENTS_PER_REQUEST = 20;
-/** See `tokenOf`. */
+/**
+ * Matches a character that `tokenOf` has escaped in a word for OpenSearch, as its code point between underscores: `_46_` for
+ * a dot.
+ */
 const ESCAPED = /_(\d+)_/g;
 
 interface Found {
@@ -17,7 +23,10 @@ interface Found {
   };
 }
 
-/** @returns `undefined` while OpenSearch does not answer in full */
+/**
+ * @returns the stored text and word stems of each document, by its id. `undefined` if OpenSearch fails, times out or answers
+ *   for only some of its shards; the caller then tries again later
+ */
 export async function exportedWords(
   request: <T>(request: OpenSearchRequest) => Promise<T>,
   index: string,

@@ -1,4 +1,7 @@
-/** Reasons why a promoted primary does not continue the index in OpenSearch. Codes are log-stable: add, never rename. */
+/**
+ * Reasons why a replica that was promoted to primary cannot continue the former primary's index in OpenSearch. The codes
+ * appear in logs, where people may rely on them: add new ones, but never rename one.
+ */
 import { errorKind } from "../../../contract/coded-error.ts";
 
 export const HandoverError = errorKind("HandoverError", {

@@ -1,4 +1,7 @@
-/** Downloads the ledger of the former primary. The download resumes after either member has restarted. */
+/**
+ * Lets a newly promoted primary download the former primary's ledger: its SQLite database of what OpenSearch holds. The
+ * download resumes where it stopped, even after either of the two has restarted.
+ */
 import { createWriteStream, statSync } from "node:fs";
 import { readdir, rename, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
@@ -14,7 +17,7 @@ import { HandoverError } from "./errors.ts";
 
 export interface FormerPrimary {
   readonly url: string;
-  /** Whether the configuration still counts it among the members. */
+  /** Whether the configuration still lists the former primary among the replicas of this archive. */
   readonly isMember: boolean;
   readonly request: (method: "GET" | "DELETE", path: string, signal: AbortSignal) => Promise<MemberResponse>;
 }
@@ -32,11 +35,20 @@ export interface FetchParts {
   readonly onWaiting: (reason: string) => void;
 }
 
-/** Retries come quickly, because a former primary that is told to stop waits only a few seconds for the next request. */
+/**
+ * The delays between attempts to download from the former primary. They are short, because a former primary that is told to
+ * shut down waits only a few seconds for the next request.
+ */
 const RETRY = { firstMs: 250, maxMs: 3_000 } as const;
 const PART = ".part";
 
-/** @throws {HandoverError} the ledger will not arrive */
+/**
+ * Downloads the former primary's ledger (its database of what OpenSearch holds) to the path `to`, and retries after
+ * failures.
+ *
+ * @throws {HandoverError} if the ledger is not offered, the former primary is no longer a replica, or nothing arrives for
+ *   `patienceMs`
+ */
 export async function fetchLedger(parts: FetchParts, to: string, signal: AbortSignal): Promise<void> {
   const { former, folder, patienceMs, nowMs } = parts;
   let progress = { bytes: 0, atMs: nowMs() };
@@ -61,7 +73,10 @@ export async function fetchLedger(parts: FetchParts, to: string, signal: AbortSi
   }
 }
 
-/** Lets the former primary delete its ledger. */
+/**
+ * Tells the former primary that its ledger (its database of what OpenSearch holds) is no longer needed, so that it deletes
+ * it.
+ */
 export async function releaseLedger(former: FormerPrimary, id: string, signal: AbortSignal): Promise<void> {
   await (await former.request("DELETE", ledgerPath(id), signal)).body.dump();
 }

@@ -1,6 +1,7 @@
 /**
- * Remembers from which member a ledger is to be expected. A replica records the primary that it follows. On a primary,
- * the record exists from a planned promotion until the handover has ended, so a restart resumes the handover.
+ * Stores the URL of the primary that a replica follows. After a planned promotion, the replica fetches the ledger (the
+ * database of what OpenSearch holds) from that URL. The new primary keeps the URL until that transfer has ended, so a
+ * restart resumes it.
  */
 import { existsSync } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
@@ -11,7 +12,10 @@ import { syncFolder } from "../../../platform/files/folder-sync.ts";
 
 const recordIn = (dataDir: string): string => join(dataFiles(dataDir).ledgerHandover, "primary-url.txt");
 
-/** @returns the URL of the member whose ledger is expected, if any */
+/**
+ * @returns the URL of the primary that this process last followed, from which it fetches the ledger (the database of what
+ *   OpenSearch holds) after a promotion; `undefined` if none is stored
+ */
 export function formerPrimary(dataDir: string): Promise<string | undefined> {
   return readIfExists(recordIn(dataDir));
 }
@@ -23,7 +27,10 @@ export async function rememberPrimary(dataDir: string, url: string): Promise<voi
   await writeDurably(recordIn(dataDir), url);
 }
 
-/** Removes the record of the former primary, and what has arrived of its ledger. */
+/**
+ * Deletes the stored URL of the former primary, and whatever was already downloaded of its ledger (its database of what
+ * OpenSearch holds).
+ */
 export async function forgetPrimary(dataDir: string): Promise<void> {
   const { ledgerHandover } = dataFiles(dataDir);
   if (!existsSync(ledgerHandover)) return;

@@ -1,4 +1,7 @@
-/** The former primary's side of a handover: as a replica, it keeps its ledger ready until the new primary has taken it. */
+/**
+ * Runs on a former primary that has become a replica. It offers its ledger, the SQLite database of what OpenSearch holds,
+ * for download until the new primary has taken it. The new primary then need not index everything again.
+ */
 import { createReadStream, existsSync } from "node:fs";
 import type { Readable } from "node:stream";
 import type { LedgerIdentity, OfferedLedger } from "../../../contract/member-api.ts";
@@ -10,7 +13,10 @@ import { background } from "../../../platform/scheduling/background.ts";
 import { removeDatabase } from "../../index/schema.ts";
 import { LedgerThread } from "./ledger-thread.ts";
 
-/** The ledger counts as wanted for this long after a request. A new primary that wants it asks again within this time. */
+/**
+ * After each request for the ledger (the database of what OpenSearch holds), the former primary expects another one for this
+ * long, and delays a shutdown. A new primary that still wants the ledger asks again within this time.
+ */
 const INTEREST_MS = 10_000;
 const CHECK_EVERY_MS = 10_000;
 const CHUNK_BYTES = 1024 ** 2;
@@ -32,7 +38,7 @@ export class LedgerOffer implements Component {
   #checking: Promise<void> | undefined;
   #sealed: Promise<OfferedLedger | undefined> = Promise.resolve(undefined);
   #transfers = 0;
-  /** Monotonic time. */
+  /** Until this time of `performance.now()`, another download request from the new primary is expected. */
   #wantedUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(parts: OfferParts) {
@@ -41,8 +47,9 @@ export class LedgerOffer implements Component {
   }
 
   /**
-   * Begins to seal the ledger in the background, so that the switchover does not wait. Call this before the replica
-   * rejoins, which may replace the catalog.
+   * Begins to prepare the ledger (the database of what OpenSearch holds) for download, by adding the catalog's list of files
+   * to it. That runs in the background, so that the change of primary does not wait. Call this before this process starts to
+   * follow the new primary, which may replace the catalog.
    */
   async start(): Promise<void> {
     if (!existsSync(this.#file)) return;
@@ -59,7 +66,7 @@ export class LedgerOffer implements Component {
     await this.#checking;
   }
 
-  /** Whether the new primary is fetching the ledger, or may be about to. */
+  /** Whether the new primary is downloading the ledger (the database of what OpenSearch holds), or may be about to. */
   get isWanted(): boolean {
     return this.#transfers > 0 || performance.now() < this.#wantedUntilMs;
   }
@@ -70,7 +77,11 @@ export class LedgerOffer implements Component {
     return offered;
   }
 
-  /** @returns `undefined` unless this ledger is offered */
+  /**
+   * Streams the ledger (the database of what OpenSearch holds) from the byte offset `start`.
+   *
+   * @returns `undefined` if no ledger with this id is on offer
+   */
   async read(id: string, start: number): Promise<Readable | undefined> {
     if ((await this.#sealed)?.id !== id) return undefined;
     this.#transfers += 1;
@@ -82,8 +93,8 @@ export class LedgerOffer implements Component {
   }
 
   /**
-   * Deletes the ledger. It must not stay on a replica, because it has titles and texts of pages, which later withdrawals
-   * would not remove.
+   * Deletes the ledger (the database of what OpenSearch holds) if it has this id. It must not stay on a replica, because it
+   * has titles and texts of pages, which later withdrawals would not remove.
    */
   async discard(id: string): Promise<void> {
     if ((await this.#sealed)?.id === id) this.#delete();
@@ -96,8 +107,9 @@ export class LedgerOffer implements Component {
   }
 
   /**
-   * Deletes the ledger once it can no longer write to its index. This is needed because the new primary sends its release
-   * only once, and not at all after a failover.
+   * Checks regularly whether this ledger (the database of what OpenSearch holds) may still write to its index there, and
+   * deletes it when it may not, usually because the new primary has taken over. The new primary's request to delete it is
+   * not enough: that is sent only once, and not at all after a failover.
    */
   async #discardOnceSpent(): Promise<void> {
     const { signal } = this.#stop;
@@ -107,13 +119,17 @@ export class LedgerOffer implements Component {
         ledger ??= await this.#identity();
         if (ledger === undefined || !(await this.#mayWrite(ledger))) return this.#delete();
       } catch {
-        // The node's status already reports that OpenSearch or the volume fails.
+        // The check is repeated after the pause. Nothing is logged, because the node's status already reports that
+        // OpenSearch or the volume fails.
       }
       await background.pause(CHECK_EVERY_MS, { signal }).catch(() => undefined);
     }
   }
 
-  /** Reads the identity of a ledger that could not be sealed. `undefined` if it is unreadable. */
+  /**
+   * Reads from the ledger (the database of what OpenSearch holds) which index it belongs to. Needed only if preparing the
+   * ledger for download has failed, which otherwise gives the same facts. `undefined` if the ledger is unreadable.
+   */
   async #identity(): Promise<LedgerIdentity | undefined> {
     await using thread = new LedgerThread();
     return await thread.run("identity", this.#file).catch(() => undefined);
