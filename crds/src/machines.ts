@@ -1,6 +1,6 @@
 /**
- * Infers the state of a machine from its pods, because neither the operator nor the plugin reads Nodes. Both use this file,
- * so that they agree. Pure.
+ * Infers from a machine's pods whether the machine is down, because neither the operator nor the kubectl plugin reads the Node
+ * objects of Kubernetes. Both programs use this file, so that they report the same. Pure.
  */
 
 interface PodCondition {
@@ -22,14 +22,20 @@ export function isMachineDown(conditions: readonly PodCondition[] = []): boolean
 }
 
 /**
- * The advice for a machine that is down. It names the taint, because deleting the pod by force does not detach its volumes.
- * The machine must really be off, because two pods on one volume would destroy its data.
+ * The advice that users get for a machine that is down. It recommends the out-of-service taint, with which Kubernetes detaches
+ * the machine's volumes, whereas deleting the pod by force does not. The machine must really be off. Otherwise the old pod and
+ * its replacement would both write to one volume, and destroy its data.
  */
 export function machineRemedy(machine: string): string {
   return `check machine ${machine} and bring it back. Or, only if it is certainly powered off: kubectl taint node ${machine} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`;
 }
 
-/** @param machines - the `nodeName` of each pod @returns the machine of all scheduled pods, if there are several such pods */
+/**
+ * Detects that all pods run on the same machine. Pods that are not scheduled yet are ignored.
+ *
+ * @param machines - the `nodeName` of each pod
+ * @returns that machine, or `undefined` if the pods are on several machines or fewer than two are scheduled
+ */
 export function sharedMachineOf(machines: readonly (string | undefined)[]): string | undefined {
   const scheduled = machines.filter((machine) => machine !== undefined);
   return scheduled.length > 1 && new Set(scheduled).size === 1 ? scheduled[0] : undefined;

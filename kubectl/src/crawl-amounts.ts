@@ -1,4 +1,4 @@
-/** Writes the limits and the pace of a crawl as the fields of a Crawl. Pure. */
+/** Converts a crawl's limits and request rate from plain numbers to the fields of a Kubernetes Crawl object. Pure. */
 import { durationText } from "@archivestream/node/contract";
 import { durationOf, quantityOf, unlessEmpty } from "./export/values.ts";
 

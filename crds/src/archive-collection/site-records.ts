@@ -1,6 +1,7 @@
 /**
- * The list `siteRecords` in the spec of an ArchiveCollection. It exists beside `sites`, whose items have the host as their
- * key, and so cannot describe a part of a host.
+ * The schema of the list `siteRecords` in the spec of an ArchiveCollection, which describes websites and their crawls. The spec
+ * also has a list `sites`. That list identifies its items by host, so it cannot describe a part of a host, such as
+ * `example.org/club/`.
  */
 import { siteNoteFields } from "../archive-node/collection.ts";
 import { crawlLimits, depth, excludedUrls, linkedPages } from "../schema/crawl-fields.ts";

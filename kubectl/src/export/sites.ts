@@ -1,4 +1,7 @@
-/** Turns the records of a collection's sites into the lists of its ArchiveCollection. */
+/**
+ * Exports what users have entered about a collection's websites, such as titles and crawl schedules, as the lists `spec.sites`
+ * and `spec.siteRecords` of an ArchiveCollection manifest.
+ */
 import { isDeepStrictEqual } from "node:util";
 import { specProblem } from "@archivestream/crds";
 import { hostMatcher, type SiteCareSetting, startUrlOf, type UserSetting } from "@archivestream/node/contract";
@@ -9,15 +12,19 @@ import { durationOf, looksSecret, quantityOf, setOf, unlessEmpty } from "./value
 const HOST_NOTE = ["collection", "host", "title", "description", "featured", "unlisted"];
 const MAX_ITEMS = { sites: 256, siteRecords: 1_000 } as const;
 /**
- * Both limits leave a margin. A client-side apply accepts an object of 256 KiB. The objects of one archive may have 512 KiB
- * together, and beyond that the operator closes the largest collection.
+ * The size limits for the spec of one ArchiveCollection, and for those of one archive together. Both leave a margin below the
+ * real limits: a client-side `kubectl apply` accepts an object of 256 KiB, and if the objects of one archive exceed 512 KiB
+ * together, the operator closes the largest collection.
  */
 const MAX_BYTES = { object: 192 * 1024, archive: 384 * 1024 } as const;
 
 interface ExportedSites {
   readonly lists: { readonly [L in keyof typeof MAX_ITEMS]: readonly object[] | undefined };
   readonly settings: readonly UserSetting[];
-  /** The names that `allowInCollections.crawls` of the ArchiveNode must list for these sites. */
+  /**
+   * The collection names that `allowInCollections.crawls` of the ArchiveNode must list: this collection's name if an exported
+   * site has a crawl frequency, uses private networks or ignores robots.txt, and otherwise none.
+   */
   readonly crawls: readonly string[];
   readonly note: string | false;
 }
@@ -25,8 +32,8 @@ interface ExportedSites {
 const sizeOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(value));
 
 /**
- * Exports as many sites as the object can hold. The others remain settings of users, and the collection is exported without
- * them.
+ * Exports as many of the collection's sites as fit into its ArchiveCollection. The remaining sites are reported as left out.
+ * They stay stored in the archive, as settings that users have made there.
  */
 export function exportSites(draft: Draft, core: { readonly collectionName: string }): ExportedSites {
   const all = [...draft.open("sites"), ...openCare(draft, core.collectionName)];
@@ -71,8 +78,9 @@ function itemProblem(list: string, item: object, { path = "" }: SiteCareSetting)
 }
 
 /**
- * Returns the private parts of the collection's sites, except those that would need a wider permission than the ArchiveNode
- * gives.
+ * Returns the `siteCare` settings that are still to be exported. Such a setting has the private fields of a site: its staff
+ * note and how it is crawled. This collection's settings are first checked, and reported as left out if their URL may contain a
+ * secret or the ArchiveNode does not permit their crawl.
  */
 function openCare(draft: Draft, collection: string) {
   for (const setting of draft.open("siteCare").filter(({ value }) => value.collection === collection)) {

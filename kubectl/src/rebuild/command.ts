@@ -23,7 +23,10 @@ import { deletePods, deleteVolumePods, type Run, runOnVolumes } from "./volume-r
 interface RebuildOptions {
   /** The collection into which the rebuild puts stored files that belong to no collection. */
   readonly adopt?: string | undefined;
-  /** The id of journal damage that the user has reviewed. */
+  /**
+   * The value of `--accept`: the id that was printed with a report of damaged journal lines. By passing it, the user agrees to
+   * go on without repairing those lines.
+   */
   readonly accept?: string | undefined;
   readonly cancel?: boolean | undefined;
   readonly yes?: boolean | undefined;
@@ -34,8 +37,8 @@ const DATA = ["--data", "/var/lib/archive-node"];
 const PERMISSIONS = ["patch statefulsets/NAME", "create pods", "delete pods", "get pods --subresource=log"];
 
 /**
- * Whether the indexes are complete. The exit code does not tell, because `archive-node rebuild` also exits with 1 if files
- * are lost or in no collection.
+ * Whether the rebuild of a volume has finished. The exit code alone does not tell, because `archive-node rebuild` also exits
+ * with 1 after a finished rebuild, if files are lost or in no collection. So its final summary line counts too.
  */
 const isRebuilt = ({ isSuccess, output }: Run): boolean => isSuccess || /^rebuilt: \d+ files/m.test(output);
 const hasJournalDamage = ({ output }: Run): boolean => /^archive-node: the journal is damaged/m.test(output);
@@ -68,7 +71,13 @@ export async function rebuild(cluster: Cluster, name: string, options: RebuildOp
   return 0;
 }
 
-/** The pods whose volumes are in use, or all that have a volume if the archive is hibernated. @throws {UserError} */
+/**
+ * The names of the pods whose volumes must be rebuilt: the primary, and the replicas within `spec.replicas`. If the archive is
+ * hibernated (`spec.replicas` is 0), every pod that still has a volume counts. If its files are in a bucket or on a share, only
+ * the primary counts.
+ *
+ * @throws {UserError} if none of these pods has a bound volume
+ */
 async function membersOf(cluster: Cluster, archive: KubeObject): Promise<readonly string[]> {
   const { name } = archive.metadata;
   const replicas = Number(archive.spec?.["replicas"] ?? 1);
@@ -113,8 +122,8 @@ async function rebuildVolumes(
     printRuns(name, runs);
     return runs;
   };
-  // `--accept` and `--adopt` write to the journal, so they run only on the primary's volume, and replicas copy the result.
-  // A failed acceptance needs no check here, because the rebuild then refuses the damaged journal.
+  // `--accept` and `--adopt` write to the journal, so they run only on the primary's volume, and replicas copy the result. The
+  // outcome of `journal accept` is not checked: if it fails, the journal stays damaged, and the rebuild refuses it.
   const accepted = accept === undefined ? [] : await onJournal("accept", "accept", accept);
   const tasks = members.map((member) => {
     const args = member === primary && adopt !== undefined ? [...REBUILD, `--adopt=${adopt}`] : REBUILD;
@@ -126,7 +135,8 @@ async function rebuildVolumes(
   if (failed.length === 0) return runs;
   const needsReview = failed.some((run) => run.member === primary && hasJournalDamage(run));
   const reviewed = needsReview ? await onJournal("review", "repair") : [];
-  // The next attempt skips each step whose pod still exists. So delete the pods of the steps that it must repeat.
+  // When the user runs the command again, a step whose pod still exists is not repeated, and its old result is used. So delete
+  // the pods of the steps that must run again.
   await deletePods(cluster, [...accepted, ...failed, ...reviewed].map(podName));
   throw new UserError(failed.map((run) => failureOf(run, stopped.archive, members)).join("\n"));
 }
@@ -141,7 +151,10 @@ function failureOf(run: Run, archive: KubeObject, members: readonly string[]): s
   return `${damage} The stopped replicas may have the intact lines. Before you accept the damage, cancel and run kubectl archive journal ${name} repair, or promote a replica if the primary does not start.`;
 }
 
-/** Prints the output of each volume, with the plugin's commands in its advice. */
+/**
+ * Prints the output of each run, with the volume's name before each line. Where the output recommends an `archive-node`
+ * command, the matching `kubectl archive` command is shown instead.
+ */
 function printRuns(name: string, runs: readonly Run[]): void {
   for (const { member, output } of runs) {
     const text = output
@@ -152,7 +165,10 @@ function printRuns(name: string, runs: readonly Run[]): void {
   }
 }
 
-/** Waits for the archive's pods, and then gives its cache replicas new volumes, one at a time. */
+/**
+ * Waits until the restarted archive's pods are ready. Then replaces the pod and volume of each cache replica, one at a time,
+ * because those volumes still have the old indexes.
+ */
 async function finish(cluster: Cluster, archive: KubeObject, hasAllFiles: boolean): Promise<void> {
   const { name } = archive.metadata;
   print("The indexes are rebuilt. From here on, an interruption does not keep the archive stopped.");
@@ -170,7 +186,10 @@ async function finish(cluster: Cluster, archive: KubeObject, hasAllFiles: boolea
   print(`${name} is serving again.`);
 }
 
-/** Why the archive does not start after the rebuild. */
+/**
+ * A message for an archive that stays stopped after the rebuild, because a user has suspended it or set `spec.replicas` to 0.
+ * `undefined` if the archive will start.
+ */
 function holdOf(archive: KubeObject): string | undefined {
   const { name } = archive.metadata;
   if (isSuspendedByUser(archive)) return `${name} was suspended before. It starts when you set spec.suspend to false.`;

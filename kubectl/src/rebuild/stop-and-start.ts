@@ -1,6 +1,7 @@
 /**
- * Stops an archive by suspending it and scaling its StatefulSet to 0, and starts it again. `spec.replicas` stays as it
- * is, because GitOps tools and autoscalers own that field. The operator promotes no pod of a suspended archive.
+ * Stops an archive for a rebuild, by setting `spec.suspend` of its ArchiveNode and scaling its StatefulSet to 0, and starts it
+ * again. `spec.replicas` of the ArchiveNode stays as it is, because GitOps tools and autoscalers own that field. While an
+ * archive is suspended, the operator does not make a replica the primary.
  */
 import { ANNOTATIONS, LABELS } from "@archivestream/crds";
 import { type Cluster, type KubeObject, UserError } from "../cluster.ts";
@@ -8,7 +9,10 @@ import { conditionOf, isOutdated } from "../conditions.ts";
 import type { StoppedArchive } from "./volume-pod.ts";
 import { waitFor } from "./wait.ts";
 
-/** The name must not begin with `kubectl`, because Flux removes the fields of such managers. */
+/**
+ * The name under which Kubernetes records who has set the patched fields. It must not begin with `kubectl`, because the GitOps
+ * tool Flux removes fields that were set under such a name.
+ */
 const MANAGER = "--field-manager=archivestream-rebuild";
 
 export const isSuspended = ({ spec }: KubeObject): boolean => spec?.["suspend"] === true;
@@ -19,13 +23,22 @@ async function patch(cluster: Cluster, target: string, change: object): Promise<
   await cluster.run("patch", target, MANAGER, "--type=merge", `--patch=${JSON.stringify(change)}`);
 }
 
-/** @param set - the name of one of the archive's StatefulSets */
+/**
+ * Lists the pods of one StatefulSet of an archive.
+ *
+ * @param set - the StatefulSet's name: by default the archive's name, or `NAME-reader` for the cache replicas
+ */
 export async function podsOf(cluster: Cluster, archive: string, set = archive): Promise<readonly KubeObject[]> {
   const pods = await cluster.list("pods", `--selector=${LABELS.node}=${archive}`);
   return pods.filter(({ metadata }) => metadata.name.replace(/-\d+$/, "") === set);
 }
 
-/** Changes nothing if the archive is stopped already. @throws {UserError} */
+/**
+ * Suspends the archive, and waits until the pods of its main StatefulSet are gone. Changes nothing if the archive is stopped
+ * already.
+ *
+ * @throws {UserError}
+ */
 export async function stopArchive(cluster: Cluster, found: KubeObject): Promise<StoppedArchive> {
   const { name } = found.metadata;
   if (!isSuspended(found)) {
@@ -37,7 +50,8 @@ export async function stopArchive(cluster: Cluster, found: KubeObject): Promise<
     if (isSuspended(archive)) return archive;
     throw new UserError(`spec.suspend of ${name} was reverted. If its manifest in Git sets that field, remove it`);
   };
-  // An operator that has not seen the suspension would begin a switchover when the primary stops.
+  // Wait until the operator has seen `spec.suspend`. Otherwise it would begin to make a replica the primary as soon as the
+  // primary's pod stops.
   await waitFor(async () => {
     const archive = await suspended();
     const isSeen = !isOutdated(archive) && conditionOf(archive, "Suspended")?.status === "True";
@@ -53,7 +67,10 @@ export async function stopArchive(cluster: Cluster, found: KubeObject): Promise<
   return { archive: await suspended(), statefulSet };
 }
 
-/** Ends a suspension that the plugin has begun. The operator then scales the StatefulSet up. */
+/**
+ * Removes `spec.suspend` if this command has set it, so that the operator scales the StatefulSet up again. An archive that a
+ * user had suspended stays suspended.
+ */
 export async function resumeArchive(cluster: Cluster, archive: KubeObject): Promise<void> {
   if (isSuspendedByUser(archive)) return;
   const change = { metadata: { annotations: { [ANNOTATIONS.rebuild]: null } }, spec: { suspend: null } };
@@ -71,7 +88,12 @@ export function waitUntilServing(cluster: Cluster, name: string): Promise<void> 
 
 export const cacheObjects = (pod: string): readonly string[] => [`pvc/cache-${pod}`, `pod/${pod}`];
 
-/** A cache replica with a new volume takes its indexes from the primary. @throws {UserError} */
+/**
+ * Deletes the pod and volume of a cache replica, and waits until its new pod is ready. With an empty volume, the replica takes
+ * the rebuilt indexes from the primary.
+ *
+ * @throws {UserError}
+ */
 export async function replaceCache(cluster: Cluster, pod: string): Promise<void> {
   await cluster.run("delete", ...cacheObjects(pod), "--ignore-not-found", "--timeout=10m");
   await waitFor(async () => {

@@ -5,8 +5,8 @@ import type { KubeObject } from "../cluster.ts";
 export const CONTAINER = "archive-node";
 export const COMPONENT = "rebuild";
 /**
- * Records on a pod during which stop of the archive it ran. The result of a pod from an earlier stop is ignored, because
- * the archive has used the volume since.
+ * The annotation on a rebuild pod that says during which stop of the archive it was created (see `stopId`). The result of a pod
+ * from an earlier stop is ignored, because the archive has run and used the volume since.
  */
 export const STOP_ANNOTATION = `${GROUP}/stop`;
 
@@ -30,12 +30,18 @@ interface Template {
   };
 }
 
-/** Identifies one stop of the archive by its StatefulSet, whose generation rises with each start or stop of the pods. */
+/**
+ * An id for one period in which the archive is stopped. It contains the generation of the archive's StatefulSet, which rises
+ * each time that the StatefulSet is scaled up or down, so the next stop has another id.
+ */
 export const stopId = ({ metadata }: KubeObject): string => `${metadata.uid}/${metadata.generation}`;
 export const claimName = (member: string): string => `data-${member}`;
 export const podName = ({ member, step }: VolumeTask): string => `${member}-${step}`;
 
-/** Copies the archive's pod template, so the command has the same image, user, mounts, credentials and placement. */
+/**
+ * Returns the manifest of a pod that runs one task on a volume. It is based on the archive's own pod template, so the command
+ * has the same image, user, mounts, credentials and scheduling rules as the archive.
+ */
 export function volumePod({ archive, statefulSet }: StoppedArchive, task: VolumeTask) {
   const { metadata, spec } = (statefulSet.spec as { readonly template: Template }).template;
   const { [LABELS.appManagedBy]: _operator, ...labels } = metadata.labels ?? {};
@@ -49,7 +55,8 @@ export function volumePod({ archive, statefulSet }: StoppedArchive, task: Volume
       name: podName(task),
       labels: { ...labels, [LABELS.appComponent]: COMPONENT },
       annotations: { ...metadata.annotations, [STOP_ANNOTATION]: stopId(statefulSet) },
-      // A pod without a controller would block a drain, and Argo CD would prune it.
+      // Name the ArchiveNode as the pod's controller. A pod without one would block `kubectl drain`, and the GitOps tool Argo
+      // CD would delete it.
       ownerReferences: [{ apiVersion: API_VERSION, kind: archive.kind, name, uid, controller: true }],
     },
     spec: {
@@ -57,7 +64,8 @@ export function volumePod({ archive, statefulSet }: StoppedArchive, task: Volume
       restartPolicy: "Never",
       // The pod is killed almost at once, because the commands ignore SIGTERM and are safe to repeat.
       terminationGracePeriodSeconds: 1,
-      // The pod needs the archive's labels for its NetworkPolicy. This gate never opens, so Services send it no requests.
+      // The pod has the archive's labels, so that the archive's NetworkPolicy applies to it. But Services select pods by labels
+      // too. Nobody ever sets this condition, so the pod never becomes ready, and gets no requests.
       readinessGates: [{ conditionType: `${GROUP}/serves` }],
       containers: [
         {

@@ -1,4 +1,7 @@
-/** Runs commands on the volumes of a stopped archive. The pods outlive the plugin, which finds them again by name. */
+/**
+ * Runs commands on the volumes of a stopped archive, each in its own pod. The pods keep running if the kubectl plugin is
+ * interrupted, and its next run finds them again by name.
+ */
 import { LABELS } from "@archivestream/crds";
 import { type Cluster, type KubeObject, UserError } from "../cluster.ts";
 import { conditionOf } from "../conditions.ts";
@@ -39,7 +42,8 @@ export async function deletePods(cluster: Cluster, names: readonly string[]): Pr
 }
 
 /**
- * Runs the tasks at the same time. If a task already has a pod from this stop of the archive, that pod's result is used.
+ * Runs each task in its own pod, all at the same time, and waits for the results. If an interrupted attempt has left a pod with
+ * the same arguments, and the archive has not been started since, that pod's result is used instead.
  *
  * @throws {UserError}
  */
@@ -78,13 +82,19 @@ function hasArguments({ spec }: KubeObject, task: VolumeTask): boolean {
   return containers.some(({ args }) => args?.join(" ") === task.args.join(" "));
 }
 
-/** Reads the container's state and not the pod's phase, because an injected sidecar may never exit. */
+/**
+ * The state of the container that runs the command. The pod's phase cannot tell when the command has ended, because a sidecar
+ * container that the cluster has added may keep running.
+ */
 function stateOf({ status }: KubeObject): ContainerStatus["state"] {
   const containers = (status?.["containerStatuses"] ?? []) as readonly ContainerStatus[];
   return containers.find(({ name }) => name === CONTAINER)?.state;
 }
 
-/** @returns undefined if the command has ended */
+/**
+ * Describes a pod that is still awaited, such as `pod NAME (Pending)`. Returns `undefined` if its command has ended, or the pod
+ * has failed or is gone.
+ */
 function progressOf(pod: KubeObject | undefined): string | undefined {
   if (pod === undefined || pod.status?.["phase"] === "Failed" || stateOf(pod)?.terminated) return undefined;
   const obstacle = conditionOf(pod, "PodScheduled")?.message ?? stateOf(pod)?.waiting?.reason;

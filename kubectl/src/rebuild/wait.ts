@@ -7,7 +7,12 @@ const POLL_MS = 2_000;
 /** The time limit for pods to stop or start. The rebuild itself has no limit. */
 const WAIT_MS = 10 * 60_000;
 
-/** @param pending - returns what is still missing, or undefined at the end @throws {UserError} after the time limit */
+/**
+ * Calls `pending` repeatedly until nothing is left to wait for.
+ *
+ * @param pending - returns the text to print after "Waiting for", or `undefined` when the wait is over
+ * @throws {UserError} after the time limit
+ */
 export async function waitFor(pending: () => Promise<string | undefined>, limitMs = WAIT_MS): Promise<void> {
   const deadline = Date.now() + limitMs;
   let printed: string | undefined;

@@ -1,4 +1,4 @@
-/** Reads the pods of archives, as far as the user may. */
+/** Reads the pods of archives, as far as the user's Kubernetes permissions allow. */
 import { type ArchiveNode, LABELS } from "@archivestream/crds";
 import { type Cluster, type KubeObject, UserError } from "../cluster.ts";
 import { listAll } from "../listing.ts";
@@ -7,8 +7,9 @@ import { listAll } from "../listing.ts";
 export type PodsOf = (archive: KubeObject) => readonly KubeObject[] | undefined;
 
 /**
- * The names of the pods that the operator last wanted. If the files are in a bucket or on a share, the replicas are named
- * `NAME-reader-N`.
+ * The names of the pods that the archive should have, by the number of replicas in its status, but at most `spec.replicas`.
+ * They are usually `NAME-0`, `NAME-1` and so on. If the archive's files are in a bucket or on a share, the pods after the first
+ * are named `NAME-reader-0` and so on.
  */
 export function wantedPods(archive: KubeObject): readonly string[] {
   const { metadata, spec, status } = archive as KubeObject & ArchiveNode;
@@ -23,7 +24,10 @@ export function podsAmong(objects: readonly KubeObject[]): PodsOf {
   return (archive) => wantedPods(archive).flatMap((name) => byName.get(`${archive.metadata.namespace}/${name}`) ?? []);
 }
 
-/** Lists the pods of the archives. If listing is forbidden, it reads them by name, because a curator may have only `get`. */
+/**
+ * Lists the pods of the ArchiveNodes among `objects`. If the user may not list pods, they are read by name instead, because a
+ * curator may have only the Kubernetes permission `get`.
+ */
 export async function readPods(
   cluster: Pick<Cluster, "list" | "run">,
   objects: readonly KubeObject[],

@@ -1,6 +1,6 @@
 /**
- * Compares the status of an ArchiveNode with its pods. The status can be out of date, because the operator may have run on
- * the machine that failed. Pure.
+ * Finds problems of an archive's pods that the status of its ArchiveNode does not show yet. The operator writes that status, so
+ * it is out of date if the operator itself ran on a machine that has failed. Pure.
  */
 import { isMachineDown, machineRemedy } from "@archivestream/crds";
 import type { KubeObject } from "../cluster.ts";
@@ -49,7 +49,10 @@ function effectOf(readyPods: number, hasPrimary: boolean): string {
   return hasPrimary ? "" : ", and uploads wait";
 }
 
-/** Whether the pod is starting or terminating within its usual time. `deletionTimestamp` is the end of the grace period. */
+/**
+ * Whether an unready pod is probably just being restarted: it was created less than `START_MS` ago, or it is terminating and
+ * its time to shut down has not run out. Kubernetes sets `deletionTimestamp` to the end of that time.
+ */
 function isBeingReplaced(
   { metadata: { creationTimestamp = "", deletionTimestamp } }: KubeObject,
   nowMs: number,
@@ -60,8 +63,8 @@ function isBeingReplaced(
 }
 
 /**
- * Warns that the status of an object such as a peer may be out of date. That status comes from the archive's primary, and
- * the pods show that the primary is down.
+ * Returns a warning for an object that belongs to an archive, such as one of its peers, if the pods show that the archive's
+ * primary is down. The object's status comes from that primary, so it may be out of date.
  */
 export function dependentIssue(archive: KubeObject, pods: readonly KubeObject[], nowMs: number): Issue | undefined {
   const primary = pods.find(({ metadata }) => metadata.name === primaryPod(archive));

@@ -1,8 +1,8 @@
 /**
- * The file of digests beside the journal: one record for each line, with the line's range of bytes. A record is written
- * after its line is flushed, and removed before its line is. So a crash can leave a line without a digest, which is merely
- * unverified, but never a digest of other bytes. Records have a fixed size and their own checksum, so a damaged record
- * counts as a missing one.
+ * The digest file, which lies beside the journal and reveals damage to it. For each journal line it has one record, with the
+ * line's range of bytes and its digest (a hash). A record is written after its line is flushed, and removed before its line is.
+ * So a crash can leave a line without a digest, which merely cannot be verified, but never a digest that would make an intact
+ * line look damaged. Records have a fixed size and their own checksum, so a damaged record counts as a missing one.
  */
 import { hash } from "node:crypto";
 import { closeSync, constants, fstatSync, fsyncSync, ftruncateSync, openSync, readSync, writeSync } from "node:fs";
@@ -15,14 +15,17 @@ export interface ByteRange {
 }
 
 export interface DigestRecord extends ByteRange {
-  /** The record's position in its file. */
+  /** The number of this record in the digest file, counted from 0. */
   readonly index: number;
   readonly digest: string;
-  /** The digest was not taken when the line was written, so it reveals only later changes. */
+  /**
+   * Set if the digest was computed some time after the line was written, as for a line of an earlier release. Such a digest
+   * reveals later changes, but not damage that the line had already.
+   */
   readonly isLate: boolean;
 }
 
-/** Offsets in a record. Numbers are big-endian. */
+/** The byte offset of each field within a record of the digest file. Numbers are big-endian. */
 const AT = { start: 0, length: 6, isLate: 11, digest: 12, checksum: 28 } as const;
 const RECORD_BYTES = 32;
 const RECORDS_PER_READ = 512;
@@ -32,7 +35,12 @@ export const digestsPath = (journal: string): string => `${journal}.digests`;
 /** The first half of SHA-256, in hex. */
 export const lineDigest = (bytes: Uint8Array): string => hash("sha256", bytes).slice(0, 32);
 
-/** @param first - the offset of the first line, and the index of its record */
+/**
+ * Computes a digest record for each of these consecutive journal lines.
+ *
+ * @param first - `start` is the first line's offset in the journal, and `index` the number of its record in the digest file.
+ *   `isLate` (the lines were not written just now) is copied to all records.
+ */
 export function recordsOf(lines: Uint8Array, first: Pick<DigestRecord, "start" | "index" | "isLate">): DigestRecord[] {
   const records: DigestRecord[] = [];
   for (let from = 0, to = 0; from < lines.length; from = to) {
@@ -64,7 +72,10 @@ export function writeAt(file: number, bytes: Uint8Array, position: number): void
   for (let at = 0; at < bytes.length; ) at += writeSync(file, bytes, at, bytes.length - at, position + at);
 }
 
-/** Reads and writes the file of digests. Open a new instance for each task, so that it notices if the file was deleted. */
+/**
+ * Reads and writes the file that has a digest (a hash) of each journal line. Create a new instance for each task: an instance
+ * keeps the file open for reading, and would not notice that it was deleted or created since.
+ */
 export class JournalDigests implements Disposable {
   readonly #path: string;
   readonly #file: number | undefined;
@@ -94,7 +105,7 @@ export class JournalDigests implements Disposable {
     return records;
   }
 
-  /** The last intact record that ends at or before an offset. */
+  /** The last undamaged digest record whose line lies completely within the first `bytes` bytes of the journal. */
   lastWithin(bytes: number): DigestRecord | undefined {
     let found: DigestRecord | undefined;
     // A binary search that tries the last record first, because that is nearly always the answer.
@@ -107,7 +118,7 @@ export class JournalDigests implements Disposable {
     return found;
   }
 
-  /** The intact records that overlap a range. */
+  /** The undamaged digest records of the lines that overlap this byte range of the journal. */
   *overlapping({ start, end }: ByteRange): Generator<DigestRecord, void> {
     const count = this.#count;
     for (let index = indexAfter(this.lastWithin(start)); index < count; index += RECORDS_PER_READ) {
@@ -119,8 +130,11 @@ export class JournalDigests implements Disposable {
   }
 
   /**
-   * @param records - consecutive records
-   * @param isFlushed - must be set when the records replace intact ones
+   * Writes records to the digest file, at the position that the first one's `index` gives.
+   *
+   * @param records - records with consecutive indexes
+   * @param isFlushed - also flush the file to disk. Required when undamaged records are overwritten, because a crash could
+   *   otherwise bring back the old digests, and their lines would look damaged.
    */
   write(records: readonly DigestRecord[], isFlushed = false): void {
     const [first] = records;
@@ -128,7 +142,11 @@ export class JournalDigests implements Disposable {
     this.#changing((file) => writeAt(file, Buffer.concat(records.map(encode)), first.index * RECORD_BYTES), isFlushed);
   }
 
-  /** Durably removes the records that end after an offset. @returns the last one that stays */
+  /**
+   * Removes the records of all lines that end after the first `bytes` bytes of the journal, and flushes that change to disk.
+   *
+   * @returns the last record that stays
+   */
   truncate(bytes: number): DigestRecord | undefined {
     const last = this.lastWithin(bytes);
     const count = indexAfter(last);

@@ -1,7 +1,7 @@
 /**
- * Finds the captures whose URL is that of a hidden page plus tracking parameters, such as `?fbclid=`. They are hidden too,
- * but their keys lie outside the page's key ranges, so an index that is read by ranges must look them up. Uses SQL on an
- * open database.
+ * Finds the captures whose URL is that of a hidden page plus tracking parameters, such as `?fbclid=`. These variants must be
+ * hidden too. Indexes sort captures by key, which is the normalised URL, and a hidden page is given as ranges of such keys. The
+ * keys of the variants lie outside those ranges, so they have to be looked up. Uses SQL on an open database.
  */
 import type { DatabaseSync } from "node:sqlite";
 import { TRACKING_STARTS, withoutTracking } from "../captures/tracking-parameters.ts";
@@ -10,12 +10,13 @@ import { type HiddenCaptures, rangeFinder } from "../withdrawals/hidden-captures
 import { derivedKeys, derivedRanges } from "./derived-keys.ts";
 import { type KeyRange, onlyKey } from "./key-ranges.ts";
 
-/** Returns the first key of an index that is not less than `from`. */
+/** Returns the first key (normalised URL) in an index that is equal to `from` or sorts after it. */
 export type NextKey = (from: string) => string | undefined;
 
 /**
- * The key prefixes, each ending in `?` or `&`, after which an inserted tracking parameter would move a key out of one of
- * the ranges. A range for a whole path prefix yields none, because it already covers every query.
+ * Lists the places in the keys (normalised URLs) of hidden pages at which a tracking parameter could be inserted, which would
+ * move the key out of its hidden range. Each place is given as the text before it: for the single page `/a?b=1`, these are
+ * `/a?` and `/a?b=1&`. A range for everything below a path yields none, because it already covers every query.
  */
 export function trackingPositions(ranges: readonly KeyRange[]): ReadonlySet<string> {
   const positions = new Set<string>();
@@ -28,8 +29,9 @@ export function trackingPositions(ranges: readonly KeyRange[]): ReadonlySet<stri
 }
 
 /**
- * Yields the index's keys that have a tracking parameter at one of these positions. It seeks to each parameter's name, so
- * it does not read other queries, such as a forum's million topics.
+ * Yields the keys (normalised URLs) in an index that begin like a hidden page in `ranges` and continue with a tracking
+ * parameter, such as `/a?fbclid=1` for `/a`. It jumps directly to the name of each tracking parameter, so it does not read the
+ * keys with other queries, such as a forum's million topics.
  */
 export function* trackedKeys(ranges: readonly KeyRange[], nextKey: NextKey): Generator<string, void> {
   for (const position of trackingPositions(ranges)) {
@@ -43,8 +45,8 @@ export function* trackedKeys(ranges: readonly KeyRange[], nextKey: NextKey): Gen
 }
 
 /**
- * Returns the further ranges that hide these keys: one for each period in which `ranges` hide the key without its tracking
- * parameters, but not the key itself.
+ * Returns the additional ranges that are needed to hide URLs with tracking parameters. If `ranges` hide `/a` for some period,
+ * the key `/a?fbclid=1` gets a range of its own for that period, unless `ranges` already hide it for all that time.
  */
 export function variantRanges(ranges: readonly HiddenCaptures[], keys: Iterable<string>): readonly HiddenCaptures[] {
   const distinct = [...new Set(keys)];
@@ -57,7 +59,11 @@ export function variantRanges(ranges: readonly HiddenCaptures[], keys: Iterable<
   );
 }
 
-/** @param query - selects one `urlkey`, and takes the collection and the least key */
+/**
+ * Makes a function that looks up a collection's next key (normalised URL) with an SQL query.
+ *
+ * @param query - selects one `urlkey`. Its two parameters are the collection's name and the lowest key that it may return.
+ */
 export function nextKeyBy(database: DatabaseSync, query: string, collection: string): NextKey {
   return (from) => prepared(database, query).get(collection, from)?.["urlkey"] as string | undefined;
 }
@@ -65,7 +71,7 @@ export function nextKeyBy(database: DatabaseSync, query: string, collection: str
 export interface VariantsInput {
   readonly collection: string;
   readonly ranges: readonly HiddenCaptures[];
-  /** Also covers the captures of files that have left the collection, because holders may still have these files. */
+  /** Also search the captures of files that were withdrawn from the collection, because holders may still have these files. */
   readonly withFormer?: boolean;
   /** Also covers the records that Brozzler has derived from the hidden pages. */
   readonly withDerived?: boolean;
@@ -74,11 +80,17 @@ export interface VariantsInput {
 const OF_COLLECTION = "collection = (SELECT id FROM collections WHERE name = ?)";
 export const NEXT_KEY = `SELECT urlkey FROM captures INDEXED BY captures_by_key
   WHERE ${OF_COLLECTION} AND urlkey >= ? ORDER BY urlkey LIMIT 1`;
-/** This table orders the keys of all collections together. Without the upper bound, a seek could scan far beyond the path. */
+/**
+ * Finds a collection's next key (normalised URL) among the captures of withdrawn files. `withdrawn_captures` sorts the keys of
+ * all collections together, so without the upper bound, the query could scan many rows of other collections.
+ */
 const NEXT_FORMER_KEY = `SELECT urlkey FROM withdrawn_captures CROSS JOIN withdrawn ON sequence = withdrawal
   WHERE ${OF_COLLECTION} AND urlkey >= ? AND urlkey < ? ORDER BY urlkey LIMIT 1`;
 
-/** Looks up the tracking variants of the hidden pages in the catalog, and returns the ranges that hide them. */
+/**
+ * Searches the catalog for captures whose URL is that of a hidden page plus tracking parameters, such as `?fbclid=`. Returns
+ * the additional ranges of URLs and times that hide those captures.
+ */
 export function storedVariants(database: DatabaseSync, input: VariantsInput): readonly HiddenCaptures[] {
   const { collection, ranges, withFormer = false } = input;
   const nextFormer: NextKey = (from) => {

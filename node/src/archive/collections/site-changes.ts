@@ -1,4 +1,7 @@
-/** Decides what a list of changes does to the records of a collection's sites. Pure. */
+/**
+ * Computes how a change affects the record of a site: what a collection stores about one website, such as its title and how
+ * often it is crawled. Pure.
+ */
 import { isDeepStrictEqual } from "node:util";
 import { entryProblem } from "../../contract/settings/accept-entries.ts";
 import type { FieldProblem } from "../../contract/settings/entry-kind.ts";
@@ -30,7 +33,10 @@ export interface SiteEffect {
   readonly changed: readonly SiteField[];
 }
 
-/** A record's size is limited because all records are kept in memory, and each part must fit a line of the journal. */
+/**
+ * The size limit for the public fields of a site, and again for its private fields. The limit is needed because all sites are
+ * kept in memory, and each of the two parts is stored as one line of the journal.
+ */
 const MAX_RECORD_BYTES = 64 * 1024;
 const CARE_MEMBERS = [...PRIVATE_SITE_FIELDS, "addedAt", "contact", "delayMs"] as const;
 const FIELDS = [...PUBLIC_SITE_FIELDS, ...PRIVATE_SITE_FIELDS];
@@ -65,7 +71,12 @@ export function effectOf(
   };
 }
 
-/** Trims texts, and drops empty members and repeated items. @returns `undefined` for an empty value, which is not stored */
+/**
+ * Normalises a field's value before it is stored: trims texts, and drops empty members of objects and empty or repeated items
+ * of lists.
+ *
+ * @returns `undefined` if nothing is left, or for `null` and `false`. Such a value is not stored.
+ */
 function tidied(value: unknown): unknown {
   if (value === null || value === false) return undefined;
   if (typeof value === "string") return value.replaceAll("\r\n", "\n").trim() || undefined;
@@ -91,8 +102,9 @@ function partOf(entry: Entry, fields: readonly (keyof Entry)[]): Entry {
 }
 
 /**
- * Joins the public note and the private part of a site. Each contributes only its own fields. Otherwise a note with a
- * `frequency`, even one from a peer, would start crawls.
+ * Joins the two settings that describe a site: `note` has the public fields, such as the title, and `care` the private ones,
+ * such as the crawl frequency. Only the fields that belong in each are taken from it. Otherwise a `frequency` in a public note,
+ * which may come from a peer, would start crawls.
  */
 export function joinedRecord(note: SiteSetting | undefined, care: SiteCareSetting | undefined): SiteRecord | undefined {
   const site = care ?? note;
@@ -106,7 +118,10 @@ export interface SitePart {
   readonly value: Entry;
 }
 
-/** The entries that have to be written. */
+/**
+ * The settings that must be written for a change of a site: `sites` if a public field has changed, `siteCare` if a private one
+ * has, and both for a new site.
+ */
 export function changedParts({ before, after, changed }: SiteEffect): readonly SitePart[] {
   const touches = (fields: readonly SiteField[]) => before === undefined || changed.some((one) => fields.includes(one));
   const parts: SitePart[] = [];
@@ -124,8 +139,9 @@ export function partProblem({ kind, value }: SitePart): FieldProblem | undefined
 }
 
 /**
- * Whether the change needs an administrator. It does if it changes a crawl that only an administrator may create, except
- * that every contributor may stop such a crawl.
+ * Whether only an administrator may make this change to a site. That is so if it changes a crawl setting, and the crawl, before
+ * or after, ignores robots.txt, uses private networks or has scripted steps. As an exception, every contributor may stop such a
+ * crawl by removing its frequency.
  */
 export function isForAdministrators({ before, after, changed }: SiteEffect): boolean {
   const isStop = (field: SiteField) => field === "frequency" && after.frequency === undefined;

@@ -1,6 +1,6 @@
 /**
- * Keeps the history of each site in the journal, so that replicas and backups have it. The history stays when the site's
- * record is removed.
+ * Keeps the history of each website of a collection, which says what its recent crawls have found. Histories are stored in the
+ * journal, so that replicas and backups have them. A history stays when its site is removed from the collection's list.
  */
 
 import { siteEntryKey } from "../../contract/settings/sites.ts";
@@ -30,7 +30,7 @@ export class SiteHistories {
   readonly #listeners: (() => void)[] = [];
   readonly #writing = new Semaphore();
 
-  /** Must be called before the archive starts, because edits cannot be cached later. */
+  /** Create this before the archive starts, because `edits.cached`, which keeps the histories in memory, cannot be called later. */
   constructor(edits: Pick<EditService, "cached" | "write">, nowMs: () => number) {
     this.#edits = edits;
     this.#nowMs = nowMs;
@@ -52,7 +52,11 @@ export class SiteHistories {
     return siteStatusOf(record, this.of(record), this.#nowMs());
   }
 
-  /** The doubts about cards, by address. Returns the same map until a history of the collection changes. */
+  /**
+   * Lists, by address, the sites of a collection whose latest captures may not show the real site, as when its domain now has
+   * other content. A site's card on the collection's page must not take its title and picture from such captures. Returns the
+   * same map until a history of the collection changes.
+   */
   readonly doubtsIn = (collection: string): ReadonlyMap<string, CardDoubt> => {
     const known = this.#doubts.get(collection);
     if (known !== undefined) return known;
@@ -63,12 +67,16 @@ export class SiteHistories {
     return doubts;
   };
 
-  /** The listener is also called on read replicas. */
+  /** Calls the listener whenever the history of any site has changed, on read replicas as well as on the primary. */
   onChange(listener: () => void): void {
     this.#listeners.push(listener);
   }
 
-  /** Stores all changes in one write. @returns the sites for which `change` returned another history */
+  /**
+   * Applies `change` to the history of each site, and stores all results in one write to the journal.
+   *
+   * @returns the sites whose history was changed, that is, for which `change` did not return the object that it was given
+   */
   async update<S extends CollectedSite>(
     sites: readonly S[],
     change: (history: SiteHistory, site: S) => SiteHistory,

@@ -1,7 +1,8 @@
 /**
- * Reads and changes the records of sites. A record joins two entries with the same key: the public note (`sites`) and
- * the private part (`siteCare`). Either can be missing, and each has its own owner. Code that serves readers or peers
- * reads only the kind `sites`.
+ * Reads and changes site records: what a collection stores about each of its websites. A record joins two settings. The one of
+ * kind `sites` has the public fields, such as the title. The one of kind `siteCare` has the private fields, such as the crawl
+ * frequency. Either can be missing, and they can have different origins, such as a manifest and a user. Code that serves
+ * readers or peers reads only the kind `sites`.
  */
 import type { FieldProblem } from "../../contract/settings/entry-kind.ts";
 import { siteEntryKey } from "../../contract/settings/sites.ts";
@@ -25,8 +26,8 @@ import {
 export interface Curator {
   readonly author: string;
   /**
-   * The operation has already checked that the caller may write to the collection. This service checks only whether a
-   * change needs an administrator.
+   * Who makes the change. The calling code must have checked that this caller may write to the collection. `SiteRecords` checks
+   * only whether a change needs an administrator.
    */
   readonly caller: Caller;
   readonly changes: Pick<AuditLogService, "record">;
@@ -38,7 +39,7 @@ export interface PlannedSite extends SiteEffect {
 }
 
 const KINDS = ["sites", "siteCare"] as const;
-/** Limits the records of one collection, because they are kept in memory. */
+/** The limit for the total size of one collection's site records, as JSON. It is needed because they are all kept in memory. */
 const MAX_LIST_BYTES = 32 * 1024 ** 2;
 const sizeOf = (value: object = {}): number => Buffer.byteLength(JSON.stringify(value));
 const NONE: readonly SiteRecord[] = [];
@@ -67,7 +68,7 @@ export class SiteRecords {
     return record && addedAt !== undefined ? Object.assign(record, { addedAt }) : record;
   }
 
-  /** The collection's records, sorted by address. Returns the same array until a record changes. */
+  /** The collection's site records, sorted by address. Returns the same array until a site record of any collection changes. */
   list(collection: string): readonly SiteRecord[] {
     const of = KINDS.map((kind) => this.#settings.entries(kind));
     if (this.#joined === undefined || this.#joined.of.some((entries, at) => entries !== of[at])) {
@@ -82,7 +83,7 @@ export class SiteRecords {
     for (const kind of KINDS) this.#settings.onChange(kind, listener);
   }
 
-  /** What `change` would do, in the order of the changes. */
+  /** Previews the method `change` without storing anything: returns the effect of each change, and why it would be refused. */
   plan(collection: string, changes: readonly SiteChange[], caller: Caller): readonly PlannedSite[] {
     const [seen, now] = [new Set<string>(), this.#now()];
     let count = this.list(collection).length;
@@ -117,7 +118,7 @@ export class SiteRecords {
     return { path: "", problem: "a crawl with private networks, steps or ignoreRobots needs an administrator" };
   }
 
-  /** Makes all changes in one write, or none. Changes without an effect write nothing. */
+  /** Stores all changes to sites in one write. If any is refused, none is stored. Changes without an effect write nothing. */
   change(collection: string, changes: readonly SiteChange[], curator: Curator): Promise<readonly SiteEffect[]> {
     return this.#inTurn(async () => {
       const planned = this.plan(collection, changes, curator.caller);
@@ -154,7 +155,12 @@ export class SiteRecords {
     });
   }
 
-  /** Removes the public note. The site stays in the list if it has private fields. @returns whether there was a note */
+  /**
+   * Removes a site's public fields, such as its title and description. The site stays in the collection's list only if it has
+   * private fields, such as a crawl frequency, or its private part is declared elsewhere, as in a manifest.
+   *
+   * @returns false if the site had no public part to remove
+   */
   removeNote(collection: string, site: Site, curator: Curator): Promise<boolean> {
     return this.#inTurn(async () => {
       const record = this.get(collection, site);

@@ -1,6 +1,7 @@
 /**
- * Decides which collections get no full text: those that have it switched off, and mirrors that nobody can search here.
- * Their files wait in the indexer's backlog, so they are indexed by themselves once the reason ends.
+ * Decides which collections are left out of the full-text index: those whose settings switch it off, and mirrors that nobody
+ * can search here. Their files stay in the indexer's list of waiting files, so they are indexed automatically once the reason
+ * ends.
  */
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { Settings } from "../settings/settings.ts";
@@ -10,10 +11,12 @@ import { isClosedBriefly, type MirrorStates } from "./mirror-states.ts";
 export type NoTextReason = "switched-off" | "unsearchable";
 
 /**
- * Says why a collection gets no full text. A mirror that is not public has no readers (see `mayRead`), so it is not
- * indexed. A public mirror is indexed even if this archive's site hides it, because peers still search it. Pure.
+ * Says why a collection is left out of the full-text index, or returns `undefined` if it is indexed. A mirror that is not
+ * public has no readers (see `mayRead`), so it is left out. A public mirror is indexed even if this archive's web pages hide
+ * it, because peers still search it. Pure.
  *
- * @param isBrief - the mirror is closed only for a moment, so it is indexed as if it were open
+ * @param isBrief - the mirror is normally public, and is closed only until an automatic step ends, such as applying many
+ *   withdrawals. It is then indexed as if it were open.
  */
 export function whyNoText({ fullText, mirror, access }: CollectionConfig, isBrief: boolean): NoTextReason | undefined {
   if (fullText === false) return "switched-off";
@@ -27,7 +30,10 @@ interface TextPlanParts {
 }
 
 interface Plan {
-  /** The values from which the plan was derived. The plan is made again when one of them is replaced. */
+  /**
+   * The lists of collections and mirror states from which the other fields were computed. When one of these lists is replaced
+   * by a new object, the fields are computed again.
+   */
   readonly inputs: readonly unknown[];
   readonly reasons: ReadonlyMap<string, NoTextReason>;
   readonly names: readonly string[];
@@ -38,12 +44,12 @@ export class TextPlan {
   readonly #parts: () => TextPlanParts;
   #known: Plan | undefined;
 
-  /** @param parts - a function, because the index is created before the settings */
+  /** @param parts - a function that is called later, because the full-text index needs this object before the settings exist */
   constructor(parts: () => TextPlanParts) {
     this.#parts = parts;
   }
 
-  /** @returns `undefined` if the collection is indexed */
+  /** Why the collection is left out of the full-text index, or `undefined` if it is indexed. */
   reasonOf(collection: string): NoTextReason | undefined {
     return this.#current().reasons.get(collection);
   }
@@ -52,13 +58,14 @@ export class TextPlan {
     return this.#current().names;
   }
 
-  /** The names of the mirrors that have full text. Returns the same array until a collection changes. */
+  /** The names of the mirrors that are in the full-text index. Returns the same array until a collection changes. */
   indexedMirrors(): readonly string[] {
     return this.#current().indexedMirrors;
   }
 
   /**
-   * Calls the listener only when `list` has changed, because each call may start the indexer's thread.
+   * Calls the listener when the set of collections without a full-text index has changed. Other changes of collections are not
+   * reported, because each call may start the indexer's thread.
    *
    * @returns a function that removes the listener
    */

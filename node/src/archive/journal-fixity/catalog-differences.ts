@@ -1,6 +1,8 @@
 /**
- * Compares the restrictions in the catalog with those in the journal. The catalog got each of them when it was made, so it
- * is a second witness, also for lines without a digest. Needs a transaction, or the writer's thread.
+ * Compares the restrictions in the catalog with those in the journal. Restrictions are withdrawals of files, and edits that can
+ * limit access, such as rules and revoked tokens. The catalog stored each one when it was made, so a difference can reveal
+ * damage even in a journal line that has no digest (hash). Call these functions in a transaction, or on the thread that writes
+ * the catalog, so that the catalog does not change meanwhile.
  */
 import type { DatabaseSync } from "node:sqlite";
 import { BLOB_COLUMNS, toBlob } from "../catalog/blob-row.ts";
@@ -17,35 +19,40 @@ import { prepared } from "../storage/database.ts";
 export type Line = JournalEntry | Withdrawal | Edit;
 
 export interface Difference {
-  /** The line that would make the journal say what the catalog does. */
+  /** The catalog's version, as a journal line. Appending it would make the journal agree with the catalog. */
   readonly inCatalog: Line;
-  /** The journal's last line on the same subject. */
+  /** The journal's last line about the same file or setting. `undefined` if none was found. */
   readonly inJournal: JournalLine | undefined;
 }
 
 const FILES = `SELECT ${BLOB_COLUMNS} FROM blobs b JOIN collections c ON c.id = b.collection`;
-/** With `max`, SQLite takes the other columns from the row that has the maximum. */
+/**
+ * Selects the latest withdrawal of each file that has not been added to its collection again. With `max`, SQLite takes the
+ * other columns from the row that has the maximum.
+ */
 const WITHDRAWN = `SELECT c.name, w.hash, w.withdrawn_at, max(w.sequence) FROM withdrawn w
   JOIN collections c ON c.id = w.collection
   WHERE NOT EXISTS (SELECT 1 FROM blobs b WHERE b.hash = w.hash AND b.collection = w.collection)
   GROUP BY w.collection, w.hash`;
 
 /**
- * Lists the restrictions on which the catalog and the journal differ. A subject is skipped while its last line has not
- * reached the catalog.
+ * Lists the withdrawals of files, and the edits that can limit access, on which the catalog and the journal differ. A file or
+ * setting is skipped if the catalog has not yet applied the journal's last line about it.
  *
  * @param journal - a file descriptor
- * @param kinds - the kinds of edit that are restrictions
+ * @param kinds - the kinds of edit to compare: those that can limit access, such as rules and tokens
  */
 export function catalogDifferences(database: DatabaseSync, journal: number, kinds: ReadonlySet<string>): Difference[] {
   const applied = journalBytes(database);
-  // The catalog's withdrawals for which no line has been found yet.
+  // Starts with all files that are withdrawn according to the catalog. The loop removes each one whose withdrawal it finds in
+  // the journal.
   const unmatched = standingWithdrawals(database);
   const values = new Map<string, JournalLine>();
   const files = new Map<string, JournalLine>();
   for (const line of linesOf(journal, kinds)) {
     const { edit, entry, withdrawal } = line;
-    // SQLite cannot store lone surrogates, so the key is changed as it would be in the catalog.
+    // An edit's key may contain invalid Unicode (a lone surrogate), which SQLite cannot store. Replace such characters as they
+    // are replaced in the catalog, so that the keys from both still match.
     if (edit !== undefined) values.set(editKey(edit).toWellFormed(), line);
     const file = entry ?? withdrawal;
     if (file === undefined) continue;
@@ -103,7 +110,10 @@ function* fileDifferences(
   }
 }
 
-/** Adds the cause from the catalog's history to a withdrawal. Without it, a freed or trashed file would count as taken down. */
+/**
+ * Completes a withdrawal line with the reason for the withdrawal, if the catalog's history of the file has one. A line without
+ * a reason counts as a takedown, even if the file was only freed or moved into the trash.
+ */
 function withCause(database: DatabaseSync, line: Withdrawal): Withdrawal {
   const { collection, hash } = line;
   if (prepared(database, "SELECT 1 FROM meta WHERE name = 'history_bytes'").get() === undefined) return line;

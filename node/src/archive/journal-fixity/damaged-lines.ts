@@ -1,4 +1,7 @@
-/** Compares the lines of a journal with their digests. Another thread may write the journal meanwhile. */
+/**
+ * Finds damaged journal lines, by comparing each line with the digest (hash) that is stored for it in a separate file. Another
+ * thread may write the journal meanwhile.
+ */
 import { closeSync, existsSync, openSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
 import {
@@ -19,7 +22,10 @@ export function journalRange(journal: string, range: ByteRange): Buffer {
   return readRange(opened.adopt(openSync(journal, "r"), closeSync), range);
 }
 
-/** The records that overlap a range and do not match their lines. Yields `undefined` where a caller may pause. */
+/**
+ * Yields the digest record of each line in a byte range of the journal that no longer matches its digest (hash). Between blocks
+ * of the file it yields `undefined`, so that an asynchronous caller can let other work run.
+ */
 export function* mismatches(journal: string, range: ByteRange): Generator<DigestRecord | undefined, void> {
   if (!existsSync(journal)) return;
   using digests = new JournalDigests(journal);
@@ -32,7 +38,8 @@ export function* mismatches(journal: string, range: ByteRange): Generator<Digest
       chunk = { ...next, bytes: journalRange(journal, next) };
     }
     if (lineDigest(chunk.bytes.subarray(start - chunk.start, end - chunk.start)) === digest) continue;
-    // The line and its digest are read again, because the writer may just have rolled the line back.
+    // Read the line and its digest again before reporting damage. The thread that writes the journal may just have undone a
+    // write, and removed both.
     if (lineDigest(journalRange(journal, record)) !== digest && digests.read(index, 1)[0]?.digest === digest)
       yield record;
   }
@@ -61,7 +68,11 @@ export async function requireIntactLines(journal: string, signal: AbortSignal): 
   if (damaged.length > 0) throw damageError(damaged);
 }
 
-/** Overwrites the damaged lines among bytes that were read at `start` with line feeds, so that a parser skips them. */
+/**
+ * Replaces each damaged line in a buffer with line feeds, so that a parser skips it. The journal file is not changed.
+ *
+ * @param bytes - a part of the journal, which was read from the offset `start`
+ */
 export function maskDamage(journal: string, bytes: Buffer, start: number): void {
   for (const line of mismatches(journal, { start, end: start + bytes.length })) {
     if (line !== undefined) bytes.fill("\n", Math.max(0, line.start - start), Math.min(bytes.length, line.end - start));

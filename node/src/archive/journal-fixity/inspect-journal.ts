@@ -1,4 +1,7 @@
-/** One whole check of a journal: against its digests, and against the catalog. Blocks its thread. */
+/**
+ * Checks a whole journal for damage: compares each line with its stored digest (hash), and the withdrawals and access
+ * restrictions with those in the catalog. The check is synchronous, and blocks its thread.
+ */
 import { closeSync, existsSync, fstatSync, openSync } from "node:fs";
 import type { DatabaseSync } from "node:sqlite";
 import type { CatalogFiles } from "../catalog/calls.ts";
@@ -13,21 +16,30 @@ import { dropOutdatedDigests } from "./outdated-digests.ts";
 
 export interface Inspection {
   readonly bytes: number;
-  /** The total size of the lines that got no digest when they were written. */
+  /**
+   * The total size of the lines that cannot be proven intact, because their digest (hash) is missing or was computed only some
+   * time after they were written.
+   */
   readonly unverifiedBytes: number;
   readonly damaged: readonly DigestRecord[];
-  /** The differences from the catalog that a damaged or unverified line can explain. */
+  /**
+   * The differences between journal and catalog for which the journal may be at fault, because it has lines that are damaged or
+   * cannot be verified.
+   */
   readonly differences: readonly Difference[];
-  /** The number of the other differences, for which the catalog must be at fault. */
+  /** The number of differences between journal and catalog where the journal's lines are proven intact, so the catalog is wrong. */
   readonly catalogFaults: number;
-  /** The catalog's offset in the journal; 0 if the catalog is of no use. */
+  /**
+   * How many bytes of the journal the catalog has applied. 0 if the catalog could not be compared with the journal, as when it
+   * is missing or damaged.
+   */
   readonly appliedBytes: number;
-  /** The catalog has applied this many bytes beyond the journal's end. */
+  /** How many bytes the journal has lost at its end: the catalog has applied this many more than the journal has. Usually 0. */
   readonly lostBytes: number;
 }
 
 export interface InspectionInput extends CatalogFiles {
-  /** The kinds of edit that are restrictions. */
+  /** The kinds of edit to compare with the catalog: those that can limit access, such as rules and tokens. */
   readonly kinds: ReadonlySet<string>;
 }
 
@@ -50,8 +62,9 @@ export function inspectJournal({ journal, database, kinds }: InspectionInput): I
     const entries = unlisted.map((inCatalog): Difference => ({ inCatalog, inJournal: undefined }));
     return { appliedBytes: applied, lostBytes: 0, all: [...entries, ...catalogDifferences(catalog, file, kinds)] };
   }) ?? {};
-  // Lines lost from the journal's end are not offered for review. Accepting them would replace them with spaces, whereas
-  // `rebuild` keeps their restrictions.
+  // If the journal has lost its end, the missing lines are not reported as damaged. An administrator could then accept the
+  // damage, which would write spaces in their place. `archive-node rebuild` is the right remedy, because it recovers their
+  // withdrawals and access restrictions from the catalog.
   const damaged = mismatched.filter(({ end }) => lostBytes === 0 || end <= bytes);
   const doubtfulEnd = Math.max(unverified.end, damaged.at(-1)?.end ?? 0);
   const differences = all.filter(({ inJournal }) => doubtfulEnd > 0 && (inJournal?.end ?? 0) <= doubtfulEnd);
@@ -60,7 +73,8 @@ export function inspectJournal({ journal, database, kinds }: InspectionInput): I
 }
 
 /**
- * Counts the unverified bytes, and gives new digests to lines whose records are damaged.
+ * Counts the journal's unverified bytes: those of lines whose digest (hash) is missing, or was computed only some time after
+ * the line was written. Also writes new digests where the digest file is damaged. Those lines still count as unverified.
  *
  * @returns the count, and the offset after the last unverified byte
  */
@@ -82,7 +96,10 @@ function surveyDigests(journal: string, file: number, bytes: number): { readonly
   return { bytes: bytes - verified, end: (before?.end ?? 0) < bytes ? bytes : end };
 }
 
-/** Brings the digests of a stopped node up to date, as the catalog's writer does at a start. */
+/**
+ * Prepares the journal of a stopped node for a check, as a start of the node would: removes the digests (hashes) of lines that
+ * an earlier release has replaced, and adds digests for the last lines if they have none.
+ */
 export function prepareStoppedJournal({ journal, database }: CatalogFiles): void {
   withCatalog(database, (catalog) => dropOutdatedDigests(catalog, journal));
   new Journal(journal, { keepsDigests: true }).close();
@@ -91,10 +108,15 @@ export function prepareStoppedJournal({ journal, database }: CatalogFiles): void
 export const lacksValues = (catalog: DatabaseSync): boolean =>
   catalog.prepare("SELECT 1 FROM meta WHERE name = 'skipped_edits'").get() !== undefined;
 
-/** SQLite's code for a missing table or column, among others. */
+/** SQLite's general error code. Among other cases, a query gets it if a table or column is missing. */
 const SQLITE_ERROR = 1;
 
-/** @returns `undefined` if the catalog is missing, damaged or of another schema. That must not prevent a backup or a rebuild. */
+/**
+ * Opens the catalog, and calls `read` in one transaction.
+ *
+ * @returns `undefined` if the catalog is missing, is damaged or has another schema. This is not an error, because a backup or a
+ *   rebuild checks the journal first, and must also work without a catalog.
+ */
 export function withCatalog<T>(file: string, read: (catalog: DatabaseSync) => T): T | undefined {
   if (!existsSync(file)) return undefined;
   try {

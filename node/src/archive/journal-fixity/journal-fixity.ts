@@ -20,7 +20,7 @@ import { describeDamage, type JournalDamage, restatedLines } from "./review.ts";
 
 interface Parts {
   readonly files: CatalogFiles;
-  /** The folder that keeps the damaged bytes when they are overwritten. */
+  /** The folder in which a copy of damaged journal lines is saved before a repair overwrites them. */
   readonly diverged: string;
   readonly copies: readonly JournalCopies[];
   readonly restate: (restatement: Restatement) => Promise<void>;
@@ -31,16 +31,22 @@ interface Parts {
 
 export interface JournalCheck extends Pick<Inspection, "bytes" | "unverifiedBytes" | "catalogFaults"> {
   readonly damage?: JournalDamage;
-  /** Set if the journal has lost its end, which `rebuild` completes from the catalog. */
+  /**
+   * Set if the journal is shorter than what the catalog has applied: the number of bytes that are missing at its end. The
+   * remedy is `archive-node rebuild`, which recovers what the catalog knows of the lost lines.
+   */
   readonly lostBytes?: number;
 }
 
-/** The first comparison with the catalog waits this long, because it needs a thread. A start checks only the digests. */
+/**
+ * The delay between a start and the first comparison of the journal with the catalog, which needs an extra thread. At the start
+ * itself, the lines are only compared with their digests (hashes), unless that finds damage.
+ */
 const FIRST_COMPARISON_MS = 10 * 60_000;
 const RETRY_MS = 10 * 60_000;
 /**
- * The pause after a failed repair. Replicas repeat their requests every few seconds, and each repair reads the whole
- * journal.
+ * After a failed repair, `repairRange` attempts no other for this long. Replicas ask for the damaged lines again every few
+ * seconds, and each attempt would read the whole journal.
  */
 const REPAIR_PAUSE_MS = 30_000;
 
@@ -73,17 +79,23 @@ export class JournalFixity {
     return this.#last;
   }
 
-  /** Says why some copies of the journal could not be read. Set only if a repair of the present damage has failed. */
+  /**
+   * The errors that occurred while the last repair read other copies of the journal, such as backups. `undefined` unless a
+   * repair of the present damage was tried and has failed.
+   */
   get repairFailures(): readonly string[] | undefined {
     return this.#failedRepair?.id === this.#last?.damage?.id ? this.#failedRepair?.failures : undefined;
   }
 
-  /** Adds places to repair from. They are tried before those that were added earlier. */
+  /**
+   * Adds a source of other copies of the journal, from which a repair can take intact lines. The source that was added last is
+   * tried first.
+   */
   addCopies(copies: JournalCopies): void {
     this.#copies.unshift(copies);
   }
 
-  /** @param listener - is called when damage has ended */
+  /** @param listener - is called when a check finds that a journal which was damaged is intact again */
   onIntact(listener: () => void): void {
     this.#onIntact.push(listener);
   }
@@ -104,7 +116,11 @@ export class JournalFixity {
     return (await this.#inspect(signal)).check;
   }
 
-  /** @throws {StorageError} `JOURNAL_DAMAGED`, or `INDEX_DAMAGED` for a lost end */
+  /**
+   * Checks the whole journal, and throws unless it is intact.
+   *
+   * @throws {StorageError} `JOURNAL_DAMAGED`, or `INDEX_DAMAGED` if the journal is shorter than what the catalog has applied
+   */
   async requireIntact(signal: AbortSignal): Promise<void> {
     const check = await this.check(signal);
     refuseDamage(check);
@@ -121,16 +137,23 @@ export class JournalFixity {
     return await this.#repair(signal);
   }
 
-  /** For work that cannot go on without these bytes: tries to repair them. @returns the lines that are still damaged */
+  /**
+   * Checks a byte range of the journal, and tries a repair if it has damaged lines. Call this before work that needs these
+   * lines, such as sending them to a replica.
+   *
+   * @returns the lines of the range that are still damaged
+   */
   async repairRange(range: ByteRange, signal: AbortSignal): Promise<readonly DigestRecord[]> {
     const { journal } = this.#parts.files;
     const damaged = await damagedLines(journal, range, signal);
     const isTooSoon = this.#failedRepair !== undefined && performance.now() - this.#failedRepair.atMs < REPAIR_PAUSE_MS;
     if (damaged.length === 0 || isTooSoon) return damaged;
-    // If a repair is running, do not wait for it: two members with damaged journals may be waiting for each other's lines.
+    // If a check or repair is running, do not wait for it. Two replicas with damaged journals may each be asking the other for
+    // intact lines, and would wait for each other.
     const turn = this.#lock.tryAcquire();
     if (turn !== undefined) {
-      // The repair goes on if the caller gives up, because a member's request may time out before a large journal is read.
+      // The repair continues even if the caller's signal aborts. The caller may be serving a replica's request, which can time
+      // out before a large journal has been read.
       const repair = this.#repair(this.#lifetime.signal).finally(() => turn[Symbol.dispose]());
       this.#rangeRepair = repair.catch(() => undefined);
       await unlessAborted(repair, signal);
@@ -139,10 +162,11 @@ export class JournalFixity {
   }
 
   /**
-   * Accepts damaged lines of which no intact copy exists, and writes what the catalog knows to the journal again.
+   * Lets the archive go on with journal damage that cannot be repaired. Appends the files and access restrictions on which the
+   * journal differs from the catalog, and then accepts the damaged lines as they are (see `acceptLines`).
    *
-   * @param id - identifies the damage that the administrator has reviewed
-   * @returns `undefined` if the journal has other damage by now, or none
+   * @param id - the id in the damage report that the administrator has reviewed
+   * @returns `undefined`, without a change, if the journal has other damage by now, or none
    */
   async accept(id: string, signal: AbortSignal): Promise<(JournalCheck & { readonly restated: number }) | undefined> {
     using _turn = await this.#lock.acquire();
@@ -150,14 +174,18 @@ export class JournalFixity {
     await this.#repair(signal);
     const { inspection } = await this.#inspect(signal);
     const lines = restatedLines(inspection, new Date().toISOString());
-    // The catalog's lines are appended before the damaged ones are accepted, so that a crash in between leaves the damage
-    // reported.
+    // First append the lines that were recovered from the catalog, and only then accept the damaged ones. After a crash between
+    // the two steps, the damage is thus still reported, and can be accepted again.
     if (lines.length > 0) await this.#parts.restate({ lines, since: inspection.appliedBytes });
     acceptLines(this.#parts.files.journal, inspection.damaged);
     return { ...(await this.#inspect(signal)).check, restated: lines.length };
   }
 
-  /** @returns the delay of the next pass, if it is shorter than usual */
+  /**
+   * Runs one scheduled check of the journal.
+   *
+   * @returns the time until the next check in milliseconds, or `undefined` for the usual interval of one day
+   */
   async #pass(signal: AbortSignal): Promise<number | undefined> {
     const { files, repairsItself } = this.#parts;
     if (this.#isFirstPass) {
@@ -225,7 +253,10 @@ export class JournalFixity {
   }
 }
 
-/** Describes the damage without quoting the journal, because this text appears in logs and conditions. */
+/**
+ * Summarises the damage of a journal in one line. The text appears in logs and in status conditions, so it has only numbers,
+ * and never the content of the journal, which may be confidential.
+ */
 export function damageText({ lineCount, differenceCount, lines }: JournalDamage): string {
   return lineCount > 0
     ? `changed lines: ${lineCount}, from byte ${lines[0]?.start}`

@@ -1,11 +1,17 @@
-/** Overwrites damaged lines in place. No line moves, so the offsets that catalogs, replicas and backups know stay valid. */
+/**
+ * Repairs damaged journal lines by overwriting them with the same number of bytes. No line moves, so the offsets that catalogs,
+ * replicas and backups know stay valid.
+ */
 import { closeSync, fsyncSync, openSync } from "node:fs";
 import { messageOf } from "../../contract/coded-error.ts";
 import { isReadable } from "../catalog/journal.ts";
 import { type ByteRange, type DigestRecord, JournalDigests, lineDigest, writeAt } from "../catalog/journal-digests.ts";
 import { journalRange } from "./damaged-lines.ts";
 
-/** Another copy of the journal. It need not be trusted, or even be of this history: only bytes with the right digest are used. */
+/**
+ * Another copy of the journal, such as a replica's or a backup's. It need not be trusted, and may even have different lines,
+ * because a line is taken from it only if it matches the digest (hash) that is stored here for the damaged line.
+ */
 export interface JournalCopy {
   readonly name: string;
   /** Returns the copy's bytes from `range.start` on. There may be more or fewer than were asked for. */
@@ -20,7 +26,10 @@ export interface Repair {
   readonly failures: readonly string[];
 }
 
-/** Limits the bytes that are hashed in the search for a flipped bit, because trying each bit of a line takes quadratic time. */
+/**
+ * How many bytes one repair may hash while it tries to correct single flipped bits. Each bit that is tried needs a hash of the
+ * whole line, so the work grows with the square of the line's length. Lines that would exceed this limit are not tried.
+ */
 const SEARCH_BYTES = 128 * 1024 ** 2;
 const READ_AHEAD_BYTES = 256 * 1024;
 
@@ -70,8 +79,8 @@ export async function repairLines(
 }
 
 /**
- * Flips each bit in turn until the line matches its digest. This can repair a line since the last backup, which may have no
- * copy.
+ * Repairs a line in which a single bit has changed, by flipping each bit in turn until the line matches its digest (hash). This
+ * needs no other copy, so it also works for a line that was written after the last backup.
  */
 function withBitCorrected(bytes: Buffer, digest: string): Buffer | undefined {
   for (const [at, byte] of bytes.entries()) {
@@ -84,15 +93,19 @@ function withBitCorrected(bytes: Buffer, digest: string): Buffer | undefined {
   return undefined;
 }
 
-/** Accepts damaged lines as they are now: the unreadable ones become spaces, and all get new digests. */
+/**
+ * Makes damaged journal lines count as intact without repairing them. Lines that cannot be parsed are overwritten with spaces,
+ * and the others stay as they are. All get new digests (hashes), so that checks no longer report them.
+ */
 export function acceptLines(journal: string, damaged: readonly DigestRecord[]): void {
   using digests = new JournalDigests(journal);
   for (const run of adjacentRuns(damaged)) {
     const [{ start }, { end, index }] = [run[0] as DigestRecord, run.at(-1) as DigestRecord];
     const bytes = journalRange(journal, { start, end });
     const [next] = digests.read(index + 1, 1);
-    // Restore the final line feed, because without it the next line would be unreadable too. Skip that if the next line is
-    // not where its digest says, as after an insertion by hand.
+    // The damage may have destroyed the line feed at the end of these lines. Write it again, because the next line would
+    // otherwise be unreadable too. Skip that if no readable line is at the offset recorded for the next one, as when somebody
+    // has inserted text by hand and so moved all later lines.
     const following = next === undefined ? "" : journalRange(journal, next).toString();
     if (following.trim() !== "" && isReadable(following)) bytes.write("\n", bytes.length - 1);
     for (let from = 0, to = bytes.indexOf("\n"); to !== -1; from = to + 1, to = bytes.indexOf("\n", from))

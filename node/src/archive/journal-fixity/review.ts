@@ -1,4 +1,7 @@
-/** What an administrator sees of a damaged journal, and which lines are appended when they accept it. */
+/**
+ * Builds the report that an administrator sees of a damaged journal. Also decides which lines are recovered from the catalog if
+ * the administrator accepts the damage, that is, chooses to go on without a repair.
+ */
 import { createHash } from "node:crypto";
 import { lineText } from "../catalog/journal-state.ts";
 import { restrictedEdits } from "../edits/merge-edits.ts";
@@ -7,13 +10,16 @@ import { journalRange } from "./damaged-lines.ts";
 import type { Inspection } from "./inspect-journal.ts";
 
 export interface JournalDamage {
-  /** A hash of the damage, so that an acceptance applies only to what was reviewed. */
+  /**
+   * A hash of the reported damage. An administrator must give it to go on without a repair, so that this decision cannot apply
+   * to further damage that they have not seen.
+   */
   readonly id: string;
   readonly lineCount: number;
   readonly differenceCount: number;
   readonly lines: readonly { readonly start: number; readonly end: number; readonly text: string }[];
   readonly differences: readonly { readonly journal: string; readonly catalog: string }[];
-  /** Whether the catalog has applied the damaged lines, and so still knows their restrictions. */
+  /** Whether the catalog has applied the damaged lines, and so still knows the withdrawals and access restrictions in them. */
   readonly hasCatalog: boolean;
 }
 
@@ -47,8 +53,9 @@ export function describeDamage(
 }
 
 /**
- * The lines to append when an administrator accepts the damage. If digests prove that the journal is damaged, the catalog's
- * value applies. Otherwise either may be wrong, and the stricter value applies.
+ * Returns one line to append to the journal for each difference between journal and catalog. If some lines do not match their
+ * digests (hashes), the journal is known to be damaged, and the catalog's value is used. Otherwise either may be wrong, so two
+ * values of a setting are merged to the one that restricts access more. For a file, the catalog always decides.
  */
 export function restatedLines(
   { damaged, differences }: Pick<Inspection, "damaged" | "differences">,
@@ -56,7 +63,8 @@ export function restatedLines(
 ): readonly Line[] {
   return differences.map(({ inCatalog, inJournal }) => {
     if (!("kind" in inCatalog)) return inCatalog;
-    // A removal gets the present time, because the catalog does not record when a value was removed.
+    // If the catalog has no value for the setting, the new line removes the setting. That line gets the present time, because
+    // the catalog does not record when a value was removed.
     const own = inCatalog.value === null ? { ...inCatalog, author: "", editedAt } : inCatalog;
     if (damaged.length > 0 || inJournal?.edit === undefined) return own;
     return restrictedEdits([own], [inJournal.edit])[0] ?? own;

@@ -1,6 +1,7 @@
 /**
- * The marks in the journal that close a collection of this archive because its latest rules may be lost. The marks are
- * stored apart from the entry, so they also close collections that a file or the operator declares.
+ * Stores marks in the journal that close a collection of this archive because its latest rules may be lost, as after a restore
+ * from a backup. The marks are separate from the collection's settings, so they also work for collections that a configuration
+ * file or the operator declares.
  */
 import Type from "typebox";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
@@ -11,8 +12,9 @@ import type { ClosingReason } from "./closing-reasons.ts";
 const LOST_RECORD = "collection-lost-record";
 const ROLLBACK = "collection-rollback";
 /**
- * Marks that the archive has lost this version of its own signed record. `isSettled`: the record was restored, or an
- * administrator has decided to go on without it.
+ * The mark for a collection whose latest collection record this archive has signed but no longer has, as after a restore.
+ * `version` is that of the lost record. The collection is closed until `isSettled` is set, which happens when the record is
+ * back, or an administrator has decided to go on without it.
  */
 const LostRecordSchema = Type.Object({ version: Type.Integer(), isSettled: Type.Boolean() });
 const isLostRecord = lazyValidator(LostRecordSchema);
@@ -24,10 +26,16 @@ export class ClosingMarks {
   readonly #edits: Pick<EditService, "write">;
   readonly #lost: CachedEdits;
   readonly #rollbacks: CachedEdits;
-  /** Serialises the writes for each collection, because holders respond concurrently and the latest version must win. */
+  /**
+   * Lets only one update of a collection's mark for a lost record run at a time. Several holders may report at once which
+   * version of the collection record they have, and the mark must end up with the highest.
+   */
   readonly #locks = new Semaphore();
 
-  /** @param edits - the archive must not have started yet, because a kind of edit cannot be cached later */
+  /**
+   * @param edits - the archive must not have started yet, because `edits.cached`, which keeps the marks in memory, cannot be
+   *   called later
+   */
   constructor(edits: Pick<EditService, "write" | "cached">) {
     this.#edits = edits;
     this.#lost = edits.cached(LOST_RECORD);
@@ -46,7 +54,10 @@ export class ClosingMarks {
     return reasons;
   }
 
-  /** Why the collection waits for its holders, which may have later rules. `undefined` if it does not wait. */
+  /**
+   * The event, a restore or a promotion, in which the collection may have lost its latest rules. The collection is closed until
+   * its holders have said whether they have later ones. `undefined` if it does not wait for them.
+   */
   rollbackOf(collection: string): RollbackCause | undefined {
     const value = this.#rollbacks.get(collection)?.value;
     return value === "restore" || value === "promotion" ? value : undefined;
@@ -54,7 +65,8 @@ export class ClosingMarks {
 
   /** @throws {StorageError} */
   async awaitHolders(collections: readonly string[], cause: RollbackCause): Promise<void> {
-    // A mark of a restore is never replaced by that of a promotion, because a restore waits for more holders.
+    // A collection that is already closed because of a restore keeps that cause, which is the stricter one. After a restore it
+    // waits for the responses of all its holders, whereas after a promotion one response is enough.
     const changed = collections.filter((name) => this.rollbackOf(name) !== "restore");
     if (changed.length > 0) await this.#edits.write(...changed.map((name) => internalEdit(ROLLBACK, name, cause)));
   }
@@ -64,21 +76,24 @@ export class ClosingMarks {
     if (this.rollbackOf(collection) !== undefined) await this.#edits.write(internalEdit(ROLLBACK, collection, null));
   }
 
-  /** The version of the lost record that the closed collection waits for, if any. */
+  /** If the collection is closed because this archive has lost its latest collection record: the version of that record. */
   awaitedVersion(collection: string): number | undefined {
     const value = this.#lost.get(collection)?.value;
     return value !== undefined && isLostRecord(value) && !value.isSettled ? value.version : undefined;
   }
 
-  /** Whether the loss of this version, or of a later one, was settled. */
+  /**
+   * Whether the loss of this version of the collection record, or of a later one, no longer closes the collection, because the
+   * record is back or an administrator has decided to go on without it.
+   */
   isSettled(collection: string, version: number): boolean {
     const value = this.#lost.get(collection)?.value;
     return isLostRecord(value) && value.isSettled && value.version >= version;
   }
 
   /**
-   * Closes the collection until this version of its record is back. Does nothing if this version or a later one is marked
-   * already.
+   * Notes that this archive has lost this version of its collection record, which closes the collection until `settle` is
+   * called. Does nothing if the loss of this version, or of a later one, was noted before.
    *
    * @throws {StorageError}
    */
@@ -89,7 +104,13 @@ export class ClosingMarks {
     await this.#edits.write(internalEdit(LOST_RECORD, collection, { version, isSettled: false }));
   }
 
-  /** Ends the wait for a lost record, unless the awaited version is later than `upTo`. @throws {StorageError} */
+  /**
+   * Stops keeping the collection closed for a lost collection record. Call this when the record is back, or an administrator
+   * has decided to go on without it.
+   *
+   * @param upTo - nothing changes if the lost record has a later version than this
+   * @throws {StorageError}
+   */
   async settle(collection: string, upTo = Number.POSITIVE_INFINITY): Promise<void> {
     using _held = await this.#locks.acquire(collection);
     const version = this.awaitedVersion(collection);

@@ -1,4 +1,7 @@
-/** Derives a collection's role, lifecycle and change of owner from what is stored about it. Pure. */
+/**
+ * Derives from what is stored about a collection whether this archive is its owner or a holder, whether it is open, closed or
+ * deleted, and whether a handover is in progress. Pure.
+ */
 import { areClosed } from "../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
@@ -9,25 +12,32 @@ import { isMirror, type MirrorState, mirrorReasons, ownersDeletion } from "./sto
 export const TRASH_DAYS = 30;
 
 /**
- * Every state has `reasons`, because a deletion does not end them: a closed collection is still closed when it returns
- * from the trash. The list is empty for `open`, and never for `closed`.
+ * Whether a collection is open, closed or deleted. `reasons` says why it is closed: the list is empty for `open`, and never
+ * empty for `closed`. The other states have the list too, because a closed collection that is moved into the trash is still
+ * closed when it returns.
  */
 export type Lifecycle = { readonly reasons: readonly ClosingReason[] } & (
-  | { readonly is: "open" } // grants no access by itself
+  | { readonly is: "open" } // not closed; its rules still decide who may read it
   | { readonly is: "closed" }
   | { readonly is: "trashed"; readonly keptAtLeastUntil: Date }
-  | { readonly is: "deleted"; readonly isInOwnersTrash: boolean } // by its owner; the holder still has the files
+  | { readonly is: "deleted"; readonly isInOwnersTrash: boolean } // a mirror that its owner deleted; the files are still here
   | { readonly is: "erased" }
-  | { readonly is: "absent" } // no entry has the name, although files may
+  | { readonly is: "absent" } // no collection has this name, although stored files may still be listed under it
 );
 
-/** A change of owner in progress. Both members can be set, because a former owner can take its collection back. */
+/**
+ * A change of owner in progress. Both fields can be set at once, because an archive that has given its collection away can
+ * accept an offer to take it back.
+ */
 interface Handover {
-  /** Set while this archive offers its collection to another. Signing the offer turns the collection into a mirror here. */
+  /**
+   * Set while this archive hands its collection over to another. `offered`: the offer is not signed yet, and this archive is
+   * still the owner. `signed`: the offer is signed, which turns the collection into a mirror here.
+   */
   readonly giving: "offered" | "signed" | undefined;
   /**
-   * Set once an administrator has accepted the owner's offer: the name that the mirror will get as this archive's
-   * collection.
+   * Set once an administrator here has accepted the owner's offer to hand the mirrored collection over: the name that the
+   * collection will have when this archive owns it.
    */
   readonly takingAs: string | undefined;
 }
@@ -39,19 +49,22 @@ export interface CollectionState {
 }
 
 export interface StoredCollection {
-  /** The entry that applies. A collection that is trashed or erased has none. */
+  /** The collection's current settings. `undefined` for a collection that is in the trash, is erased or never existed. */
   readonly entry: CollectionConfig | undefined;
-  /** Whether the journal has a deletion in place of the entry. */
+  /** Whether the journal has a marker that the collection was erased, in place of its settings. */
   readonly hasTombstone: boolean;
   /** When the collection went into the trash, while it is there. RFC 3339. */
   readonly trashedAt: string | undefined;
-  /** See `ClosingMarks`. */
+  /** The reasons for which the collection is closed because its latest rules may be lost. See `ClosingMarks`. */
   readonly marks: readonly ClosingReason[];
   readonly mirror: MirrorState | undefined;
   readonly handover: HandoverState;
 }
 
-/** What a record of the owner says about a mirror. */
+/**
+ * What a collection record from a mirror's owner says: whether the owner has deleted the collection, has ended this archive's
+ * permission to hold it, or uses a rule that this release does not know.
+ */
 export interface RecordFacts {
   readonly deletion?: "trashed" | "deleted" | undefined;
   readonly isRevoked?: boolean;
@@ -69,8 +82,9 @@ export function describeCollection(stored: StoredCollection): CollectionState {
 }
 
 /**
- * Derives the lifecycle from the journal alone, so read replicas get the same result. For a mirror, it reflects the owner's
- * record that is applied, which may not be the newest.
+ * Says whether a collection is open, closed or deleted. Uses only data from the journal, so read replicas get the same result.
+ * For a mirror, the result follows the owner's collection record that was last applied here, although a newer one may have
+ * arrived.
  */
 export function collectionLifecycle(stored: Omit<StoredCollection, "handover">): Lifecycle {
   const { entry, hasTombstone, trashedAt, marks, mirror } = stored;
@@ -85,19 +99,21 @@ export function collectionLifecycle(stored: Omit<StoredCollection, "handover">):
 }
 
 /**
- * Derives the lifecycle of a mirror from its state and a record of its owner. The mirror's status passes the newest record,
- * which can say more than the one that is applied.
+ * Says whether a mirror is open, closed or deleted by its owner, from its stored state and a collection record of the owner.
+ * The code that reports a mirror's status passes the newest record that has arrived. That record may not be applied yet, and so
+ * can tell of a deletion, for example, that the stored state lacks.
  */
 export function mirrorLifecycle(state: MirrorState | undefined, record: RecordFacts): Lifecycle {
   const reasons = [...mirrorReasons(state)];
   if (record.isRevoked === true) reasons.push("revoked");
   if (record.hasUnknownRule === true) reasons.push("unknown-rule");
-  // A deletion by the former owner says nothing about the collection of the new one.
+  // `overtaken` means that the collection has a new owner, while this record is from the former one. A deletion in the record
+  // is then ignored, because the collection lives on at the new owner.
   if (record.deletion === undefined || reasons.includes("overtaken")) return closedFor(reasons);
   return { is: "deleted", isInOwnersTrash: record.deletion === "trashed", reasons };
 }
 
-/** @returns `NaN` if the time cannot be read */
+/** When a collection's time in the trash ends, in epoch milliseconds. `NaN` if `trashedAt` is not a valid time. */
 export const trashExpiryMs = (trashedAt: string): number => Date.parse(trashedAt) + TRASH_DAYS * DAY_MS;
 
 function closedFor(reasons: readonly ClosingReason[]): Lifecycle {

@@ -1,6 +1,7 @@
 /**
- * How the journal stores the entry of a collection that is trashed or erased. Both values look like closed rules, so
- * released nodes show nothing and keep the name. The outer form is in the contract, where the settings need it. Pure.
+ * Encodes and decodes the value that the journal stores in place of a collection's settings once the collection is in the trash
+ * or erased. To earlier releases, both values look like rules that hide everything, so they show nothing and keep the name
+ * reserved. The basic form of the values is in `contract/collection-rules.ts`, because the settings code needs it too. Pure.
  */
 import {
   DELETED_COLLECTION,
@@ -10,7 +11,10 @@ import {
 } from "../../contract/collection-rules.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 
-/** `stored` has the last settings, as `storedRules` returned them. An erased entry may lack them. Times are RFC 3339. */
+/**
+ * A collection's decoded value from the journal. `stored` has the collection's last settings, in the form that `storedRules`
+ * returns. An erased collection may lack them. Times are RFC 3339.
+ */
 type StoredEntry = { readonly stored: unknown } & (
   | { readonly is: "present" }
   | { readonly is: "trashed"; readonly trashedAt: string }
@@ -37,15 +41,19 @@ export function encodeEntry(entry: Exclude<StoredEntry, { is: "present" }>): unk
   return { ...DELETED_COLLECTION, ...(stored !== undefined && { erased }) };
 }
 
-/** Replaces the last settings of an erased entry, and keeps what a newer version may have stored beside them. */
+/**
+ * The journal's value for an erased collection keeps the collection's last settings. Returns that value with `stored` as these
+ * settings. Its other details stay, including any that a newer release has added.
+ */
 export function withErasedSettings(value: unknown, stored: unknown): unknown {
   return { ...DELETED_COLLECTION, erased: { ...erasureIn(value), stored } };
 }
 
 /**
- * Merges the entries of two histories. An erasure wins over the trash, and the trash over a present collection.
+ * Merges the values that two diverged journals have for one collection, as after a forced promotion or in a restore. If either
+ * has erased the collection, it is erased. Otherwise, if either has it in the trash, it is in the trash.
  *
- * @param later - whichever of the two was written last
+ * @param later - `preferred` or `other`, whichever was written last. If both are in the trash, its time of deletion is used.
  */
 export function mergeEntries(
   preferred: unknown,

@@ -1,6 +1,7 @@
 /**
- * Reads single flags of a stored entry or mirror state, without validating the value. This file imports nothing, so that
- * the catalog's threads, which decode the history of files, load no schemas. Pure.
+ * Reads single flags from the values that the journal stores for a collection or a mirror, without validating those values.
+ * This file imports nothing, because the catalog's worker threads use it, and should not have to load the validation schemas.
+ * Pure.
  */
 
 /** The kind of journal edit that stores the state of a mirror. */
@@ -9,8 +10,14 @@ export const MIRROR_STATE = "mirror-state";
 const hasFlag = (value: unknown, flag: "isDeleted" | "isAdopted"): boolean =>
   (value as Readonly<Record<string, unknown>> | null | undefined)?.[flag] === true;
 
-/** Whether an entry is erased, or the owner of a mirror has erased its collection. The trash does not count. */
+/**
+ * Whether a value from the journal marks a collection as erased. The value is either a collection's settings, or the state of a
+ * mirror, where the flag means that the owner has erased the collection. The trash does not count as erased.
+ */
 export const isStoredErasure = (value: unknown): boolean => hasFlag(value, "isDeleted");
 
-/** `isMirror` for a value of the journal, where `null` is a state that was removed. */
+/**
+ * Whether a mirror's state, as the journal stores it, describes a collection that is still a mirror. It does not if the state
+ * was removed (`null`), or this archive has become the collection's owner.
+ */
 export const isStoredMirror = (value: unknown): boolean => value !== null && !hasFlag(value, "isAdopted");

@@ -1,6 +1,7 @@
 /**
- * Sets and explains the permissions in a folder that serves as a bucket. A file share compares user numbers, which differ
- * between servers, so access goes through the group of the top folder.
+ * Sets the permissions of files in a folder that is used in place of a bucket, and explains errors that permissions cause. Such
+ * a folder is often a network share, which compares numeric user ids, and these differ between servers. So access is granted
+ * through a Unix group: that of the top folder, which contains all the files.
  */
 
 import { accessSync, constants, fchmodSync, fchownSync, fstatSync, type Stats, statfsSync, statSync } from "node:fs";
@@ -10,26 +11,31 @@ import { shellWord } from "../../../platform/shell-word.ts";
 const { R_OK, W_OK, X_OK } = constants;
 const SET_GROUP_ID = 0o2000;
 /**
- * The errors that are ignored when a group or mode is set. SMB and FAT take both from the mount, and a user cannot choose a
- * group of which it is no member.
+ * The error codes that mean that access, or a change of a file's group or mode, was refused. Such a change is then skipped: SMB
+ * and FAT file systems take group and mode from the mount options, and a user cannot choose a group of which it is no member.
  */
 const REFUSALS: readonly unknown[] = ["EPERM", "EACCES", "EINVAL", "ENOTSUP", "EOPNOTSUPP", "ENOSYS"];
 
 /**
- * A file is for its owner and the top folder's group. Other users get no access, because it may be of a restricted
- * collection.
+ * The mode of a new file. Its owner may read and write it, and its group may do so as far as the top folder's mode allows.
+ * Other users get no access, because the file may belong to a restricted collection.
+ *
+ * @param top - the stats of the folder that is used in place of a bucket
  */
 export const fileMode = (top: Stats): number => 0o600 | (top.mode & 0o060);
 export const folderMode = (top: Stats): number => 0o700 | (top.mode & 0o070);
 
-/** Gives a new file or folder the group of the top folder and that group's permissions, whatever the umask. */
+/**
+ * Gives a new file or folder the Unix group of `top`, the folder that is used in place of a bucket, and the permissions that
+ * the group has there, whatever the umask. If the file system refuses, the file stays as it is.
+ */
 export function shareWithGroup(fd: number, top: Stats): void {
   if (fstatSync(fd).gid !== top.gid) isAllowed(() => fchownSync(fd, -1, top.gid));
   const made = fstatSync(fd);
   const mode = made.isDirectory() ? folderMode(top) : fileMode(top);
   if (made.gid !== top.gid || (made.mode & 0o777) === mode) return;
-  // Try again without the set-group-ID bit, because systemd's RestrictSUIDSGID refuses any mode with it, even an inherited
-  // one.
+  // A folder should keep the set-group-ID bit that it has inherited. If that fails, try again without the bit, because
+  // systemd's option RestrictSUIDSGID refuses any mode that has it.
   if (!isAllowed(() => fchmodSync(fd, mode | (made.mode & SET_GROUP_ID)))) isAllowed(() => fchmodSync(fd, mode));
 }
 
@@ -54,13 +60,18 @@ interface Denial {
   /** The file or folder whose permissions are in the way. */
   readonly path: string;
   readonly owner: { readonly user: number; readonly group: number; readonly mode: string };
-  /** The node's user number. */
+  /** The numeric id of the Unix user as which this process runs. */
   readonly user: number;
-  /** The group of the top folder. Absent if a folder above it is in the way. */
+  /** The Unix group of `folder`, and whether this process is in that group. Absent if access is denied by a parent of `folder`. */
   readonly group?: { readonly id: number; readonly isMember: boolean };
 }
 
-/** @returns `undefined` unless the permissions of a file or folder explain the error */
+/**
+ * Finds the file or folder whose permissions have caused an `EACCES` error.
+ *
+ * @param folder - the folder that is used in place of a bucket
+ * @returns `undefined` for other errors, or if no permissions explain the error
+ */
 export function denialOf(
   folder: string,
   error: NodeJS.ErrnoException & { readonly dest?: string },

@@ -1,4 +1,8 @@
-/** Keeps the lease of a primary confirmed by asking its successor, and lets paused work continue when it may write again. */
+/**
+ * Renews the primary's permission to write, by regularly asking its successor to confirm that it is still the primary. The
+ * successor is the replica that the operator has chosen to replace it in a failover. Work that has paused for lack of a
+ * confirmation continues when one arrives. See docs/internals/fencing.md.
+ */
 import { messageOf } from "../../../contract/coded-error.ts";
 import type { ConfirmationRequest, ConfirmationResponse, Fencing } from "../../../contract/fencing.ts";
 import { MEMBER_PATHS, type MemberCredentials } from "../../../contract/member-api.ts";
@@ -43,7 +47,10 @@ export class Confirmations implements Component, WriteFence {
     return this.#parts.lease.standing;
   }
 
-  /** Why the last question to the successor brought no confirmation. */
+  /**
+   * Why the last request to the successor (the replica that would replace this primary) did not confirm that this primary may
+   * write. `undefined` if it did, or none was made yet.
+   */
   get failure(): string | undefined {
     return this.#failure;
   }
@@ -76,7 +83,7 @@ export class Confirmations implements Component, WriteFence {
     this.#resumeWork();
   }
 
-  /** Called for each request of the operator. Such a request shows that an operator is running. */
+  /** Called whenever the operator sends a request to confirm this primary. The listener thus learns that an operator is running. */
   onOperator: (() => void) | undefined;
 
   readonly fromOperator = (request: ConfirmationRequest): ConfirmationResponse => {
@@ -86,7 +93,10 @@ export class Confirmations implements Component, WriteFence {
     return response;
   };
 
-  /** An administrator's confirmation: see {@link PrimaryLease.override}. */
+  /**
+   * Lets the primary write on an administrator's word, when neither the operator nor a replica confirms that it is still the
+   * primary. See {@link PrimaryLease.override}.
+   */
   override(): void {
     this.#parts.lease.override();
     this.#resumeWork();

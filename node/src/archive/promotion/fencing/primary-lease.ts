@@ -1,4 +1,8 @@
-/** Decides whether a primary may write, from its assignment and its confirmations. Does no I/O. See docs/internals/fencing.md. */
+/**
+ * Decides whether a primary may write. Once the operator has chosen a successor (the replica that would replace it), the
+ * primary may write only for 30 seconds after the operator or that successor has confirmed its role. So a primary that is cut
+ * off stops writing before it is replaced. Does no I/O. See docs/internals/fencing.md.
+ */
 import { randomUUID } from "node:crypto";
 import { CONFIRMATION_MS, type ConfirmationRequest, type ConfirmationResponse } from "../../../contract/fencing.ts";
 import type { PrimaryAssignment } from "../../../contract/primary-assignment.ts";
@@ -14,9 +18,13 @@ export interface Moment {
 }
 
 /**
- * - `unfenced`: the primary has no successor, and needs no confirmation.
- * - `overridden`: an administrator has confirmed it, because nobody else does.
- * - `replaced`: it knows that another member has its role, or will get it.
+ * Whether the primary may write, and why. It may in the first three cases.
+ *
+ * - `unfenced`: no replica is chosen to replace it, so nobody has to confirm its role.
+ * - `confirmed`: the operator or the chosen replica has recently confirmed that it is still the primary.
+ * - `overridden`: neither of them has, but an administrator has allowed it to write.
+ * - `unconfirmed`: it has no recent confirmation.
+ * - `replaced`: it knows that a replica has become the primary, or will.
  */
 export type Standing = "unfenced" | "confirmed" | "overridden" | "unconfirmed" | "replaced";
 
@@ -26,14 +34,18 @@ export class PrimaryLease {
   #assignment: PrimaryAssignment;
   #confirmedAt: Moment | undefined;
   /**
-   * The ticket that the operator must return to confirm this primary. Only the latest is valid, and none survives a
-   * restart.
+   * The random id that this primary put into its last response to the operator. By sending the id back, the operator confirms
+   * that this process is still the primary, and the confirmation counts from `issuedAt`. Only the latest id is valid, and none
+   * survives a restart.
    */
   #ticket: { readonly id: string; readonly issuedAt: Moment } | undefined;
   #isOverridden = false;
   #isRefusedBySuccessor = false;
 
-  /** A primary that starts with a successor is unconfirmed. */
+  /**
+   * Confirmations do not survive a restart. So if a replica is already chosen to replace this primary in a failover, the
+   * primary may not write until that replica or the operator has confirmed its role.
+   */
   constructor(started: PrimaryAssignment, now: () => Moment) {
     this.now = now;
     this.#term = started.term;
@@ -58,15 +70,19 @@ export class PrimaryLease {
     return standing !== "unconfirmed" && standing !== "replaced";
   }
 
-  /** Like `mayWrite`, but a confirmation from before this moment does not count. */
+  /** Whether the primary may write, if only those confirmations of its role count that date from after this moment. */
   mayWriteSince({ monotonicMs }: Moment): boolean {
     return this.standing === "confirmed" ? (this.#confirmedAt?.monotonicMs ?? 0) > monotonicMs : this.mayWrite;
   }
 
-  /** Takes a new assignment. Must be called before that assignment is reported to the operator. */
+  /**
+   * Applies the operator's latest decision on who is the primary, and which replica would replace it. Call this before telling
+   * the operator that the decision has arrived, because the operator then relies on it being in effect.
+   */
   assign(next: PrimaryAssignment): void {
-    // The first choice of a successor counts as a confirmation, so that writes do not pause. This is safe, because the
-    // operator cannot begin to replace this primary before it has acknowledged the choice.
+    // When the operator first chooses a successor (the replica that would replace this primary), the primary begins to need
+    // confirmations of its role. The choice itself counts as the first one, so that writes do not pause. This is safe, because
+    // the operator cannot begin a replacement before the primary has acknowledged the choice.
     if (this.standing === "unfenced") this.#confirm(this.now());
     if (next.fencing?.choice !== this.#assignment.fencing?.choice) this.#isRefusedBySuccessor = false;
     this.#assignment = next;
@@ -79,14 +95,22 @@ export class PrimaryLease {
     return { ticket: this.#ticket.id, isNeeded: this.#ageMs(this.#confirmedAt) > CONFIRMATION_MS / 4 };
   }
 
-  /** @param askedAt - from {@link now}, before the question was sent */
+  /**
+   * Applies the answer of the successor (the replica that would replace this primary) on whether this is still the primary.
+   *
+   * @param askedAt - the result of {@link now} before the question was sent. A confirmation counts from then, so a delayed
+   *   answer does not extend the time in which the primary may write.
+   */
   fromSuccessor(answer: SuccessorAnswer, askedAt: Moment): void {
     if (answer === "unknown") return;
     this.#isRefusedBySuccessor = answer === "replaced";
     if (answer === "confirmed") this.#confirm(askedAt);
   }
 
-  /** Lets an unconfirmed primary write until its next confirmation. Has no effect in any other standing. */
+  /**
+   * An administrator's override: lets a primary write although neither the operator nor a replica has recently confirmed its
+   * role. The override ends with the next real confirmation. It has no effect if the primary may write anyway, or was replaced.
+   */
   override(): void {
     if (this.standing === "unconfirmed") this.#isOverridden = true;
   }

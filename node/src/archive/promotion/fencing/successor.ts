@@ -1,30 +1,39 @@
-/** Answers a primary that asks this member for a confirmation. Does no I/O. See docs/internals/fencing.md. */
+/**
+ * Answers a primary that asks whether it still has that role, and so may go on writing. The primary asks its successor: the
+ * replica that the operator has chosen to replace it in a failover. Does no I/O. See docs/internals/fencing.md.
+ */
 import { CONFIRMATION_MS, type FencingReport } from "../../../contract/fencing.ts";
 import type { PrimaryAssignment } from "../../../contract/primary-assignment.ts";
 
 export interface SuccessorQuestion {
   readonly term: number;
   /**
-   * The name of the member that the primary means to ask. It is needed because all members have the same key, and an
-   * address can pass from one to another.
+   * The name of the replica that the primary means to ask. The primary cannot otherwise tell who answers, because all replicas
+   * of an archive have the same identity key, and a network address can pass from one to another.
    */
   readonly successor: string;
 }
 
-/** `unknown`: this member is not the one that was meant, or has not learnt of the primary's term yet. */
+/**
+ * A replica's answer to a primary that asks whether it still has that role. `unknown` means that the question was meant for
+ * another replica, or that this one has not yet learnt of the promotion that made the asking process the primary.
+ */
 export type SuccessorAnswer = "confirmed" | "replaced" | "unknown";
 
 interface SuccessorParts {
-  /** Name of this member. */
+  /** The name of this replica, as the operator uses it when it chooses a successor for the primary. */
   readonly self: string;
-  /** The assignment on this member's volume, so that a revocation survives a restart. */
+  /**
+   * Returns the operator's decision on who is the primary, as stored on this replica's volume. It must be the stored one, so
+   * that even after a restart, the replica never confirms a primary that the operator has decided to replace.
+   */
   readonly assignment: () => PrimaryAssignment;
   readonly monotonicMs: () => number;
 }
 
 /**
- * Every member has an instance, whatever its role: a promoted successor must still tell the former primary that it was
- * replaced.
+ * Tells a primary whether it still has that role. Every process of the archive has an instance, even the primary itself: a
+ * replica that was promoted must still tell the former primary that it was replaced.
  */
 export class Successor {
   readonly #parts: SuccessorParts;
@@ -36,8 +45,8 @@ export class Successor {
   }
 
   /**
-   * A member confirms the primary even if it does not know yet that it is the successor, because the primary may learn of
-   * the operator's choice first.
+   * Tells the asking primary whether it still has that role. A replica answers even if it does not know yet that the operator
+   * has chosen it as the primary's successor, because the primary may learn of that choice first.
    */
   answer(question: SuccessorQuestion): SuccessorAnswer {
     const { self, assignment, monotonicMs } = this.#parts;

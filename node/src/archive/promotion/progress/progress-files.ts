@@ -1,4 +1,7 @@
-/** Lists and removes the files in which the primary keeps its progress: the entries of the data folder with `keep: "progress"`. */
+/**
+ * Lists and removes the primary's progress files. They record background work outside the journal, such as which files of a
+ * source were imported. `FILE_STATES` declares them with `keep: "progress"`.
+ */
 import { existsSync, statSync } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -14,13 +17,14 @@ const TEMPORARY = /\.db-(wal|shm|journal)$|\.\d+\.new$/;
 const STATS_PER_TURN = 100;
 
 /**
- * In a subfolder, `.db` alone does not mark a database: a source's list is named after its collection, which may be called
- * `db`.
+ * Whether a path in the data folder is that of an SQLite database. In a subfolder, the ending `.db` does not prove that: a
+ * source's list of imported files can be named `sources/SOURCE.COLLECTION`, and a collection may be called `db`.
  */
 export const isDatabase = (path: string): boolean => path.endsWith(path.includes("/") ? "+contents.db" : ".db");
 
 /**
- * Whether a file belongs to an entry of the data folder. Files in subfolders of the entry do not.
+ * Whether a path is the file that a `FileState` declares, or lies directly in the folder that it declares. In a folder, hidden
+ * files, temporary files and the contents of subfolders do not count.
  *
  * @param path - relative to the data folder
  */

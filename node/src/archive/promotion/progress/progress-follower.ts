@@ -1,7 +1,8 @@
 /**
- * Copies the primary's progress to the same paths on a read replica, so that a promotion finds it as a restart would. A
- * copy takes effect only when the replica has the journal that the primary had after making it. So progress may be older
- * than the journal, which repeats some work, but never newer, which would skip files.
+ * Copies the primary's progress files to the same paths on a read replica. They record background work, such as which files of
+ * a source were imported, so a promoted replica continues that work as a restarted primary would. A copy is put in place only
+ * when the replica's journal has caught up with what the primary's was after the download. So the progress may be older than
+ * the journal, which repeats some work, but never newer, which would skip files that the replica does not have.
  */
 import { randomUUID } from "node:crypto";
 import { createWriteStream, existsSync } from "node:fs";
@@ -37,7 +38,7 @@ interface Parts {
   readonly credentials: MemberCredentials;
   readonly journal: Pick<JournalService, "place">;
   readonly blobs: Pick<BlobStore, "checkRoom">;
-  /** Whether the replica has applied journal lines without their files. */
+  /** Whether the replica lacks some archive files that its journal lists. */
   readonly lacksFiles: () => boolean;
   readonly logger: Pick<Logger, "debug" | "warn">;
 }
@@ -45,22 +46,25 @@ interface Parts {
 const ROUND_MS = 5_000;
 const HURRIED = { roundMs: 200, forMs: 30_000 } as const;
 const JOURNAL_POLL_MS = 250;
-/** After a copy, an entry is not copied again for 4 s per megabyte and per 200 files, because its files are copied whole. */
+/**
+ * How long to wait before a progress file or folder is copied again: 4 s for each megabyte that had changed, plus 4 s for each
+ * 200 files in the folder, and at most an hour. The wait limits the load, because a changed file is always copied whole.
+ */
 const REST = { msPerByte: 0.004, msPerFile: 20, longestMs: 3_600_000 } as const;
 
 export class ProgressFollower implements Component {
   readonly name = "progress of the primary";
   readonly #parts: Parts;
   readonly #drafts: string;
-  /** When each entry may be copied again, by the monotonic clock. */
+  /** When each progress file or folder may be copied from the primary again, as a time of `performance.now()`. */
   readonly #restsUntilMs = new Map<FileState, number>();
   #hurriesUntilMs = 0;
-  /** How often in a row the copy of each entry has failed. */
+  /** For each progress file or folder, how many attempts in a row to copy it from the primary have failed. */
   readonly #failures = new Map<FileState, number>();
   readonly #rounds = new Scheduler({
     schedule: {},
     run: (signal) => this.#round(signal).then(() => this.#pauseMs),
-    // Logged only for debugging, because the follower of the journal already reports an unreachable primary.
+    // Logged only for debugging, because the code that copies the journal already reports an unreachable primary.
     onError: (err) => {
       this.#parts.logger.debug({ err }, "cannot list the progress of the primary");
       return this.#pauseMs;
@@ -81,7 +85,10 @@ export class ProgressFollower implements Component {
     return this.#rounds.stop();
   }
 
-  /** Fetches the last changes while the primary steps down. The promotion does not wait for them. */
+  /**
+   * Checks the primary's progress files much more often for the next 30 seconds. Call this when the primary gives up its role,
+   * to get its last changes. The promotion does not wait for these copies.
+   */
   hurry(): void {
     this.#hurriesUntilMs = performance.now() + HURRIED.forMs;
     this.#rounds.runNow();
@@ -136,7 +143,8 @@ export class ProgressFollower implements Component {
       return this.#download(file, draft, signal);
     };
     try {
-      // The database of a source must know every file in its list. So databases are read last, and take effect first.
+      // A source has a list of its imported files, and a database of their contents, which must cover every file in the list.
+      // So the databases are downloaded last, which makes them at least as new as the lists, and are put in place first.
       for (const file of changed.filter(({ path }) => !isDatabase(path))) await download(file);
       const latest = entry.file.endsWith("/") ? (await this.#list([entry], signal)).entries[entry.file] : changed;
       for (const file of (latest ?? []).filter((one) => isDatabase(one.path) && isChanged(one))) await download(file);
@@ -148,24 +156,25 @@ export class ProgressFollower implements Component {
   }
 
   /**
-   * Downloads a file, and gives it the modification time of the original. That time tells whether the copy is current, also
-   * after a restart or a promotion.
+   * Downloads a progress file to the temporary path `draft`, and gives it the modification time that it has on the primary.
+   * Comparing the two times later tells whether the copy is current, also after a restart or a promotion.
    */
   async #download({ path, modifiedMs }: ProgressFile, draft: string, signal: AbortSignal): Promise<void> {
     const content = await this.#get(`/file?path=${encodeURIComponent(path)}`, signal);
     await pipeline(content, createWriteStream(draft, { flush: true, mode: 0o600 }), { signal });
     if (isDatabase(path)) {
-      // Switch to write-ahead logging now. After a promotion, the switch would have to wait for any replica that is copying
-      // the database.
+      // Switch the copy to SQLite's write-ahead logging now, while nobody uses it. If this replica did that only after becoming
+      // the primary, the switch would have to wait for any other replica that is copying the database.
       enableWal(draft);
     }
     await utimes(draft, new Date(modifiedMs), new Date(modifiedMs));
   }
 
   /**
-   * Waits until this replica's journal has reached the position.
+   * Waits until this replica's journal is at least as long as the primary's was at the given position.
    *
-   * @returns false if the journal differs from the primary's there
+   * @returns false if the last bytes before that position differ from the primary's, which means that the journals have
+   *   diverged
    */
   async #reaches({ bytes, mark }: JournalPosition, signal: AbortSignal): Promise<boolean> {
     const { journal, dataDir } = this.#parts;
@@ -180,7 +189,8 @@ export class ProgressFollower implements Component {
     for (const [path, draft] of [...drafts].reverse()) {
       signal.throwIfAborted();
       const file = join(dataDir, path);
-      // Remove a write-ahead log from this member's own time as the primary, because SQLite would apply it to the new copy.
+      // If this replica was once the primary, the old database may have left a write-ahead log. Remove both, because SQLite
+      // would apply that log to the new copy.
       if (isDatabase(path) && existsSync(`${file}-wal`)) await removeProgress(dataDir, path);
       await mkdir(dirname(file), { recursive: true });
       await rename(draft, file);
@@ -188,7 +198,11 @@ export class ProgressFollower implements Component {
     for (const path of removed) await removeProgress(dataDir, path);
   }
 
-  /** @throws {PeerError} also if the primary runs an earlier version */
+  /**
+   * Asks the primary which files it has for these progress files or folders, and for the present position of its journal.
+   *
+   * @throws {PeerError} if the primary refuses, as does an earlier release that lacks this route
+   */
   async #list(entries: readonly FileState[], signal: AbortSignal): Promise<ProgressList> {
     const names = encodeURIComponent(entries.map(({ file }) => file).join());
     return (await json(await this.#get(`?entries=${names}`, signal))) as ProgressList;
