@@ -14,9 +14,15 @@ const ErasedFileSchema = Type.Object({
   takenDownAt: optionalText("When this archive erased the original. Absent until then"),
 });
 
-/** The obstacles that name who must have the copy before the original is erased. */
+/**
+ * An erasure replaces a file by a copy without the page, and erases the original only once the read replicas, the backup and
+ * the holders have that copy. These values say which of them the erasure is waiting for.
+ */
 export const ERASURE_WAITS = ["replica", "backup", "holder"] as const;
-/** Why a file cannot be rewritten. */
+/**
+ * The reasons why an erasure cannot rewrite a file without the page. `growing`: its source may still append to it.
+ * `unsupported`: it is compressed with a zstd dictionary, which may itself quote the page.
+ */
 const REFUSALS = ["damaged", "growing", "in-place", "freed", "unsupported"] as const;
 export type ErasureRefusal = (typeof REFUSALS)[number];
 

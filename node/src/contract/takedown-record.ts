@@ -9,7 +9,10 @@ export const TakedownId = Type.String({
   description: "`id` of a page's withdrawal, or SHA-256 of a withdrawn file",
 });
 
-/** What remains, or cannot be checked, after every takedown. */
+/**
+ * The places where traces of the content can remain after any takedown, or which the archive cannot check. Every record of a
+ * takedown lists all of them as a caveat.
+ */
 export const REMAINS = [
   "journal",
   "fragments",

@@ -1,6 +1,7 @@
 /**
- * Finds the records that Brozzler derives from hidden pages, such as `screenshot:https://example.org/`. This release hides them
- * with their page, but holders of earlier releases must be told each address. Uses SQL on an open database.
+ * Finds the extra records that the crawler Brozzler writes for a page, such as `screenshot:https://example.org/`, where that
+ * page is hidden. This release hides such records together with their page. A holder that runs an earlier release does not, so
+ * the owner sends it the address of each record as well. Uses SQL on an open database.
  */
 import type { DatabaseSync } from "node:sqlite";
 import { withoutTracking } from "../captures/tracking-parameters.ts";
@@ -15,7 +16,13 @@ const KEYS = `SELECT DISTINCT urlkey FROM captures INDEXED BY captures_by_key
 
 export const isDerivedKey = (key: string): boolean => NAMES.some((name) => key.startsWith(`${name}:http`));
 
-/** For each of these keys whose page the ranges hide, returns a range with only that key and the same period. */
+/**
+ * Selects the Brozzler records that belong to hidden pages. For each one, returns a range that covers only that record's URL
+ * key (its normalised address), in the period in which its page is hidden.
+ *
+ * @param ranges - the hidden captures, as ranges of URL keys and times
+ * @param keys - the URL keys of Brozzler's records, such as `screenshot:https://example.org/`
+ */
 export function derivedRanges(ranges: readonly HiddenCaptures[], keys: Iterable<string>): readonly HiddenCaptures[] {
   const containing = rangeFinder(ranges);
   const found: HiddenCaptures[] = [];
@@ -27,7 +34,10 @@ export function derivedRanges(ranges: readonly HiddenCaptures[], keys: Iterable<
   return found;
 }
 
-/** Reads the keys of all such records in the collection. Most collections have none. */
+/**
+ * Reads the URL keys (normalised addresses) of all `screenshot:`, `thumbnail:` and `youtube-dl:` records in the collection. The
+ * crawler Brozzler writes such records, so most collections have none.
+ */
 export function* derivedKeys(database: DatabaseSync, collection: string): Generator<string, void> {
   for (const name of NAMES)
     for (const row of prepared(database, KEYS).iterate({ collection, name })) yield String(row["urlkey"]);

@@ -1,7 +1,8 @@
 /**
- * One pass over all erasures: finds the files that have their pages, takes the next step for each file, and reports what is
- * left. Passes never overlap, so two erasures never rewrite one file at the same time. After a start of the node, the first
- * pass searches all files again.
+ * One round of work, called a pass, on all erasures. An erasure removes a page from the stored files: it replaces each file
+ * that has the page by a copy without it. A pass finds these files, takes the next step for each (write the copy, or take down
+ * the original), and reports what is left. Passes never overlap, so two erasures never rewrite one file at the same time. After
+ * a start of the node, the first pass searches all files again.
  */
 import { messageOf } from "../../contract/coded-error.ts";
 import type { ErasureObstacle } from "../../contract/page-erasure.ts";
@@ -21,12 +22,15 @@ import {
 import type { FileWithPages } from "./page-files.ts";
 
 export interface PassParts extends StepParts {
-  /** The archive files that crawls are writing, or have not handed over yet. */
+  /** Lists the archive files that are not in a collection yet, mainly those that crawls are still writing or have just closed. */
   readonly unstoredFiles: () => Promise<readonly { readonly path: string; readonly size: number }[]>;
   readonly logger: Pick<Logger, "warn">;
 }
 
-/** Maps the key of each incomplete erasure to its obstacles. An empty list means that only another pass is needed. */
+/**
+ * Maps each incomplete erasure, by its `erasureKey`, to its obstacles: the reasons why it is not complete. An empty list means
+ * that nothing is in the way, and the next pass (round of work) continues the erasure.
+ */
 export type Findings = Map<string, readonly ErasureObstacle[]>;
 
 type Found = FileWithPages<Erasure>;
@@ -36,14 +40,26 @@ const RETRY_MS = 10 * 60_000;
 
 export class ErasurePass {
   readonly #parts: PassParts;
-  /** How far the search has come: the files up to `sequence` were searched for the erasures with these `keys`. */
+  /**
+   * How far the search for files with erased pages has come: all files up to the commit number `sequence` were searched for the
+   * erasures in `keys` (their `erasureKey`s, joined). When the set of erasures changes, the search starts again.
+   */
   #searched = { keys: "", sequence: 0 };
-  /** The files that have an erased page, and below, the failed rewrites. Both maps use `fileKey`. */
+  /**
+   * The files in which the search has found a page that is being erased, by `fileKey`. `#failures` has the same keys, and holds
+   * the error of each file that could not be rewritten, with the time of its next attempt.
+   */
   readonly #found = new Map<string, Found>();
   readonly #failures = new Map<string, { readonly obstacle: ErasureObstacle; readonly untilMs: number }>();
-  /** Maps an erasure's key to the file of a crawl, not stored yet, in which its page was seen. */
+  /**
+   * Maps an `erasureKey` to the path of a file that a crawl has not stored yet, and in which the erasure's page was seen. This
+   * saves reading that file again in every pass.
+   */
   readonly #inCrawl = new Map<string, string>();
-  /** The rewrites for which this process has found nothing left to do. */
+  /**
+   * The rewrites (replacements of a file by a copy without the erased pages) for which this process has found nothing left to
+   * do. Later passes skip them.
+   */
   readonly #finished = new WeakSet<Rewrite>();
 
   constructor(parts: PassParts) {
@@ -57,7 +73,8 @@ export class ErasurePass {
   async run(active: readonly Erasure[], signal: AbortSignal): Promise<Findings> {
     await this.#settle(signal);
     await this.#search(active, signal);
-    // All copies are made before any original is taken down, so that one backup covers all of them.
+    // The copies without the erased pages are made for all files before any original is taken down, so that one backup can
+    // contain all of the copies.
     const refused = await this.#eachOwn((...file) => this.#copy(...file, signal), signal);
     await this.#search(active, signal);
     const waiting = await this.#eachOwn(
@@ -69,7 +86,8 @@ export class ErasurePass {
     const finishing = active.filter((one) => one.completedAt === undefined && !findings.has(erasureKey(one)));
     if (finishing.length === 0) return findings;
     for (const one of await this.#inCrawls(finishing, signal)) note(findings, erasureKey(one), [{ kind: "crawl" }]);
-    // A crawl may have handed its file over since the last search.
+    // A crawl may have stored its file in a collection since the last search. Neither that search nor the check of the crawls'
+    // unstored files has then seen the file, so the stored files are searched once more.
     await this.#search(active, signal);
     await this.#addFiles(findings, waiting, signal);
     return findings;
@@ -90,14 +108,22 @@ export class ErasurePass {
     this.#searched = { keys, sequence };
   }
 
-  /** The active erasures of the file's own collection whose pages it has, read anew from the store. */
+  /**
+   * The erasures that must rewrite this file: they are still in force, belong to the file's collection, and the file has their
+   * page. They are read again from the store, because they may have changed since the file was found.
+   */
   #ownErasures(file: Found | undefined): readonly Erasure[] {
     const { erasureStore } = this.#parts.services;
     const own = file?.pages.filter((one) => one.collection === file.collection && erasureStore.isActive(one)) ?? [];
     return own.flatMap((one) => erasureStore.get(one) ?? []);
   }
 
-  /** Takes a step for each held file to which an erasure applies. @returns the obstacles by `fileKey` */
+  /**
+   * Calls `step` for each file that the search has found, if its collection still has it, may be changed, and has an erasure in
+   * force for one of the file's pages.
+   *
+   * @returns by `fileKey`, the reasons why a file cannot proceed: those that `step` returned, or the error that it threw
+   */
   async #eachOwn(
     step: (file: CatalogBlob, erasures: readonly Erasure[]) => Promise<readonly ErasureObstacle[]>,
     signal: AbortSignal,
@@ -140,11 +166,12 @@ export class ErasurePass {
   async #takeDown(original: CatalogBlob, erasures: readonly Erasure[], signal: AbortSignal) {
     const copy = await copyOf(this.#parts, original, signal);
     if (copy === undefined) return [];
-    // If the copy has the page of a later erasure, holders that are no custodians do not get it. So the original stays
-    // until that copy has been rewritten too.
+    // The rewritten copy may still have a page that another erasure removes. That page is hidden, and files with hidden
+    // captures go only to custodians, so the other holders do not get this copy. The original therefore stays until the copy
+    // has been rewritten too.
     if (copy !== "empty" && this.#ownErasures(this.#found.get(fileKey(copy))).length > 0) return [];
-    // A file that is itself a copy stays as long as its own original does, because it is needed again if the later erasure
-    // is ended.
+    // Suppose that one erasure has rewritten file A to B, and a later one B to C. B is not taken down while A still waits for
+    // its own takedown, because B must replace A after all if the later erasure is cancelled.
     const { erasureStore, pageFiles } = this.#parts.services;
     for (const file of this.#found.values()) {
       const isOrigin = file.collection === original.collection && erasureStore.isCopyOf(file, original.hash);
@@ -166,7 +193,12 @@ export class ErasurePass {
     return findings;
   }
 
-  /** Adds to `findings` each file that still has an erased page. @param waiting - the obstacles of files, by `fileKey` */
+  /**
+   * Marks an erasure as incomplete in `findings` for each file that still has its page, and adds the reason if there is one.
+   * Forgets the files that are gone.
+   *
+   * @param waiting - by `fileKey`, why a file could not be rewritten or taken down in this pass
+   */
   async #addFiles(findings: Findings, waiting: Findings, signal: AbortSignal): Promise<void> {
     for (const [key, { collection, hash, filename: subject, pages }] of this.#found) {
       const state = await this.#parts.services.history.state({ collection, hash }, signal);
@@ -180,9 +212,10 @@ export class ErasurePass {
   }
 
   /**
-   * Says where a file lies that the erasure cannot change, such as in a mirror or the trash.
+   * Says why the erasure may not rewrite a file that has its page: the file is in a mirror, in the trash, in another collection
+   * or in a closed one, or it was freed.
    *
-   * @returns `undefined` if the erasure can rewrite the file
+   * @returns `undefined` if none of these applies
    */
   #placeOf({ collection, isHeld, hasBytes }: KnownFile, erasure: Erasure): ErasureObstacle["kind"] | undefined {
     const { collectionList } = this.#parts.services;
@@ -199,7 +232,8 @@ export class ErasurePass {
     for (const file of files) {
       const unseen = erasures.filter((one) => !isSeen(one));
       if (unseen.length === 0) break;
-      // A file that cannot be read, as after a rename, is assumed to have the pages until the next pass.
+      // If the file cannot be read, for example because the crawl has just renamed it, it is assumed to have the pages. So no
+      // erasure is reported as complete by mistake.
       const found = await this.#parts.services.pageFiles.read(file, unseen, signal).catch(() => unseen);
       for (const one of found) this.#inCrawl.set(erasureKey(one), file.path);
     }

@@ -1,6 +1,7 @@
 /**
- * The journal's edits about erasures: the request for each page, and the copy of each rewritten file. Both count as
- * restrictions, so they reach the newest backup within seconds, and the restore of an older one has them.
+ * Stores two kinds of edits in the journal: each request to erase a page from the stored files, and for each file that was
+ * rewritten without the page, the hash of the new copy. Both count as restrictions, like takedowns. The archive sends
+ * restrictions to the backup bucket within seconds, so even the restore of an older backup has them.
  */
 import Type, { type Static } from "typebox";
 import { PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
@@ -24,7 +25,10 @@ const ErasureSchema = Type.Object({
   requestedAt: Type.String(),
   skipsHolders: Type.Boolean(),
   completedAt: Type.Optional(Type.String()),
-  /** The withdrawal was lifted, which ends the erasure. If the page is withdrawn again, it is only hidden. */
+  /**
+   * True once the page's withdrawal was lifted, which cancels the erasure. A new withdrawal of the same page only hides the
+   * page, and does not resume the erasure.
+   */
   isEnded: Type.Optional(Type.Boolean()),
 });
 export type Erasure = Static<typeof ErasureSchema>;
@@ -34,13 +38,16 @@ const RewriteSchema = Type.Object({
   /** The hash of the original file. */
   hash: Sha256Hex,
   filename: Type.Optional(Type.String()),
-  /** The hash of the copy. Absent if the original had no other record. */
+  /** The hash of the copy without the erased pages. Absent if the original had no other record, so that no copy was made. */
   copy: Type.Optional(Sha256Hex),
   records: Type.Integer(),
   /** The ids of the erasures whose pages the original has. */
   erasures: Type.Array(Type.String()),
   takenDownAt: Type.Optional(Type.String()),
-  /** The erasure was ended before the original was taken down. So the original stays, and the copy went into the trash. */
+  /**
+   * True if the erasure was cancelled before the original file was taken down. The original then stays in the collection, and
+   * its rewritten copy was moved into the trash.
+   */
   isUndone: Type.Optional(Type.Boolean()),
 });
 export type Rewrite = Static<typeof RewriteSchema>;
@@ -58,7 +65,7 @@ export class ErasureStore {
   readonly #withdrawals: CachedEdits;
   readonly #turns = new Semaphore();
 
-  /** @param edits - the archive must not have started yet, because a kind of edit cannot be cached later */
+  /** Call this before the archive starts: it asks `edits` to keep three kinds of edits in memory, which is refused later. */
   constructor(edits: Pick<EditService, "write" | "cached">) {
     this.#edits = edits;
     this.#erasures = edits.cached(PAGE_ERASURE);
@@ -84,13 +91,19 @@ export class ErasureStore {
     return isErasure(value) ? value : undefined;
   }
 
-  /** An erasure applies as long as its page is withdrawn. */
+  /**
+   * Whether an erasure is in force: it was not cancelled, and its page is still withdrawn. A complete erasure stays in force,
+   * because it also applies to files that arrive later.
+   */
   readonly isActive = (name: ErasureName): boolean => {
     const [key, erasure] = [erasureKey(name), this.get(name)];
     return erasure !== undefined && !erasure.isEnded && !!this.#withdrawals.get(key);
   };
 
-  /** A repeated request keeps the time and the author of the first. */
+  /**
+   * Stores a request to erase a page. If that erasure is already in force, it keeps the time and the author of the first
+   * request.
+   */
   async request(erasure: Erasure): Promise<void> {
     using _turn = await this.#turns.acquire();
     const { author, requestedAt, skipsHolders } = (this.isActive(erasure) && this.get(erasure)) || erasure;
@@ -98,14 +111,14 @@ export class ErasureStore {
   }
 
   /**
-   * Ends an erasure. Call this before the withdrawal is lifted, so that a later withdrawal of the page cannot revive the
-   * erasure.
+   * Cancels an erasure for good. Call this before the page's withdrawal is lifted. An erasure that is not marked as ended is in
+   * force whenever its page is withdrawn, so a later withdrawal of the page would otherwise resume it.
    */
   end(name: ErasureName): Promise<void> {
     return this.update(name, (stored) => (stored.isEnded ? undefined : { ...stored, isEnded: true }));
   }
 
-  /** @param change - returns `undefined` to change nothing */
+  /** Changes a stored erasure, if it exists. @param change - returns the new value, or `undefined` to change nothing */
   async update(name: ErasureName, change: (stored: Erasure) => Erasure | undefined): Promise<void> {
     using _turn = await this.#turns.acquire();
     const stored = this.get(name);
@@ -117,7 +130,7 @@ export class ErasureStore {
     return this.#rewrites.all().flatMap(({ value }) => (isRewrite(value) ? value : []));
   }
 
-  /** Leaves out the undone ones. */
+  /** The records of which file was rewritten to which copy, except those that were undone because their erasure was cancelled. */
   rewrites(): readonly Rewrite[] {
     return this.allRewrites().filter(({ isUndone }) => !isUndone);
   }
@@ -127,7 +140,10 @@ export class ErasureStore {
     return isRewrite(value) ? value : undefined;
   }
 
-  /** Follows a file through repeated erasures: returns its rewrite, then the rewrite of its copy, and so on. */
+  /**
+   * Follows a file through repeated erasures. If file A was rewritten to B without one page, and B to C without another,
+   * returns the records of A to B and of B to C. Stops before a rewrite that was undone.
+   */
   chainOf({ collection, hash }: FileName): readonly Rewrite[] {
     const chain: Rewrite[] = [];
     for (let next = this.rewriteOf({ collection, hash }); next && !next.isUndone && !chain.includes(next); ) {
@@ -140,7 +156,10 @@ export class ErasureStore {
   readonly isCopyOf = (original: FileName, hash: string): boolean =>
     this.chainOf(original).some(({ copy }) => copy === hash);
 
-  /** The files, and all from which erasures have made them. These have every record of their copies. */
+  /**
+   * Returns the given hashes, and those of all files from which erasures have made these files, directly or in several steps.
+   * An original has every record of its rewritten copy, so whoever looks for a file's content must look for its originals too.
+   */
   withOriginals(collection: string, hashes: readonly string[]): readonly string[] {
     const own = this.allRewrites().filter((one) => one.collection === collection);
     const [byCopy, all] = [Map.groupBy(own, ({ copy }) => copy), new Set(hashes)];

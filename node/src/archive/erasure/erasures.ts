@@ -12,19 +12,22 @@ interface ErasureParts extends PassParts {
   readonly nextChange: () => Promise<void>;
 }
 
-/** Requests within this time share a pass, so that a file is rewritten once for all of them. */
+/**
+ * The delay between a request to erase a page and the start of the work. Further requests within this time are handled in the
+ * same round, so that a file with several of the pages is rewritten only once.
+ */
 const GATHER_MS = 2_000;
 const MAX_POLL_MS = 60_000;
 const STALLED_MS = 3_600_000;
 
-/** The obstacles that go away without a person. */
+/** The reasons for an incomplete erasure that go away by themselves. An erasure with only these has the state `waiting`. */
 const PASSING: ReadonlySet<ErasureObstacle["kind"]> = new Set([...ERASURE_WAITS, "index", "object-store"]);
-/** The obstacles that are reported as problems at once. */
+/** The reasons for an incomplete erasure that are reported as a problem at once. Most others are reported after `STALLED_MS`. */
 const URGENT: ReadonlySet<ErasureObstacle["kind"]> = new Set(["damaged", "failed"]);
 
 /**
- * The obstacles that never make an erasure count as stalled. Only the owner can change a mirror, and a missing copy is
- * reported as a problem of its own.
+ * The reasons for an incomplete erasure that never make it count as stalled, however long they last. `mirror`: a mirror has the
+ * page, and only its owner can change that. `copy-missing`: a rewritten file was lost, which is reported as a separate problem.
  */
 const UNREPORTED: ReadonlySet<ErasureObstacle["kind"]> = new Set(["mirror", "copy-missing"]);
 
@@ -45,8 +48,8 @@ export class Erasures implements Component {
   });
   #findings: Findings = new Map();
   /**
-   * The keys of the erasures that the last pass has checked. Only these can be reported as complete, because a restore may
-   * have brought back a file since the completion was stored.
+   * The `erasureKey`s of the erasures that the last pass (round of work) has checked. Only these are reported as complete. The
+   * stored `completedAt` is not enough, because a restore may since have brought back a file with the page.
    */
   #checked: ReadonlySet<string> = new Set();
   /** For each incomplete erasure, when this process first found it incomplete, in epoch milliseconds. */
@@ -78,7 +81,10 @@ export class Erasures implements Component {
     return this.status(erasure);
   }
 
-  /** No pass begins until the result is disposed, so that a file is rewritten once for all requests of that time. */
+  /**
+   * Keeps new rounds of erasure work from starting until the result is disposed. Use this around several requests, so that a
+   * file with several of the pages is rewritten only once.
+   */
   gather(): Disposable {
     this.#gathering += 1;
     return {
@@ -93,7 +99,7 @@ export class Erasures implements Component {
     return this.status(name);
   }
 
-  /** Newest first. @param collection - default: all */
+  /** The status of each erasure, newest request first. @param collection - lists only its erasures; if absent, those of all */
   list(collection?: string): readonly ErasureStatus[] {
     const own = this.#store.all().filter((one) => collection === undefined || one.collection === collection);
     const rewrites = this.#store.rewrites();
@@ -122,15 +128,16 @@ export class Erasures implements Component {
   }
 
   /**
-   * The rewritten copies that the archive lacks although their originals are taken down, as after the restore of an older
-   * backup. They are listed apart from the erasures, which the archive may no longer know.
+   * Lists the rewritten copies (files without an erased page) that the archive lacks although their originals are taken down,
+   * for example after the restore of an older backup. They get a list of their own, because the archive may no longer know the
+   * erasures for which they were made.
    */
   missingCopies(): readonly ErasureObstacle[] {
     const missing = [...this.#findings.values()].flat().filter(({ kind }) => kind === "copy-missing");
     return [...new Map(missing.map((one) => [`${one.collection}/${one.hash}`, one])).values()];
   }
 
-  /** The erasure for which a file was rewritten. */
+  /** The erasure for which the file with this hash was rewritten to a copy without a page. If there are several, the first. */
   erasureOfFile(collection: string, hash: string): Erasure | undefined {
     const [id] = this.#store.chainOf({ collection, hash })[0]?.erasures ?? [];
     return id === undefined ? undefined : this.#store.get({ collection, id });
@@ -162,8 +169,8 @@ export class Erasures implements Component {
     if (this.#gathering > 0) return GATHER_MS;
     const store = this.#store;
     this.#watchFiles();
-    // Ends the erasures whose withdrawals are gone, because an earlier release lifts a withdrawal without ending its
-    // erasure.
+    // Marks each erasure as ended whose page is no longer withdrawn. This release does that when it lifts a withdrawal, but an
+    // earlier release that has run on the same data does not.
     for (const one of store.all())
       await store.update(one, (now) => (now.isEnded || store.isActive(now) ? undefined : { ...now, isEnded: true }));
     const active = store.all().filter(store.isActive);
@@ -175,7 +182,8 @@ export class Erasures implements Component {
       const isComplete = !findings.has(erasureKey(one));
       if (isComplete === (one.completedAt !== undefined)) continue;
       await store.update(one, ({ completedAt: _before, ...open }) =>
-        // `skipsHolders` is reset, because it was decided for the files found so far and not for those that arrive later.
+        // On completion, `skipsHolders` is reset. The administrator chose not to wait for holders for the files found so far.
+        // For a file with the page that arrives later, the erasure waits again until the holders have its rewritten copy.
         isComplete ? { ...open, skipsHolders: false, completedAt: new Date().toISOString() } : open,
       );
     }

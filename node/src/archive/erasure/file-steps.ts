@@ -1,6 +1,6 @@
 /**
- * The steps by which an erasure replaces one file with its copy. Each follows from the journal and the catalog alone, so
- * that it can be repeated after a crash, a restore or a failover.
+ * The steps by which the erasure of a page replaces one file, the original, with a copy that lacks the page. What each step has
+ * to do follows from the journal and the catalog alone, so that it can be repeated after a crash, a restore or a failover.
  */
 import type { ErasureObstacle } from "../../contract/page-erasure.ts";
 import type { WriteFence } from "../../platform/lifecycle/write-fence.ts";
@@ -20,8 +20,9 @@ export interface CopyQuery {
   readonly copy: CatalogBlob;
   readonly skipsHolders: boolean;
   /**
-   * Whether a backup may be started for the copy. False for a file that arrived after the request, because a repeated crawl
-   * of the page would otherwise start backup after backup, and so make the older ones expire.
+   * Whether to start a backup, so that the rewritten copy gets into one. False if the original file arrived after the erasure
+   * was requested; the copy then waits for the next backup. Otherwise each repeated crawl of the erased page would start a
+   * backup, and these would displace the older backups, of which only a limited number is kept.
    */
   readonly startsBackup: boolean;
 }
@@ -33,7 +34,7 @@ export interface StepParts {
   >;
   readonly intake: Pick<IntakeService, "take">;
   readonly withdraw: WithdrawalService["withdraw"];
-  /** The replicas, backup and holders that are not known to have a copy. */
+  /** Lists which of the read replicas, the backup and the holders are not yet known to have the rewritten copy of a file. */
   readonly lacking: (query: CopyQuery, signal: AbortSignal) => Promise<readonly ErasureObstacle[]>;
   readonly isInObjectStore: (hash: string, signal: AbortSignal) => Promise<boolean>;
   readonly changes: Pick<AuditLogService, "record">;
@@ -50,7 +51,13 @@ const isWanted = ({ services }: StepParts, { collection, erasures }: Rewrite): b
 export const isChangeable = ({ services: { collectionList } }: Pick<StepParts, "services">, name: string): boolean =>
   collectionList.own().some((one) => one.name === name) && collectionList.lifecycleOf(name).is === "open";
 
-/** @returns the last copy of a file, `empty` if no record is left, and `undefined` if a copy has yet to be made */
+/**
+ * Finds the rewritten copy, without the erased pages, that is to replace a file. If that copy was rewritten again for a further
+ * erasure, finds the last one.
+ *
+ * @returns `empty` if the file had only erased records and needs no copy. `undefined` if a copy has yet to be made: there is
+ *   none, the collection no longer has it, or one of its erasures was cancelled
+ */
 export async function copyOf(
   parts: StepParts,
   file: FileName,
@@ -63,8 +70,8 @@ export async function copyOf(
 }
 
 /**
- * Whether a longer version has replaced the file. Such a file needs no copy: it is taken down with the longer version,
- * whose copy has all its other captures.
+ * Whether the file has grown since, and a longer version has replaced it. An erasure does not rewrite the shorter file. It is
+ * taken down together with the longer version, whose rewritten copy has all the captures that should stay.
  */
 export function hasLongerVersion({ services }: Pick<StepParts, "services">, file: FileName): Promise<boolean> {
   return services.withdrawals.checkLongest(file.collection, file.hash, true).then(
@@ -77,8 +84,8 @@ export function hasLongerVersion({ services }: Pick<StepParts, "services">, file
 }
 
 /**
- * Writes the copy of a file, and adds it to the collection. The rewrite is recorded before the copy is stored, so that the
- * copy is never mistaken for an unrelated file.
+ * Writes a copy of a file without the erased pages, and adds it to the collection. The journal first records which original the
+ * copy belongs to, and only then is the copy stored. So the copy is never mistaken for an unrelated file, even after a crash.
  */
 export async function addCopy(
   { services, intake }: StepParts,
@@ -98,15 +105,20 @@ export async function addCopy(
     };
     await erasureStore.saveRewrite({ ...rewrite, ...(copy && { copy: copy.hash }) });
     if (copy === undefined) return;
-    // The original still shows everything that is in the copy. So a copy that had left the collection is added again,
-    // unless it was taken down.
+    // The collection may have had this same copy before and withdrawn it, for example into the trash when an erasure was
+    // cancelled. `again` accepts it anyway, which reveals nothing, because the original still shows everything that is in the
+    // copy. The exception is a copy that was taken down or quarantined.
     const { mayCopyElsewhere: again } = await history.state({ collection, hash: copy.hash }, signal);
     await intake.take({ ...copy, path }, { collection, filename, origin, again, isExempt: true });
   };
   await pageFiles.rewrite(file, erasures, store, signal);
 }
 
-/** Takes the original down once replicas, the backup and holders have its copy. @returns what the takedown still waits for */
+/**
+ * Takes down a file with erased pages, once the read replicas, the backup and the holders have its rewritten copy.
+ *
+ * @returns what the takedown still waits for. Empty if it is done, or if it is no longer wanted or possible
+ */
 export async function takeDownOriginal(
   parts: StepParts,
   { original, copy }: { readonly original: CatalogBlob; readonly copy: CatalogBlob | "empty" },
@@ -126,7 +138,8 @@ export async function takeDownOriginal(
       throw new ErasureError("REWRITE_FAILED", { reason: "its copy is a version of it, and would be erased too" });
   }
   await parts.fence.whenConfirmedAgain(signal);
-  // The checks can take long. A person may have lifted a withdrawal or removed the copy meanwhile.
+  // The checks above can take long. Meanwhile a person may have lifted the page's withdrawal, which cancels the erasure, or
+  // removed the rewritten copy. So both are checked again just before the original is taken down.
   const isCopyThere = (await copyOf(parts, original, signal)) !== undefined;
   const chain = erasureStore.chainOf(original);
   const [rewrite] = chain;
@@ -141,9 +154,11 @@ export async function takeDownOriginal(
 }
 
 /**
- * Completes the takedown of an original, or undoes the rewrite if it is no longer wanted.
+ * Follows up on a file for which a copy without the erased pages was made. If the original is taken down, records that and
+ * checks that the copy is there. If the erasure was cancelled before the takedown, moves the copy into the trash.
  *
- * @returns what is left to do; `finished` if the rewrite needs no further look, and `undefined` if it may later
+ * @returns the obstacle that keeps the erasure incomplete, if any. Otherwise `finished` if this file never needs another call,
+ *   or `undefined` if it should be checked again later
  */
 export async function settleRewrite(
   parts: StepParts,
@@ -161,7 +176,10 @@ export async function settleRewrite(
   return isOpen ? settleCopy(parts, rewrite, signal) : undefined;
 }
 
-/** The last copy of an original that is taken down gets its tags, or is reported as missing. */
+/**
+ * After the takedown of an original file, moves its tags to the rewritten copy that has replaced it, or to the last copy if
+ * that one was replaced too. Reports `copy-missing` if a restore or a failover has lost the copy.
+ */
 async function settleCopy(
   parts: StepParts,
   rewrite: Rewrite,
@@ -177,7 +195,11 @@ async function settleCopy(
   return isMissing ? { kind: "copy-missing", collection, hash: last.copy, subject: filename } : "finished";
 }
 
-/** Another history may have taken the original down while this one put the copy into the trash. */
+/**
+ * Checks a rewrite that was undone: its erasure was cancelled, so the original file should stay and the copy went into the
+ * trash. A restore or a failover can merge in another history of this archive, in which the original was taken down after all.
+ * The rewrite then counts again if the collection has the copy, and a lost copy is reported as `copy-missing`.
+ */
 async function settleUndone(
   { services: { history, erasureStore } }: StepParts,
   { isUndone, ...rewrite }: Rewrite,
@@ -193,9 +215,10 @@ async function settleUndone(
 }
 
 /**
- * Records the takedown of an original as complete, once its text has left the index and its object the store.
+ * Records the takedown of an original file as complete, once its text has left the search index and its bytes have left the
+ * object store.
  *
- * @returns the place that may still have the text, if any
+ * @returns which of these two places may still have the content; `undefined` if the takedown is now recorded
  */
 async function recordTakedown(
   parts: StepParts,
@@ -206,7 +229,8 @@ async function recordTakedown(
   const { collection, hash, filename = hash, copy } = rewrite;
   const withdrawn = await parts.withdraw(collection, hash, signal, { cause: "takedown", unlessHeld: true });
   if (withdrawn?.isTextOut !== true || withdrawals.mayKeepOldIndex()) return "index";
-  // If another collection has the same file, its object stays in the store. That is reported as a separate obstacle.
+  // If another collection has the same file, its bytes stay in the object store, so this step does not wait for their deletion.
+  // The erasure reports that collection's file as a separate reason why it is incomplete.
   const isUnused = !(await withdrawals.isAnyStored([hash], signal));
   if (isUnused && (await parts.isInObjectStore(hash, signal).catch(() => true))) return "object-store";
   await erasureStore.saveRewrite({ ...rewrite, takenDownAt: withdrawn.withdrawnAt });
@@ -228,8 +252,9 @@ async function moveTags({ services }: StepParts, { collection, hash }: FileName,
 }
 
 /**
- * Undoes a rewrite whose erasure was ended. The copies go into the trash and are not erased, because the original may have
- * been taken down in another history, such as that of a former primary.
+ * Keeps an original file and removes its rewritten copies, after the erasure was cancelled. The copies go into the trash and
+ * are not erased, because another history of this archive, such as that of a former primary, may have taken the original down.
+ * Once the histories are merged, a copy would then be the only file with the other captures.
  */
 async function undo(parts: StepParts, original: Rewrite, signal: AbortSignal): Promise<void> {
   const { erasureStore, stored } = parts.services;

@@ -1,4 +1,7 @@
-/** Finds the files that have captures of pages, tells whether they can be rewritten, and writes their copies. */
+/**
+ * For the erasure of pages: finds the files that have captures of given pages, tells whether such a file can be rewritten, and
+ * writes its copy without these captures.
+ */
 import { randomUUID } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -46,7 +49,10 @@ export interface FileWithPages<Page> extends FileName {
   readonly pages: readonly Page[];
 }
 
-/** Keeps each call to the index short, because it can read all rows of its files, and lookups wait meanwhile. */
+/**
+ * How many files one query of the capture index covers. The number is small, because the query may read every capture of these
+ * files, and other lookups wait meanwhile.
+ */
 const FILES_PER_CALL = 20;
 const BATCH = 1_000;
 
@@ -58,11 +64,11 @@ export class PageFiles {
   }
 
   /**
-   * Finds the files that have any of the pages, among those committed after the sequence `after`. Includes files in the
-   * trash, and files that wait for consent.
+   * Finds the files that have a capture of any of the pages. Includes the files in the trash and in the quarantine of a mirror.
    *
-   * @param only - limits the search to one collection
-   * @returns the files, and the sequence after which the next search continues
+   * @param after - searches only the files with a higher `sequence`, which numbers all files in the order of storing; 0 for all
+   * @param only - limits the search to one collection, without its trash and quarantine
+   * @returns the files, and the value of `after` for a later search that should see only newer files
    */
   async search<Page extends AddressInTime>(
     pages: readonly Page[],
@@ -81,8 +87,8 @@ export class PageFiles {
   }
 
   /**
-   * Finds the files whose local copies the collection has freed, and that have any of the pages. A freed file whose
-   * captures are unknown counts too.
+   * Finds the freed files of a collection that have any of the pages. Only peers have their bytes, so this relies on the
+   * captures that the index remembers. A freed file for which it remembers none is assumed to have all the pages.
    */
   async freed<Page extends AddressInTime>(
     collection: string,
@@ -95,7 +101,7 @@ export class PageFiles {
     return Array.from(found, ([hash, own]) => ({ collection, hash, pages: own }));
   }
 
-  /** Reads a stored file, or one that is not stored yet. @returns the pages that it has */
+  /** Reads a file to find out which of the pages it has captures of. @param file - by hash if it is stored, otherwise by path */
   async read<Page extends AddressInTime>(
     file: ({ readonly hash: string } | { readonly path: string }) & { readonly size: number },
     pages: readonly Page[],
@@ -119,7 +125,10 @@ export class PageFiles {
     return (await hasDictionary(source)) ? "unsupported" : undefined;
   }
 
-  /** Whether a copy without the pages would still have captures that the collection hides. */
+  /**
+   * Whether the file, rewritten without the pages, would still have other captures that its collection hides. Holders get such
+   * a file only if they are custodians.
+   */
   async hidesOthers(file: CatalogBlob, pages: readonly AddressInTime[], signal: AbortSignal): Promise<boolean> {
     const [shown, kept] = [this.#parts.scopeOf(file.collection), scopeWithout(pages)];
     for (let skip = 0; skip < file.captures; skip += BATCH) {
@@ -131,9 +140,10 @@ export class PageFiles {
   }
 
   /**
-   * Counts what the erasure of a page would destroy. Hidden captures count too, because they could be shown again.
+   * Counts the captures that erasing `pages` would destroy, and the revisits that would lose their content. Captures that are
+   * hidden now count too, because they could be shown again later.
    *
-   * @param erased - pages that are erased anyway, and so are not counted
+   * @param erased - the pages of erasures that are already in force. Their captures are lost anyway, and are not counted
    */
   lossOf(collection: string, pages: readonly AddressInTime[], erased: readonly AddressInTime[], signal: AbortSignal) {
     const [before, after] = [scopeWithout(erased, collection), scopeWithout([...erased, ...pages], collection)];
@@ -149,7 +159,8 @@ export class PageFiles {
   ): Promise<void> {
     const { blobs, stored, parser, incoming } = this.#parts;
     await blobs.checkRoom(size);
-    // The original is verified first. Otherwise unnoticed damage would pass into the copy, whose new hash would then match.
+    // The original is checked against its hash first. Otherwise unnoticed damage would pass into the copy, and no later check
+    // could find it, because the copy's hash is computed from the damaged bytes.
     if (!(await stored.check(hash, signal, true)))
       throw new ErasureError("REWRITE_FAILED", { reason: "it is damaged" });
     const hasVersions =
@@ -163,8 +174,9 @@ export class PageFiles {
   }
 
   /**
-   * Whether a source may still append to the file. Such a file is not rewritten, because its takedown would also keep out
-   * all later versions, with their new captures.
+   * Whether the file may still be growing at its source: it arrived within the last day, and its name ends in `.open` or it has
+   * replaced a shorter version. Such a file is not rewritten yet, because the archive would refuse all longer versions of a
+   * file that is taken down, and so miss their new captures.
    */
   async #isGrowing({ collection, hash, filename, origin, receivedAt }: CatalogBlob): Promise<boolean> {
     if (origin?.kind !== "source" || Date.now() - Date.parse(receivedAt) > DAY_MS) return false;
@@ -197,8 +209,9 @@ export class PageFiles {
   }
 
   /**
-   * For each file, the pages that the index lists or has listed in it. Few files have any, so one query for all pages
-   * narrows down the files first.
+   * Maps the hash of each file in `among` to those of the pages that it may have, according to the capture index. That includes
+   * files that have left the collection; if the index remembers no captures of one, it is assumed to have all the pages. Few
+   * files have any of the pages, so one query for all pages narrows down the files before each page is looked up.
    */
   async #listed<Page extends AddressInTime>(
     collection: string,

@@ -1,4 +1,7 @@
-/** Finds the records of pages in an archive file, and writes a checked copy without them. Runs in a parser thread. */
+/**
+ * Finds the records of given pages in a WARC or ARC file, writes a copy of the file without them, and verifies that the other
+ * records are unchanged. Runs in one of the worker threads that parse files.
+ */
 import { createHash, type Hash } from "node:crypto";
 import { open } from "node:fs/promises";
 import type { AddressInTime } from "../../contract/address-in-time.ts";
@@ -22,11 +25,11 @@ import { scopeWithout } from "./page-scope.ts";
 export interface Rewritten {
   /** The number of records that were left out of the copy. */
   readonly records: number;
-  /** Absent if the file had no other record. */
+  /** The new file without the erased pages. Absent if the original had no other record, so that nothing was written. */
   readonly copy?: { readonly hash: string; readonly size: number };
 }
 
-/** The fields by which the records of one exchange name each other. */
+/** The WARC headers that link the records of one HTTP exchange, such as a request and its response, by their record ids. */
 const LINKS = /^warc-(?:record-id|concurrent-to|segment-origin-id)$/i;
 
 const placeKey = ({ offset, skip }: RecordPlace): string => `${offset} ${skip}`;
@@ -48,8 +51,9 @@ export async function findPages(source: ByteSource, pages: readonly AddressInTim
  * Writes a copy of the file without the pages. The same file and pages always give the same bytes.
  *
  * @param path - where to write the copy. It is flushed when the call returns; after a failure, the caller removes it
- * @param hasVersions - the file may have shorter versions. The copy is then padded, because without its last records it
- *   could equal one of them, and the takedown of the original erases those too
+ * @param hasVersions - true if the file may have grown from shorter versions. If its last record is left out, the copy then
+ *   ends with padding that readers skip. Without padding, the copy could equal a shorter version byte for byte, and the
+ *   takedown of the original, which erases all its versions, would erase the copy too
  * @throws {ErasureError} `REWRITE_FAILED`
  */
 export async function rewriteFile(
@@ -79,9 +83,10 @@ export async function rewriteFile(
 }
 
 /**
- * Finds the records to leave out. A capture is left out if it belongs to one of the pages. A request or metadata record
- * shares the fate of its capture, because its own date can lie just across the end of the period. A record without a
- * capture is judged by its own address and date.
+ * Finds the records to leave out of the copy, and returns their `placeKey`s. A capture is left out if it matches the address
+ * and the period of one of the pages. A request or metadata record is left out exactly if the capture to which it is linked is.
+ * Its own date is ignored, because that can differ slightly from the capture's and so fall on the other side of the period's
+ * limit. A record that is linked to no capture is judged by its own address and date.
  */
 async function recordsOfPages(source: ByteSource, pages: readonly AddressInTime[]): Promise<ReadonlySet<string>> {
   const [scope, atAnyTime] = [scopeWithout(pages), scopeWithout(pages.map(({ address }) => ({ address })))];
@@ -109,7 +114,10 @@ function hides(scope: AccessScope, { type, targetUri: url, date = "" }: ArchiveR
   return !isVisible(scope, { url, urlkey: surt(url), timestamp: recordTimestamp(date) ?? NO_TIMESTAMP });
 }
 
-/** Lists all records, and hashes the headers and blocks of those that stay. */
+/**
+ * Lists all records of a file, and computes one hash over the headers and contents of those that are not in `omitted`.
+ * Comparing this hash for an original and its copy proves that the remaining records are unchanged.
+ */
 async function survey(source: ByteSource, omitted: ReadonlySet<string>) {
   const records: MarkedRecord[] = [];
   const digest = createHash("sha256");

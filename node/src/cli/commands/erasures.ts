@@ -1,4 +1,4 @@
-/** `archive-node erase-page` and `erasure`: erases a page from the stored files, and follows that task. */
+/** The commands `archive-node erase-page`, which erases a page from the stored files, and `erasure`, which tracks that work. */
 
 import { dateProblemText, parseBounds } from "../../contract/date-input.ts";
 import type { ErasureStatus } from "../../contract/page-erasure.ts";
@@ -70,6 +70,7 @@ async function statusText({ address, state, files, obstacles }: ErasureStatus): 
     ]),
     ...obstacles.map((one) => obstacleText(one, "en")),
   ];
-  // Line breaks are replaced, because a peer chooses the names of its files and could fake further lines.
+  // Line breaks within a line become spaces. A peer chooses the names of its files, and could otherwise use a name with a line
+  // break to add false lines to this output.
   return lines.map((line) => line.replaceAll(/\s/g, " ")).join("\n");
 }

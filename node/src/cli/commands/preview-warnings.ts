@@ -1,16 +1,25 @@
-/** Prints the most important notes of a change's preview before the change itself, for users who make no dry run. */
+/**
+ * Before a command makes a change, asks the node for a preview of it and prints the most important warnings. So users see them
+ * even if they have not tried the command with `--dry-run`.
+ */
 import type { EffectNote, Effects } from "../../contract/effects.ts";
 import { PREVIEW_SUFFIX } from "../../contract/operation-calls.ts";
 import type { Call, OperationName } from "../../features/operations.ts";
 import { warn } from "../command-io.ts";
 
-/** A failed preview is ignored: the change itself reports a refusal, and an earlier release may have no preview. */
+/**
+ * Asks the node what an operation would do, and returns the notes of that preview. Returns none if the preview fails: a node of
+ * an earlier release may not offer it, and if the operation is refused, the real call that follows reports that.
+ */
 async function notesOf(call: Call, name: OperationName, input: object): Promise<readonly EffectNote[]> {
   const preview: unknown = await call(`${name}${PREVIEW_SUFFIX}` as never, input as never).catch(() => undefined);
   return (preview as Effects | undefined)?.notes ?? [];
 }
 
-/** Warns when a new owner would get only a part of a list of sites. */
+/**
+ * Before collections are handed over to another archive, warns about each one whose site records (the descriptions and crawl
+ * settings of its websites) may not reach the new owner in full.
+ */
 export async function warnOfLostSites(
   call: Call,
   name: "group-hand-over" | "group-leave",

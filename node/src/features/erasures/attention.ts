@@ -1,4 +1,7 @@
-/** The erasures that need a person: their problems, and the decisions that end them. */
+/**
+ * Reports the erasures of pages that are stalled or have lost a rewritten file. They appear among the archive's problems and,
+ * where an administrator can resolve them with one choice, among the pending decisions.
+ */
 import type { ErasureStatus } from "../../contract/page-erasure.ts";
 import type { Language } from "../../web/ui/language.ts";
 import type { Decision, DecisionSource } from "../decisions/decision.ts";
@@ -23,7 +26,7 @@ const causesOf = (obstacles: ErasureStatus["obstacles"], language: Language): st
 const missingCopiesOf = ({ erasures }: Needs) =>
   Map.groupBy(erasures.missingCopies(), ({ collection = "" }) => collection);
 
-/** A problem names the erasure by its id, because the address can be sensitive. */
+/** Lists the problems with erasures of pages. A problem names an erasure by its id, because the page's address can be sensitive. */
 export const erasureProblems: ProblemSource<Needs> = ({ erasures }, { language }) => {
   const { name, states } = ERASURE_TEXTS[language];
   const stalled = erasures.list().filter(({ isStalled }) => isStalled);

@@ -1,4 +1,7 @@
-/** Tells who lacks the copy that an erasure has made. Whoever cannot be asked counts as lacking it. */
+/**
+ * The erasure of a page replaces a file, the original, by a copy without the page. This module tells which read replicas and
+ * holders, and whether the backup, still lack that copy. One that cannot be asked counts as lacking it.
+ */
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { CopyQuery } from "../../archive/erasure/file-steps.ts";
 import { isNameUnknown, type ReplicaSource } from "../../archive/replica/primary-recovery.ts";
@@ -12,7 +15,7 @@ import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 
 interface WaitParts {
   readonly services: Pick<ArchiveServices, "withdrawnPages" | "collectionList">;
-  /** Opens connections to the other members of this archive, including pods that may not exist. */
+  /** Opens connections to the possible read replicas of this archive. Some of the addresses may belong to no existing pod. */
   readonly replicas: () => readonly ReplicaSource[];
   /** Absent if no backup is configured. */
   readonly backups: Pick<BackupsOnDemand, "begin" | "progress"> | undefined;
@@ -22,16 +25,22 @@ interface WaitParts {
   readonly isDivided: (collection: string) => boolean;
 }
 
-/** What this process knows of one copy. */
+/** What this process remembers while it waits for one rewritten file to reach the holders and the backup. */
 interface Wait {
   readonly sinceMs: number;
   hasStartedBackup?: boolean;
-  /** The number of ended backups when the bucket was last asked, and its answer. */
+  /**
+   * The cached answer to whether the backup bucket has the rewritten file (`has`), and how many backups had ended when it was
+   * asked (`ended`). The bucket is asked again only after another backup has ended.
+   */
   inBackup?: { readonly ended: number; readonly has: boolean };
 }
 
 const REPLICA_MS = 10_000;
-/** The copy map is trusted only this long after the wait began, because holders need that time to announce a new file. */
+/**
+ * How long an erasure must have waited before it believes the copy map that a holder lacks the original file, and so need not
+ * be waited for. Holders need this time to announce a file that they have just copied.
+ */
 const LISTED_MS = 10_000;
 
 export const listersOf = (file: FileCopies | undefined): readonly string[] =>
@@ -39,7 +48,7 @@ export const listersOf = (file: FileCopies | undefined): readonly string[] =>
 
 export class CopyWaits {
   readonly #parts: WaitParts;
-  /** By the sequence of the copy in the catalog. */
+  /** The state of the wait for each rewritten file, by the file's `sequence` (its unique number in the catalog). */
   readonly #waits = new Map<number, Wait>();
 
   constructor(parts: WaitParts) {
@@ -62,8 +71,8 @@ export class CopyWaits {
     const { collection, hash, receivedAt } = copy;
     const { ended, last, running } = backups.progress();
     if (running !== undefined) return false;
-    // The backup must also have succeeded after the copy arrived, because the object alone may be left from a backup that
-    // failed before it wrote its journal.
+    // Finding the rewritten file in the bucket is not enough: it may be left from a backup that failed before it wrote its
+    // journal. So the last backup must also have succeeded, and after the file was stored here.
     const isAfter = last.result === "Succeeded" && Date.parse(last.lastSuccess ?? "") >= Date.parse(receivedAt);
     if (isAfter && wait.inBackup?.ended !== ended) {
       const found = await backupSource.find({ collections: [collection], hashes: [hash] }, signal);
@@ -75,7 +84,10 @@ export class CopyWaits {
     return false;
   }
 
-  /** The names of the holders that have the original, and may get the copy but lack it. */
+  /**
+   * The names of the holders for which an erasure must wait: they have the original file, or may have it, and are allowed to
+   * get its rewritten copy, but do not have that copy yet.
+   */
   async #lackingHolders({ original, copy }: CopyQuery, wait: Wait, signal: AbortSignal): Promise<readonly string[]> {
     const { services, holders, copyMap, isDivided } = this.#parts;
     const { collection, hash } = copy;
@@ -92,8 +104,9 @@ export class CopyWaits {
     const map = await copyMap.map(collection, signal);
     const isKnown =
       map !== undefined && map.summary.state !== "Unknown" && performance.now() - wait.sinceMs > LISTED_MS;
-    // In a divided collection, a file's hash decides who keeps it, so the copy has other holders than the original. It is
-    // enough that it has as many.
+    // If a group divides the collection among its members, a file's hash decides who keeps it. The rewritten copy has a new
+    // hash, and so may go to other holders than the original. It is enough that as many holders have the copy as have the
+    // original.
     if (isKnown && isDivided(collection) && withCopy.length >= withOriginal.length) return [];
     const isUnread = (id: string) =>
       !isKnown || map.holders.some((one) => one.nodeId === id && one.state === "reading");

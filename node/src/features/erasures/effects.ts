@@ -1,4 +1,4 @@
-/** What the erasure of a page would do. */
+/** Works out what erasing a page from the stored files would do, without changing anything: for previews and confirmations. */
 import type { CatalogBlob } from "../../archive/catalog/blob-row.ts";
 import { ErasureError } from "../../archive/erasure/errors.ts";
 import { hasLongerVersion } from "../../archive/erasure/file-steps.ts";
@@ -16,7 +16,11 @@ const refusal = (obstacle: ErasureObstacle) =>
 const erasedIn = ({ erasureStore }: FeatureOptions, collection: string) =>
   erasureStore.all().filter((one) => one.collection === collection && erasureStore.isActive(one));
 
-/** Pages that are erased together can be revisits of each other, and these lose nothing that should stay. */
+/**
+ * Counts the revisits that would lose their content if all these pages were erased. A revisit that belongs to one of the pages
+ * is not counted, because it is erased too; adding up a count for each page would include it. `areRevisitsCut` means that
+ * counting stopped early, so there may be more.
+ */
 export async function revisitsLostWith(
   needs: FeatureOptions,
   pages: readonly (AddressInTime & { readonly collection: string })[],
@@ -29,7 +33,12 @@ export async function revisitsLostWith(
   return { revisits, areRevisitsCut };
 }
 
-/** @throws {ErasureError} `NOT_REWRITABLE` */
+/**
+ * Previews the erasure of a page: the captures and revisits that are lost, the number of files to rewrite, and what happens at
+ * each holder.
+ *
+ * @throws {ErasureError} `NOT_REWRITABLE` if a file with the page cannot be rewritten, for example because it is damaged
+ */
 export async function pageErasureEffects(
   needs: FeatureOptions,
   collection: string,

@@ -5,7 +5,10 @@ import type { Language } from "../../web/ui/language.ts";
 
 export const ERASURE_TEXTS = catalog("erasures");
 
-/** The sentence for an obstacle. An unknown kind is shown by its name, because a command may talk to a later release. */
+/**
+ * The sentence that explains one reason why an erasure is not complete. For an unknown `kind`, returns the kind itself and what
+ * it concerns, because the command line may be talking to a node of a later release that has new kinds.
+ */
 export function obstacleText({ kind, collection, hash, subject }: ErasureObstacle, language: Language): string {
   const { obstacles, unnamedFile } = ERASURE_TEXTS[language];
   const place = hash && `${collection}/${hash}`;

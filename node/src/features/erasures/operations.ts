@@ -1,4 +1,4 @@
-/** The operations that erase a page from the stored files, and follow that task. */
+/** The operations that erase a page from the stored files, show the progress of that work, and stop it waiting for holders. */
 
 import Type from "typebox";
 import { hasRole } from "../../archive/caller.ts";
@@ -116,8 +116,9 @@ export const ERASURE_OPERATIONS = {
 };
 
 /**
- * Refuses an ambiguous date. A withdrawal can simply hide every period that the date might mean, but an erasure must not
- * guess.
+ * Returns the address and period of the page to erase, after checking them and that this archive owns the collection. Refuses
+ * an impossible or ambiguous date. A withdrawal can simply hide every period that such a date might mean, but an erasure
+ * destroys captures, and must not guess.
  */
 function checkedPage({ collectionList }: FeatureOptions, input: AddressInTime & { readonly collection: string }) {
   collectionList.checkOwn(input.collection);
@@ -129,7 +130,10 @@ function checkedPage({ collectionList }: FeatureOptions, input: AddressInTime & 
   return page;
 }
 
-/** Removes from the status the names of collections that the caller does not manage, and of their files. */
+/**
+ * An erasure can be incomplete because of a file in another collection. If the caller is no administrator of that collection,
+ * this keeps only the kind of the obstacle, and removes the name of the collection and the file's name and hash.
+ */
 function shownTo({ caller }: Call, status: ErasureStatus): ErasureStatus {
   const obstacles = status.obstacles.map((one) =>
     hasRole(caller, "administrator", one.collection ?? status.collection) ? one : { kind: one.kind },

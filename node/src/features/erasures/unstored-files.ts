@@ -1,4 +1,7 @@
-/** Lists the archive files that crawls and copies from other archives have written, but not stored yet. */
+/**
+ * Lists the WARC files in the data folder that are not in a collection yet: those that are written by a crawl, or while pages
+ * are copied from another web archive. The erasure of a page is not complete while such a file has the page.
+ */
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { dataFiles } from "../../platform/config/data-files.ts";

@@ -1,4 +1,4 @@
-/** The operation that gathers the record of a takedown. */
+/** The operation that compiles the record of a takedown: a report of what was hidden or erased, and where it may remain. */
 import Type from "typebox";
 import { hasRole } from "../../archive/caller.ts";
 import {
@@ -23,7 +23,7 @@ type Named = Pick<TakedownItem, "collection" | "id">;
 
 interface Found {
   readonly item: TakedownItem;
-  /** The present and former files that have the content. */
+  /** The hashes of the files that have or had the withdrawn content. The backups are searched for these files. */
   readonly hashes: readonly string[];
 }
 
@@ -69,7 +69,10 @@ async function ofFile(needs: FeatureOptions, { collection, id: hash }: Named, ca
   return [{ item, hashes }];
 }
 
-/** The object store deletes a file later, and not while it cannot be reached. */
+/**
+ * Whether this archive may still have the bytes of any of the files. The object store is asked too, because a withdrawn file is
+ * deleted there only after a delay, and not while the store is unreachable. If it does not answer, the result is true.
+ */
 async function mayBeStored(needs: FeatureOptions, hashes: readonly string[], signal: AbortSignal): Promise<boolean> {
   if (await needs.withdrawals.isAnyStored(hashes, signal)) return true;
   const within = anySignal([signal, AbortSignal.timeout(BUCKET_SEARCH_MS)]);
@@ -77,7 +80,10 @@ async function mayBeStored(needs: FeatureOptions, hashes: readonly string[], sig
   return false;
 }
 
-/** The named page, and those of the same takedown in the collections that the caller manages. */
+/**
+ * The entries of a takedown's record for the withdrawn page that `named` identifies, and for the pages that were withdrawn
+ * together with it (linked by `partOf`). Of those other pages, only the ones in collections that the caller administers count.
+ */
 async function ofPages(needs: FeatureOptions, named: Named, call: Call): Promise<readonly Found[]> {
   const { withdrawnPages } = needs;
   const nameOf = ({ collection, id }: Named) => `${collection}/${id}`;

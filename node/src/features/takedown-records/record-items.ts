@@ -1,4 +1,4 @@
-/** Words the record of a takedown, for its page and for the command line. Pure. */
+/** Turns the record of a takedown into headings and sentences, for its web page and for the command line. Pure. */
 import { writtenDate } from "../../contract/date-input.ts";
 import type { TakedownItem, TakedownRecord } from "../../contract/takedown-record.ts";
 import { catalog } from "../../web/ui/catalog.ts";
@@ -42,7 +42,10 @@ export function recordSections(
   ];
 }
 
-/** The archive stores the author with the time and the reason. So if it knows these two, the author gave no name. */
+/**
+ * The name of the person who withdrew the item, or a placeholder. The archive stores the author together with the time and the
+ * reason. So if only the author is missing, the person gave no name ("unnamed"); otherwise the name is "unknown".
+ */
 const authorOf = ({ author, at, reason }: TakedownItem, language: Language): string =>
   author ?? RECORD_TEXTS[language][at && reason ? "unnamed" : "unknown"];
 
@@ -77,7 +80,8 @@ function itemSection(item: TakedownItem, language: Language): RecordSection {
 
 export function recordText(record: TakedownRecord): string {
   const sections = recordSections(record, "en").map(({ heading, facts, notes }) =>
-    // Line breaks are replaced, because peers choose their own names and those of files, and could fake further lines.
+    // Line breaks within a line become spaces. Peers choose their own names and those of their files, and could otherwise use a
+    // name with a line break to add false lines to the record.
     [heading, ...facts.map((fact) => fact.join(": ")), ...notes]
       .map((line) => line.replaceAll(/\s/g, " "))
       .join("\n  "),

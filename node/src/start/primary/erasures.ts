@@ -1,4 +1,7 @@
-/** Connects the erasure of pages to the replicas, the backups and the holders for which it waits. */
+/**
+ * Creates the service that erases pages from stored files. Connects it to the read replicas, the backups and the holders,
+ * because these must have a file's rewritten copy before the original is erased.
+ */
 
 import { Erasures } from "../../archive/erasure/erasures.ts";
 import { CopyWaits } from "../../features/erasures/copy-waits.ts";
