@@ -137,12 +137,6 @@ export class Erasures implements Component {
     return [...new Map(missing.map((one) => [`${one.collection}/${one.hash}`, one])).values()];
   }
 
-  /** The erasure for which the file with this hash was rewritten to a copy without a page. If there are several, the first. */
-  erasureOfFile(collection: string, hash: string): Erasure | undefined {
-    const [id] = this.#store.chainOf({ collection, hash })[0]?.erasures ?? [];
-    return id === undefined ? undefined : this.#store.get({ collection, id });
-  }
-
   #stateOf(erasure: Erasure): ErasureStatus["state"] {
     if (!this.#store.isActive(erasure)) return "ended";
     const obstacles = this.#findings.get(erasureKey(erasure));
