@@ -92,6 +92,6 @@ export interface HollowRevisitService extends Component {
     after: RevisitCursor | undefined,
     signal: AbortSignal,
   ): Promise<{ readonly captures: readonly HollowRevisit[]; readonly next: RevisitCursor | undefined }>;
-  /** The result of the last search in the background; `undefined` before the first, and for mirrors. */
+  /** The result of the last background search for hollow revisits; `undefined` before the first, and for mirrors. */
   summaryOf(collection: string): HollowSummary | undefined;
 }
