@@ -104,10 +104,22 @@ test("a running crawl resumes after a reload", async () => {
   await until("the page", async () => (await archive.cdx(`${site.url}/slow`)).length > 0);
 });
 
+test("an exclusion that names no address hides its whole collection", async () => {
+  await configure(
+    "collections:",
+    "  - { name: default, access: Public, exclude: [nothing] }",
+    "  - { name: news, access: Public }",
+  );
+  await until("the restriction", async () => !(await isShown("default", 1)));
+  expect(await isShown("news", 1)).toBe(true);
+  await configure("collections:", OPEN, "  - { name: news, access: Public }");
+  await until("the correction", () => isShown("default", 1));
+});
+
 test("an invalid entry keeps its last valid value and gains restrictions, and other entries take effect", async () => {
   await configure(
     "collections:",
-    `  - { name: default, access: Public, exclude: [nothing, "${file.urls[2]}"] }`,
+    `  - { name: default, access: Public, quota: much, exclude: ["${file.urls[2]}"] }`,
     "  - { name: news, access: Private, exclude: [mistyped] }",
     "  - { name: maps, access: Public }",
     "logLevel: loud",
