@@ -30,7 +30,7 @@ export const COMMANDS: Commands = {
     operands: ["FILE"],
     options: { "--node-id ID...": "An archive that must have attested the capture.", ...JSON_OUTPUT },
     isInterruptible: true,
-    run: async ({ file, nodeId = [] }, { show, signal }) => {
+    run: async ({ file, nodeId }, { show, signal }) => {
       const nodeIds = nodeId.map((id) => id.trim().toLowerCase());
       const malformed = nodeIds.find((id) => !isSha256Hex(id));
       if (malformed !== undefined) throw badUsage(`--node-id needs all 64 hexadecimal digits, not "${malformed}"`);

@@ -188,7 +188,7 @@ export const withdrawnPagesRoutes: Routes = async (app, options) => {
         throw error;
       }
     }
-    return reply.redirect(recordPath(collection, id), 303);
+    return await reply.redirect(recordPath(collection, id), 303);
   });
 
   app.post(
