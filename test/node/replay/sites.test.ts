@@ -266,14 +266,16 @@ describe.skipIf(!hasBrowser())("archived sites", { timeout: 60_000 }, () => {
     };
     // Name, close, date, compare, cite and watch come before the menu.
     const MENU = 7;
+    // The menu begins with the link to the page about the capture.
+    const [MISSING, CLOCK] = [2, 3];
     await follow(MENU);
-    await follow(1);
+    await follow(MISSING);
     await textOf(tab, "li", "https://cdn.example/none.png");
     await textOf(tab, "li", "https://cdn.example/late.png");
     await tab.getByRole("link", { name: "Back to the page" }).click();
     await toolbar.waitFor();
     await follow(MENU);
-    await follow(2);
+    await follow(CLOCK);
     await textOf(tab, "#date", new Date().toISOString().slice(0, 10));
     await toolbar.waitFor();
     await follow(3);
