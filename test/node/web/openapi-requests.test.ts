@@ -97,6 +97,9 @@ async function settings(node: ArchiveNodeProcess): Promise<string> {
     // The dates of a period.
     "GET /api/v1/collections/{collection}/site-report",
     "GET /api/v1/collections/{collection}/site-report.csv",
+    // No schema can describe the address of a site.
+    "GET /api/v1/collections/{collection}/site-records",
+    "GET /api/v1/collections/{collection}/site-records/state",
   ];
   const lenient = refusing.map(
     (name) => `[[operations]]\ninclude-name = "${name}"\nchecks.positive_data_acceptance.enabled = false\n`,
