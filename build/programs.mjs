@@ -112,7 +112,8 @@ const PROGRAMS = {
 /** The part of a catalog that commands print. @param {string} path */
 function commandTexts(path) {
   const entries = Object.entries(JSON.parse(readFileSync(path, "utf8")));
-  const isPrinted = ([key]) => /^@?(?:checks|copies|formats|groups|previews|transfers)\./.test(key);
+  const isPrinted = ([key]) =>
+    /^@?(?:checks|copies|erasures|formats|groups|previews|takedownRecords|transfers)\./.test(key);
   return JSON.stringify(Object.fromEntries(entries.filter(isPrinted)));
 }
 

@@ -62,7 +62,7 @@ test("it offers every command that calls an archive, in one small file without t
   expect(await printed(plugin, "__complete", "mirror", "library", "add", "--pe")).toBe("--peer\n:4\n");
   expect((await plugin.run("serve", "library")).exitCode).toBe(2);
   const code = await readFile(PLUGIN, "utf8");
-  expect(code.length).toBeLessThan(2_000_000);
+  expect(code.length).toBeLessThan(2_500_000);
   const topics = Array.from(code.matchAll(/\bcatalog\(`(\w+)`\)/g), ([, topic]) => topic);
   expect(topics).toContain("previews");
   expect([...topics, "formats"].filter((topic) => !code.includes(`"${topic}.`))).toEqual([]);
