@@ -3,6 +3,7 @@
  *
  * @module-tag system
  */
+import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { afterEach, expect, test } from "vitest";
@@ -80,14 +81,14 @@ test("calls use certificates where the port is reachable, and none fails where i
     () => isFound(b, ofA.word).then(async () => (await requests(a, "/search")) > 0),
     MEET,
   );
-  await b.command("policy", "add", "copies", "--peer", a.node.nodeId, "--interval", "1s");
+  await b.command("policy", "add", "copies", "--peer", a.node.nodeId, "--interval", "1s", "--max-item-size", "16Ki");
   await untilCopied(b, 1);
   // A request is counted after its response was sent, and the file arrives before that.
   await waitUntil("the file to be counted", async () => (await requests(a, "/blob/")) > 0, MEET);
   expect(await requests(b, "/")).toBe(0);
-  // A peer is not asked for what has been copied.
+  // A peer is not asked for what has been copied. A removed policy may run once more, so the next file exceeds its limit.
   await b.command("policy", "remove", "copies");
-  const later = sampleFile({ name: "later", pages: 1 });
+  const later = sampleFile({ name: "later", pages: 1, padding: randomBytes(32 * 1024) });
   await upload(a, later, "later.warc.gz");
   await isFound(b, later.word);
   // From here on nothing listens at the port that A advertises.
