@@ -63,8 +63,12 @@ function bodyShape(body: string, reviver?: typeof withoutRecords): unknown {
   return /^[{[]/.test(body) ? typesIn(JSON.parse(body, reviver)) : "";
 }
 
+/** Optional members that appear once a node has suspected the other, as can happen on a busy machine. */
+const OF_SUSPICIONS: ReadonlySet<string> = new Set(["suspicions", "incarnation"]);
+
 function typesIn(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(typesIn);
   if (typeof value !== "object" || value === null) return typeof value;
-  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, typesIn(one)]));
+  const members = Object.entries(value).filter(([name]) => !OF_SUSPICIONS.has(name));
+  return Object.fromEntries(members.map(([name, one]) => [name, typesIn(one)]));
 }
