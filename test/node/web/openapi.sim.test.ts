@@ -74,6 +74,7 @@ test("documents every path, with problem responses for errors", () => {
     "/api/v1/coverage/{id}/sites.csv",
     "/api/v1/coverage/{id}/sites.txt",
     "/api/v1/damaged-files",
+    "/api/v1/federation/attestations",
     "/api/v1/federation/audit",
     "/api/v1/federation/blob/{hash}",
     "/api/v1/federation/blob/{hash}/availability",
