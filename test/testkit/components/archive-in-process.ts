@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import { Registry } from "prom-client";
 import { AccessPolicy } from "../../../node/src/archive/access.ts";
 import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import { type InquiryParts, inquire } from "../../../node/src/features/attestations/capture-inquiry.ts";
 import { ON_REPLICA } from "../../../node/src/features/primary-services.ts";
 import { entriesOf } from "../../../node/src/platform/config/config-entries.ts";
 import { NodeState } from "../../../node/src/platform/lifecycle/node-state.ts";
@@ -138,17 +139,30 @@ function sharedOptions(
     secret: () => Buffer.from(TOKEN),
     now: () => Date.now(),
   });
+  const access = new AccessPolicy(config.collections);
+  const withoutHolders: InquiryParts = {
+    access,
+    questions: { ask: async () => [] },
+    directory: { known: () => [] },
+    presentId: (id) => id,
+    nameForReaders: (id) => id,
+    observedSinceMs: () => 0,
+  };
   return {
     logger: createLogger("error", "test"),
     metrics: createHttpMetrics(new Registry()),
     services: archive.services,
-    access: new AccessPolicy(config.collections),
+    access,
     state: new NodeState(),
     federated: federationOf(archive.services, {}),
     mementos: mementosOf(archive.services, peers),
     nodeId: () => SELF,
     primaryOnly: {
       ...ON_REPLICA,
+      attestations: {
+        inquire: (...inquiry) => inquire(withoutHolders, ...inquiry),
+        signer: ON_REPLICA.attestations.signer,
+      },
       copyRemovals: {
         assess: async () => undefined,
         during: async <Result>(_removals: unknown, change: () => Promise<Result>) => ({
