@@ -16,6 +16,7 @@ import {
   type StateCause,
 } from "./site-history.ts";
 import type { SiteRecord } from "./site-record.ts";
+import { DAY_MS } from "./time-units.ts";
 import { timestampOf } from "./timestamp.ts";
 
 const SITE_REMEDIES = ["follow", "browser", "stop", "accept", "hide"] as const;
@@ -39,7 +40,6 @@ export type SiteStatus = Static<typeof SiteStatusSchema>;
 
 type Cared = Pick<SiteRecord, "frequency" | "browser" | "addedAt">;
 
-const DAY_MS = 86_400_000;
 /**
  * When a run first finds trouble, the site is crawled again after this time at the latest, to see whether the trouble lasts.
  * Three days outlast an outage over a weekend.

@@ -4,6 +4,7 @@
  */
 import type { CatalogBlob } from "../../archive/catalog/blob-row.ts";
 import type { HeldRecord } from "../../archive/services/held-captures.ts";
+import { DAY_MS } from "../../contract/time-units.ts";
 import { type AttestedContent, isSameContent, type SignedAttestation } from "../../protocol/attestation.ts";
 import type { Answer } from "./ask-holders.ts";
 import type { Arrival, HolderState } from "./schemas.ts";
@@ -24,7 +25,6 @@ export interface Finding {
   readonly hasVariant?: boolean;
 }
 
-const DAY_MS = 24 * 3_600_000;
 /**
  * Readers are warned if a capture's claimed time is more than this many days before the first date at which it is known to
  * have been held. A shorter gap is normal, because it can take weeks until the files of a crawl are stored and copied.
