@@ -36,7 +36,7 @@ export async function closedCollections(consortium: Consortium, owner: number): 
     const awaited = members.flatMap((member, at) => (isNamed(member) ? at : []));
     const isBlocked = awaited.length > 0 && awaited.every((at) => model.of(at).blocked.has(owner));
     const lost = await awaitedRecord(consortium, owner, name);
-    if (isBlocked || (lost !== undefined && lost.holder === undefined))
+    if (lost === undefined ? isBlocked : lost.holder === undefined)
       await sendNodeCommand(dataDir, "collection-reopen", { name });
     else if (lost?.holder !== undefined && lost.version < rotatedMs)
       await sendNodeCommand(dataDir, "collection-restore", { address: `https://127.0.0.1:${lost.holder.port}` });

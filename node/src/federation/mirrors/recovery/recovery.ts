@@ -5,7 +5,6 @@
 
 import type { PeerCaller } from "../../../archive/caller.ts";
 import { reopeningStep } from "../../../archive/lifecycle/closing-reasons.ts";
-import { messageOf } from "../../../contract/coded-error.ts";
 import { typedAddress } from "../../../contract/federation-url.ts";
 import { literalId } from "../../../contract/present-id.ts";
 import type { Recoverable, Recovered, RestoreStatus } from "../../../contract/restore-status.ts";
@@ -24,6 +23,7 @@ import { ownRef } from "../records/record-store.ts";
 import { CollectionRestorer, type RestoreRequest, refused } from "./collection-restorer.ts";
 import { DeletedContent } from "./deleted-content.ts";
 import { namedPeerEdit, removeNamedPeers } from "./named-peers.ts";
+import { PendingRestore } from "./pending-restore.ts";
 import type { GroupChoices, RejoinGroups, UndecidedMembers } from "./rebuilt.ts";
 import { listRecoverable } from "./recoverable.ts";
 import type { DeletedContentParts } from "./recovery-sources.ts";
@@ -41,11 +41,6 @@ export interface RecoveryParts extends DeletedContentParts {
   readonly rejoinGroups: RejoinGroups;
   readonly undecidedMembers: UndecidedMembers;
   readonly logger: Logger;
-}
-
-interface Pending {
-  readonly request: RestoreRequest;
-  problem?: string;
 }
 
 /** A mirror that responds later is checked when it calls. */
@@ -68,7 +63,7 @@ export class Recovery implements Component {
   readonly #queue: ReconcileQueue;
   readonly #monotonicStartMs = performance.now();
   /** Nothing is signed for these collections. */
-  readonly #pending = new Map<string, Pending>();
+  readonly #pending = new Map<string, PendingRestore>();
   /** `COLLECTION PEER`, for the mirrors that have shown a known version since the start. */
   readonly #confirmed = new Set<string>();
   /** The same for those that were asked for a notice. */
@@ -121,8 +116,8 @@ export class Recovery implements Component {
 
   /** What needs the attention of an administrator. */
   readonly problem = (): string | undefined => {
-    const [failed] = [...this.#pending].flatMap(([name, { problem }]) =>
-      problem ? `collection "${name}": ${problem}` : [],
+    const [failed] = [...this.#pending].flatMap(([name, pending]) =>
+      pending.hasFailed ? `collection "${name}": ${pending.problem(this.#parts.nameOf)}` : [],
     );
     const [closed] = this.#closed();
     const [suspicious] = this.#suspicious.keys();
@@ -189,6 +184,8 @@ export class Recovery implements Component {
     const isLost = services.collectionList.overrides.marks.awaitedVersion(collection) !== undefined;
     await services.collectionList.overrides.marks.settle(collection);
     await this.#parts.rollback.giveUp(collection);
+    // A holder that has shown its record and then left would otherwise keep all later changes from the other holders.
+    this.#forget(collection);
     const subject = `${collection}: reopened without its latest record`;
     await changes.record(author, { action: "change-collection", collection, subject });
     // A needless version would replace a later record at a holder that has not responded yet.
@@ -355,7 +352,7 @@ export class Recovery implements Component {
   }
 
   #problemOf(collection: string): Pick<RestoreStatus, "problem" | "isClosed"> | undefined {
-    const problem = this.#pending.get(collection)?.problem;
+    const problem = this.#pending.get(collection)?.problem(this.#parts.nameOf);
     if (this.#closed().includes(collection)) return { problem: problem ?? this.#whyClosed(collection), isClosed: true };
     return problem === undefined ? undefined : { problem };
   }
@@ -408,7 +405,7 @@ export class Recovery implements Component {
   }
 
   #isReading(collection: string): boolean {
-    return this.#pending.has(collection) && this.#pending.get(collection)?.problem === undefined;
+    return this.#pending.get(collection)?.hasFailed === false;
   }
 
   /** The node may have stopped between storing a record and opening its collection. */
@@ -507,11 +504,12 @@ export class Recovery implements Component {
   async #restoreNow(request: RestoreRequest, failed: Map<string, string>): Promise<void> {
     const { collection } = request;
     using _turn = await this.#queue.turn(collection);
-    const pending: Pending = { request };
+    const pending = new PendingRestore(request);
     this.#pending.set(collection, pending);
-    await this.#attempt(pending);
+    await this.#attempt(pending, request);
+    const problem = pending.problem(this.#parts.nameOf);
     if (this.#pending.get(collection) === pending) this.#queue.schedule(collection, RETRY.firstMs);
-    else if (pending.problem !== undefined) failed.set(collection, pending.problem);
+    else if (problem !== undefined) failed.set(collection, problem);
   }
 
   async #ownOffers(peer: string, signal: AbortSignal): Promise<readonly CollectionOffer[]> {
@@ -574,8 +572,9 @@ export class Recovery implements Component {
       const exists = services.settings.get("collections", collection) !== undefined;
       if (exists && !this.#heldBackUntilMs.has(key))
         this.#heldBackUntilMs.set(key, performance.now() + FETCH_RECORD_MS);
-      if (this.#pending.has(collection)) return;
-      this.#pending.set(collection, { request: { collection, peer } });
+      const pending = this.#pending.get(collection);
+      if (pending !== undefined) return pending.add({ collection, peer });
+      this.#pending.set(collection, new PendingRestore({ collection, peer }));
       this.#queue.schedule(collection);
     }
   }
@@ -626,33 +625,40 @@ export class Recovery implements Component {
     const pending = this.#pending.get(collection);
     if (pending === undefined) return undefined;
     if (!this.#parts.fence.mayWrite()) return RETRY.firstMs;
-    await (isTrusted(pending.request.peer) ? this.#attempt(pending) : this.#giveUp(collection));
+    const requests = pending.keepTrusted(isTrusted);
+    if (requests.length === 0) await this.#giveUp(collection);
+    for (const request of requests)
+      if (this.#pending.get(collection) === pending) await this.#attempt(pending, request);
     return this.#pending.has(collection) ? "retry" : undefined;
   }
 
   /** Never rejects. */
-  async #attempt(pending: Pending): Promise<void> {
-    const { collection, peer } = pending.request;
+  async #attempt(pending: PendingRestore, request: RestoreRequest): Promise<void> {
+    const { collection, peer } = request;
     try {
-      await this.#restorer.restore(pending.request, this.#queue.lifetime);
+      await this.#restorer.restore(request, this.#queue.lifetime);
       this.#heldBackUntilMs.delete(`${collection} ${peer}`);
     } catch (error) {
-      if (messageOf(error) !== pending.problem)
+      if (pending.noteFailure(peer, error))
         this.#parts.logger.warn({ peer, collection, err: error }, "cannot restore a collection");
-      pending.problem = messageOf(error);
       const hasResponded = error instanceof RecordError && error.code === "RESTORE_REFUSED";
       if (hasResponded) this.#heldBackUntilMs.delete(`${collection} ${peer}`);
     }
-    // A mere claim of a peer must not stop the publishing.
-    if (!this.#restorer.hasFound(collection)) this.#pending.delete(collection);
+    // Neither a mere claim of a peer must stop the publishing, nor a restore that was given up during this attempt.
+    if (!this.#restorer.hasFound(collection) || !this.#pending.has(collection)) this.#forget(collection);
   }
 
   /** An administrator who does not want the record of a mirror removes or blocks that peer. */
   async #giveUp(collection: string): Promise<void> {
     const { store, publisher } = this.#parts;
-    this.#pending.delete(collection);
-    this.#restorer.forget(collection);
+    this.#forget(collection);
     // The publisher tries again, and reports its own failures.
     if (store.own(collection) !== undefined) await publisher.publish(collection).catch(() => undefined);
+  }
+
+  /** Ends a restore without its record. A holder that reports that record again starts a new one. */
+  #forget(collection: string): void {
+    this.#pending.delete(collection);
+    this.#restorer.forget(collection);
   }
 }
