@@ -41,11 +41,11 @@ import {
   type StoredCollection,
 } from "../lifecycle/describe-collection.ts";
 import { decodeEntry, encodeEntry, withErasedSettings } from "../lifecycle/stored-entry.ts";
+import { CollectionHandovers } from "../lifecycle/stored-handovers.ts";
 import type { MirrorState } from "../lifecycle/stored-mirror.ts";
 import type { Settings } from "../settings/settings.ts";
 import { editOf } from "../settings/user-entries.ts";
 import type { Hiding } from "../withdrawals/hidden-captures.ts";
-import { CollectionHandovers } from "./collection-handovers.ts";
 import { CollectionImages } from "./collection-images.ts";
 import { CollectionOverrides } from "./collection-overrides.ts";
 import { type DeclaredDescription, followingDeclared, overriddenFields, withDeclared } from "./declared-description.ts";

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { CLOSED_RULES, type CollectionRules } from "../../contract/collection-rules.ts";
-import { handoverEdit } from "../collections/collection-handovers.ts";
 import { CollectionList } from "../collections/collection-list.ts";
 import { MirrorStates } from "../collections/mirror-states.ts";
 import { Edits } from "../edits/edits.ts";
 import { Settings } from "../settings/settings.ts";
 import { type Lifecycle, mirrorLifecycle } from "./describe-collection.ts";
+import { handoverEdit } from "./stored-handovers.ts";
 import type { MirrorState } from "./stored-mirror.ts";
 
 const OPEN: CollectionRules = { access: "Public", embargoSeconds: 0, exclude: [] };

@@ -5,8 +5,8 @@
 import { areClosed } from "../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
-import type { HandoverState } from "../collections/collection-handovers.ts";
 import type { ClosingReason } from "./closing-reasons.ts";
+import type { HandoverState } from "./stored-handovers.ts";
 import { isMirror, type MirrorState, mirrorReasons, ownersDeletion } from "./stored-mirror.ts";
 
 export const TRASH_DAYS = 30;

@@ -17,8 +17,8 @@ test.each<[string, RegExp, string[]]>([
   ],
   ["the embargo that closes", /\b365_?000\b|CLOSED_RULES\.embargoSeconds/, ["contract/collection-rules.ts"]],
   [
-    "the kinds of marks and mirror states",
-    /"(collection-rollback|collection-lost-record|mirror-state)"/,
+    "the kinds of marks, handovers and mirror states",
+    /"(collection-rollback|collection-lost-record|collection-handover|mirror-state)"/,
     ["archive/edits/edit-states.ts"],
   ],
   [

@@ -7,8 +7,9 @@
 /** The kind of journal edit that stores the state of a mirror. */
 export const MIRROR_STATE = "mirror-state";
 
-const hasFlag = (value: unknown, flag: "isDeleted" | "isAdopted"): boolean =>
-  (value as Readonly<Record<string, unknown>> | null | undefined)?.[flag] === true;
+const memberOf = (value: unknown, name: string): unknown =>
+  (value as Readonly<Record<string, unknown>> | null | undefined)?.[name];
+const hasFlag = (value: unknown, flag: "isDeleted" | "isAdopted"): boolean => memberOf(value, flag) === true;
 
 /**
  * Whether a value from the journal marks a collection as erased. The value is either a collection's settings, or the state of a
@@ -21,3 +22,7 @@ export const isStoredErasure = (value: unknown): boolean => hasFlag(value, "isDe
  * was removed (`null`), or this archive has become the collection's owner.
  */
 export const isStoredMirror = (value: unknown): boolean => value !== null && !hasFlag(value, "isAdopted");
+
+/** Whether two stored mirror states name the same collection of the same owner. */
+export const areOfSameCollection = (one: unknown, other: unknown): boolean =>
+  ["owner", "collection"].every((name) => memberOf(one, name) === memberOf(other, name));

@@ -175,9 +175,9 @@ export function encodeMirror({ transition, ownerTie, ...state }: MirrorState): S
 const isState = lazyValidator(MirrorStateSchema);
 /**
  * Used in place of a stored mirror state that fails validation, as when a newer release has written it. Its rules hide
- * everything.
+ * everything. Its owner and collection exist nowhere, but have a valid form, because requests to other holders name them.
  */
-const UNREADABLE: MirrorState = { owner: "0".repeat(64), collection: "", rules: CLOSED_RULES };
+const UNREADABLE: MirrorState = { owner: "0".repeat(64), collection: "unknown", rules: CLOSED_RULES };
 
 /**
  * Whether the state belongs to a collection that is still a mirror. The existence of a state does not prove that, because the
@@ -188,6 +188,9 @@ export function isMirror(
 ): state is MirrorState & { readonly transition?: Exclude<Transition, { type: "adopted" }> } {
   return state !== undefined && state.transition?.type !== "adopted";
 }
+
+/** Such a state must not be changed and stored, because the placeholder would replace what an upgrade can still read. */
+export const isUnreadable = (state: MirrorState | undefined): boolean => state === UNREADABLE;
 
 export const decodeMirror = (value: unknown): MirrorState => (isState(value) ? fromStored(value) : UNREADABLE);
 
@@ -207,7 +210,7 @@ export function ownersDeletion(state: MirrorState): "trashed" | "deleted" | unde
  * lost connection to the owner (`parted`) are listed first, because an administrator must act on them.
  */
 export function mirrorReasons(state: MirrorState | undefined): readonly ClosingReason[] {
-  if (state === UNREADABLE) return ["unreadable-state"];
+  if (isUnreadable(state)) return ["unreadable-state"];
   const reasons: ClosingReason[] = [];
   if (state?.isOvertaken === true) reasons.push("overtaken");
   if (hasPartedOwner(state)) reasons.push("parted");

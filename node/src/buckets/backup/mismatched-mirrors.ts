@@ -5,12 +5,7 @@
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { Edit } from "../../archive/catalog/journal.ts";
 import { mirrorsAmong } from "../../archive/collections/mirror-states.ts";
-import { MIRROR_STATE } from "../../archive/lifecycle/stored-flags.ts";
-
-interface State {
-  readonly owner?: unknown;
-  readonly collection?: unknown;
-}
+import { areOfSameCollection, MIRROR_STATE } from "../../archive/lifecycle/stored-flags.ts";
 
 /** Names that belong to a mirror in the backup or in the archive, and to something else in the other. */
 export async function mismatchedCollections(
@@ -18,16 +13,15 @@ export async function mismatchedCollections(
   restored: readonly Edit[],
 ): Promise<ReadonlySet<string>> {
   const stored = restored.filter(({ kind, value }) => kind === MIRROR_STATE && value !== null);
-  const states = new Map(stored.map(({ key, value }) => [key, value as State]));
+  const states = new Map(stored.map(({ key, value }) => [key, value]));
   const mirrors = new Set([
     ...mirrorsAmong(stored),
     ...collectionList.all().flatMap(({ name, mirror }) => (mirror === undefined ? [] : name)),
   ]);
   const mismatched = new Set<string>();
   for (const name of mirrors) {
-    const [before, now] = [states.get(name), (await edits.get(MIRROR_STATE, name))?.value as State | undefined];
-    const isSame = before !== undefined && before.owner === now?.owner && before.collection === now?.collection;
-    if (!isSame) mismatched.add(name);
+    const now = await edits.get(MIRROR_STATE, name);
+    if (!states.has(name) || !areOfSameCollection(states.get(name), now?.value)) mismatched.add(name);
   }
   return mismatched;
 }

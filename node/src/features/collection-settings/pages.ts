@@ -1,6 +1,7 @@
 /** Creates a collection, and edits its description, image and access settings. Pure. */
 
 import type { Explanation } from "../../archive/catalog/access.ts";
+import { areRulesInDoubt, type ClosingReason } from "../../archive/lifecycle/closing-reasons.ts";
 import type { CollectionCosts } from "../../contract/collection-costs.ts";
 import type { CollectionRules } from "../../contract/collection-rules.ts";
 import type { CollectionDescription } from "../../contract/collection-settings.ts";
@@ -56,8 +57,8 @@ export interface CollectionSettingsPage {
   /** What the typed settings would take away. */
   readonly preview?: ShownEffects;
   readonly effects?: HolderEffects | undefined;
-  /** It is private, whatever these settings say, because its latest rules are lost. */
-  readonly isClosed?: boolean;
+  /** Why the collection is closed. The page says how to reopen it. */
+  readonly closingReasons?: readonly ClosingReason[];
   readonly error?: SettingsError;
   readonly saved?: "settings" | "image" | undefined;
   /** `fingerprintOf` the fields before the user changed any. */
@@ -101,10 +102,16 @@ ${descriptionFields(page, language)}
     page.preview !== undefined || (error !== undefined && !/^(?:image|custody|public-name)-/.test(error.kind));
   // One form, so that each of its buttons saves both the description and the access settings.
   const main = html`<h1>${isNew ? t.newCollection : t.heading(viewLink(name, language))}</h1>
-${errorNotice(error && t.errors[error.kind](subjectOf(error)))}${page.isClosed === true ? errorNotice(t.closed) : undefined}${savedNotice(page, language)}${sitesLinks(page, language)}${isNew ? undefined : pageNameNotice(page, language)}${overriddenNotice(page, language)}${inheritedSection(page, language)}
+${errorNotice(error && t.errors[error.kind](subjectOf(error)))}${closedNotices(page, language)}${savedNotice(page, language)}${sitesLinks(page, language)}${isNew ? undefined : pageNameNotice(page, language)}${overriddenNotice(page, language)}${inheritedSection(page, language)}
 <form method="post" action="${COLLECTION_SETTINGS_PATH}"${isUnsaved ? html` data-unsaved` : undefined}>${formTokenField(page.formToken)}${sections}</form>
 ${isNew ? undefined : html`${custodySection(page, language)}${checkForm(page, language)}${publicNameSection(page, language)}${imageForm(page, language)}${deletionLink(page, language)}${unsavedInputGuard(language)}`}`;
   return pageOf({ language, title: isNew ? t.newCollection : t.title, main, query: "" });
+}
+
+function closedNotices({ closingReasons = [] }: CollectionSettingsPage, language: Language): Html {
+  const t = catalog("collectionSettings")[language];
+  const inDoubt = areRulesInDoubt(closingReasons) ? errorNotice(t.closed) : undefined;
+  return html`${inDoubt}${closingReasons.includes("unknown") ? errorNotice(t.closedByEmbargo) : undefined}`;
 }
 
 function sitesLinks({ name, isNew }: CollectionSettingsPage, language: Language): Html | undefined {

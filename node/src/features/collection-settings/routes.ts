@@ -318,7 +318,7 @@ export function sendSettings(
     imageHash: collectionList.images.hashOf(name),
     owner: !isNew && collectionList.isDeclared(name) ? owner : undefined,
     isManageable: isNew || access.isManageable(caller, name),
-    isClosed: collectionList.isInDoubt(name),
+    closingReasons: collectionList.lifecycleOf(name).reasons,
     canFeature: hasRole(caller, "administrator"),
     isDeletable: hasRole(caller, "administrator") && !collectionList.isDeclared(name),
     custody: access.isManageable(caller, name)

@@ -1,8 +1,8 @@
 /** The adopter's first step: a mirror or a restored collection becomes an adopted one. `gathering.ts` completes it. */
 import { isDeepStrictEqual } from "node:util";
-import { handoverEdit } from "../../../archive/collections/collection-handovers.ts";
 import { placementEdit } from "../../../archive/collections/collection-overrides.ts";
 import type { NewEdit } from "../../../archive/edits/edits.ts";
+import { handoverEdit } from "../../../archive/lifecycle/stored-handovers.ts";
 import { placedMembers } from "../../../contract/placement.ts";
 import { literalId } from "../../../contract/present-id.ts";
 import { MAX_ADOPTIONS } from "../../../protocol/collection-adoption.ts";

@@ -1,6 +1,7 @@
 /** Takes the decisions of administrators about adoptions, and advances them as a role in the loop of each collection. */
-import { handoverEdit } from "../../../archive/collections/collection-handovers.ts";
+
 import { isMirror } from "../../../archive/collections/mirror-states.ts";
+import { handoverEdit } from "../../../archive/lifecycle/stored-handovers.ts";
 import { WITHDRAWN_PAGE } from "../../../archive/withdrawals/withdrawn-pages.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import { placedMembers } from "../../../contract/placement.ts";

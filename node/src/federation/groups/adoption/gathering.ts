@@ -4,10 +4,10 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { type HandoverState, handoverEdit } from "../../../archive/collections/collection-handovers.ts";
 import { placementEdit } from "../../../archive/collections/collection-overrides.ts";
 import { isMirror } from "../../../archive/collections/mirror-states.ts";
 import type { NewEdit } from "../../../archive/edits/edits.ts";
+import { type HandoverState, handoverEdit } from "../../../archive/lifecycle/stored-handovers.ts";
 import { areAsStrict, CLOSED_RULES, tightened } from "../../../contract/collection-rules.ts";
 import { placedMembers } from "../../../contract/placement.ts";
 import { literalId, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";

@@ -1,9 +1,9 @@
 /** The owner's side of a handover: its offers, and the step that signs a collection over and makes it a mirror. */
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { handoverEdit, withoutOffer } from "../../../archive/collections/collection-handovers.ts";
 import { placementEdit } from "../../../archive/collections/collection-overrides.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
+import { handoverEdit, withoutOffer } from "../../../archive/lifecycle/stored-handovers.ts";
 import { rulesOf, stricterRules } from "../../../contract/collection-rules.ts";
 import type { GroupHandover } from "../../../contract/group-view.ts";
 import { literalId, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";

@@ -1,9 +1,9 @@
 /** The new owner's side of a handover: it accepts an offer, and owns the collection once that is signed over. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { handoverEdit } from "../../../archive/collections/collection-handovers.ts";
 import { placementEdit } from "../../../archive/collections/collection-overrides.ts";
 import { isMirror, type MirrorState } from "../../../archive/collections/mirror-states.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
+import { handoverEdit } from "../../../archive/lifecycle/stored-handovers.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
 import { CLOSED_RULES } from "../../../contract/collection-rules.ts";
 import type { GroupHandover } from "../../../contract/group-view.ts";

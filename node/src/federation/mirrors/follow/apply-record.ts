@@ -5,8 +5,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
-import { ownersDeletion } from "../../../archive/lifecycle/stored-mirror.ts";
+import { isUnreadable, type MirrorState, ownersDeletion } from "../../../archive/lifecycle/stored-mirror.ts";
 import { literalId, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
 import type { ConsentKind } from "../../../contract/settings/mirrors.ts";
 import { type CollectionChange, subjectOf } from "../../../protocol/collection-feed.ts";
@@ -48,13 +47,14 @@ export const refOf = ({ owner, collection }: CollectionRef): CollectionRef => ({
 /** `undefined` removes a member. */
 export type StateChange = { readonly [K in keyof MirrorState]?: MirrorState[K] | undefined };
 
-/** Stores the given members if they differ. */
+/** Stores the given members if they differ. Leaves a state alone that this version cannot read. */
 export async function updateState(
   { mirrorStates }: Pick<ArchiveServices, "mirrorStates">,
   name: string,
   members: StateChange,
 ): Promise<void> {
   const before = mirrorStates.all.get(name);
+  if (isUnreadable(before)) return;
   const set = Object.entries({ ...before, ...members }).filter(([, value]) => value !== undefined);
   const after = Object.fromEntries(set) as MirrorState;
   if (before !== undefined && !isDeepStrictEqual(before, after)) await mirrorStates.save(name, after);

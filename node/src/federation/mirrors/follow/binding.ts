@@ -1,5 +1,6 @@
 /** Decides whether the entry of a mirror may use its name, and finds free names. Pure. */
 import { isMirror, type MirrorState } from "../../../archive/collections/mirror-states.ts";
+import { isUnreadable } from "../../../archive/lifecycle/stored-mirror.ts";
 import { newNameProblem } from "../../../contract/collection-settings.ts";
 import type { PresentId } from "../../../contract/present-id.ts";
 import { otherArchiveIn } from "../../../contract/replay-path.ts";
@@ -30,8 +31,8 @@ export function bindingOf(setting: MirrorSetting, surroundings: Surroundings): B
   if (state !== undefined && follows(setting, state, presentId)) return "bound";
   const twin = twinOf(setting, surroundings);
   if (twin !== undefined) return new MirrorError("ALREADY_MIRRORED", { name: twin });
-  if (state?.rules !== undefined)
-    return takeOver && state.isIndexOnly !== true ? "take-over" : new MirrorError("MIRROR_EXISTS", { name });
+  const mayTakeOver = takeOver && state?.isIndexOnly !== true && !isUnreadable(state);
+  if (state?.rules !== undefined) return mayTakeOver ? "take-over" : new MirrorError("MIRROR_EXISTS", { name });
   if (!isLocal) return "free";
   return takeOver ? "take-over" : new MirrorError("MIRROR_NAME_TAKEN", { name });
 }

@@ -18,6 +18,8 @@ export interface MirrorFacts {
   readonly stored: StoredRecord | undefined;
   readonly isApplied: boolean;
   readonly state?: MirrorState | undefined;
+  /** Whether the state under the mirror's name is unreadable. Such a state names no owner, so it belongs to no entry. */
+  readonly isUnreadable: boolean;
   /** See `FollowedMirror`. */
   readonly getsFiles: boolean;
   readonly contact: Contact | undefined;
@@ -43,6 +45,12 @@ function recordFacts(stored: StoredRecord): RecordFacts {
 }
 
 export function conditionOf(facts: MirrorFacts): Condition {
+  if (!facts.isUnreadable) return conditionOfReadable(facts);
+  const step = reopeningStep("unreadable-state", facts.collection);
+  return { state: "Closed", message: `this version cannot read its state, which a later one may have stored; ${step}` };
+}
+
+function conditionOfReadable(facts: MirrorFacts): Condition {
   const { hasEntry, conflict, failure, stored, peer, collection } = facts;
   const lifecycle = mirrorLifecycle(facts.state, stored === undefined ? {} : recordFacts(stored));
   const { reasons } = lifecycle;
@@ -73,7 +81,7 @@ export function conditionOf(facts: MirrorFacts): Condition {
     return {
       state: "Refused",
       reason: "revoked",
-      message: `${peer} no longer lets this archive hold it; its files are kept and hidden`,
+      message: `${peer} no longer lets this archive hold it; its files are kept and hidden; ${reopeningStep("revoked", collection)}, or delete them`,
     };
   }
   if (reasons.includes("unknown-rule")) {

@@ -1,10 +1,10 @@
 /** Adds, changes, removes and adopts mirrors for commands, pages and the admin API. See `Mirrors`. */
 import { isDeepStrictEqual } from "node:util";
-import { handoverEdit } from "../../../archive/collections/collection-handovers.ts";
 import { lastRulesEdit } from "../../../archive/collections/last-mirror-rules.ts";
 import { isMirror, type MirrorState, rulesInForce } from "../../../archive/collections/mirror-states.ts";
 import type { AuditLogService, ChangeAction } from "../../../archive/edits/audit-log.ts";
 import { SettingsError } from "../../../archive/errors.ts";
+import { handoverEdit } from "../../../archive/lifecycle/stored-handovers.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
 import { areAsStrict, type CollectionRules, isRestricted } from "../../../contract/collection-rules.ts";
 import { custodyOf } from "../../../contract/custody.ts";

@@ -1,5 +1,6 @@
 /** Lists the mirrors of this archive with their status, and the collections that a peer offers. */
 import { isMirror, type MirrorState, rulesInForce } from "../../../archive/collections/mirror-states.ts";
+import { isUnreadable } from "../../../archive/lifecycle/stored-mirror.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import type { MirrorOffer, MirrorStatus } from "../../../contract/mirror-status.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
@@ -63,7 +64,7 @@ function kindOf(
 }
 
 function statusOf(
-  { follower, keeper, records, presentId, peerName }: ReportParts,
+  { services, follower, keeper, records, presentId, peerName }: ReportParts,
   name: string,
   setting: MirrorSetting | undefined,
   state: MirrorState | undefined,
@@ -85,6 +86,7 @@ function statusOf(
       getsFiles: follower.views.get(name)?.getsFiles !== false,
       isApplied: version !== undefined,
       state,
+      isUnreadable: isUnreadable(services.mirrorStates.all.get(name)),
       contact: watch?.owner,
       peer: peerName(peer),
       collection,

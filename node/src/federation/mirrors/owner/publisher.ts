@@ -5,9 +5,9 @@
 
 import { randomBytes } from "node:crypto";
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { handoverEdit } from "../../../archive/collections/collection-handovers.ts";
 import { COLLECTION_IMAGE } from "../../../archive/collections/collection-images.ts";
 import { DESCRIPTION } from "../../../archive/collections/collection-list.ts";
+import { handoverEdit } from "../../../archive/lifecycle/stored-handovers.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";

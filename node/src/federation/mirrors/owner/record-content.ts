@@ -1,5 +1,5 @@
 /** What the record of one of this archive's collections says, apart from its version and its feed. Pure. */
-import type { HandoverState } from "../../../archive/collections/collection-handovers.ts";
+import type { HandoverState } from "../../../archive/lifecycle/stored-handovers.ts";
 import type { SettingsView } from "../../../archive/settings/settings.ts";
 import { CLOSED_RULES, isRestricted, rulesOf } from "../../../contract/collection-rules.ts";
 import type { CollectionDescription } from "../../../contract/collection-settings.ts";

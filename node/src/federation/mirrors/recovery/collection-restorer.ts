@@ -1,9 +1,9 @@
 /** Restores one collection of this archive from the newest record that its mirrors have. */
 
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { handoverEdit } from "../../../archive/collections/collection-handovers.ts";
 import { placementEdit } from "../../../archive/collections/collection-overrides.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
+import { handoverEdit } from "../../../archive/lifecycle/stored-handovers.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
 import { areAsStrict, type CollectionRules } from "../../../contract/collection-rules.ts";
 import { typedAddress } from "../../../contract/federation-url.ts";

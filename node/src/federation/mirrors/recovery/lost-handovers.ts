@@ -3,10 +3,10 @@
  * its old rules, whatever the new owner has restricted since.
  */
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { handoverEdit, withoutOffer } from "../../../archive/collections/collection-handovers.ts";
 import { placementEdit } from "../../../archive/collections/collection-overrides.ts";
 import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
+import { handoverEdit, withoutOffer } from "../../../archive/lifecycle/stored-handovers.ts";
 import { CLOSED_RULES, rulesOf } from "../../../contract/collection-rules.ts";
 import { literalId } from "../../../contract/present-id.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";

@@ -921,6 +921,7 @@ export interface Texts {
     readonly heading: (collection: Part) => Html;
     readonly saved: string;
     readonly closed: Html;
+    readonly closedByEmbargo: string;
     readonly description: {
       readonly heading: string;
       readonly title: string;

@@ -1,0 +1,62 @@
+/**
+ * Collections that a stored value closes keep that value, and tell their administrator the step that reopens them.
+ *
+ * @module-tag system
+ */
+import { appendFile, readFile } from "node:fs/promises";
+import { expect, test } from "vitest";
+import { CLOSED_RULES } from "../../../node/src/contract/collection-rules.ts";
+import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { world } from "../../testkit/simulation/world.ts";
+import { mirrored, pageText, sample } from "./recovery-steps.ts";
+
+const file = sample("town");
+const journalOf = ({ place }: MirrorArchive) => dataFiles(place.dataDir).journal;
+
+async function lastEdit(at: MirrorArchive, kind: string) {
+  const lines = (await readFile(journalOf(at), "utf8")).split("\n");
+  return JSON.parse(lines.findLast((line) => line.includes(`"kind":"${kind}","key":"town"`)) ?? "") as {
+    value: object;
+  };
+}
+
+function restartWith(at: MirrorArchive, edit: object): Promise<void> {
+  const line = () => JSON.stringify({ ...edit, editedAt: new Date().toISOString() });
+  return at.restart(() => world.pass("1s").then(() => appendFile(journalOf(at), `${line()}\n`)));
+}
+
+test("a mirror's state that only a later release can read is not overwritten", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
+  await mirrored(owner, holder, "town", file);
+  const readable = await lastEdit(holder, "mirror-state");
+  const later = { ...readable.value, show: "OfALaterRelease" };
+  await restartWith(holder, { ...readable, value: later });
+  const closed = { state: "Closed", message: expect.stringContaining("upgrade this archive") };
+  expect(await holder.mirror("town")).toMatchObject(closed);
+  expect(await holder.shows("town", file.urls[0])).toBe(false);
+
+  await holder.configure({ mirrors: [{ name: "town", peer: owner.id, collection: "town", takeOver: true }] });
+  await world.pass("10s");
+  expect(await holder.mirror("town")).toMatchObject(closed);
+  expect((await lastEdit(holder, "mirror-state")).value).toEqual(later);
+
+  await restartWith(holder, readable);
+  await holder.untilMirror("town", { state: "Following" });
+  expect(await holder.shows("town", file.urls[0])).toBe(true);
+});
+
+test("the settings of a collection whose rules hide everything say how to reopen it", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(cleanUp, "owner");
+  await owner.place.ask("collection-add", { name: "town", access: "Public" });
+  await owner.upload("town", file);
+  const notice = () => pageText(owner, "/collection?name=town").then((text) => text.includes("shorten the embargo"));
+  expect(await notice()).toBe(false);
+  const entry = await lastEdit(owner, "collection");
+  await restartWith(owner, { ...entry, value: { ...entry.value, ...CLOSED_RULES } });
+  expect([await notice(), await owner.shows("town", file.urls[0])]).toEqual([true, false]);
+  await owner.saveCollection("town", { access: "Public", embargo: "0" });
+  expect([await notice(), await owner.shows("town", file.urls[0])]).toEqual([false, true]);
+});
