@@ -13,6 +13,16 @@ export function timestampText(stored: number): string {
   return String(stored).padStart(14, "0");
 }
 
+/** The day of a timestamp, or of its first 8 digits, such as `2024-05-06`. Other text is returned unchanged. */
+export function dashedDay(timestamp: string): string {
+  return timestamp.replace(/^(\d{4})(\d\d)(\d\d).*/, "$1-$2-$3");
+}
+
+/** A timestamp in the form of RFC 3339, such as `2024-05-06T07:08:09Z`. Other text is returned unchanged. */
+export function rfc3339Of(timestamp: string): string {
+  return timestamp.replace(/^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)$/, "$1-$2-$3T$4:$5:$6Z");
+}
+
 /** Converts a timestamp to seconds since 1970; 0 for earlier times. */
 export function epochSecondsOf(digits: string): number {
   const part = (from: number, to: number): number => Number(digits.slice(from, to));

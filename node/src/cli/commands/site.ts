@@ -1,6 +1,7 @@
 /** `archive-node site`: the sites of a collection. */
 
 import { SITE_ORDERS } from "../../contract/site-orders.ts";
+import { dashedDay } from "../../contract/timestamp.ts";
 import { typedHost } from "../../contract/typed-host.ts";
 import { archiveCommand } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
@@ -29,12 +30,11 @@ export const COMMANDS: Commands = {
       const sort = oneOf("--sort", SITE_ORDERS, input.sort ?? "featured");
       const page = { offset: Number(input.offset ?? 0), limit: Number(input.limit ?? 100) };
       const listing = await call("site-list", { collection, sort, q: filter, ...page });
-      const day = (time: string): string => time.replace(/^(\d{4})(\d\d)(\d\d).*/, "$1-$2-$3");
       const table = tableOf(listing.sites, {
         HOST: ({ host, path = "" }) => printable(host + path),
         CAPTURES: "captures",
-        FIRST: ({ first }) => day(first),
-        LAST: ({ last }) => day(last),
+        FIRST: ({ first }) => dashedDay(first),
+        LAST: ({ last }) => dashedDay(last),
         FEATURED: ({ featured }) => (featured ? "yes" : "no"),
         TITLE: ({ title }) => printable(title),
       });

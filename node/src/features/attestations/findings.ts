@@ -5,6 +5,7 @@
 import type { CatalogBlob } from "../../archive/catalog/blob-row.ts";
 import type { HeldRecord } from "../../archive/services/held-captures.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
+import { rfc3339Of } from "../../contract/timestamp.ts";
 import { type AttestedContent, isSameContent, type SignedAttestation } from "../../protocol/attestation.ts";
 import type { Answer } from "./ask-holders.ts";
 import type { Arrival, HolderState } from "./schemas.ts";
@@ -50,7 +51,7 @@ export function findingOf(answer: Answer, content: AttestedContent): Finding {
 
 /** The claimed time of a capture in epoch milliseconds; `NaN` if its digits are no date. */
 function claimedMs(timestamp: string): number {
-  return Date.parse(timestamp.replace(/^(\d{4})(..)(..)(..)(..)(..)$/, "$1-$2-$3T$4:$5:$6Z"));
+  return Date.parse(rfc3339Of(timestamp));
 }
 
 /**

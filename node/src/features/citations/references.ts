@@ -4,6 +4,7 @@
  * Pure.
  */
 import type { Byline } from "../../archive/services/page-service.ts";
+import { dashedDay } from "../../contract/timestamp.ts";
 import { clockOf, FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, plainText } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
@@ -70,7 +71,7 @@ export function plainReferences({ link, title, apa, chicago, bibtex, ris }: Refe
 function partsOf(cited: Cited, language: Language): Parts {
   const { timestamp, digest, authors = [] } = cited;
   const url = oneLine(cited.url);
-  const captured = timestamp.replace(/^(\d{4})(\d\d)(\d\d).*/, "$1-$2-$3");
+  const captured = dashedDay(timestamp);
   const names = authors
     .slice(0, MAX_AUTHORS)
     .map(({ name, kind }) => nameOf({ name: shortened(oneLine(name), MAX_NAME_CHARS), kind }));

@@ -1,6 +1,7 @@
 /** The results of a coverage check as JSON, as CSV and as a list of seeds, for the API, pages and the command. Pure. */
 
 import type { Static } from "typebox";
+import { dashedDay } from "../../contract/timestamp.ts";
 import { skippedText } from "../../platform/url-lists/url-list.ts";
 import { csvLine } from "../../web/responses/csv.ts";
 import type { CheckSchema, CheckStatus, SiteResult, SiteSchema } from "./schemas.ts";
@@ -23,9 +24,6 @@ export function siteMessage({ site, state, holdings, incomplete }: SiteResult): 
   return { site, state, held_by: holders, incomplete };
 }
 
-/** @param timestamp - 14 digits */
-const dayOf = (timestamp: string): string => timestamp.replace(/^(\d{4})(\d\d)(\d\d).*/, "$1-$2-$3");
-
 export const CSV_HEADER = csvLine([
   "site",
   "state",
@@ -43,7 +41,7 @@ export function csvLineOf({ site, state, holdings, incomplete }: SiteResult): st
     site,
     state,
     String(holdings.length),
-    dayOf(holdings[0]?.newest ?? ""),
+    dashedDay(holdings[0]?.newest ?? ""),
     String(Math.max(0, ...holdings.map(({ pages }) => pages))),
     String(holdings.some(({ isAtLeast }) => isAtLeast)),
     holdersText(holdings),
@@ -53,7 +51,7 @@ export function csvLineOf({ site, state, holdings, incomplete }: SiteResult): st
 
 export function holdersText(holdings: SiteResult["holdings"]): string {
   const textOf = ({ name, pages, newest, isAtLeast }: SiteResult["holdings"][number]) =>
-    `${name} (${isAtLeast ? "at least " : ""}${pages} ${pages === 1 ? "page" : "pages"}, ${dayOf(newest)})`;
+    `${name} (${isAtLeast ? "at least " : ""}${pages} ${pages === 1 ? "page" : "pages"}, ${dashedDay(newest)})`;
   return holdings.map(textOf).join("; ");
 }
 

@@ -1,7 +1,7 @@
 /** Converts the dates and ages in pywb's rules and embargoes to periods of visibility rules. Pure. */
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
-import { timestampOf } from "../../contract/timestamp.ts";
+import { dashedDay, timestampOf } from "../../contract/timestamp.ts";
 
 /** Captures to hide. Without members: all of them. */
 export interface Period {
@@ -101,7 +101,6 @@ export function optionsOf({ from, to, newerDays, olderDays }: Period): readonly 
 
 /** Only the day, where that means the same. */
 function shortened(timestamp: string, bound: "from" | "to"): string {
-  const day = timestamp.slice(0, 8);
   const isWholeDay = timestamp.endsWith(bound === "from" ? "000000" : "235959");
-  return isWholeDay ? day.replace(/^(\d{4})(\d\d)/, "$1-$2-") : timestamp;
+  return isWholeDay ? dashedDay(timestamp) : timestamp;
 }

@@ -6,6 +6,7 @@
  */
 import type { ListedSite } from "../../archive/services/site-list.ts";
 import { addressOfSite } from "../../contract/site-address.ts";
+import { dashedDay } from "../../contract/timestamp.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import { collectionPath } from "../../web/ui/paths.ts";
 import { xmlText } from "../../web/ui/xml.ts";
@@ -42,7 +43,7 @@ export async function* dublinCore(sites: readonly ListedSite[], catalogue: Catal
 
 function record(site: ListedSite, { collection, origin, created }: Catalogue): Html {
   const link = origin + sitePath(collection, addressOfSite(site));
-  const days = new Set([site.first, site.last].map((time) => time.replace(/^(\d{4})(\d\d)(\d\d).*/, "$1-$2-$3")));
+  const days = new Set([site.first, site.last].map(dashedDay));
   const fields = {
     title: siteTitle(site),
     creator: site.creator,

@@ -1,5 +1,5 @@
 /** The operations that report which sites a collection gained and lost in a period, and how much was captured of each site. */
-import { earliestTimestamp, latestTimestamp, timestampOf } from "../../contract/timestamp.ts";
+import { dashedDay, earliestTimestamp, latestTimestamp, timestampOf } from "../../contract/timestamp.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { contributorOf } from "../../operations/operation.ts";
 import { periodIn } from "../../web/requests/typed-date.ts";
@@ -8,8 +8,6 @@ import { download } from "../downloads.ts";
 import { siteFigures } from "./report.ts";
 import { siteReportCsv } from "./report-csv.ts";
 import { ReportQuery, type SiteReport, SiteReportSchema } from "./schemas.ts";
-
-const dashed = (day: string): string => day.replace(/^(\d{4})(\d\d)/, "$1-$2-");
 
 const show = operation.readOnly({
   summary: "A report for a period: sites added and gone, captures, new bytes by site, and copies",
@@ -22,7 +20,7 @@ const show = operation.readOnly({
     const to = latestTimestamp(periodIn("to", typed.to)?.to ?? timestampOf(now)).slice(0, 8);
     const from = earliestTimestamp(periodIn("from", typed.from)?.from ?? to.slice(0, 4)).slice(0, 8);
     if (from > to)
-      throw new OperationError("BAD_PARAMETERS", { field: "/from", problem: `use a day up to ${dashed(to)}` });
+      throw new OperationError("BAD_PARAMETERS", { field: "/from", problem: `use a day up to ${dashedDay(to)}` });
     await unrestricted.siteList.settled(collection, signal);
     const usage = await unrestricted.siteList.usage(collection, { from, to }, signal);
     const known = siteRecords.list(collection).map((record) => ({ record, status: siteHistories.statusOf(record) }));
@@ -31,7 +29,7 @@ const show = operation.readOnly({
     return {
       collection,
       created: now.toISOString(),
-      ...siteFigures(known, usage, { from: dashed(from), to: dashed(to) }),
+      ...siteFigures(known, usage, { from: dashedDay(from), to: dashedDay(to) }),
       ...(map && { copies: { summary: map.summary, holders } }),
     };
   },

@@ -7,6 +7,7 @@ import type { RevisitTarget } from "../../../archive/services/file-selection.ts"
 import type { ListedCapture } from "../../../archive/services/raw-capture-service.ts";
 import { digestKey } from "../../../archive/warc/digest.ts";
 import type { HeldPayload } from "../../../collect/crawl/sites/site-source.ts";
+import { rfc3339Of } from "../../../contract/timestamp.ts";
 import type { FetchOutcome } from "../../../federation/sync/download/reported-files.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
@@ -144,6 +145,5 @@ async function heldTargets(
 }
 
 function payloadOf({ url, timestamp, digest = "" }: RevisitTarget): HeldPayload {
-  const date = timestamp.replace(/^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)$/, "$1-$2-$3T$4:$5:$6Z");
-  return { digest: digestKey(digest), url, date };
+  return { digest: digestKey(digest), url, date: rfc3339Of(timestamp) };
 }
