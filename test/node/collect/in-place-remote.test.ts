@@ -139,6 +139,7 @@ test("a load shows its progress, reads each file once, and resumes after a kill"
   expect(await search()).toMatchObject({
     hits: [],
     indexing: ["default"],
+    totalIsLowerBound: true,
     notice: expect.stringContaining("indexing is not complete") as unknown,
   });
   expect((await node.archive.get(`/search?q=${upload.word}`)).text).toContain("default is still being indexed");

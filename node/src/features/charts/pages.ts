@@ -15,7 +15,7 @@ const TEXTS = catalog("charts");
 export interface ChartsPage {
   readonly head: CollectionHead;
   /** Counts only searchable addresses. */
-  readonly found: Pick<FederatedResponse, "facets" | "cutFacets" | "totalIsLowerBound" | "indexing">;
+  readonly found: Pick<FederatedResponse, "facets" | "cutFacets" | "totalIsLowerBound">;
   /** Absent if the reader may not download whole files. */
   readonly growth: Growth | undefined;
 }
@@ -47,7 +47,7 @@ export function chartsPage({ head, found, growth }: ChartsPage, language: Langua
   ];
   const main = html`${collectionHead(head, "statistics", language)}
 <p class="hint">${t.counted}</p>
-${found.totalIsLowerBound || found.indexing !== undefined ? html`<p class="notice">${t.incomplete}</p>` : undefined}
+${found.totalIsLowerBound ? html`<p class="notice">${t.incomplete}</p>` : undefined}
 <div class="charts">${charts.map((each) => html`<section><h2>${each.title}</h2>${chart(each, language)}${each.limit && html`<p class="hint">${each.limit}</p>`}</section>`)}</div>`;
   const title = naming(t.title, head.name);
   return pageOf({ language, title, main, query: "", collections: [head.name] });

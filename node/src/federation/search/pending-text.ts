@@ -14,7 +14,7 @@ export function withPendingText(
       const response = await service.search(request, signal);
       if (indexing.length === 0) return response;
       const notice = response.notice === undefined ? NOTE : `${response.notice}; ${NOTE}`;
-      return { ...response, indexing: [...indexing], notice };
+      return { ...response, totalIsLowerBound: true, indexing: [...indexing], notice };
     },
   };
 }

@@ -25,7 +25,7 @@ export function downloadHeaders(
   suffix: string,
   withoutContent = 0,
 ): Record<string, string> {
-  const { total, totalIsLowerBound, totalEstimate, coverage, peers, indexing } = response;
+  const { total, totalIsLowerBound, totalEstimate, coverage, peers } = response;
   const expected = totalEstimate === undefined ? `${total}` : `about-${totalEstimate}`;
   const failed = [coverage.local, ...peers].filter(({ status }) => !COMPLETE_STATUSES.has(status)).length;
   const lacks = [
@@ -33,7 +33,7 @@ export function downloadHeaders(
     ...(failed > 0 ? ["not-all-archives"] : []),
   ];
   // For example, peers were not asked, or very common words were ignored.
-  if (lacks.length === 0 && (totalIsLowerBound || indexing !== undefined)) lacks.push("incomplete");
+  if (lacks.length === 0 && totalIsLowerBound) lacks.push("incomplete");
   if (withoutContent > 0) lacks.push(`${withoutContent}-without-content`);
   // Such a file may have too many hits, which is no lack.
   const extra = [coverage.local, ...peers].some(({ inexact }) => inexact === true) ? ["with-other-word-forms"] : [];
