@@ -103,7 +103,7 @@ test("an unconfirmed primary serves readers, changes nothing that others see, an
   await world.pass("6s");
 });
 
-test("nothing that a primary acknowledges after its clocks stood still is lost", async () => {
+test("nothing that a primary acknowledges after its clocks stood still is lost", { tags: "system" }, async () => {
   const [ofFormer, ofSuccessor] = [file("former"), file("successor")];
   // The successor will not change this collection, so the holder accepts the former primary's record of it.
   await zero.place.ask("collection-add", { name: "quiet", access: "Public" });

@@ -1,4 +1,8 @@
-/** A promoted replica continues the primary's work instead of repeating it. The source's own server counts the downloads. */
+/**
+ * A promoted replica continues the primary's work instead of repeating it. The source's own server counts the downloads.
+ *
+ * @module-tag system
+ */
 import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";

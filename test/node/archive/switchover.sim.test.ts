@@ -75,7 +75,9 @@ test("a long upload ends and pauses no other, every read is answered, and the fo
   expect((await stopReading()).failures).toEqual([]);
 });
 
-test("an upload that outlasts the wait is not acknowledged, and does not prevent the switchover", async () => {
+test("an upload that outlasts the wait is not acknowledged, and does not prevent the switchover", {
+  tags: "system",
+}, async () => {
   const { zero, atZero, atOne, release, complete } = await startPair();
   const { bytes } = sampleFile({ name: "endless", pages: 1, padding: crypto.getRandomValues(new Uint8Array(65_000)) });
   async function* endless(): AsyncGenerator<Uint8Array> {
@@ -91,7 +93,7 @@ test("an upload that outlasts the wait is not acknowledged, and does not prevent
   expect(await atOne.hashes()).toEqual([first.sha256]);
 });
 
-test("a primary with a successor waits for an operator, and one without does not", async () => {
+test("a primary with a successor waits for an operator, and one without does not", { tags: "system" }, async () => {
   const { archive, zero, one, release, complete } = await startPair();
   expect(await zero.place.process.stop()).toBe(0);
   expect(zero.place.process.log()).not.toContain("switchover");
@@ -116,7 +118,9 @@ test("a primary with a successor waits for an operator, and one without does not
   expect(await exited).toBe(0);
 });
 
-test("if the operator fails midway, reads stop waiting, the primary exits, and its next process completes the switchover", async () => {
+test("if the operator fails midway, reads stop waiting, the primary exits, and its next process completes the switchover", {
+  tags: "system",
+}, async () => {
   const { zero, atOne, release, complete } = await startPair();
   await release();
   const exited = zero.place.process.stop();
@@ -129,7 +133,9 @@ test("if the operator fails midway, reads stop waiting, the primary exits, and i
   expect((await atOne.upload(file("later").bytes)).status).toBe(201);
 });
 
-test("a primary that gets its role back, because its successor was evicted too, exits with it", async () => {
+test("a primary that gets its role back, because its successor was evicted too, exits with it", {
+  tags: "system",
+}, async () => {
   const { zero, one, release, complete } = await startPair();
   await release();
   const exited = Promise.all([zero, one].map(({ place }) => place.process.stop()));

@@ -67,7 +67,7 @@ test("the command reports what it got instead of a page", async () => {
   expect(JSON.parse(await list("--json"))).toMatchObject([{ state: "finished", pages: 0 }]);
 });
 
-test("a crawl resumes after a restart, until it is stopped", async () => {
+test("a crawl resumes after a restart, until it is stopped", { tags: "system" }, async () => {
   const names = Array.from({ length: 40 }, (_, index) => `/page-${index}.html`);
   const slow: SiteHandler = (_request, response) => void setTimeout(() => response.end("<p>a page</p>"), 20);
   const links = names.map((name) => `<a href="${name}">${name}</a>`).join(" ");

@@ -118,13 +118,17 @@ const LOSSES: Readonly<Record<string, (crawl: Crawled) => Promise<unknown>>> = {
     archive.declare({ name: collection, visibilityRules: [`exclude * to=${(await latest("/last")).timestamp}`] }),
 };
 
-test.for(Object.entries(LOSSES))("originals that are %s are stored again, once", async ([, lose]) => {
-  await using cleanUp = new AsyncDisposableStack();
-  const crawl = await crawled(cleanUp);
-  await lose(crawl);
-  expect(await crawl.repeat()).toEqual(EVERYTHING);
-  expect(await crawl.repeat()).toEqual([]);
-});
+test.for(Object.entries(LOSSES))(
+  "originals that are %s are stored again, once",
+  { tags: "system" },
+  async ([, lose]) => {
+    await using cleanUp = new AsyncDisposableStack();
+    const crawl = await crawled(cleanUp);
+    await lose(crawl);
+    expect(await crawl.repeat()).toEqual(EVERYTHING);
+    expect(await crawl.repeat()).toEqual([]);
+  },
+);
 
 test("a page never refers to a withdrawn one, not even within a run", async () => {
   await using cleanUp = new AsyncDisposableStack();
@@ -135,7 +139,7 @@ test("a page never refers to a withdrawn one, not even within a run", async () =
   expect(await stored(["/copy"])).toEqual(["/copy"]);
 });
 
-test("a holder that is refused the first run's file can open the next run", async () => {
+test("a holder that is refused the first run's file can open the next run", { tags: "system" }, async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
   const pages = { "/": '<p>Choir <a href="/gone">gone</a>', "/gone": "<p>Basses", "/a": PAGES["/a"] };
@@ -190,7 +194,7 @@ test("an erased entry of a feed is not reported as captured, and returns with a 
   expect(await result()).toEqual({ pages: 2, hasEntry: true });
 });
 
-test("pages whose originals are erased during the run are fetched again", async () => {
+test("pages whose originals are erased during the run are fetched again", { tags: "system" }, async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { archive, ask, id, hash, hooks, repeat } = await crawled(cleanUp);
   const { pages } = await ask("crawl-status", { id });
@@ -199,7 +203,9 @@ test("pages whose originals are erased during the run are fetched again", async 
   expect(await ask("crawl-status", { id })).toMatchObject({ state: "finished", pages });
 });
 
-test("without its folder, as after a restore, a crawl finds its originals in the collection", async () => {
+test("without its folder, as after a restore, a crawl finds its originals in the collection", {
+  tags: "system",
+}, async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { archive, id, repeat } = await crawled(cleanUp);
   const folder = join(archive.node.dataDir, "crawls", id);
@@ -207,7 +213,7 @@ test("without its folder, as after a restore, a crawl finds its originals in the
   expect(await repeat()).toEqual([]);
 });
 
-test("hollow revisits are reported until their content is back", async () => {
+test("hollow revisits are reported until their content is back", { tags: "system" }, async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { archive, ask, site, hash, repeat, command } = await crawled(cleanUp);
   const isReported = async () => {

@@ -96,7 +96,9 @@ test("metrics have the bytes and the used quota of collections, and name only th
   expect(lines.filter((one) => /posters|informants/.test(one))).toEqual([]);
 });
 
-test("a mirror stops at its quota, holder and owner see why, and a higher quota resumes it", async () => {
+test("a mirror stops at its quota, holder and owner see why, and a higher quota resumes it", {
+  tags: "system",
+}, async () => {
   const name = "town";
   await owner.declare({ name });
   await owner.upload(name, ...filesOf(name, 5), ...filesOf("large", 1, 3_000_000));
@@ -118,7 +120,7 @@ test("a mirror stops at its quota, holder and owner see why, and a higher quota 
   await owner.until("no problem", async () => (await problemsOf(owner)).every(({ code }) => code !== "holder-full"));
 });
 
-test("a crawl pauses at the quota, keeps what it has captured, and continues", async () => {
+test("a crawl pauses at the quota, keeps what it has captured, and continues", { tags: "system" }, async () => {
   const name = "web";
   const links = Array.from({ length: 20 }, (_, at) => `/${at}`);
   await using site = await startWebsite({

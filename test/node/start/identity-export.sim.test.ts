@@ -64,7 +64,9 @@ test(
   DEADLINE_MS,
 );
 
-test("a damaged identity key is reported, stops the next start, and is repaired from the export", async () => {
+test("a damaged identity key is reported, stops the next start, and is repaired from the export", {
+  tags: "system",
+}, async () => {
   await using dir = await tempDir("identity-export");
   const at = (name: string) => join(dir.path, name);
   const run = (...args: string[]) => runCommandInProcess(...args, "--data", at("data"));

@@ -46,7 +46,9 @@ test("search results of a period have the earlier originals, from files of any f
   expect(textsIn((await warcOf("q=otters&collection=default")).text)).toEqual(inCollection.toSorted());
 });
 
-test("a package has the originals from other collections that the caller may read, and lists the other revisits", async () => {
+test("a package has the originals from other collections that the caller may read, and lists the other revisits", {
+  tags: "system",
+}, async () => {
   const { description, pages, verifiedRecords } = await exportedPackage(node.webUrl);
   const lacking = (["excluded", "nowhere", "private"] as const).map((place) => ({
     url: revisitUrl(place),

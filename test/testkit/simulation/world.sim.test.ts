@@ -19,7 +19,7 @@ async function copyingPair() {
   return { a, b };
 }
 
-test("a seed repeats its events and logs, and another seed has others", async () => {
+test("a seed repeats its events and logs, and another seed has others", { tags: "system" }, async () => {
   const run = async (seed: number) => {
     world.reset(seed);
     const { a, b } = await copyingPair();

@@ -62,7 +62,9 @@ test("a thread that dies during a commit leaves no row; the file is accepted aga
   await rebuilt.close();
 });
 
-test("a catalog locked by another program is reported as locked, is not written, and works once it is unlocked", async () => {
+test("a catalog locked by another program is reported as locked, is not written, and works once it is unlocked", {
+  tags: "system",
+}, async () => {
   await using dir = await tempDir("writer");
   const files = catalogFiles(dir.path);
   const writer = writerOf(files);
