@@ -33,7 +33,7 @@ test("a mirror's state that only a later release can read is not overwritten", a
   const readable = await lastEdit(holder, "mirror-state");
   const later = { ...readable.value, show: "OfALaterRelease" };
   await restartWith(holder, { ...readable, value: later });
-  const closed = { state: "Closed", message: expect.stringContaining("upgrade this archive") };
+  const closed = { state: "Closed", message: expect.stringContaining("upgrade this archive") as unknown };
   expect(await holder.mirror("town")).toMatchObject(closed);
   expect(await holder.shows("town", file.urls[0])).toBe(false);
 

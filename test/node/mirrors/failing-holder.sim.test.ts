@@ -34,7 +34,7 @@ async function failedRestore(cleanUp: AsyncDisposableStack, fail: Failure, { sec
   await first.untilShown("town", hidden, false);
   if (secondHasRecord) await second.untilShown("town", hidden, false).then(() => second.stop());
 
-  const { fetchBlocks } = RecordCalls.prototype;
+  const fetchBlocks = Reflect.get(RecordCalls.prototype, "fetchBlocks");
   const firstId = first.id;
   vi.spyOn(RecordCalls.prototype, "fetchBlocks").mockImplementation(function (this: RecordCalls, ...args) {
     return args[0] === firstId ? Promise.reject(new Error("the feed was cut off")) : fetchBlocks.apply(this, args);
@@ -46,7 +46,7 @@ async function failedRestore(cleanUp: AsyncDisposableStack, fail: Failure, { sec
   });
   expect(blocked).toMatchObject({
     isClosed: true,
-    problem: expect.stringContaining(`:${new URL(first.place.node.url).port}: `),
+    problem: expect.stringContaining(`:${new URL(first.place.node.url).port}: `) as unknown,
   });
   await fail(first, owner);
   return { owner, second };

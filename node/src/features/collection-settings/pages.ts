@@ -1,7 +1,6 @@
 /** Creates a collection, and edits its description, image and access settings. Pure. */
 
 import type { Explanation } from "../../archive/catalog/access.ts";
-import { areRulesInDoubt, type ClosingReason } from "../../archive/lifecycle/closing-reasons.ts";
 import type { CollectionCosts } from "../../contract/collection-costs.ts";
 import type { CollectionRules } from "../../contract/collection-rules.ts";
 import type { CollectionDescription } from "../../contract/collection-settings.ts";
@@ -57,8 +56,10 @@ export interface CollectionSettingsPage {
   /** What the typed settings would take away. */
   readonly preview?: ShownEffects;
   readonly effects?: HolderEffects | undefined;
-  /** Why the collection is closed. The page says how to reopen it. */
-  readonly closingReasons?: readonly ClosingReason[];
+  /** The collection is private, whatever these settings say, because its latest rules may be lost. */
+  readonly isClosed?: boolean;
+  /** The settings themselves hide everything, by an embargo that the archive has set. */
+  readonly isClosedByEmbargo?: boolean;
   readonly error?: SettingsError;
   readonly saved?: "settings" | "image" | undefined;
   /** `fingerprintOf` the fields before the user changed any. */
@@ -108,10 +109,10 @@ ${isNew ? undefined : html`${custodySection(page, language)}${checkForm(page, la
   return pageOf({ language, title: isNew ? t.newCollection : t.title, main, query: "" });
 }
 
-function closedNotices({ closingReasons = [] }: CollectionSettingsPage, language: Language): Html {
+function closedNotices({ isClosed, isClosedByEmbargo }: CollectionSettingsPage, language: Language): Html {
   const t = catalog("collectionSettings")[language];
-  const inDoubt = areRulesInDoubt(closingReasons) ? errorNotice(t.closed) : undefined;
-  return html`${inDoubt}${closingReasons.includes("unknown") ? errorNotice(t.closedByEmbargo) : undefined}`;
+  const inDoubt = isClosed === true ? errorNotice(t.closed) : undefined;
+  return html`${inDoubt}${isClosedByEmbargo === true ? errorNotice(t.closedByEmbargo) : undefined}`;
 }
 
 function sitesLinks({ name, isNew }: CollectionSettingsPage, language: Language): Html | undefined {

@@ -318,7 +318,8 @@ export function sendSettings(
     imageHash: collectionList.images.hashOf(name),
     owner: !isNew && collectionList.isDeclared(name) ? owner : undefined,
     isManageable: isNew || access.isManageable(caller, name),
-    closingReasons: collectionList.lifecycleOf(name).reasons,
+    isClosed: collectionList.isInDoubt(name),
+    isClosedByEmbargo: collectionList.lifecycleOf(name).reasons.includes("unknown"),
     canFeature: hasRole(caller, "administrator"),
     isDeletable: hasRole(caller, "administrator") && !collectionList.isDeclared(name),
     custody: access.isManageable(caller, name)
