@@ -1,4 +1,8 @@
-/** What a primary does while it is unconfirmed, and after it was replaced while it ran. The tests build on each other. */
+/**
+ * What a primary does while it is unconfirmed, and after it was replaced while it ran. The tests build on each other.
+ *
+ * @module-tag system
+ */
 import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -103,7 +107,7 @@ test("an unconfirmed primary serves readers, changes nothing that others see, an
   await world.pass("6s");
 });
 
-test("nothing that a primary acknowledges after its clocks stood still is lost", { tags: "system" }, async () => {
+test("nothing that a primary acknowledges after its clocks stood still is lost", async () => {
   const [ofFormer, ofSuccessor] = [file("former"), file("successor")];
   // The successor will not change this collection, so the holder accepts the former primary's record of it.
   await zero.place.ask("collection-add", { name: "quiet", access: "Public" });
@@ -179,7 +183,7 @@ test("nothing that a primary acknowledges after its clocks stood still is lost",
   expect(await shownAt(holder.api), "in the newest backup").toEqual(visible);
 });
 
-test("a promoted primary restarts beside a former one that has a longer journal", { tags: "system" }, async () => {
+test("a promoted primary restarts beside a former one that has a longer journal", async () => {
   await using other = await operatedArchive(2);
   const [former, successor] = other.members as [OperatedMember, OperatedMember];
   const [atFormer, atSuccessor] = await Promise.all([former.start(), successor.start()]);

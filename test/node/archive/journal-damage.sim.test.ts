@@ -1,4 +1,8 @@
-/** Damage in the journal of an archive with backups. The tests build on each other. */
+/**
+ * Damage in the journal of an archive with backups. The tests build on each other.
+ *
+ * @module-tag system
+ */
 import { rm, truncate, writeFile } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
@@ -106,7 +110,7 @@ test.for(["running", "stopped"])("a failed backup is repeated after the repair o
   expect((await command("status", "--json")).stdout).not.toMatch(/backup-failed|journal is damaged/);
 });
 
-test("a rebuild repairs the journal from the backup first", { tags: "system" }, async () => {
+test("a rebuild repairs the journal from the backup first", async () => {
   await archive.restart(async () => {
     await damageJournal(archive.place, TAKEDOWN);
     await rebuild();
@@ -125,9 +129,7 @@ test("a restore refuses a changed restriction that was added to a backup", async
   await put(intact);
 });
 
-test("without an intact copy, a restore waits for a review, after which the catalog's restrictions are in the journal", {
-  tags: "system",
-}, async () => {
+test("without an intact copy, a restore waits for a review, after which the catalog's restrictions are in the journal", async () => {
   await command("withdraw", moss.sha256, "--trash");
   await world.pass("20s");
   await damageJournal(archive.place, TAKEDOWN);
@@ -142,7 +144,7 @@ test("without an intact copy, a restore waits for a review, after which the cata
   expect(await archive.shows("default", moss.urls[0])).toBe(true);
 });
 
-test("the catalog reveals a changed restriction that has no digest", { tags: "system" }, async () => {
+test("the catalog reveals a changed restriction that has no digest", async () => {
   await hide(3);
   await archive.restart(async () => {
     await rm(dataFiles(archive.place.dataDir).journalDigests);
@@ -154,9 +156,7 @@ test("the catalog reveals a changed restriction that has no digest", { tags: "sy
   expect(await shown()).toEqual([false, false, false, false, true]);
 });
 
-test("the daily check finds a catalog that has lost a restriction, and a rebuild corrects it", {
-  tags: "system",
-}, async () => {
+test("the daily check finds a catalog that has lost a restriction, and a rebuild corrects it", async () => {
   await hide(4);
   await archive.restart(async () => {
     using catalog = openForWriting(dataFiles(archive.place.dataDir).catalog, MIGRATIONS);
@@ -169,9 +169,7 @@ test("the daily check finds a catalog that has lost a restriction, and a rebuild
   expect(await shown()).not.toContain(true);
 });
 
-test("a restriction that was damaged before it reached the backup is sent after the repair", {
-  tags: "system",
-}, async () => {
+test("a restriction that was damaged before it reached the backup is sent after the repair", async () => {
   expect(await command("backup")).toMatchObject({ exitCode: 0 });
   const added = async () => {
     const { restrictions } = (await storedBackups(bucket, signal)).at(-1)!;
@@ -194,9 +192,7 @@ test("a restriction that was damaged before it reached the backup is sent after 
   expect(await added()).toContain("unsent");
 });
 
-test("a journal's lost end is reported and not overwritten, and a rebuild keeps its restrictions", {
-  tags: "system",
-}, async () => {
+test("a journal's lost end is reported and not overwritten, and a rebuild keeps its restrictions", async () => {
   await archive.restart(() => archive.configure({ backup: undefined }));
   await archive.place.ask("withdrawn-page-restore", { collection: "default", id: (await hide(0)).id });
   expect(await shown()).toContain(true);
@@ -220,7 +216,7 @@ test("a journal's lost end is reported and not overwritten, and a rebuild keeps 
   expect(await archive.shows("default", moss.urls[0])).toBe(true);
 });
 
-test("a rebuild keeps the withdrawals of files that only a journal's lost end had", { tags: "system" }, async () => {
+test("a rebuild keeps the withdrawals of files that only a journal's lost end had", async () => {
   const [erased, trashed] = [sampleFile({ name: "erased", pages: 1 }), sampleFile({ name: "trashed", pages: 1 })];
   const { length } = await journalIn(archive.place);
   await archive.upload("default", erased, trashed);
