@@ -6,14 +6,16 @@
 import { afterEach, expect, test, vi } from "vitest";
 import { RecordCalls } from "../../../node/src/federation/mirrors/records/record-calls.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { world } from "../../testkit/simulation/world.ts";
 import { entryOf, mirrored, sample } from "./recovery-steps.ts";
 
 const file = sample("town");
 const [hidden = "", kept = "", hiddenLater = ""] = file.urls;
 
 type Failure = (holder: MirrorArchive, owner: MirrorArchive) => Promise<unknown>;
+const stop: Failure = (holder) => holder.stop();
 const FAILURES: readonly (readonly [string, Failure])[] = [
-  ["stops", (holder) => holder.stop()],
+  ["stops", stop],
   ["blocks the owner", (holder, owner) => holder.place.ask("peer-block", { nodeId: owner.id })],
   ["removes its mirror", (holder) => holder.place.ask("mirror-remove", { name: "town", files: "delete" })],
   ["cannot read the feed", () => Promise.resolve()],
@@ -49,7 +51,7 @@ async function failedRestore(cleanUp: AsyncDisposableStack, fail: Failure, { sec
     problem: expect.stringContaining(`:${new URL(first.place.node.url).port}: `) as unknown,
   });
   await fail(first, owner);
-  return { owner, second };
+  return { owner, first, second };
 }
 
 test.each(FAILURES)("the record comes from another holder if the first one %s", async (_what, fail) => {
@@ -60,12 +62,16 @@ test.each(FAILURES)("the record comes from another holder if the first one %s", 
   expect([await owner.shows("town", hidden), await owner.shows("town", kept)]).toEqual([false, true]);
 });
 
-test.each(FAILURES.slice(0, 3))("a reopened owner publishes again if the only holder %s", async (_what, fail) => {
+test.each(FAILURES)("a reopened owner publishes again if the only holder %s", async (_what, fail) => {
   await using cleanUp = new AsyncDisposableStack();
-  const { owner, second } = await failedRestore(cleanUp, fail, { secondHasRecord: false });
+  const { owner, first, second } = await failedRestore(cleanUp, fail, { secondHasRecord: false });
   await second.start();
   await owner.place.command("collection", "reopen", "town");
   await owner.saveCollection("town", { exclude: hiddenLater });
   await second.untilShown("town", hiddenLater, false);
-  expect(await owner.place.ask("collection-restores", {})).toEqual([]);
+  // The holder reports its version again when it starts, unless it has blocked the owner or has no mirror.
+  await (fail === stop ? first.start() : first.restart());
+  await world.pass("20s");
+  await owner.saveCollection("town", { exclude: `${hiddenLater}\n${kept}` });
+  await second.untilShown("town", kept, false);
 });

@@ -56,6 +56,14 @@ export interface RestoreRequest {
   readonly author?: string | undefined;
 }
 
+/** A request that is repeated until its holder has sent the record. */
+export interface RecordSource {
+  request: RestoreRequest;
+  /** The holder has shown a record that this archive has signed, and that is not restored yet. Otherwise it only claims one. */
+  hasShown: boolean;
+  failure?: string | undefined;
+}
+
 export interface Found {
   readonly peer: string;
   readonly local: string;
@@ -81,7 +89,6 @@ function originEdits({ collection, handovers: received, adoptions }: CollectionR
 
 export class CollectionRestorer {
   readonly #parts: RestorerParts;
-  readonly #found = new Set<string>();
   /** See `Rebuilt`. */
   readonly addedPeers = new Set<string>();
   readonly #rejoin: RejoinGroups;
@@ -103,18 +110,9 @@ export class CollectionRestorer {
     return members;
   }
 
-  /** Whether a mirror has shown a record that this archive has signed, and that is not restored yet. */
-  hasFound(collection: string): boolean {
-    return this.#found.has(collection);
-  }
-
-  /** Gives up the record that was found. */
-  forget(collection: string): void {
-    this.#found.delete(collection);
-  }
-
-  /** @throws {RecordError} {@link PeerError} {@link StorageError} */
-  async restore(request: RestoreRequest, signal: AbortSignal): Promise<void> {
+  /** Keeps `source.hasShown` up to date. @throws {RecordError} {@link PeerError} {@link StorageError} */
+  async restore(source: RecordSource, signal: AbortSignal): Promise<void> {
+    const { request } = source;
     const { collection, peer, author } = request;
     const first = await this.fetch(peer, request, signal);
     if (first === undefined) throw refused("it has no record of this collection that this archive has signed");
@@ -122,8 +120,8 @@ export class CollectionRestorer {
     let wasDeleted = false;
     if (this.#isDeleted(collection) || (isKnown && author === undefined)) {
       await this.#awaitRecord(collection, first.noticed);
-      this.#found.delete(collection);
-    } else wasDeleted = await this.#restoreNewest(first, request, signal);
+      source.hasShown = false;
+    } else wasDeleted = await this.#restoreNewest(first, source, signal);
     if (author === undefined) return;
     const recover = `archive-node collection recover ${collection}`;
     if (this.#isDeleted(collection)) throw refused(`it was deleted, and comes back only if you name it: ${recover}`);
@@ -135,10 +133,11 @@ export class CollectionRestorer {
   }
 
   /** @returns whether the newest version deletes the collection */
-  async #restoreNewest(first: Found, request: RestoreRequest, signal: AbortSignal): Promise<boolean> {
+  async #restoreNewest(first: Found, source: RecordSource, signal: AbortSignal): Promise<boolean> {
     const { store, publisher, services } = this.#parts;
+    const { request } = source;
     const { collection, author } = request;
-    this.#found.add(collection);
+    source.hasShown = true;
     await this.#awaitRecord(collection, first.signed.record.version);
     // An archive that still has a record also still knows whom it trusts, unless an administrator says otherwise.
     const before = store.own(collection);
@@ -162,7 +161,7 @@ export class CollectionRestorer {
       if (before === undefined) await this.rejoinGroups(first.peer, undefined, signal);
       await services.collectionList.overrides.marks.settle(collection, restored);
     }
-    this.#found.delete(collection);
+    source.hasShown = false;
     // A needless version would replace a later record at a mirror that has not responded yet.
     const isBehind = (store.own(collection)?.version ?? 0) < (before?.version ?? 0);
     await publisher.publish(collection, { isForced: isBehind });

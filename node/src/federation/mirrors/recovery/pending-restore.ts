@@ -1,49 +1,40 @@
 /** The restore of one collection that has not succeeded yet: which holders can be asked, and why each has failed. */
 
-import { messageOf } from "../../../contract/coded-error.ts";
-import type { RestoreRequest } from "./collection-restorer.ts";
+import type { RecordSource, RestoreRequest } from "./collection-restorer.ts";
 
+/** Keeps every holder that reports an unknown version, because each may leave before it has sent the whole record. */
 export class PendingRestore {
-  readonly #requests = new Map<string, RestoreRequest>();
-  readonly #failures = new Map<string, string>();
+  readonly #sources = new Map<string, RecordSource>();
 
-  constructor(first: RestoreRequest) {
-    this.add(first);
+  /** @returns the entry of the request's holder, which keeps its earlier request if it has one */
+  add(request: RestoreRequest): RecordSource {
+    const source = this.#sources.get(request.peer) ?? { request, hasShown: false };
+    this.#sources.set(request.peer, source);
+    return source;
   }
 
-  /** Adds a holder to ask, because the earlier ones may leave before they have sent the whole record. */
-  add(request: RestoreRequest): void {
-    if (!this.#requests.has(request.peer)) this.#requests.set(request.peer, request);
+  /** The oldest first. */
+  get sources(): readonly RecordSource[] {
+    return [...this.#sources.values()];
   }
 
-  /** Forgets the holders that are no longer trusted. @returns the requests to the others, the oldest first */
-  keepTrusted(isTrusted: (nodeId: string) => boolean): readonly RestoreRequest[] {
-    for (const peer of this.#requests.keys()) {
-      if (isTrusted(peer)) continue;
-      this.#requests.delete(peer);
-      this.#failures.delete(peer);
-    }
-    return [...this.#requests.values()];
-  }
-
-  /** @returns whether the reason differs from that of the holder's last failure */
-  noteFailure(peer: string, error: unknown): boolean {
-    const isNew = this.#failures.get(peer) !== messageOf(error);
-    this.#failures.set(peer, messageOf(error));
-    return isNew;
+  get hasShown(): boolean {
+    return this.sources.some(({ hasShown }) => hasShown);
   }
 
   get hasFailed(): boolean {
-    return this.#failures.size > 0;
+    return this.sources.some(({ failure }) => failure !== undefined);
   }
 
-  /** States each reason once, after the names of the holders that have it. `undefined` before the first failure. */
-  problem(nameOf: (nodeId: string) => string): string | undefined {
-    const byReason = Map.groupBy(this.#failures, ([, reason]) => reason);
-    const reasons = Array.from(
-      byReason,
-      ([reason, peers]) => `${peers.map(([id]) => nameOf(id)).join(", ")}: ${reason}`,
-    );
-    return this.hasFailed ? reasons.join("; ") : undefined;
+  keepOnly(isKept: (source: RecordSource) => boolean): void {
+    for (const [peer, source] of this.#sources) if (!isKept(source)) this.#sources.delete(peer);
   }
+}
+
+/** States each reason once, after the names of the holders that have it. `undefined` if none has failed. */
+export function failuresOf(sources: readonly RecordSource[], nameOf: (nodeId: string) => string): string | undefined {
+  const reasons = [...Map.groupBy(sources, ({ failure }) => failure)].flatMap(([reason, failed]) =>
+    reason === undefined ? [] : `${failed.map(({ request }) => nameOf(request.peer)).join(", ")}: ${reason}`,
+  );
+  return reasons.join("; ") || undefined;
 }

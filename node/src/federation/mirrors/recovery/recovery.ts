@@ -5,6 +5,7 @@
 
 import type { PeerCaller } from "../../../archive/caller.ts";
 import { reopeningStep } from "../../../archive/lifecycle/closing-reasons.ts";
+import { messageOf } from "../../../contract/coded-error.ts";
 import { typedAddress } from "../../../contract/federation-url.ts";
 import { literalId } from "../../../contract/present-id.ts";
 import type { Recoverable, Recovered, RestoreStatus } from "../../../contract/restore-status.ts";
@@ -20,10 +21,10 @@ import { isKnownVersion, versionEdit } from "../owner/known-versions.ts";
 import type { PublishOptions } from "../owner/publisher.ts";
 import { RecordError } from "../records/errors.ts";
 import { ownRef } from "../records/record-store.ts";
-import { CollectionRestorer, type RestoreRequest, refused } from "./collection-restorer.ts";
+import { CollectionRestorer, type RecordSource, type RestoreRequest, refused } from "./collection-restorer.ts";
 import { DeletedContent } from "./deleted-content.ts";
 import { namedPeerEdit, removeNamedPeers } from "./named-peers.ts";
-import { PendingRestore } from "./pending-restore.ts";
+import { failuresOf, PendingRestore } from "./pending-restore.ts";
 import type { GroupChoices, RejoinGroups, UndecidedMembers } from "./rebuilt.ts";
 import { listRecoverable } from "./recoverable.ts";
 import type { DeletedContentParts } from "./recovery-sources.ts";
@@ -117,7 +118,7 @@ export class Recovery implements Component {
   /** What needs the attention of an administrator. */
   readonly problem = (): string | undefined => {
     const [failed] = [...this.#pending].flatMap(([name, pending]) =>
-      pending.hasFailed ? `collection "${name}": ${pending.problem(this.#parts.nameOf)}` : [],
+      pending.hasFailed ? `collection "${name}": ${this.#failuresOf(name)}` : [],
     );
     const [closed] = this.#closed();
     const [suspicious] = this.#suspicious.keys();
@@ -159,7 +160,7 @@ export class Recovery implements Component {
     const isAhead = await this.#isAhead(caller, query);
     // A peer that claims a version, and is slow to show it, must not keep restrictions from the other mirrors.
     const isKnown = this.#pending.has(collection) && (await isKnownVersion(services.edits, collection, after));
-    const mayGoOn = isKnown && query.after !== undefined && !this.#restorer.hasFound(collection);
+    const mayGoOn = isKnown && query.after !== undefined && !this.#hasFound(collection);
     if ((this.#pending.has(collection) && !mayGoOn) || isAhead || this.#isClosed(collection)) throw notReady();
     if (!mayHave()) return;
     await publisher.publish(collection, this.#optionsFor(caller, query)).catch((error: unknown) => {
@@ -172,7 +173,7 @@ export class Recovery implements Component {
     const { store, publisher } = this.#parts;
     await this.#started.promise;
     if (store.own(collection) === undefined) await this.#beforeFirstRecord(collection);
-    if (this.#restorer.hasFound(collection) || this.#isClosed(collection)) return false;
+    if (this.#hasFound(collection) || this.#isClosed(collection)) return false;
     await publisher.publish(collection, options);
     return true;
   };
@@ -184,10 +185,10 @@ export class Recovery implements Component {
     const isLost = services.collectionList.overrides.marks.awaitedVersion(collection) !== undefined;
     await services.collectionList.overrides.marks.settle(collection);
     await this.#parts.rollback.giveUp(collection);
-    // A holder that has shown its record and then left would otherwise keep all later changes from the other holders.
-    this.#forget(collection);
     const subject = `${collection}: reopened without its latest record`;
     await changes.record(author, { action: "change-collection", collection, subject });
+    // A holder that has shown its record and then left would otherwise keep all later changes from the other holders.
+    this.#pending.delete(collection);
     // A needless version would replace a later record at a holder that has not responded yet.
     await this.refresh(collection, { isForced: isLost });
     return true;
@@ -352,7 +353,7 @@ export class Recovery implements Component {
   }
 
   #problemOf(collection: string): Pick<RestoreStatus, "problem" | "isClosed"> | undefined {
-    const problem = this.#pending.get(collection)?.problem(this.#parts.nameOf);
+    const problem = this.#failuresOf(collection);
     if (this.#closed().includes(collection)) return { problem: problem ?? this.#whyClosed(collection), isClosed: true };
     return problem === undefined ? undefined : { problem };
   }
@@ -504,12 +505,12 @@ export class Recovery implements Component {
   async #restoreNow(request: RestoreRequest, failed: Map<string, string>): Promise<void> {
     const { collection } = request;
     using _turn = await this.#queue.turn(collection);
-    const pending = new PendingRestore(request);
-    this.#pending.set(collection, pending);
-    await this.#attempt(pending, request);
-    const problem = pending.problem(this.#parts.nameOf);
-    if (this.#pending.get(collection) === pending) this.#queue.schedule(collection, RETRY.firstMs);
-    else if (problem !== undefined) failed.set(collection, problem);
+    const pending = this.#pendingOf(collection);
+    const source = Object.assign(pending.add(request), { request, failure: undefined });
+    await this.#attempt(pending, source);
+    if (this.#pending.has(collection)) this.#queue.schedule(collection, RETRY.firstMs);
+    const problem = pending.sources.includes(source) ? undefined : failuresOf([source], this.#parts.nameOf);
+    if (problem !== undefined) failed.set(collection, problem);
   }
 
   async #ownOffers(peer: string, signal: AbortSignal): Promise<readonly CollectionOffer[]> {
@@ -572,10 +573,8 @@ export class Recovery implements Component {
       const exists = services.settings.get("collections", collection) !== undefined;
       if (exists && !this.#heldBackUntilMs.has(key))
         this.#heldBackUntilMs.set(key, performance.now() + FETCH_RECORD_MS);
-      const pending = this.#pending.get(collection);
-      if (pending !== undefined) return pending.add({ collection, peer });
-      this.#pending.set(collection, new PendingRestore({ collection, peer }));
-      this.#queue.schedule(collection);
+      if (!this.#pending.has(collection)) this.#queue.schedule(collection);
+      this.#pendingOf(collection).add({ collection, peer });
     }
   }
 
@@ -625,40 +624,56 @@ export class Recovery implements Component {
     const pending = this.#pending.get(collection);
     if (pending === undefined) return undefined;
     if (!this.#parts.fence.mayWrite()) return RETRY.firstMs;
-    const requests = pending.keepTrusted(isTrusted);
-    if (requests.length === 0) await this.#giveUp(collection);
-    for (const request of requests)
-      if (this.#pending.get(collection) === pending) await this.#attempt(pending, request);
+    // An administrator who does not want the record of a mirror removes or blocks that peer.
+    await this.#keepOnly(collection, pending, ({ request }) => isTrusted(request.peer));
+    for (const source of pending.sources)
+      if (this.#pending.get(collection)?.sources.includes(source) === true) await this.#attempt(pending, source);
     return this.#pending.has(collection) ? "retry" : undefined;
   }
 
   /** Never rejects. */
-  async #attempt(pending: PendingRestore, request: RestoreRequest): Promise<void> {
-    const { collection, peer } = request;
+  async #attempt(pending: PendingRestore, source: RecordSource): Promise<void> {
+    const { collection, peer } = source.request;
     try {
-      await this.#restorer.restore(request, this.#queue.lifetime);
+      await this.#restorer.restore(source, this.#queue.lifetime);
+      source.failure = undefined;
       this.#heldBackUntilMs.delete(`${collection} ${peer}`);
     } catch (error) {
-      if (pending.noteFailure(peer, error))
+      if (messageOf(error) !== source.failure)
         this.#parts.logger.warn({ peer, collection, err: error }, "cannot restore a collection");
+      source.failure = messageOf(error);
       const hasResponded = error instanceof RecordError && error.code === "RESTORE_REFUSED";
       if (hasResponded) this.#heldBackUntilMs.delete(`${collection} ${peer}`);
     }
-    // Neither a mere claim of a peer must stop the publishing, nor a restore that was given up during this attempt.
-    if (!this.#restorer.hasFound(collection) || !this.#pending.has(collection)) this.#forget(collection);
+    // A pending restore stops the publishing. So a mere claim gets one attempt, and a shown record is asked for only until
+    // another holder has sent it, or an administrator has gone on without it.
+    const isAwaited = this.#parts.services.collectionList.overrides.marks.awaitedVersion(collection) !== undefined;
+    await this.#keepOnly(collection, pending, (one) => (one.hasShown ? isAwaited : one !== source));
   }
 
-  /** An administrator who does not want the record of a mirror removes or blocks that peer. */
-  async #giveUp(collection: string): Promise<void> {
+  /** Stops asking the other holders. One that reports an unknown version again is asked again. Never rejects. */
+  async #keepOnly(collection: string, pending: PendingRestore, isKept: (one: RecordSource) => boolean): Promise<void> {
     const { store, publisher } = this.#parts;
-    this.#forget(collection);
-    // The publisher tries again, and reports its own failures.
-    if (store.own(collection) !== undefined) await publisher.publish(collection).catch(() => undefined);
+    const { hasShown } = pending;
+    pending.keepOnly(isKept);
+    if (pending.sources.length === 0 && this.#pending.get(collection) === pending) this.#pending.delete(collection);
+    // A shown record has suspended the publisher, which tries again after this call, and reports its own failures.
+    if (hasShown && !pending.hasShown && store.own(collection) !== undefined)
+      await publisher.publish(collection).catch(() => undefined);
   }
 
-  /** Ends a restore without its record. A holder that reports that record again starts a new one. */
-  #forget(collection: string): void {
-    this.#pending.delete(collection);
-    this.#restorer.forget(collection);
+  #pendingOf(collection: string): PendingRestore {
+    const pending = this.#pending.get(collection) ?? new PendingRestore();
+    this.#pending.set(collection, pending);
+    return pending;
+  }
+
+  /** Whether a mirror has shown a record that this archive has signed, and that is not restored yet. */
+  #hasFound(collection: string): boolean {
+    return this.#pending.get(collection)?.hasShown === true;
+  }
+
+  #failuresOf(collection: string): string | undefined {
+    return failuresOf(this.#pending.get(collection)?.sources ?? [], this.#parts.nameOf);
   }
 }
