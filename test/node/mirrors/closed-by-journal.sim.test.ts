@@ -7,6 +7,7 @@ import { appendFile, readFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { CLOSED_RULES } from "../../../node/src/contract/collection-rules.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { formGroup, GROUP } from "../../testkit/federation/group-archives.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { world } from "../../testkit/simulation/world.ts";
 import { mirrored, pageText, sample } from "./recovery-steps.ts";
@@ -14,9 +15,9 @@ import { mirrored, pageText, sample } from "./recovery-steps.ts";
 const file = sample("town");
 const journalOf = ({ place }: MirrorArchive) => dataFiles(place.dataDir).journal;
 
-async function lastEdit(at: MirrorArchive, kind: string) {
+async function lastEdit(at: MirrorArchive, kind: string, name = "town") {
   const lines = (await readFile(journalOf(at), "utf8")).split("\n");
-  return JSON.parse(lines.findLast((line) => line.includes(`"kind":"${kind}","key":"town"`)) ?? "") as {
+  return JSON.parse(lines.findLast((line) => line.includes(`"kind":"${kind}","key":"${name}"`)) ?? "") as {
     value: object;
   };
 }
@@ -45,6 +46,30 @@ test("a mirror's state that only a later release can read is not overwritten", a
   await restartWith(holder, readable);
   await holder.untilMirror("town", { state: "Following" });
   expect(await holder.shows("town", file.urls[0])).toBe(true);
+});
+
+test("a group neither drops nor replaces a copy whose state only a later release can read", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
+  await formGroup([owner, holder]);
+  await owner.place.ask("collection-add", { name: "town", access: "Public" });
+  await owner.upload("town", file);
+  await owner.place.command("collection", "set", "town", "--group", GROUP, "--min-copies", "2");
+  await holder.until("the copy", () => holder.stores(file));
+  const names = async () => (await holder.place.ask("mirror-list", {})).map(({ status }) => status.name);
+  const [name = ""] = await names();
+  const readable = await lastEdit(holder, "mirror-state", name);
+  const later = { ...readable.value, show: "OfALaterRelease" };
+  await restartWith(holder, { ...readable, value: later });
+  for (const copies of ["1", "2"]) {
+    await owner.place.command("collection", "set", "town", "--min-copies", "1", "--target-copies", copies);
+    await world.pass("20s");
+  }
+  expect([await names(), (await lastEdit(holder, "mirror-state", name)).value]).toEqual([[name], later]);
+
+  await restartWith(holder, readable);
+  await holder.untilShown(name, file.urls[0]);
+  expect(await names()).toEqual([name]);
 });
 
 test("the settings of a collection whose rules hide everything say how to reopen it", async () => {

@@ -1,7 +1,7 @@
 /** Adds to each request what this archive stores of the collection, and finds names for new mirrors. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
 import type { Shelf } from "../../../archive/history/file-state.ts";
+import { isUnreadable, type MirrorState } from "../../../archive/lifecycle/stored-mirror.ts";
 import { copyNameOf } from "../../../contract/copy-name.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import { freeName } from "../../mirrors/follow/binding.ts";
@@ -32,7 +32,9 @@ export async function holdingsOf(
   signal: AbortSignal,
 ): Promise<readonly Holding[]> {
   const { services, presentId } = parts;
-  const requests = requestsOf(parts, group);
+  // A copy whose state this version cannot read would seem empty. It is left as it is, and is not reported to the group.
+  const isReadable = ({ local = "" }: Request) => !isUnreadable(services.mirrorStates.all.get(local));
+  const requests = requestsOf(parts, group).filter(isReadable);
   if (requests.length === 0) return [];
   const keyIn = (owner: string, collection: string) => keyOf(presentId(owner), collection);
   // An archive has one mirror of a collection, and it keeps its name.

@@ -5,6 +5,7 @@ import { isMirror, type MirrorState, rulesInForce } from "../../../archive/colle
 import type { AuditLogService, ChangeAction } from "../../../archive/edits/audit-log.ts";
 import { SettingsError } from "../../../archive/errors.ts";
 import { handoverEdit } from "../../../archive/lifecycle/stored-handovers.ts";
+import { isUnreadable } from "../../../archive/lifecycle/stored-mirror.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
 import { areAsStrict, type CollectionRules, isRestricted } from "../../../contract/collection-rules.ts";
 import { custodyOf } from "../../../contract/custody.ts";
@@ -122,7 +123,7 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     using _turn = await keeper.turn(name, follower.lifetime);
     const state = services.mirrorStates.all.get(name);
     if (state?.rules === undefined || !isMirror(state) || services.settings.get("mirrors", name) !== undefined) return;
-    if (await hasFiles(services, name, follower.lifetime)) return;
+    if (isUnreadable(state) || (await hasFiles(services, name, follower.lifetime))) return;
     if (await services.history.keepsAny(name, "quarantine", follower.lifetime)) return;
     await this.#delete(name, state, author);
   };
