@@ -136,9 +136,7 @@ test("a former primary hands over the files and withdrawals that only it has, an
   expect(lines).not.toContain(`"hash":"${shared.sha256}"`);
 });
 
-test("a handover keeps withdrawals of files that the new primary never had or that have grown, and files that were uploaded again", {
-  tags: "system",
-}, async () => {
+test("a handover keeps withdrawals of files that the new primary never had or that have grown, and files that were uploaded again", async () => {
   const unseen = file("unseen");
   const repeated = file("repeated");
   const growing = [file("erased"), file("trashed"), file("outgrown"), file("released")] as const;

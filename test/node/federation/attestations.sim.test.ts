@@ -173,7 +173,7 @@ test("an owner cannot backdate a new file, even with a wrong clock", async () =>
   );
 });
 
-test("a revisit has the later date of its two files", { tags: "system" }, async () => {
+test("a revisit has the later date of its two files", async () => {
   await store([
     revisit("again", "minutes", MINUTES),
     revisit("early", "late", "late"),
@@ -241,7 +241,7 @@ test("a takedown applies to a page that is waiting for a holder", async () => {
   world.heal();
 });
 
-test("a page that the owner replaces with a new file loses its date", { tags: "system" }, async () => {
+test("a page that the owner replaces with a new file loses its date", async () => {
   expect(await about("swapped")).toContain("have held this same content since 4 January 2027.");
   await store([page("swapped", "forged")]);
   await archives.library.place.ask("withdraw", { collection: "town", hash: original, trash: true });
