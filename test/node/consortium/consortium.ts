@@ -149,6 +149,7 @@ export class Consortium implements AsyncDisposable {
   #noteFaults(step: Parameters<Consortium["run"]>[0]): void {
     if (step.kind === "snapshot") this.moves.snapshot(step.at);
     if (step.kind === "promote") this.moves.promote(step.at);
+    if (step.kind === "back-up") this.moves.backUp(step.at);
     if (step.kind === "roll-back" || step.kind === "restore") {
       this.rules.disturb(step.at);
       this.moves.goBack(step.at, step.kind);

@@ -31,6 +31,8 @@ export class MoveModel {
   /** The removals since the holders last consented, each with the archives that had a failover after it. */
   readonly recentRemovals = new Map<Spot, Set<number>>();
   #snapshot: ReadonlySet<Spot> = new Set();
+  /** What was removed at the time of the backup that the owner's next restore starts from. */
+  #removedInBackup: ReadonlySet<Spot> = new Set();
 
   /** The files that a holder knows as private or taken down. It shows them nowhere until its administrator consents. */
   guardedAt(holder: number): Set<number> {
@@ -69,12 +71,25 @@ export class MoveModel {
     if (at === MOVER) this.#snapshot = new Set(this.removed);
   }
 
-  /** A rollback loses all that reached no other archive. A restore lifts no restriction. */
+  backUp(at: number): void {
+    if (at === MOVER) this.#removedInBackup = new Set(this.removed);
+  }
+
+  /**
+   * A rollback loses all that reached no other archive. A restore lifts no restriction, and what its backup hides stays
+   * hidden, even if it has returned since.
+   */
   goBack(at: number, kind: "roll-back" | "restore"): void {
     this.disturbed.add(at);
-    if (kind === "restore") return;
-    this.guardedAt(at).clear();
+    if (kind === "roll-back") this.guardedAt(at).clear();
     if (at !== MOVER) return;
+    const hiddenAgain = this.#removedInBackup;
+    this.#removedInBackup = new Set();
+    if (kind === "restore") {
+      for (const spot of hiddenAgain) this.present.delete(spot);
+      this.removed = this.removed.union(hiddenAgain);
+      return;
+    }
     this.present.clear();
     this.removed = new Set([...this.removed].filter((spot) => this.#snapshot.has(spot)));
   }
