@@ -72,16 +72,37 @@ test("a group neither drops nor replaces a copy whose state only a later release
   expect(await names()).toEqual([name]);
 });
 
-test("the settings of a collection whose rules hide everything say how to reopen it", async () => {
+const NOTICE = "does not know its rules";
+const hasNotice = async (at: MirrorArchive, name: string) =>
+  (await pageText(at, `/collection?name=${name}`)).includes(NOTICE);
+const decisionsAt = async ({ place }: MirrorArchive) => (await place.ask("decision-list", {})).decisions;
+
+test("a collection whose stored rules hide everything waits for new rules, and refuses to be reopened without them", async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { owner } = await MirrorArchive.startAll(cleanUp, "owner");
   await owner.place.ask("collection-add", { name: "town", access: "Public" });
   await owner.upload("town", file);
-  const notice = () => pageText(owner, "/collection?name=town").then((text) => text.includes("shorten the embargo"));
-  expect(await notice()).toBe(false);
+  const state = async () => [
+    await hasNotice(owner, "town"),
+    await decisionsAt(owner),
+    await owner.shows("town", file.urls[0]),
+  ];
+  expect(await state()).toEqual([false, [], true]);
   const entry = await lastEdit(owner, "collection");
   await restartWith(owner, { ...entry, value: { ...entry.value, ...CLOSED_RULES } });
-  expect([await notice(), await owner.shows("town", file.urls[0])]).toEqual([true, false]);
+  await expect(owner.place.ask("collection-reopen", { name: "town" })).rejects.toThrow("closed by its own settings");
+  expect(await state()).toMatchObject([true, [{ kind: "unknown-rules", path: "/collection?name=town" }], false]);
+
   await owner.saveCollection("town", { access: "Public", embargo: "0" });
-  expect([await notice(), await owner.shows("town", file.urls[0])]).toEqual([false, true]);
+  expect(await state()).toEqual([false, [], true]);
+  expect(await owner.place.ask("collection-reopen", { name: "town" })).toBe(false);
+});
+
+test("a declared embargo of the same length is not reported as the archive's doing", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(cleanUp, "owner");
+  await owner.configure({ collections: [{ name: "town", ...CLOSED_RULES }] });
+  await world.pass("10s");
+  expect(await pageText(owner, "/collection?name=town")).toContain(String(CLOSED_RULES.embargoSeconds));
+  expect([await hasNotice(owner, "town"), await decisionsAt(owner)]).toEqual([false, []]);
 });

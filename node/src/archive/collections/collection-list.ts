@@ -210,6 +210,20 @@ export class CollectionList {
     return areRulesInDoubt(this.lifecycleOf(name).reasons);
   }
 
+  /**
+   * Whether the archive has replaced the rules of its own collection with ones that hide everything, so that an administrator
+   * must set them again. A declaration or a handover can have the same rules, but changes them by itself.
+   */
+  needsNewRules(name: string): boolean {
+    if (!this.lifecycleOf(name).reasons.includes("unknown")) return false;
+    return this.stateOf(name).role === "owner" && !this.isDeclared(name) && !this.isReservedForHandover(name);
+  }
+
+  /** Whether a mirror will get this name when its owner has handed the collection over. */
+  isReservedForHandover(name: string): boolean {
+    return this.handovers.names().some((mirror) => this.stateOf(mirror).handover?.takingAs === name);
+  }
+
   trashed(): readonly TrashedCollection[] {
     const deleted = this.#settings.reserved("collections");
     if (deleted !== this.#trashed.of) {

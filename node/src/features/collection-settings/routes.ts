@@ -319,7 +319,7 @@ export function sendSettings(
     owner: !isNew && collectionList.isDeclared(name) ? owner : undefined,
     isManageable: isNew || access.isManageable(caller, name),
     isClosed: collectionList.isInDoubt(name),
-    isClosedByEmbargo: collectionList.lifecycleOf(name).reasons.includes("unknown"),
+    isClosedByEmbargo: collectionList.needsNewRules(name),
     canFeature: hasRole(caller, "administrator"),
     isDeletable: hasRole(caller, "administrator") && !collectionList.isDeclared(name),
     custody: access.isManageable(caller, name)

@@ -9,7 +9,7 @@ import { journalDecisions } from "../journal/decisions.ts";
 import { mirrorDecisions } from "../mirrors/decisions.ts";
 import type { FeatureOptions } from "../options.ts";
 import { peerDecisions } from "../peers/decisions.ts";
-import { reopeningDecisions } from "../restore/decisions.ts";
+import { newRuleDecisions, reopeningDecisions } from "../restore/decisions.ts";
 import { siteDecisions } from "../site-care/attention.ts";
 import { warningDecisions } from "../status/decisions.ts";
 import { trashDecisions } from "../trash/decisions.ts";
@@ -26,6 +26,7 @@ const SOURCES: Readonly<Record<string, DecisionSource<FeatureOptions>>> = {
   mirrors: mirrorDecisions,
   campaigns: campaignDecisions,
   restores: reopeningDecisions,
+  "unknown-rules": newRuleDecisions,
   collections: inheritedRuleDecisions,
   erasures: erasureDecisions,
   sites: siteDecisions,

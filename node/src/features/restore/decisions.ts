@@ -1,4 +1,4 @@
-/** The collections that stay closed after a restore until their record is found, or a user reopens them. */
+/** The collections that stay closed after a restore until their record is found, or a user reopens them or sets their rules. */
 
 import { inEnglish } from "../../web/ui/language.ts";
 import { collectionSettingsPath } from "../collection-settings/pages.ts";
@@ -32,5 +32,16 @@ export const reopeningDecisions: DecisionSource<FeatureOptions> = async (
         },
       ],
     };
+  });
+};
+
+/** No command can reopen these, because the archive does not know which rules they should have. */
+export const newRuleDecisions: DecisionSource<FeatureOptions> = ({ collectionList }, { nameOf, language }) => {
+  const t = TEXTS[language];
+  const closed = collectionList.own().filter(({ name }) => collectionList.needsNewRules(name));
+  return closed.map(({ name }): Decision => {
+    const subject = nameOf(name);
+    const texts = { subject, happened: t.rulesUnknown(subject), follows: t.setRules };
+    return { kind: "unknown-rules", path: collectionSettingsPath(name), ...texts, choices: [], needsPage: true };
   });
 };

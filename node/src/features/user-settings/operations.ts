@@ -38,9 +38,7 @@ const SHOW: { readonly [K in SettingKind]: Show<K> } = {
     // Nobody has set these members, or the collection's group has added to them.
     const { enforcers: _a, placement: _b, publicNames: _c, custodians: _d, copies: _e, ...entry } = applying;
     const value = { ...entry, ...collections.namedCustody(applying) };
-    const { handovers } = collections;
-    const isAwaited = handovers.names().some((mirror) => collections.stateOf(mirror).handover?.takingAs === value.name);
-    if (isAwaited || collections.stateOf(value.name).handover?.giving !== undefined)
+    if (collections.isReservedForHandover(value.name) || collections.stateOf(value.name).handover?.giving !== undefined)
       return { value, state: "changing" };
     const isAsWritten = isDeepStrictEqual(rulesOf(applying), rulesOf(collections.asWritten(applying)));
     return isAsWritten ? { value } : { value, state: "tightened" };

@@ -3515,6 +3515,8 @@ export interface Texts {
     readonly end: string;
     readonly closed: (link: string) => Html;
     readonly closedBecause: (title: string) => string;
+    readonly rulesUnknown: (title: string) => string;
+    readonly setRules: string;
     readonly reopen: string;
     readonly refresh: string;
     readonly another: string;
