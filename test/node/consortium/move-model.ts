@@ -87,7 +87,7 @@ export class MoveModel {
     this.#removedInBackup = new Set();
     if (kind === "restore") {
       for (const spot of hiddenAgain) this.present.delete(spot);
-      this.removed = this.removed.union(hiddenAgain);
+      this.removed = new Set([...this.removed, ...hiddenAgain]);
       return;
     }
     this.present.clear();
