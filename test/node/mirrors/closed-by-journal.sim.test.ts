@@ -7,6 +7,7 @@ import { appendFile, readFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { CLOSED_RULES } from "../../../node/src/contract/collection-rules.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { formGroup, GROUP } from "../../testkit/federation/group-archives.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { world } from "../../testkit/simulation/world.ts";
@@ -72,12 +73,12 @@ test("a group neither drops nor replaces a copy whose state only a later release
   expect(await names()).toEqual([name]);
 });
 
-const NOTICE = "does not know its rules";
+const NOTICE = "its embargo is 365,000 days";
 const hasNotice = async (at: MirrorArchive, name: string) =>
   (await pageText(at, `/collection?name=${name}`)).includes(NOTICE);
 const decisionsAt = async ({ place }: MirrorArchive) => (await place.ask("decision-list", {})).decisions;
 
-test("a collection whose stored rules hide everything waits for new rules, and refuses to be reopened without them", async () => {
+test("a collection whose stored rules hide everything waits for new rules, which reopening does not give it", async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { owner } = await MirrorArchive.startAll(cleanUp, "owner");
   await owner.place.ask("collection-add", { name: "town", access: "Public" });
@@ -90,12 +91,16 @@ test("a collection whose stored rules hide everything waits for new rules, and r
   expect(await state()).toEqual([false, [], true]);
   const entry = await lastEdit(owner, "collection");
   await restartWith(owner, { ...entry, value: { ...entry.value, ...CLOSED_RULES } });
-  await expect(owner.place.ask("collection-reopen", { name: "town" })).rejects.toThrow("closed by its own settings");
+  const reopen = (name: string) => runCommandInProcess("collection", "reopen", name, "--data", owner.place.dataDir);
+  expect(await owner.place.ask("collection-reopen", { name: "town" })).toBe(false);
+  expect((await reopen("town")).stderr).toContain("shows nothing until you set");
+  await owner.place.ask("collection-add", { name: "own", access: "Public" });
+  expect((await reopen("own")).stderr).not.toContain("shows nothing");
   expect(await state()).toMatchObject([true, [{ kind: "unknown-rules", path: "/collection?name=town" }], false]);
 
   await owner.saveCollection("town", { access: "Public", embargo: "0" });
   expect(await state()).toEqual([false, [], true]);
-  expect(await owner.place.ask("collection-reopen", { name: "town" })).toBe(false);
+  expect((await reopen("town")).stderr).not.toContain("shows nothing");
 });
 
 test("a declared embargo of the same length is not reported as the archive's doing", async () => {

@@ -372,7 +372,11 @@ export const COMMANDS: Commands = {
     description:
       "Applies the present settings of a collection that is closed because its latest rules may be lost. Check the settings first.",
     operands: ["NAME"],
-    run: changing("collection-reopen", ({ name }) => `the settings of ${name} apply again`),
+    run: async ({ name }, io) => {
+      const exitCode = await changing("collection-reopen", () => `the settings of ${name} apply again`)({ name }, io);
+      await warnOfUnknownRules(io.call, name);
+      return exitCode;
+    },
   }),
   "collection end-restore": archiveCommand({
     hasPreview: true,
@@ -381,6 +385,13 @@ export const COMMANDS: Commands = {
     run: changing("collection-end-restore", ({ name }) => `the restore of ${name} is ended`),
   }),
 };
+
+/** Reopening applies the settings, which may themselves hide everything. A node of an earlier release lists no decisions. */
+async function warnOfUnknownRules(call: Call, name: string): Promise<void> {
+  const listed = await call("decision-list", {}).catch(() => undefined);
+  const open = listed?.decisions.find(({ kind, path }) => kind === "unknown-rules" && path.endsWith(`?name=${name}`));
+  if (open !== undefined) warn(`${open.happened} ${open.follows}`);
+}
 
 function recoverableText(found: readonly Recoverable[]): string {
   const rows = found.flatMap(({ collection, isDeleted, holders, files, keptIn }) => {

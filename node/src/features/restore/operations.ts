@@ -4,7 +4,6 @@ import Type from "typebox";
 import { CodedError } from "../../contract/coded-error.ts";
 import { PASSPHRASE_CHARS } from "../../contract/identity-export.ts";
 import { RecoverableSchema, RecoveredSchema, RestoreStatusSchema } from "../../contract/restore-status.ts";
-import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { GROUP_LIMITS } from "../../contract/settings/groups.ts";
 import { Sha256Hex } from "../../contract/sha256.ts";
 import { OperationError } from "../../operations/errors.ts";
@@ -16,11 +15,10 @@ import { atHolders, combined, ofWithdrawnFile } from "../previews/content-effect
 import { shownEffects } from "../previews/shown-effects.ts";
 import { checkNotErased, type ErasedNeeds, type ReasonNeeds, recoveryEffects } from "./recovery-effects.ts";
 
-type Needs = ErasedNeeds &
-  Pick<FeatureOptions, "access" | "collectionList" | "recovery" | "identityExports" | "nodeId">;
+type Needs = ErasedNeeds & Pick<FeatureOptions, "access" | "recovery" | "identityExports" | "nodeId">;
 type PreviewNeeds = Needs &
   ReasonNeeds &
-  Pick<FeatureOptions, "collectionHolders" | "copies" | "inheritedRules" | "withdrawnPages">;
+  Pick<FeatureOptions, "collectionHolders" | "copies" | "collectionList" | "inheritedRules" | "withdrawnPages">;
 const operation = operationsWith<Needs, PreviewNeeds>();
 
 const PATH = "/api/v1/collection-restores";
@@ -46,14 +44,6 @@ async function checkEnded({ access, recovery }: Needs, name: string, { caller, s
   if ((await recovery.status(signal)).some(({ collection }) => collection === name))
     throw new OperationError("BAD_COLLECTION_CHANGE", { problem: `no restore of "${name}" is waiting for files` });
   access.manageable(caller, name);
-}
-
-/** Reopening applies the collection's settings, so it is refused if they are all that closes the collection. */
-function reopenable({ access, collectionList }: Needs, name: string, { caller }: Call): CollectionConfig {
-  const collection = access.manageable(caller, name);
-  if (collectionList.isInDoubt(collection.name) || !collectionList.needsNewRules(collection.name)) return collection;
-  const problem = `"${name}" is closed by its own settings; set its access level and embargo again on its settings page`;
-  throw new OperationError("BAD_COLLECTION_CHANGE", { problem });
 }
 
 function withdrawnAtMirrors(needs: PreviewNeeds, name: string, files: number): Previewed {
@@ -179,10 +169,10 @@ export const RESTORE_OPERATIONS = {
     input: OfCollection,
     output: Type.Boolean({ description: "Whether it was closed" }),
     role: "administrator",
-    run: (needs, { name }, call) => needs.recovery.reopen(reopenable(needs, name, call).name, call.author),
-    preview: async (needs, { name }, call) => {
-      const { signal } = call;
-      const before = reopenable(needs, name, call);
+    run: ({ access, recovery }, { name }, { caller, author }) =>
+      recovery.reopen(access.manageable(caller, name).name, author),
+    preview: async (needs, { name }, { caller, signal }) => {
+      const before = needs.access.manageable(caller, name);
       const files = await needs.recovery.previewReopening(before.name, signal);
       if (files === undefined) return { canUndo: true };
       const after = needs.inheritedRules.restricting(needs.collectionList.asWritten(before));
