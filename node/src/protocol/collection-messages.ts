@@ -112,6 +112,8 @@ export const RecordResponseSchema = Type.Object({
   notice: Type.Optional(SignedNoticeSchema),
   /** Only for the owner that is asked about: it has signed the collection over. */
   handover: Type.Optional(SignedHandoverSchema),
+  /** Only for the owner: the version whose restrictions are in force at a restored holder, if it is later than its record. */
+  applied: Type.Optional(Count),
   /** Only from the owner: what it has from a backup or a holder. It may have undone those removals in a lost state. */
   unconfirmed: Type.Optional(HistoryPartSchema),
 });

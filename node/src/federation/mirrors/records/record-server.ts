@@ -136,12 +136,18 @@ export class RecordServer {
     if (isAdmitted) {
       const response = { ...cursor(), local, version, ...signed, ...(held.revokedBy && { notice: held.revokedBy }) };
       const unconfirmed = isOwn(held) && (await this.#parts.unconfirmedOf(local));
-      return { ...response, ...(unconfirmed && { unconfirmed }) };
+      return { ...response, ...(unconfirmed && { unconfirmed }), ...this.#appliedFor(caller, served) };
     }
     if (this.#getsExcerpt(caller, held))
       return { ...cursor(), local, version, signed: await this.#parts.excerptOf(held) };
     const notice = held.record.id === query.id ? this.#noticeFor(caller, held) : undefined;
     return notice && this.#noticeResponse(caller, held, notice);
+  }
+
+  /** A restore keeps later restrictions, but not their record. An owner that has lost it too must not open without them. */
+  #appliedFor(caller: PeerCaller, { held, local }: Served): Pick<RecordResponse, "applied"> {
+    const applied = this.#parts.services.mirrorStates.all.get(local)?.version ?? 0;
+    return applied > held.record.version && this.#isOwner(caller, held) ? { applied } : {};
   }
 
   #noticeResponse(caller: PeerCaller, held: HeldRecord, notice: SignedNotice): RecordResponse {

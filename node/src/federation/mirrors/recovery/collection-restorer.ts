@@ -20,6 +20,7 @@ import {
   type SignedCollectionRecord,
   trustedMirrors,
 } from "../../../protocol/collection-record.ts";
+import { ASFP_LIMITS } from "../../../protocol/limits.ts";
 import type { PeerEditor } from "../../settings/peer-editor.ts";
 import { WITHOUT_WAITING } from "../follow/stored-files.ts";
 import { isKnownVersion, restoredEdit, unconfirmedEdit } from "../owner/known-versions.ts";
@@ -72,6 +73,8 @@ export interface Found {
   readonly noticed: number;
   /** Whether that version deletes the collection. */
   readonly isDeleted: boolean;
+  /** See `RecordResponse`. */
+  readonly applied: number | undefined;
 }
 
 /** How long the other mirrors have to respond. A later record that one of them has is restored when it calls. */
@@ -150,6 +153,7 @@ export class CollectionRestorer {
       // A holder may not have heard yet that a deletion was undone.
       if (isDeleted && !(await isKnownVersion(services.edits, collection, noticed))) deletedIn = noticed;
       await this.#awaitRecord(collection, noticed);
+      for (const { peer, applied } of found) await this.#awaitApplied({ collection, peer }, applied);
       const exists = services.settings.get("collections", collection) !== undefined;
       const { trashed, version } = found[0].signed.record;
       // Nothing in the trash was to be erased, so its files come back, under the rules of that record, which show nothing.
@@ -188,15 +192,16 @@ export class CollectionRestorer {
     if (found !== undefined && found.noticed <= beforeMs) await this.#awaitRecord(request.collection, found.noticed);
   }
 
-  /** Closes the collection if the holder has a record, a notice or a handover that is unknown here. @returns the record's version */
+  /** Closes the collection if the holder knows of a version or a handover that is unknown here. @returns its record's version */
   async checkHolder({ collection, peer }: RestoreRequest, signal: AbortSignal): Promise<number | undefined> {
     const { calls, ownIds, lostHandovers } = this.#parts;
     const [owner = ""] = ownIds();
-    const { signed, notice, handover } = (await calls.record(peer, { owner, collection }, signal)) ?? {};
+    const { signed, notice, handover, applied } = (await calls.record(peer, { owner, collection }, signal)) ?? {};
     if (handover?.handover.collection === collection) await lostHandovers.repeat(handover);
     for (const found of [signed?.record, notice?.notice]) {
       if (found !== undefined && ownIds().includes(found.owner)) await this.#awaitRecord(collection, found.version);
     }
+    await this.#awaitApplied({ collection, peer }, applied);
     return signed?.record.version;
   }
 
@@ -242,19 +247,28 @@ export class CollectionRestorer {
       await collectionList.overrides.marks.awaitRecord(collection, version);
   }
 
+  /**
+   * Closes the collection if a holder enforces a version that this archive does not know. That claim is not signed, so it
+   * counts only from a trusted holder, and not for a version in the future, which would mask later losses.
+   */
+  async #awaitApplied({ collection, peer }: RestoreRequest, applied: number | undefined): Promise<void> {
+    if (applied !== undefined && applied <= Date.now() + ASFP_LIMITS.clockSlackMs && this.#parts.isTrusted(peer))
+      await this.#awaitRecord(collection, applied);
+  }
+
   /** @returns `undefined` if the peer has no record that this archive has signed */
   async fetch(peer: string, request: RestoreRequest, signal: AbortSignal): Promise<Found | undefined> {
     const { calls, ownIds, store, isTrusted } = this.#parts;
     const { collection, author } = request;
     const [owner = "", ...former] = ownIds();
-    const { signed, local, notice } = (await calls.record(peer, { owner, collection }, signal)) ?? {};
+    const { signed, local, notice, applied } = (await calls.record(peer, { owner, collection }, signal)) ?? {};
     // A former key may have been stolen, and the peer may have lost its approval since the request.
     const takesFormer = isTrusted(request.peer) && (author !== undefined || store.own(collection) === undefined);
     const signers = takesFormer ? [owner, ...former] : [owner];
     if (signed === undefined || local === undefined || !signers.includes(signed.record.owner)) return undefined;
     const noticed = notice !== undefined && signers.includes(notice.notice.owner) ? notice.notice.version : 0;
     const latest = notice !== undefined && noticed > signed.record.version ? notice.notice : signed.record;
-    return { peer, local, signed, noticed: latest.version, isDeleted: isDeletion(latest) };
+    return { peer, local, signed, noticed: latest.version, isDeleted: isDeletion(latest), applied };
   }
 
   /** Follows the lists of mirrors as long as they lead to later records. @returns the newest first */

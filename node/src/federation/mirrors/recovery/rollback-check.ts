@@ -47,7 +47,7 @@ export class RollbackCheck implements Component {
   /** The holders that have responded since the start, by collection. */
   readonly #responded = new Map<string, Set<string>>();
   #unsaved: JournalOrigin | undefined;
-  /** False after an ordinary start. */
+  /** False after an ordinary start, unless collections still wait for their holders. */
   #mayHaveLostVersions = false;
 
   constructor(parts: RollbackCheckParts) {
@@ -58,6 +58,7 @@ export class RollbackCheck implements Component {
     const { dataDir, assignment, services, store } = this.#parts;
     const origin = { file: await journalIdentity(dataDir), term: assignment?.term ?? 0 };
     const { file, term } = membersOf((await services.edits.get(...ORIGIN))?.value);
+    this.#mayHaveLostVersions = this.waiting().length > 0;
     if (file === origin.file && term === origin.term) return;
     const cause = this.#causeAfter(term);
     const records = store.allOwn().map(({ record }) => beforeDeletion(record));
