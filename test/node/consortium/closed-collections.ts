@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import type { Consortium } from "./consortium.ts";
 import type { Member } from "./member.ts";
+import { MOVER } from "./move-model.ts";
 
 /** The version that the owner waits for, and a holder that has it and talks to the owner. */
 async function awaitedRecord({ members, model }: Consortium, owner: number, collection: string) {
@@ -23,6 +24,11 @@ async function awaitedRecord({ members, model }: Consortium, owner: number, coll
   return { version };
 }
 
+async function reopen(consortium: Consortium, owner: number, name: string): Promise<void> {
+  if (owner === MOVER) consortium.moves.reopen(name);
+  await sendNodeCommand(consortium.member(owner).dataDir, "collection-reopen", { name });
+}
+
 /**
  * A restored owner waits for its holders. Its administrator goes on only if they block it, or have lost the record too,
  * and asks for a record only if a former key has signed it.
@@ -36,8 +42,7 @@ export async function closedCollections(consortium: Consortium, owner: number): 
     const awaited = members.flatMap((member, at) => (isNamed(member) ? at : []));
     const isBlocked = awaited.length > 0 && awaited.every((at) => model.of(at).blocked.has(owner));
     const lost = await awaitedRecord(consortium, owner, name);
-    if (lost === undefined ? isBlocked : lost.holder === undefined)
-      await sendNodeCommand(dataDir, "collection-reopen", { name });
+    if (lost === undefined ? isBlocked : lost.holder === undefined) await reopen(consortium, owner, name);
     else if (lost?.holder !== undefined && lost.version < rotatedMs)
       await sendNodeCommand(dataDir, "collection-restore", { address: `https://127.0.0.1:${lost.holder.port}` });
   }

@@ -33,6 +33,8 @@ export class MoveModel {
   #snapshot: ReadonlySet<Spot> = new Set();
   /** What was removed at the time of the backup that the owner's next restore starts from. */
   #removedInBackup: ReadonlySet<Spot> = new Set();
+  /** The removals that a rollback of the owner has lost. */
+  readonly #lostRemovals = new Set<Spot>();
 
   /** The files that a holder knows as private or taken down. It shows them nowhere until its administrator consents. */
   guardedAt(holder: number): Set<number> {
@@ -91,6 +93,19 @@ export class MoveModel {
       return;
     }
     this.present.clear();
+    for (const spot of this.removed) if (!this.#snapshot.has(spot)) this.#lostRemovals.add(spot);
     this.removed = new Set([...this.removed].filter((spot) => this.#snapshot.has(spot)));
+  }
+
+  /**
+   * The owner's administrator goes on without a lost record, and so ends the takedowns in it. The second holder's consent in
+   * advance covers that.
+   */
+  reopen(collection: string): void {
+    for (const spot of this.#lostRemovals) {
+      if (collection === "inner" || !spot.startsWith(`${collection}/`)) continue;
+      this.#lostRemovals.delete(spot);
+      if (!this.removed.has(spot)) this.guardedAt(MOVE_HOLDERS[1]).delete(fileAt(spot));
+    }
   }
 }
