@@ -111,6 +111,7 @@ export async function unsettledMovesAfterConsent(consortium: Consortium): Promis
   }
   if (found.length > 0) return found;
   moves.recentRemovals.clear();
+  moves.lostTakedowns.clear();
   for (const at of holders) moves.disturbed.delete(at);
   if (holders.length === MOVE_HOLDERS.length) moves.disturbed.delete(MOVER);
   return [];

@@ -33,8 +33,9 @@ export class MoveModel {
   #snapshot: ReadonlySet<Spot> = new Set();
   /** What was removed at the time of the backup that the owner's next restore starts from. */
   #removedInBackup: ReadonlySet<Spot> = new Set();
-  /** The removals that a rollback of the owner has lost. */
-  readonly #lostRemovals = new Set<Spot>();
+  readonly #takedowns = new Set<Spot>();
+  /** The takedowns that a rollback of the owner has lost, since the holders last consented. */
+  readonly lostTakedowns = new Set<Spot>();
 
   /** The files that a holder knows as private or taken down. It shows them nowhere until its administrator consents. */
   guardedAt(holder: number): Set<number> {
@@ -54,6 +55,7 @@ export class MoveModel {
     this.present.delete(spotOf(box, file));
     this.removed.add(spotOf(box, file));
     if (how === "takedown" || how === "page") this.mayNeedConsent.add(file);
+    if (how === "takedown") this.#takedowns.add(spotOf(box, file));
     if (how === "page") this.#withWithdrawnPages.add(box);
     else this.recentRemovals.set(spotOf(box, file), new Set());
   }
@@ -93,7 +95,8 @@ export class MoveModel {
       return;
     }
     this.present.clear();
-    for (const spot of this.removed) if (!this.#snapshot.has(spot)) this.#lostRemovals.add(spot);
+    for (const spot of this.#takedowns)
+      if (this.removed.has(spot) && !this.#snapshot.has(spot)) this.lostTakedowns.add(spot);
     this.removed = new Set([...this.removed].filter((spot) => this.#snapshot.has(spot)));
   }
 
@@ -102,10 +105,8 @@ export class MoveModel {
    * advance covers that.
    */
   reopen(collection: string): void {
-    for (const spot of this.#lostRemovals) {
-      if (collection === "inner" || !spot.startsWith(`${collection}/`)) continue;
-      this.#lostRemovals.delete(spot);
-      if (!this.removed.has(spot)) this.guardedAt(MOVE_HOLDERS[1]).delete(fileAt(spot));
-    }
+    for (const spot of this.lostTakedowns)
+      if (spot.startsWith(`${collection}/`) && !this.removed.has(spot))
+        this.guardedAt(MOVE_HOLDERS[1]).delete(fileAt(spot));
   }
 }

@@ -1,5 +1,5 @@
 /**
- * The owner and its only holder have both gone back in time. The holder's restore has kept the owner's latest restriction,
+ * The owner and the only holder with its latest record have both gone back in time. The holder's restore has kept the owner's latest restriction,
  * but not the signed record of it.
  *
  * @module-tag system
@@ -7,6 +7,7 @@
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
+import { ClosingMarks } from "../../../node/src/archive/lifecycle/closing-marks.ts";
 import { CollectionRestorer } from "../../../node/src/federation/mirrors/recovery/collection-restorer.ts";
 import { RollbackCheck } from "../../../node/src/federation/mirrors/recovery/rollback-check.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
@@ -23,35 +24,43 @@ const RESTRICTIONS = {
   exclusion: (owner: MirrorArchive) => owner.saveCollection("town", { exclude: page }),
 };
 
+async function mirroredTown(owner: MirrorArchive, ...holders: readonly MirrorArchive[]): Promise<void> {
+  await owner.place.ask("collection-add", { name: "town", access: "Public" });
+  await owner.upload("town", file);
+  for (const holder of holders) await holder.addMirror("town", owner).then(() => holder.untilShown("town", page));
+}
+
+/** @returns a function that makes a later backup, stops the holder, and has its next start restore the first one */
+async function backUp(stack: AsyncDisposableStack, holder: MirrorArchive): Promise<() => Promise<void>> {
+  const { secrets } = stack.use(await simulatedBucket());
+  const run = () => holder.place.ask("backup-start", {}).then(() => world.pass("5s"));
+  await holder.restart(() => holder.configure({ backup: { destination: secrets.all, schedule: "0 0 1 7 *" } }));
+  await run();
+  const names = (await holder.place.ask("backup-list", {})).map(({ backup }) => backup);
+  return async () => {
+    await holder.untilShown("town", page, false);
+    await run();
+    await holder.stop();
+    const { dataDir } = holder.place;
+    for (const entry of await readdir(dataDir))
+      if (entry !== "keys") await rm(join(dataDir, entry), { recursive: true });
+    await holder.configure({ restoreFrom: secrets.all, restoreBackup: names.sort().at(-1) });
+  };
+}
+
 /** Leaves the holder stopped. @param loses - whether the owner loses only the restriction, or the whole collection */
 async function goBack(
   stack: AsyncDisposableStack,
   restriction: keyof typeof RESTRICTIONS,
   loses: "restriction" | "collection" = "restriction",
 ) {
-  const { secrets } = stack.use(await simulatedBucket());
   const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
-  const backUp = () => holder.place.ask("backup-start", {}).then(() => world.pass("5s"));
-  await holder.restart(() => holder.configure({ backup: { destination: secrets.all, schedule: "0 0 1 7 *" } }));
   const empty = loses === "collection" ? await owner.snapshot() : undefined;
-  await owner.place.ask("collection-add", { name: "town", access: "Public" });
-  await owner.upload("town", file);
-  await holder.addMirror("town", owner);
-  await holder.untilShown("town", page);
+  await mirroredTown(owner, holder);
   const rollBack = empty ?? (await owner.snapshot());
-  await backUp();
-  const older = (await holder.place.ask("backup-list", {}))
-    .map(({ backup }) => backup)
-    .sort()
-    .at(-1);
+  const restore = await backUp(stack, holder);
   await RESTRICTIONS[restriction](owner);
-  await holder.untilShown("town", page, false);
-  await backUp();
-
-  await holder.stop();
-  const { dataDir } = holder.place;
-  for (const entry of await readdir(dataDir)) if (entry !== "keys") await rm(join(dataDir, entry), { recursive: true });
-  await holder.configure({ restoreFrom: secrets.all, restoreBackup: older });
+  await restore();
   await rollBack();
   return { owner, holder };
 }
@@ -104,4 +113,54 @@ test("a collection that is rebuilt from that holder stays closed until an admini
   await owner.untilHolder("town", holder, { state: "confirmed", pending: [] });
   expect(await owner.place.ask("collection-restores", {})).toEqual([]);
   expect([await owner.stores(file), await owner.shows("town", page)]).toEqual([true, false]);
+});
+
+test.each([
+  ["29d", "Private"],
+  ["31d", "Public"],
+] as const)("if that holder returns %s after a rebuild from another, the collection is %s", async (absence, access) => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder, other } = await MirrorArchive.startAll(stack, "owner", "holder", "other");
+  const lose = await owner.snapshot();
+  await mirroredTown(owner, holder, other);
+  const restore = await backUp(stack, holder);
+  await other.stop();
+  await RESTRICTIONS.exclusion(owner);
+  await restore();
+  await lose();
+  await other.start();
+  await owner.untilShown("town", page);
+  await world.pass("30s");
+  expect(await entryOf(owner, "town")).toMatchObject({ access: "Public" });
+
+  await other.stop();
+  await owner.restart(() => world.skip(absence));
+  await holder.start();
+  await world.pass("60s");
+  expect(await entryOf(owner, "town")).toMatchObject({ access });
+  expect(await holder.shows("town", page)).toBe(false);
+});
+
+test("a known notice in the holder's backup does not hide the later version that it applies", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
+  const admit = (...holders: string[]) => owner.place.ask("collection-set", { name: "town", fields: { holders } });
+  await mirroredTown(owner, holder);
+  await admit();
+  await holder.untilShown("town", page, false);
+  const restore = await backUp(stack, holder);
+  await admit(holder.id);
+  await holder.consent("town", await holder.untilPending("town", { kind: "opening" }));
+  await holder.untilShown("town", page);
+  const rollBack = await owner.snapshot();
+  await RESTRICTIONS.exclusion(owner);
+  await restore();
+  await owner.stop();
+  await holder.start();
+  await world.pass("20s");
+  using _noRoute = vi.spyOn(CollectionRestorer.prototype, "checkHolder").mockRejectedValue(new Error("no route"));
+  using opened = vi.spyOn(ClosingMarks.prototype, "stopAwaitingHolders");
+  await rollBack();
+  await expectLostRecord(owner);
+  expect(opened).not.toHaveBeenCalled();
 });

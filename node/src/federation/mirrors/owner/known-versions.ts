@@ -42,6 +42,12 @@ export async function unconfirmedPart(
   return value !== undefined && isHistoryPart(value) ? value : undefined;
 }
 
+/** When this archive last took the collection's record from a backup, a replica or a holder. */
+export async function wentBackMs(edits: Pick<EditService, "get">, collection: string): Promise<number | undefined> {
+  const stored = await edits.get(KIND, `${collection}/${UNCONFIRMED}`);
+  return stored && Date.parse(stored.editedAt);
+}
+
 export async function isKnownVersion(
   edits: Pick<EditService, "get">,
   collection: string,

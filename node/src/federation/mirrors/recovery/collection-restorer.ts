@@ -249,7 +249,7 @@ export class CollectionRestorer {
 
   /**
    * Closes the collection if a holder enforces a version that this archive does not know. That claim is not signed, so it
-   * counts only from a trusted holder, and not for a version in the future, which would mask later losses.
+   * counts only from a trusted holder, and only as far ahead as a fast clock explains: a higher version would mask later losses.
    */
   async #awaitApplied({ collection, peer }: RestoreRequest, applied: number | undefined): Promise<void> {
     if (applied !== undefined && applied <= Date.now() + ASFP_LIMITS.clockSlackMs && this.#parts.isTrusted(peer))

@@ -387,7 +387,7 @@ export class Recovery implements Component {
     const cause =
       reason === "rollback"
         ? `its holders may have later rules after a restore or failover; wait for ${awaited.join(", ") || "them"}${step}`
-        : `this archive has lost a later version of its rules; ${verb} a holder that has them${onRequest}`;
+        : `this archive has lost a later version of its rules; ${verb} a holder that has their record${onRequest}`;
     return `it is closed, because ${cause}, or ${reopeningStep(reason, collection)}`;
   }
 

@@ -17,7 +17,7 @@ import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import type { RecordQuery } from "../../../protocol/collection-messages.ts";
 import { beforeDeletion, knownHolders } from "../../../protocol/collection-record.ts";
-import { isKnownVersion, unconfirmedEdit } from "../owner/known-versions.ts";
+import { isKnownVersion, unconfirmedEdit, wentBackMs } from "../owner/known-versions.ts";
 import { formerSigner, type OwnerPeers } from "../owner/record-content.ts";
 import { RecordError } from "../records/errors.ts";
 import type { RecordStore } from "../records/record-store.ts";
@@ -39,6 +39,8 @@ interface JournalOrigin {
 }
 
 const ORIGIN = ["journal-origin", "primary"] as const;
+/** How long after a loss a holder's word is enough to close a collection. A record that it shows counts at any time. */
+const BELIEVE_REPORTS_MS = 30 * 86_400_000;
 
 /** Starts after the journal is complete, and before the listeners. */
 export class RollbackCheck implements Component {
@@ -47,8 +49,6 @@ export class RollbackCheck implements Component {
   /** The holders that have responded since the start, by collection. */
   readonly #responded = new Map<string, Set<string>>();
   #unsaved: JournalOrigin | undefined;
-  /** False after an ordinary start, unless collections still wait for their holders. */
-  #mayHaveLostVersions = false;
 
   constructor(parts: RollbackCheckParts) {
     this.#parts = parts;
@@ -58,12 +58,10 @@ export class RollbackCheck implements Component {
     const { dataDir, assignment, services, store } = this.#parts;
     const origin = { file: await journalIdentity(dataDir), term: assignment?.term ?? 0 };
     const { file, term } = membersOf((await services.edits.get(...ORIGIN))?.value);
-    this.#mayHaveLostVersions = this.waiting().length > 0;
     if (file === origin.file && term === origin.term) return;
     const cause = this.#causeAfter(term);
     const records = store.allOwn().map(({ record }) => beforeDeletion(record));
     if (cause !== undefined) {
-      this.#mayHaveLostVersions = true;
       const names = records.flatMap((record) => (knownHolders(record).length > 0 ? record.collection : []));
       await services.collectionList.overrides.marks.awaitHolders(names, cause);
       if (records.length > 0) await services.edits.write(...records.map((record) => unconfirmedEdit(record)));
@@ -125,7 +123,7 @@ export class RollbackCheck implements Component {
 
   /**
    * A holder that this archive cannot call still reports its version. That is not signed, so it closes the collection
-   * only after a start that may have lost one.
+   * only if this archive may have lost one.
    *
    * @param lostUpTo - a later version cannot have been lost
    * @throws {StorageError}
@@ -134,13 +132,20 @@ export class RollbackCheck implements Component {
     const { services, store } = this.#parts;
     const { collection, id, after, follows, closed, applied = 0 } = query;
     // A restored holder keeps the restrictions of a later record than it has.
-    const version = closed ?? (after && Math.max(after, applied));
-    if (!isTrusted || version === undefined || id === undefined || id !== store.own(collection)?.id) return;
-    if (await isKnownVersion(services.edits, collection, version)) {
-      // Earlier releases do not say whether a later notice has closed them.
-      if (follows !== undefined) this.#noteResponse(collection, nodeId);
-    } else if (this.#mayHaveLostVersions && version <= lostUpTo)
-      await services.collectionList.overrides.marks.awaitRecord(collection, version);
+    const versions = [closed, after && Math.max(after, applied)].filter((version) => version !== undefined);
+    if (!isTrusted || versions.length === 0 || id === undefined || id !== store.own(collection)?.id) return;
+    const areKnown = await Promise.all(versions.map((version) => isKnownVersion(services.edits, collection, version)));
+    const unknown = versions.filter((_version, at) => areKnown[at] !== true);
+    // Earlier releases do not say whether a later notice has closed them.
+    if (unknown.length === 0 && follows !== undefined) this.#noteResponse(collection, nodeId);
+    const lost = unknown.filter((version) => version <= lostUpTo);
+    if (lost.length > 0 && (await this.#mayHaveLostVersions(collection)))
+      await services.collectionList.overrides.marks.awaitRecord(collection, Math.max(...lost));
+  }
+
+  async #mayHaveLostVersions(collection: string): Promise<boolean> {
+    const sinceMs = await wentBackMs(this.#parts.services.edits, collection);
+    return this.isWaiting(collection) || (sinceMs !== undefined && Date.now() - sinceMs < BELIEVE_REPORTS_MS);
   }
 
   #noteResponse(collection: string, holder: string): void {
