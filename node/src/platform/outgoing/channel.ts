@@ -9,6 +9,7 @@ import type { buildConnector, Client, Dispatcher, Pool } from "undici";
 import { messageOf } from "../../contract/coded-error.ts";
 import { ASFP_LIMITS } from "../../protocol/limits.ts";
 import { innerBaseUrl } from "../../protocol/tunnel.ts";
+import { unlessAborted } from "../lifecycle/unless-aborted.ts";
 import { PeerError } from "./errors.ts";
 import type { RingReader } from "./file-connection.ts";
 import { FileConnections } from "./file-response.ts";
@@ -130,7 +131,9 @@ export class Channel {
       if (file !== undefined) return file;
       // Without `reset`, the library closes the connection after HEAD, and the next request would need a handshake.
       const options = { ...outgoing, reset: false, signal, highWaterMark: BUFFERED_BYTES };
-      const response = await this.#requests.request(request.isSlow ? { ...options, headersTimeout: 0 } : options);
+      const sent = this.#requests.request(request.isSlow ? { ...options, headersTimeout: 0 } : options);
+      // The library ignores the signal until the request has a connection, and calls to a silent peer can occupy them all.
+      const response = await unlessAborted(sent, signal);
       return { status: response.statusCode, headers: singleHeaders(response.headers), body: response.body };
     } catch (error) {
       throw this.failure(error, signal);

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
+import { type AddressInfo, createServer as createTcpServer, type Socket } from "node:net";
+import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { forbidden } from "./address-filter.ts";
 import { configuredSites, ruleOfConfigured, SiteRules, WebClient } from "./web-client.ts";
@@ -53,4 +54,20 @@ test.each([
   await client.close();
   expect(message).toContain(`connecting to ${url} is not allowed: 127.0.0.1 is not public (loopback); ${advice}`);
   expect(message).not.toContain("peer");
+});
+
+test("a request can be aborted while the server delays the TLS handshake", async () => {
+  const sockets: Socket[] = [];
+  await using server = createTcpServer((socket) => sockets.push(socket.resume())).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const client = new WebClient({ isNamed: () => true });
+  const stop = new AbortController();
+  const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const failure = client.request("GET", url, {}, stop.signal).catch((error: unknown) => error);
+  await once(server, "connection");
+  stop.abort();
+  const first = await Promise.race([failure, setImmediate("still waiting")]);
+  for (const socket of sockets) socket.destroy();
+  await client.close();
+  expect(first).toBe(stop.signal.reason);
 });

@@ -8,6 +8,7 @@ import { callbackify } from "node:util";
 import type { Agent, buildConnector, Dispatcher } from "undici";
 import { messageOf } from "../../contract/coded-error.ts";
 import { anySignal } from "../lifecycle/any-signal.ts";
+import { unlessAborted } from "../lifecycle/unless-aborted.ts";
 import { type AddressRule, forbidden } from "./address-filter.ts";
 import { trustedAuthorities } from "./authorities.ts";
 import {
@@ -197,7 +198,7 @@ export async function forwardingHeaders(
 async function exchange(agent: Agent, prefix: string, request: WebRequest, signal: AbortSignal): Promise<WebResponse> {
   const { method, url, headers, body } = request;
   const { origin, pathname, search } = new URL(url);
-  const response = await agent.request({
+  const sent = agent.request({
     origin,
     path: `${prefix}${pathname}${search}`,
     method,
@@ -206,6 +207,8 @@ async function exchange(agent: Agent, prefix: string, request: WebRequest, signa
     responseHeaders: "raw",
     ...(body === undefined ? {} : { body, headersTimeout: SENDING_MS }),
   });
+  // The library ignores the signal while it connects.
+  const response = await unlessAborted(sent, signal);
   return {
     status: response.statusCode,
     statusText: response.statusText,
