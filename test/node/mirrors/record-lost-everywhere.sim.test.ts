@@ -141,7 +141,7 @@ test.each([
   expect(await holder.shows("town", page)).toBe(false);
 });
 
-test("a known notice in the holder's backup does not hide the later version that it applies", async () => {
+test.each(["present", "former"])("a known notice of the %s key does not hide a later applied version", async (key) => {
   await using stack = new AsyncDisposableStack();
   const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
   const admit = (...holders: string[]) => owner.place.ask("collection-set", { name: "town", fields: { holders } });
@@ -149,6 +149,7 @@ test("a known notice in the holder's backup does not hide the later version that
   await admit();
   await holder.untilShown("town", page, false);
   const restore = await backUp(stack, holder);
+  if (key === "former") await owner.restart(() => owner.place.command("identity", "rotate"));
   await admit(holder.id);
   await holder.consent("town", await holder.untilPending("town", { kind: "opening" }));
   await holder.untilShown("town", page);

@@ -132,8 +132,8 @@ export class RollbackCheck implements Component {
     const { services, store } = this.#parts;
     const { collection, id, after, follows, closed, applied = 0 } = query;
     // A restored holder keeps the restrictions of a later record than it has.
-    const versions = [closed, after && Math.max(after, applied)].filter((version) => version !== undefined);
-    if (!isTrusted || versions.length === 0 || id === undefined || id !== store.own(collection)?.id) return;
+    const versions = [closed ?? 0, Math.max(after ?? 0, applied)].filter((version) => version > 0);
+    if (!isTrusted || (closed ?? after) === undefined || id === undefined || id !== store.own(collection)?.id) return;
     const areKnown = await Promise.all(versions.map((version) => isKnownVersion(services.edits, collection, version)));
     const unknown = versions.filter((_version, at) => areKnown[at] !== true);
     // Earlier releases do not say whether a later notice has closed them.
