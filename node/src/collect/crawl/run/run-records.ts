@@ -51,7 +51,8 @@ export class RunRecords {
   }
 
   async finishFileIfDue(): Promise<void> {
-    const isOld = this.#parts.nowMs() - this.#fileSinceMs > FILE_AGE_MS;
+    // The age is negative after the clock was set back.
+    const isOld = Math.abs(this.#parts.nowMs() - this.#fileSinceMs) > FILE_AGE_MS;
     if (isOld || (this.#writer.open?.size ?? 0) > FILE_BYTES) await this.finishFile();
   }
 

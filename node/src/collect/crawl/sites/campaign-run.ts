@@ -48,8 +48,10 @@ export class CampaignRun {
     const accepted = orders.filter((order) => facts.isClosed || this.#sites.has(order));
     this.#last = accepted.map((order) => this.#progressOf(order, before.get(order.site), facts));
     const has = (wanted: SiteProgress["state"]) => this.#last.some(({ state }) => state === wanted);
-    this.#storingSinceMs = has("storing") ? (this.#storingSinceMs ?? facts.nowMs) : undefined;
-    this.#idleSinceMs = has("crawling") ? undefined : (this.#idleSinceMs ?? facts.nowMs);
+    // If the clock is set back, the wait begins again instead of growing by that time.
+    const since = (earlierMs = facts.nowMs) => Math.min(earlierMs, facts.nowMs);
+    this.#storingSinceMs = has("storing") ? since(this.#storingSinceMs) : undefined;
+    this.#idleSinceMs = has("crawling") ? undefined : since(this.#idleSinceMs);
     return this.#last;
   }
 
