@@ -114,6 +114,8 @@ export interface IntakeService {
         readonly sameName?: SameName | undefined;
         /** Accept the file even if it was withdrawn from the collection. Otherwise that fails with `WITHDRAWN`. */
         readonly again?: boolean;
+        /** The same only if it is still freed when it is stored, so that a takedown until then refuses it. */
+        readonly evenIfFreed?: boolean;
       },
   ): Promise<IngestReceipt>;
   /** Stores the archive files inside a WACZ file on the volume, and leaves that file in place. Throws like `upload`. */

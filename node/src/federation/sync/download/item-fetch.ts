@@ -130,14 +130,14 @@ export class ItemFetch {
     const { onlySound = false, sameName } = policy;
     // Checked as late as possible, because the file may be withdrawn permanently during the transfer.
     await this.#refuseExposed(request, signal);
-    const again = await isRestorable();
+    const evenIfFreed = await isRestorable();
     if (!request.mayStore()) return { kind: "later" };
     const options = {
       collection,
       filename: filename ?? file.filename,
       onlySound,
       sameName,
-      again,
+      evenIfFreed,
       origin: request.origin ?? originOf(request),
     };
     const { created } = await this.#deps.intake.take(file, options);
