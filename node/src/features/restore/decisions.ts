@@ -35,7 +35,7 @@ export const reopeningDecisions: DecisionSource<FeatureOptions> = async (
   });
 };
 
-/** No command can reopen these, because the archive does not know which rules they should have. */
+/** These decisions offer no choices, because only an administrator knows which rules the collections should have. */
 export const newRuleDecisions: DecisionSource<FeatureOptions> = ({ collectionList }, { nameOf, language }) => {
   const t = TEXTS[language];
   const closed = collectionList.own().filter(({ name }) => collectionList.needsNewRules(name));

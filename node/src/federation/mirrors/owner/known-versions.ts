@@ -43,7 +43,7 @@ export async function unconfirmedPart(
 }
 
 /** When this archive last took the collection's record from a backup, a replica or a holder, or recovered it. */
-export async function wentBackMs(edits: Pick<EditService, "get">, collection: string): Promise<number | undefined> {
+export async function lastRestoreMs(edits: Pick<EditService, "get">, collection: string): Promise<number | undefined> {
   const stored = await edits.get(KIND, `${collection}/${UNCONFIRMED}`);
   return stored && Date.parse(stored.editedAt);
 }

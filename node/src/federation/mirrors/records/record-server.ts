@@ -144,7 +144,10 @@ export class RecordServer {
     return notice && this.#noticeResponse(caller, held, notice);
   }
 
-  /** A restore keeps later restrictions, but not their record. An owner that has lost it too must not open without them. */
+  /**
+   * A holder that was restored from an older backup enforces later restrictions without having their signed record. It tells
+   * the owner their version, so that an owner that has lost the record too keeps the collection closed.
+   */
   #appliedFor(caller: PeerCaller, { held, local }: Served): Pick<RecordResponse, "applied"> {
     const applied = this.#parts.services.mirrorStates.all.get(local)?.version ?? 0;
     return applied > held.record.version && this.#isOwner(caller, held) ? { applied } : {};

@@ -12,12 +12,13 @@ import type { RollbackCause } from "../../../archive/lifecycle/closing-marks.ts"
 import { handoverEdit } from "../../../archive/lifecycle/stored-handovers.ts";
 import type { PrimaryAssignment } from "../../../contract/primary-assignment.ts";
 import { membersOf } from "../../../contract/settings/accept-entries.ts";
+import { DAY_MS } from "../../../contract/time-units.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import type { RecordQuery } from "../../../protocol/collection-messages.ts";
 import { beforeDeletion, knownHolders } from "../../../protocol/collection-record.ts";
-import { isKnownVersion, unconfirmedEdit, wentBackMs } from "../owner/known-versions.ts";
+import { isKnownVersion, lastRestoreMs, unconfirmedEdit } from "../owner/known-versions.ts";
 import { formerSigner, type OwnerPeers } from "../owner/record-content.ts";
 import { RecordError } from "../records/errors.ts";
 import type { RecordStore } from "../records/record-store.ts";
@@ -39,8 +40,8 @@ interface JournalOrigin {
 }
 
 const ORIGIN = ["journal-origin", "primary"] as const;
-/** How long after a loss a holder's word is enough to close a collection. A record that it shows counts at any time. */
-const BELIEVE_REPORTS_MS = 30 * 86_400_000;
+/** How long after a restore a holder's unsigned report can close a collection. A signed record can do so at any time. */
+const UNSIGNED_REPORT_WINDOW_MS = 30 * DAY_MS;
 
 /** Starts after the journal is complete, and before the listeners. */
 export class RollbackCheck implements Component {
@@ -144,8 +145,8 @@ export class RollbackCheck implements Component {
   }
 
   async #mayHaveLostVersions(collection: string): Promise<boolean> {
-    const sinceMs = await wentBackMs(this.#parts.services.edits, collection);
-    return this.isWaiting(collection) || (sinceMs !== undefined && Date.now() - sinceMs < BELIEVE_REPORTS_MS);
+    const sinceMs = await lastRestoreMs(this.#parts.services.edits, collection);
+    return this.isWaiting(collection) || (sinceMs !== undefined && Date.now() - sinceMs < UNSIGNED_REPORT_WINDOW_MS);
   }
 
   #noteResponse(collection: string, holder: string): void {
