@@ -5,12 +5,13 @@ import { join } from "node:path";
 import { configDefaults, defineConfig } from "vitest/config";
 import { FEWER_COLLECTIONS } from "./test/run/engine-flags.mjs";
 import { LongFilesFirst } from "./test/run/long-files-first.ts";
+import { SUITE_NAMES } from "./test/run/suites.mjs";
 import { CACHE } from "./tools/cluster/cache-folder.mjs";
 
 // biome-ignore lint/style/noProcessEnv: the environment chooses the size of a test run
 const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 // biome-ignore lint/style/noProcessEnv: as above
-const IS_STANDARD = process.env["ARCHIVE_TEST_SUITE"] === "standard";
+const IS_STANDARD = process.env["ARCHIVE_TEST_LEVEL"] === "standard";
 
 /** Timeout of `expect.poll`: a browser on a busy machine needs more than the default of one second. */
 const POLL = { poll: { timeout: 30_000 } };
@@ -54,6 +55,7 @@ const project = (name: string, include: string[], timeoutMs: number, options = {
       { name: "linux", description: "Needs /proc, GNU programs or loopback addresses other than 127.0.0.1." },
       { name: "system", description: "Runs in npm run test:system." },
       { name: "full", description: "Runs only in npm run test:full.", skip: !IS_FULL },
+      ...SUITE_NAMES.map((suite) => ({ name: suite, description: `The file's system tests belong to "${suite}".` })),
     ],
     ...options,
   },

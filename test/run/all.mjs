@@ -4,6 +4,7 @@
  *
  *   all.mjs [--system | --full] [NAME...]  only test files whose path contains a NAME, and projects of that name
  *   all.mjs [--system | --full] --changed  only checks and tests that changes affect: see `changed-files.mjs`
+ *   all.mjs --system --suite NAME          only the system tests of the gate or of one suite: see `suites.mjs`
  */
 import { randomInt } from "node:crypto";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
@@ -14,23 +15,26 @@ import { runScript } from "../../tools/scripts/script.mjs";
 import { formatDuration, PlainError, startBeside } from "../../tools/scripts/steps.mjs";
 import { affectedTestsIn, changedFiles } from "./changed-files.mjs";
 import { runChecks } from "./checks.mjs";
-import { missingApiServer, missingChromium } from "./optional-tools.mjs";
+import { LEVELS } from "./levels.mjs";
+import { hasFixtures, missingApiServer, missingChromium } from "./optional-tools.mjs";
 import { prepareSystemTests, releaseCluster } from "./preparation.mjs";
 import { COUNTS_CHILDREN, usedProcessorMs } from "./processor-time.mjs";
 import { withStatus } from "./progress.mjs";
 import { filesByProject, runProject } from "./projects.mjs";
 import { readLines, reportsOf } from "./reports.mjs";
-import { SUITES } from "./suites.mjs";
-import { closingLines, counts, totalOf } from "./summary.mjs";
+import { filesOfSuite } from "./suite-files.mjs";
+import { checkSuiteNames } from "./suites.mjs";
+import { avoidableSkips, closingLines, counts, totalOf } from "./summary.mjs";
 
-const KNOWN_OPTIONS = ["--system", "--full", "--changed"];
+const KNOWN_OPTIONS = ["--system", "--full", "--changed", "--suite"];
 const OPTIONS = new Set(process.argv.slice(2).filter((word) => word.startsWith("-")));
 const NAMES = process.argv.slice(2).filter((word) => !word.startsWith("-"));
-const SUITE = [SUITES.full, SUITES.system].find(({ name }) => OPTIONS.has(`--${name}`)) ?? SUITES.standard;
-const REPORTS = reportsOf(SUITE.name);
+const LEVEL = [LEVELS.full, LEVELS.system].find(({ name }) => OPTIONS.has(`--${name}`)) ?? LEVELS.standard;
+const SUITE = OPTIONS.has("--suite") ? NAMES.join(" ") : undefined;
+const REPORTS = reportsOf(SUITE ?? LEVEL.name);
 const FAILURES = join(REPORTS, "failures.ndjson");
 /** A run must end within 75 minutes, whatever hangs. `--full` may take as long as it needs, within a day. */
-const DEADLINE_MS = (SUITE === SUITES.full ? 24 * 60 : 75) * 60_000;
+const DEADLINE_MS = (LEVEL === LEVELS.full ? 24 * 60 : 75) * 60_000;
 /** Workers with different numbers choose different ports: see `free-port.ts`. */
 const WORKERS_PER_LANE = 8;
 
@@ -42,20 +46,21 @@ const WORKERS_PER_LANE = 8;
 
 /** @returns {Promise<Plan>} */
 async function plan(env) {
+  if (SUITE !== undefined) return { check: undefined, files: await filesOfSuite(SUITE, env) };
   if (OPTIONS.has("--changed")) {
     const changed = await changedFiles(ROOT);
     const files = await affectedTestsIn(ROOT, changed);
     process.stdout.write(
       `${changed.length} files differ from the main branch; ${files.length} test files depend on them.\n`,
     );
-    return { check: changed.length === 0 ? undefined : changed, files: await filesByProject(SUITE, files, env) };
+    return { check: changed.length === 0 ? undefined : changed, files: await filesByProject(LEVEL, files, env) };
   }
   if (NAMES.length === 0)
-    return { check: SUITE === SUITES.system ? undefined : [], files: await filesByProject(SUITE, undefined, env) };
-  const files = await filesByProject(SUITE, NAMES, env);
+    return { check: LEVEL === LEVELS.system ? undefined : [], files: await filesByProject(LEVEL, undefined, env) };
+  const files = await filesByProject(LEVEL, NAMES, env);
   if (files.size === 0) {
     throw new PlainError(
-      `${SUITE.command} has no test file with one of these in its path: ${NAMES.join(", ")}. test/README.md says which command runs which tests.`,
+      `${LEVEL.command} has no test file with one of these in its path: ${NAMES.join(", ")}. test/README.md says which command runs which tests.`,
     );
   }
   return { check: undefined, files };
@@ -92,7 +97,7 @@ async function part(name, work) {
  *   run, or with the reason to skip it
  */
 async function prepare(projects, env) {
-  if (SUITE !== SUITES.standard) return await prepareSystemTests(projects, env);
+  if (LEVEL !== LEVELS.standard) return await prepareSystemTests(projects, env);
   const apiServer = projects.includes("integration") ? startBeside(missingApiServer) : undefined;
   return async (project) => (project === "integration" ? await apiServer : undefined);
 }
@@ -121,14 +126,24 @@ async function runAll({ check, files }, env, signal) {
       if (ready.missing.length > 0) continue;
       parts.push(
         await part(project, () =>
-          runProject(project, { suite: SUITE, env: laneEnv, signal, files: files.get(project) }),
+          runProject(project, { level: LEVEL, reports: REPORTS, env: laneEnv, signal, files: files.get(project) }),
         ),
       );
       await releaseCluster(project);
     }
   };
-  await Promise.all(SUITE.lanes.map(runLane));
+  await Promise.all(LEVEL.lanes.map(runLane));
+  await runLane(LEVEL.last, 0);
+  if (process.env.ARCHIVE_TEST_COMPLETE === "1")
+    parts.push(await part("skipped tests", async () => refuseSkips(parts)));
   return parts;
+}
+
+/** @param {import("./summary.mjs").Part[]} parts */
+function refuseSkips(parts) {
+  const avoidable = avoidableSkips(totalOf(parts, 0), hasFixtures());
+  if (avoidable.length > 0)
+    throw new PlainError(`A needed tool was missing, so these did not run:\n${avoidable.join("\n")}`);
 }
 
 /** Stops running programs at the deadline; results up to then are counted. */
@@ -146,6 +161,7 @@ async function main() {
   const unknown = [...OPTIONS].find((option) => !KNOWN_OPTIONS.includes(option));
   if (unknown !== undefined)
     throw new PlainError(`Unknown option ${unknown}. Name test files or projects, as in: npm test -- search`);
+  if (SUITE !== undefined) checkSuiteNames([SUITE]);
   const start = performance.now();
   const signal = startDeadline();
   rmSync(REPORTS, { recursive: true, force: true });
@@ -154,8 +170,8 @@ async function main() {
   const env = {
     ...toolEnv(),
     ARCHIVE_TEST_FAILURES: FAILURES,
-    ARCHIVE_TEST_SUITE: SUITE.name,
-    ...(SUITE === SUITES.full ? { ARCHIVE_TEST_FULL: "1", ARCHIVE_TEST_RUN_SEED: String(randomInt(2 ** 31)) } : {}),
+    ARCHIVE_TEST_LEVEL: LEVEL.name,
+    ...(LEVEL === LEVELS.full ? { ARCHIVE_TEST_FULL: "1", ARCHIVE_TEST_RUN_SEED: String(randomInt(2 ** 31)) } : {}),
   };
   const parts = await runAll(await plan(env), env, signal);
   const total = totalOf(parts, Math.round(performance.now() - start), COUNTS_CHILDREN ? usedProcessorMs() : undefined);

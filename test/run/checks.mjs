@@ -1,6 +1,6 @@
 /**
- * The checks of format, lint, types, layers, unused code, generated files, and paths and commands in the documentation. All of them run even
- * after a failure, so one run shows every problem. Node 20, no dependencies.
+ * The checks of format, lint, types, layers, unused code, generated files, suites, and paths and commands in the documentation. All of them
+ * run even after a failure, so one run shows every problem. Node 20, no dependencies.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,6 +11,7 @@ import { pasteProblemsOfPage } from "../../tools/scripts/pasted-commands.mjs";
 import { PlainError, startBeside, step } from "../../tools/scripts/steps.mjs";
 import { generatedFilesAreCurrent } from "./generated-files.mjs";
 import { layersHold } from "./layers.mjs";
+import { suitesAreComplete } from "./suite-files.mjs";
 
 /** The types take 2.3 GB, and nearly all of it stays in use, so collecting garbage earlier only costs time. */
 const TYPE_CHECKER_ENV = { GOGC: "400", GOMEMLIMIT: "3500MiB" };
@@ -62,6 +63,7 @@ const CHECKS = [
   ["format and lint", ANYTHING, tool("biome", ["check", "--error-on-warnings", "."])],
   ["types of browser scripts", CODE, tool("tsc", ["-b", "node/script-types"], TYPE_CHECKER_ENV)],
   ["documentation", ANYTHING, documentationIsRight],
+  ["suites", CODE, suitesAreComplete],
 ];
 /** Comes before the others, which read what it may write. */
 const GENERATED = [

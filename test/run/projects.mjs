@@ -5,15 +5,15 @@ import { output, shown } from "../../tools/scripts/command.mjs";
 import { ROOT } from "../../tools/scripts/dependencies.mjs";
 import { formatDuration, PlainError } from "../../tools/scripts/steps.mjs";
 import { failuresInLog } from "./failure-reporter.mjs";
+import { LEVELS, levelOf, mayHaveTests, projectsOf } from "./levels.mjs";
 import { CLOSED_NETWORK, missingClosedNetwork } from "./optional-tools.mjs";
 import { print, withStatus } from "./progress.mjs";
-import { readLines, reportsOf } from "./reports.mjs";
-import { mayHaveTests, SUITES, suiteOf } from "./suites.mjs";
+import { readLines } from "./reports.mjs";
 import { counts, countsLine } from "./summary.mjs";
 
-const [PROJECTS] = SUITES.full.lanes;
+const PROJECTS = projectsOf(LEVELS.full);
 /**
- * `npm test` retries nothing. The other suites depend on outside servers, and retry a failure once. Most tests leave their state to
+ * `npm test` retries nothing. The other levels depend on outside servers, and retry a failure once. Most tests leave their state to
  * the next test of their file, so the whole file runs again. The files of these projects take too long for that.
  */
 const RETRIED_BY_TEST = ["e2e"];
@@ -23,25 +23,25 @@ const NEVER_RETRIED = /^test\/fuzz\/|\.sim\.test\.ts$/;
 
 /**
  * @typedef {import("./summary.mjs").Counts} Counts
- * @typedef {import("./suites.mjs").Suite} Suite
+ * @typedef {import("./levels.mjs").Level} Level
  */
 
 /**
- * The suite's test files whose path contains one of the names, by project. The name of a project stands for all of its files.
+ * The level's test files whose path contains one of the names, by project. The name of a project stands for all of its files.
  *
- * @param {Suite} suite
+ * @param {Level} level
  * @param {string[] | undefined} names `undefined`: all files
  * @param {Record<string, string>} env
  * @returns {Promise<Map<string, string[]>>}
  */
-export async function filesByProject(suite, names, env) {
+export async function filesByProject(level, names, env) {
   const wanted = new Map();
   const listed = JSON.parse(await output("vitest", ["list", "--filesOnly", "--json"], { cwd: ROOT, env }));
   for (const { file, projectName } of listed) {
     const isNamed = (name) =>
       PROJECTS.includes(name) ? name === projectName : file.replace(ROOT, "./").includes(name.replace(ROOT, ""));
-    if (names?.some(isNamed) === false || !mayHaveTests(readFileSync(file, "utf8"), suite.name)) continue;
-    if (!suite.lanes.flat().includes(projectName)) throw new PlainError(`${file} needs "@module-tag system".`);
+    if (names?.some(isNamed) === false || !mayHaveTests(readFileSync(file, "utf8"), level.name)) continue;
+    if (!projectsOf(level).includes(projectName)) throw new PlainError(`${file} needs "@module-tag system".`);
     wanted.set(projectName, [...(wanted.get(projectName) ?? []), file]);
   }
   return wanted;
@@ -49,15 +49,15 @@ export async function filesByProject(suite, names, env) {
 
 /**
  * @param {string} project
- * @param {{suite: Suite, env: Record<string, string>, signal: AbortSignal, files: string[]}} options
+ * @param {{level: Level, reports: string, env: Record<string, string>, signal: AbortSignal, files: string[]}} options
  * @returns {Promise<Counts>}
  */
 export async function runProject(project, options) {
-  const run = options.suite === SUITES.standard || RETRIED_BY_TEST.includes(project) ? runVitest : runAndRetryFiles;
+  const run = options.level === LEVELS.standard || RETRIED_BY_TEST.includes(project) ? runVitest : runAndRetryFiles;
   if (project !== "node") return await run(project, options);
   const missing = await missingClosedNetwork();
   if (missing !== undefined) return { ...(await run(project, options)), missing: [missing] };
-  const packets = join(reportsOf(options.suite.name), "outbound-packets.txt");
+  const packets = join(options.reports, "outbound-packets.txt");
   const env = { ...options.env, ARCHIVE_TEST_NETWORK: "closed", ARCHIVE_TEST_PACKETS: packets };
   const closed = await run(project, { ...options, env }, CLOSED_NETWORK);
   // Packets belong to no file, so a successful retry must not hide them.
@@ -86,15 +86,15 @@ async function runAndRetryFiles(project, options, before = []) {
 }
 
 /** @param before command prefix that starts vitest */
-async function runVitest(project, { suite, env, signal, files, reportName = project }, before = []) {
-  const report = join(reportsOf(suite.name), `${reportName}.json`);
-  const times = join(reportsOf(suite.name), `${reportName}-times.ndjson`);
-  const log = join(reportsOf(suite.name), `${reportName}.log`);
+async function runVitest(project, { level, reports, env, signal, files, reportName = project }, before = []) {
+  const report = join(reports, `${reportName}.json`);
+  const times = join(reports, `${reportName}-times.ndjson`);
+  const log = join(reports, `${reportName}.log`);
   const retries = RETRIED_BY_TEST.includes(project) ? ["--retry=1"] : [];
   const noting = `--reporter=${join(ROOT, "test/run/failure-reporter.mjs")}`;
   const reporters = [noting, "--reporter=default", "--reporter=json", `--outputFile.json=${report}`];
   // The tag's own `skip` is not enough: `runIf` and `skipIf` override it.
-  const tags = suite.tags === undefined ? [] : [`--tags-filter=${suite.tags}`];
+  const tags = level.tags === undefined ? [] : [`--tags-filter=${level.tags}`];
   const args = ["run", "--project", project, "--passWithNoTests", ...tags, ...retries, ...reporters, ...files];
   const [program, ...all] = [...before, "vitest", ...args];
   const start = performance.now();
@@ -104,7 +104,7 @@ async function runVitest(project, { suite, env, signal, files, reportName = proj
     shown(program, all, { cwd: ROOT, env: { ...env, ARCHIVE_TEST_TIMES: times }, signal, to }),
   ).finally(() => closeSync(to));
   if (code !== 0) print(`\n${failuresInLog(readFileSync(log, "utf8"))}\n\nThe full output is in ${log}`);
-  const found = countTests(readReport(report)?.testResults ?? [], code, suite, readLines(times));
+  const found = countTests(readReport(report)?.testResults ?? [], code, level, readLines(times));
   const took = formatDuration(performance.now() - start);
   print(`${found.failed === 0 ? "ok" : "FAILED"} tests: ${reportName} (${countsLine(found)})  ${took}`);
   return found;
@@ -121,7 +121,7 @@ function readReport(path) {
 /** A tag that a test gets from another module is not found in the file's text, and then no command would run the test. */
 function checkSystemTags(files) {
   for (const { name, assertionResults } of files) {
-    const hasSome = assertionResults.some(({ tags }) => suiteOf(tags) === "system");
+    const hasSome = assertionResults.some(({ tags }) => levelOf(tags) === "system");
     if (hasSome && !mayHaveTests(readFileSync(name, "utf8"), "system")) {
       throw new PlainError(`${name} has system tests, so its own text must contain tags: "system".`);
     }
@@ -129,7 +129,7 @@ function checkSystemTags(files) {
 }
 
 /** @returns {Counts} */
-function countTests(files, exitCode, suite, times) {
+function countTests(files, exitCode, level, times) {
   checkSystemTags(files);
   const pathOf = (file) => file.name.replace(ROOT, "");
   const tests = files.flatMap((file) =>
@@ -138,7 +138,7 @@ function countTests(files, exitCode, suite, times) {
   const countOf = (status) => tests.filter((one) => one.status === status).length;
   const notRun = tests.filter((one) => !["passed", "failed"].includes(one.status));
   const skippedNames = notRun
-    .filter((one) => suite === SUITES.full || suiteOf(one.tags) === suite.name)
+    .filter((one) => level === LEVELS.full || levelOf(one.tags) === level.name)
     .map((one) => one.name);
   return counts({
     passed: countOf("passed"),

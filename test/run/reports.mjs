@@ -1,13 +1,15 @@
 /** Where test runs keep their reports. Node 20, no dependencies. */
 import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { CACHE } from "../../tools/cluster/cache-folder.mjs";
 
+const REPORTS = resolve(process.env.ARCHIVE_TEST_REPORTS || join(CACHE, "test-reports"));
+
 /**
- * @param {string} suite its name
+ * @param {string} name of a level or a suite
  * @returns {string} a folder
  */
-export const reportsOf = (suite) => join(CACHE, "test-reports", suite);
+export const reportsOf = (name) => join(REPORTS, name);
 
 /**
  * @param {string} path of a file with one JSON value in each line; it need not exist

@@ -1,64 +1,99 @@
-/** Which tests each command runs. The tags `system` and `full` decide, on a test or on a whole file. Node 20, no dependencies. */
-
 /**
- * @typedef {object} Suite
- * @property {"standard" | "system" | "full"} name
- * @property {string} command
- * @property {string | undefined} tags the filter for Vitest
- * @property {string[][]} lanes run side by side; each lists its projects in order
+ * Divides the system tests into the gate, which continuous integration always runs, and named suites. A file belongs to the one that
+ * its `@module-tag` names, or else to the one that lists its nearest folder. Pure. Node 20, no dependencies.
  */
+import { PlainError } from "../../tools/scripts/steps.mjs";
+import { moduleTags } from "./levels.mjs";
+
+export const GATE = "gate";
 
 /**
- * The tests of Kubernetes mostly wait while those of the node compute, so they run side by side. Some full-size tests measure speeds,
- * so they have one lane.
+ * The gate with `npm test` may take 24 minutes, and each suite 8, on a machine where `npm test` takes 5.
  *
- * @type {Record<Suite["name"], Suite>}
+ * @type {Record<string, string[]>}
  */
-export const SUITES = {
-  standard: {
-    name: "standard",
-    command: "npm test",
-    tags: process.platform === "linux" ? "!system && !full" : "!system && !full && !linux",
-    lanes: [
-      ["node", "simulation"],
-      ["integration", "unit"],
-    ],
-  },
-  system: {
-    name: "system",
-    command: "npm run test:system",
-    tags: "system && !full",
-    lanes: [
-      ["simulation", "node"],
-      ["unit", "integration", "e2e", "machines"],
-    ],
-  },
-  full: {
-    name: "full",
-    command: "npm run test:full",
-    tags: undefined,
-    lanes: [["unit", "simulation", "node", "integration", "e2e", "machines"]],
-  },
+const FOLDERS = {
+  [GATE]: ["charts", "kube-runtime", "operator", "test/integration", "test/e2e", "test/machines"],
+  archive: ["node/src/archive", "test/node/archive"],
+  buckets: ["test/node/buckets"],
+  collect: ["node/src/collect", "test/node/collect", "test/node/campaigns"],
+  federation: ["node/src/federation", "test/node/federation"],
+  groups: ["test/node/groups", "test/node/consortium"],
+  mirrors: ["test/node/mirrors"],
+  models: ["test/models", "test/fuzz"],
+  programs: [
+    "node/src/cli",
+    "node/src/platform",
+    "node/src/start",
+    "test/node/start",
+    "test/node/operations",
+    "test/node/released",
+    "test/install",
+    "test/docs",
+    "test/run",
+    "test/testkit",
+    "tools",
+  ],
+  replay: ["node/src/replay", "test/node/replay", "test/interop"],
+  search: ["node/src/search", "test/node/search"],
+  web: ["node/src/features", "node/src/web", "test/node/web"],
 };
 
+/** The gate comes first. */
+export const SUITE_NAMES = Object.keys(FOLDERS);
+
 /**
- * @param {string[]} tags of a test
- * @returns {Suite["name"]} the smallest suite that has it
+ * @param {string[]} names
+ * @throws {PlainError} one of them is unknown
  */
-export function suiteOf(tags) {
-  if (tags.includes("full")) return "full";
-  return tags.includes("system") ? "system" : "standard";
+export function checkSuiteNames(names) {
+  const unknown = names.find((name) => !SUITE_NAMES.includes(name));
+  if (unknown !== undefined)
+    throw new PlainError(`There is no suite "${unknown}". Choose from: ${SUITE_NAMES.join(", ")}.`);
 }
 
 /**
- * Vitest would load every file to find its tags. That takes time, and loading a system test may need its tools.
- *
- * @param {string} source of a test file
- * @param {Suite["name"]} suite
- * @returns {boolean}
+ * @typedef {object} TestFile
+ * @property {string} path from the project's root
+ * @property {string} source
  */
-export function mayHaveTests(source, suite) {
-  const ofFile = suiteOf([...source.matchAll(/(?:\/\/|\*)\s*@module-tag\s+(\w+)/g)].map(([, tag]) => tag));
-  if (suite === "full" || suite === ofFile) return true;
-  return suite === "system" && ofFile === "standard" && /\btags\b.*"system"/.test(source);
+
+/**
+ * @param {TestFile} file
+ * @param {Record<string, string[]>} folders of each suite
+ * @returns {string[]} the suites that claim the file, which must be exactly one
+ */
+export function suitesOf({ path, source }, folders = FOLDERS) {
+  const tagged = moduleTags(source).filter((tag) => Object.hasOwn(folders, tag));
+  if (tagged.length > 0) return tagged;
+  const above = Object.values(folders)
+    .flat()
+    .filter((folder) => path.startsWith(`${folder}/`));
+  const [nearest] = above.toSorted((a, b) => b.length - a.length);
+  return Object.keys(folders).filter((name) => folders[name].includes(nearest));
+}
+
+/**
+ * @param {TestFile[]} files all that have system tests
+ * @param {Record<string, string[]>} folders of each suite
+ * @returns {string[]}
+ */
+export function suiteProblems(files, folders = FOLDERS) {
+  const claims = files.map((file) => ({ path: file.path, names: suitesOf(file, folders) }));
+  const ofFile = ({ path, names }) =>
+    names.length === 0
+      ? `${path} belongs to neither the gate nor a suite.`
+      : `${path} belongs to ${names.join(" and ")}.`;
+  const isEmpty = (folder) => !files.some(({ path }) => path.startsWith(`${folder}/`));
+  const isUnused = (name) => !claims.some(({ names }) => names.includes(name));
+  return [
+    ...claims.filter(({ names }) => names.length !== 1).map(ofFile),
+    ...Object.values(folders)
+      .flat()
+      .filter(isEmpty)
+      .map((folder) => `The folder ${folder} has no system test.`),
+    ...Object.keys(folders)
+      .filter(isUnused)
+      .map((name) => `The suite ${name} has no file.`),
+  ];
 }

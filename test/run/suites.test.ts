@@ -1,21 +1,39 @@
 import { expect, test } from "vitest";
-import { mayHaveTests, suiteOf } from "./suites.mjs";
+import { checkSuiteNames, suiteProblems, suitesOf } from "./suites.mjs";
 
-const ofFile = (tag: string) => ["/** @module", `tag ${tag} */`].join("-");
-const ofTest = (tag: string) => `test("a", { tags: "${tag}" }, () => {});`;
+const FOLDERS = { gate: ["operator"], web: ["test/web"], pages: ["test/web/pages"] };
+const file = (path: string, ...tags: string[]) => ({
+  path,
+  source: tags.map((tag) => [" * @module", `tag ${tag}\n`].join("-")).join(""),
+});
+const COMPLETE = [file("operator/a.test.ts"), file("test/web/a.test.ts"), file("test/web/pages/a.test.ts")];
 
 test.each([
-  ["", "standard full"],
-  [ofTest("full"), "standard full"],
-  [ofTest("system"), "standard system full"],
-  [ofFile("system"), "system full"],
-  [ofFile("full") + ofTest("system"), "full"],
-  [ofFile("system") + ofFile("full"), "full"],
-])("a file with %j is loaded by: %s", (source, expected) => {
-  const loading = (["standard", "system", "full"] as const).filter((suite) => mayHaveTests(source, suite));
-  expect(loading.join(" ")).toBe(expected);
+  [file("test/web/a.test.ts", "linux"), ["web"]],
+  [file("test/web/forms/a.test.ts"), ["web"]],
+  [file("test/web/pages/a.test.ts"), ["pages"]],
+  [file("test/web/pages/a.test.ts", "linux", "gate"), ["gate"]],
+  [file("test/website/a.test.ts"), []],
+])("a tag decides, and otherwise the nearest folder: %j", (one, expected) => {
+  expect(suitesOf(one, FOLDERS)).toEqual(expected);
 });
 
-test("a long test in a file of system tests is left to the full suite", () => {
-  expect([[], ["system"], ["system", "full"]].map(suiteOf)).toEqual(["standard", "system", "full"]);
+test("a file in no suite or in two is a problem", () => {
+  expect(suiteProblems(COMPLETE, FOLDERS)).toEqual([]);
+  const files = [...COMPLETE, file("test/new/a.test.ts"), file("test/web/b.test.ts", "gate", "pages")];
+  expect(suiteProblems(files, FOLDERS)).toEqual([
+    "test/new/a.test.ts belongs to neither the gate nor a suite.",
+    "test/web/b.test.ts belongs to gate and pages.",
+  ]);
+});
+
+test("a folder that was moved is a problem", () => {
+  expect(suiteProblems(COMPLETE.slice(1), FOLDERS)).toEqual([
+    "The folder operator has no system test.",
+    "The suite gate has no file.",
+  ]);
+});
+
+test.each(["", "..", "toString", "Gate"])("%j is refused, because a name becomes a folder of reports", (name) => {
+  expect(() => checkSuiteNames(["gate", name])).toThrow(/Choose from: gate, /);
 });

@@ -14,7 +14,7 @@ const NEEDS_DRIVER = /\bFAT\b/;
  * @typedef {object} Counts
  * @property {number} passed
  * @property {number} failed
- * @property {number} skipped tests of other suites do not count
+ * @property {number} skipped tests of other levels do not count
  * @property {string[]} skippedNames each as `FILE: TEST`
  * @property {import("./optional-tools.mjs").Missing[]} missing
  * @property {{path: string, durationMs: number, processorMs: number, passed?: number, hasFailed?: boolean}[]} files

@@ -24,7 +24,7 @@ const READY_MS = 60_000;
 
 /** `undefined` in `npm test`, and where it cannot be installed; tests that need it are skipped there. */
 export const S3_PROGRAM: string | undefined =
-  process.env["ARCHIVE_TEST_SUITE"] === "standard" ? undefined : await s3Program().catch(() => undefined);
+  process.env["ARCHIVE_TEST_LEVEL"] === "standard" ? undefined : await s3Program().catch(() => undefined);
 
 export interface S3Ports {
   readonly s3: number;

@@ -1,0 +1,72 @@
+/** Which suites continuous integration runs after the gate, and what it reports in the end. Pure. */
+import { formatDuration } from "../../tools/scripts/steps.mjs";
+import { countsLine, failedLines, totalOf } from "./summary.mjs";
+
+/** A run is stopped after 90 minutes. The rest is a reserve for retries and wrong estimates. */
+const LAST_MS = 82 * 60_000;
+/** The ratio of the time limits in `suites.mjs`. So the gate shows how fast this machine is. */
+const SUITE_SHARE_OF_GATE = 8 / 24;
+
+/**
+ * @param {string[]} suites
+ * @param {number} commitCount
+ * @returns {string[]} the same suites, beginning with the next one at each commit
+ */
+export function inTurn(suites, commitCount) {
+  const first = commitCount % suites.length;
+  return [...suites.slice(first), ...suites.slice(0, first)];
+}
+
+/**
+ * @typedef {object} Run of `npm test`, the gate's system tests, or a suite
+ * @property {string} name
+ * @property {number} durationMs
+ * @property {import("./summary.mjs").Part[]} parts
+ * @property {import("./summary.mjs").Failure[]} failures
+ */
+
+/**
+ * @param {number} elapsedMs since the start of continuous integration
+ * @param {number} gateMs what the gate took
+ * @returns {boolean}
+ */
+export const anotherSuiteFits = (elapsedMs, gateMs) => elapsedMs + gateMs * SUITE_SHARE_OF_GATE <= LAST_MS;
+
+/**
+ * @param {Run[]} runs
+ * @returns {ReturnType<typeof totalOf>}
+ */
+export const totalOfRuns = (runs) =>
+  totalOf(
+    runs.flatMap(({ parts }) => parts),
+    0,
+  );
+
+/** @param {Run} run */
+function runLine(run) {
+  const total = totalOfRuns([run]);
+  const verdict = total.failed === 0 ? "ok" : "FAILED";
+  return `  ${verdict.padEnd(8)}${run.name.padEnd(16)}${formatDuration(run.durationMs).padEnd(16)}${countsLine(total)}`;
+}
+
+/**
+ * Repeats the failures, because later runs have pushed them far from the end of the log.
+ *
+ * @param {Run[]} runs
+ * @param {string[]} notRun
+ * @returns {string} several lines
+ */
+export function lastLines(runs, notRun) {
+  const failures = runs.flatMap((run) => {
+    const lines = failedLines(run, run.failures);
+    return lines === "" ? [] : [`In ${run.name}:`, lines, ""];
+  });
+  return [
+    "",
+    ...failures,
+    "Ran:",
+    ...runs.map(runLine),
+    `Not run: ${notRun.length === 0 ? "none" : notRun.join(", ")}`,
+    countsLine(totalOfRuns(runs)),
+  ].join("\n");
+}

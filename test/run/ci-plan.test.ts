@@ -1,0 +1,45 @@
+import { expect, test } from "vitest";
+import { anotherSuiteFits, inTurn, lastLines } from "./ci-plan.mjs";
+import { counts } from "./summary.mjs";
+
+const MINUTE = 60_000;
+
+test("each commit begins with the next suite, and offers all of them", () => {
+  expect([6, 7, 8, 9].map((count) => inTurn(["a", "b", "c"], count).join(""))).toEqual(["abc", "bca", "cab", "abc"]);
+});
+
+test.each([
+  [24, 7],
+  [36, 3],
+  [60, 1],
+  [75, 0],
+])("after a gate of %i minutes, %i suites at their limit run, and end within 82 minutes", (gate, expected) => {
+  let [minutes, ran] = [gate, 0];
+  for (; anotherSuiteFits(minutes * MINUTE, gate * MINUTE); ran++) minutes += gate / 3;
+  expect(ran).toBe(expected);
+  expect(minutes).toBeLessThanOrEqual(82);
+});
+
+test("the last lines repeat failures, name what ran and what did not, and count all tests", () => {
+  const run = (name: string, found: object, failures: { outcome: string; name: string; reason: string }[] = []) => ({
+    name,
+    durationMs: 2 * MINUTE,
+    parts: [{ name: "node", ...counts(found), durationMs: MINUTE }],
+    failures,
+  });
+  const runs = [
+    run("npm test", { passed: 10, failed: 1 }, [{ outcome: "failed", name: "a test", reason: "expected 1" }]),
+    run("gate", { passed: 5, skipped: 2 }),
+    run("web", { passed: 3 }),
+  ];
+  const lines = lastLines(runs, ["search", "replay"]).split("\n");
+  expect(lines).toContain("failed: a test");
+  expect(lines.slice(-6).map((line) => line.trim().replaceAll(/ +/g, " "))).toEqual([
+    "Ran:",
+    "FAILED npm test 2 min 0 s 10 passed, 1 failed, 0 skipped",
+    "ok gate 2 min 0 s 5 passed, 0 failed, 2 skipped",
+    "ok web 2 min 0 s 3 passed, 0 failed, 0 skipped",
+    "Not run: search, replay",
+    "18 passed, 1 failed, 2 skipped",
+  ]);
+});
