@@ -8,7 +8,7 @@ import { callRunningNode } from "../../node/src/start/control/control-client.ts"
 import { END_WITH_PARENT, startChild } from "../../tools/scripts/children.mjs";
 import { PlainError } from "../../tools/scripts/steps.mjs";
 import type { ArchivePlan } from "./archives.ts";
-import { freePortFrom } from "./ports.ts";
+import { choosePort } from "./ports.ts";
 
 const PROGRAM = join(import.meta.dirname, "../../node/bin/archive-node");
 /** Otherwise an inviter does not call the loopback address that its invitee announces. */
@@ -29,11 +29,16 @@ export interface Archive extends ArchivePlan {
 }
 
 /** @throws {PlainError} it exited, with the end of its log */
-export async function startArchive(plan: ArchivePlan, folder: string, attempt = 1): Promise<Archive> {
+export async function startArchive(
+  plan: ArchivePlan,
+  folder: string,
+  firstPort: number | undefined,
+  attempt = 1,
+): Promise<Archive> {
   const dataDir = join(folder, plan.name);
   const logFile = `${dataDir}.log`;
-  const listen = `127.0.0.1:${await freePortFrom(plan.peerPort)}`;
-  const web = `127.0.0.1:${await freePortFrom(plan.webPort)}`;
+  const listen = `127.0.0.1:${await choosePort(plan.peerPortOffset, firstPort)}`;
+  const web = `127.0.0.1:${await choosePort(plan.webPortOffset, firstPort)}`;
   await using log = await open(logFile, "w");
   const child = startChild(
     process.execPath,
@@ -56,7 +61,8 @@ export async function startArchive(plan: ArchivePlan, folder: string, attempt = 
   }
   const error = await ended;
   // Another program can take a port after it was found to be free.
-  if (error.message.includes("EADDRINUSE") && attempt < ATTEMPTS) return await startArchive(plan, folder, attempt + 1);
+  if (error.message.includes("EADDRINUSE") && attempt < ATTEMPTS)
+    return await startArchive(plan, folder, firstPort, attempt + 1);
   throw error;
 }
 

@@ -9,9 +9,9 @@ export interface ArchivePlan {
   readonly collection: keyof typeof COLLECTIONS;
   /** That the group keeps of it, including its own. */
   readonly copies: number;
-  /** Both ports are preferences. */
-  readonly webPort: number;
-  readonly peerPort: number;
+  /** From the first port of all archives. */
+  readonly webPortOffset: number;
+  readonly peerPortOffset: number;
 }
 
 export const LIBRARY: ArchivePlan = {
@@ -20,8 +20,8 @@ export const LIBRARY: ArchivePlan = {
   accentColor: "#1d5c4d",
   collection: "town",
   copies: 3,
-  webPort: 8481,
-  peerPort: 8485,
+  webPortOffset: 0,
+  peerPortOffset: 4,
 };
 export const UNIVERSITY: ArchivePlan = {
   name: "university",
@@ -29,8 +29,8 @@ export const UNIVERSITY: ArchivePlan = {
   accentColor: "#1f4e79",
   collection: "nature",
   copies: 2,
-  webPort: 8482,
-  peerPort: 8486,
+  webPortOffset: 1,
+  peerPortOffset: 5,
 };
 export const MUSEUM: ArchivePlan = {
   name: "museum",
@@ -38,8 +38,8 @@ export const MUSEUM: ArchivePlan = {
   accentColor: "#7a3e2b",
   collection: "history",
   copies: 2,
-  webPort: 8483,
-  peerPort: 8487,
+  webPortOffset: 2,
+  peerPortOffset: 6,
 };
 
 export const GROUP = "ferndale";

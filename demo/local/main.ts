@@ -1,4 +1,7 @@
-/** Runs the sample archives in the folder that the argument names. `start.mjs` starts it, and stops it with its process group. */
+/**
+ * Runs the sample archives. Its arguments are their folder and, optionally, their first port. `start.mjs` starts it, and stops it
+ * with its process group.
+ */
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf } from "../../node/src/contract/coded-error.ts";
@@ -20,7 +23,8 @@ import {
 
 type Archives = readonly [library: Archive, university: Archive, museum: Archive];
 
-const [, , folder = ""] = process.argv;
+const [, , folder = "", port] = process.argv;
+const FIRST_PORT = port === undefined ? undefined : Number(port);
 /** From then on the archives are the user's: what was deleted, blocked or renamed stays so. */
 const SET_UP = join(folder, "set-up");
 const ANSWERS = { deadlineMs: 60_000, everyMs: 500 };
@@ -83,9 +87,9 @@ async function prepare(archives: Archives): Promise<void> {
 
 async function run(): Promise<never> {
   const started = Promise.all([
-    startArchive(LIBRARY, folder),
-    startArchive(UNIVERSITY, folder),
-    startArchive(MUSEUM, folder),
+    startArchive(LIBRARY, folder, FIRST_PORT),
+    startArchive(UNIVERSITY, folder, FIRST_PORT),
+    startArchive(MUSEUM, folder, FIRST_PORT),
   ]);
   await step("start three archives", async () => void (await started));
   const archives = await started;

@@ -9,16 +9,10 @@ import { installDependencies, node24Path, ROOT } from "../../tools/scripts/depen
 import { alone, locked } from "../../tools/scripts/lock.mjs";
 import { runScript } from "../../tools/scripts/script.mjs";
 import { PlainError, step } from "../../tools/scripts/steps.mjs";
+import { optionsOf, USAGE } from "./options.mjs";
 
-const USAGE = `usage: npm start [-- --data DIR]
-
-Runs a group of three archives with sample sites on this machine, until Ctrl-C.
-Their data is kept in DIR. Default: the folder sample-archives of the project.`;
-
-/** @param {string[]} args */
-function dataFolder(args) {
-  const named = /^--data[=\0]([^\0]+)$/.exec(args.join("\0"))?.[1];
-  if (args.length > 0 && named === undefined) throw new PlainError(USAGE);
+/** @param {string | undefined} named */
+function dataFolder(named) {
   // npm runs scripts in the project's folder, and keeps the user's in INIT_CWD.
   const folder = resolve(process.env.INIT_CWD ?? "", named ?? join(ROOT, "sample-archives"));
   try {
@@ -29,12 +23,17 @@ function dataFolder(args) {
   return realpathSync(folder);
 }
 
-/** @param {string} folder */
-async function run(folder) {
+/** @type {(folder: string, port: number | undefined) => Promise<number>} */
+async function run(folder, port) {
   await installDependencies();
   const build = () => logged("build-node", node24Path(), [join(ROOT, "build/programs.mjs"), "node"]);
   await step("build the program", () => locked("bundle of the node", build));
-  const args = [END_WITH_PARENT, join(ROOT, "demo/local/main.ts"), folder];
+  const args = [
+    END_WITH_PARENT,
+    join(ROOT, "demo/local/main.ts"),
+    folder,
+    ...(port === undefined ? [] : [String(port)]),
+  ];
   const [code] = await once(startChild(node24Path(), args, { stdio: ["pipe", "inherit", "inherit"] }), "exit");
   return code ?? 1;
 }
@@ -42,8 +41,9 @@ async function run(folder) {
 await runScript(
   async () => {
     if (process.argv.includes("--help")) return void process.stdout.write(`${USAGE}\n`);
-    const folder = dataFolder(process.argv.slice(2));
-    return await alone("npm start", () => run(folder), keyOf([], folder));
+    const { data, port } = optionsOf(process.argv.slice(2));
+    const folder = dataFolder(data);
+    return await alone("npm start", () => run(folder, port), keyOf([], folder));
   },
   { whenStopped: "The archives keep their data. Run the same command to continue." },
 );
