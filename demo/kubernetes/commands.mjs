@@ -5,6 +5,7 @@ import { BIN, CACHE } from "../../tools/cluster/cache-folder.mjs";
 import { shellLine } from "../../tools/scripts/shell-line.mjs";
 import { filesOf, MIRRORED, NAMESPACE, OWNED, searchPath, tokenArguments, uploadPath } from "./archives.mjs";
 import { KINDS } from "./health.mjs";
+import { pluginFolder } from "./plugin.mjs";
 import { WHITELIST_STEPS } from "./whitelist.mjs";
 
 const FILES = join(CACHE, "demo-files");
@@ -12,8 +13,8 @@ const FILES = join(CACHE, "demo-files");
 /** @typedef {import("./archives.mjs").Archive} Archive */
 
 /** @param {{kubeconfig: string}} cluster */
-export const exportCommand = ({ kubeconfig }) =>
-  `export KUBECONFIG=${shellLine(kubeconfig)} PATH=${shellLine(BIN)}:"$PATH"`;
+export const exportCommand = (cluster) =>
+  `export KUBECONFIG=${shellLine(cluster.kubeconfig)} PATH=${shellLine(`${pluginFolder(cluster)}:${BIN}`)}:"$PATH"`;
 
 /** @param {string[]} args */
 const kubectlLine = (args) => shellLine("kubectl", "-n", NAMESPACE, ...args);

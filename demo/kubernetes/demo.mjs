@@ -36,6 +36,7 @@ import {
   search,
   untilHealthy,
 } from "./health.mjs";
+import { providePlugin } from "./plugin.mjs";
 import { helmArguments, provideNamespace, untilReady } from "./release.mjs";
 import { applyWhitelist, COPIED, LISTED, PARTNER, searchAtPartner } from "./whitelist.mjs";
 
@@ -64,7 +65,9 @@ async function prepare() {
     Promise.all([packages, installDependencies()]).then(() => buildImages(containers)),
   );
   const [cluster] = await Promise.all([clusterUp(CLUSTER, { packages }), building, startBeside(downloadManual)]);
-  return { cluster, images: await provideImages(cluster, building) };
+  const images = await provideImages(cluster, building);
+  await step("the plugin kubectl archive", () => providePlugin(cluster));
+  return { cluster, images };
 }
 
 /** @param {Archive} archive */
@@ -133,6 +136,7 @@ async function runDemo(isVerbose) {
   if (isVerbose) print(`\n${writeCommands({ cluster, helm, manifest: MANIFEST, archives })}`);
   print(`
 Use kubectl:         ${exportCommand(cluster)}
+Search with it:      kubectl archive search ${PARTNER} flood -n ${NAMESPACE}
 Token to log in:     ${tokenCommand(library)}
 The group's page:    ${library.url}/_group?name=${GROUP}
 Show the commands:   npm run demo -- --verbose

@@ -12,6 +12,7 @@ import { basename, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { makeContext } from "../../build/image-files.mjs";
 import { logged, output } from "../scripts/command.mjs";
+import { node24Path } from "../scripts/dependencies.mjs";
 import { locked } from "../scripts/lock.mjs";
 import { runScript } from "../scripts/script.mjs";
 import { step } from "../scripts/steps.mjs";
@@ -54,6 +55,16 @@ function reserveArchive(name, tag) {
 }
 
 /**
+ * Runs the bundler on the installed Node. In a fresh clone this process runs on the user's, on which the bundler may not load.
+ *
+ * @param {string} name of a program in `build/programs.mjs`
+ * @returns {Promise<void>}
+ */
+export async function bundleProgram(name) {
+  await logged(`bundle-${name}`, node24Path(), [join(ROOT, "build/programs.mjs"), name]);
+}
+
+/**
  * Builds one image and saves it as an archive for `kind load image-archive`.
  *
  * @param {import("../../build/image-files.mjs").ImageName} name
@@ -62,7 +73,7 @@ function reserveArchive(name, tag) {
 async function buildImage(containers, base, name) {
   const repository = `localhost/archivestream/archive-${name}`;
   return await locked(`bundle of the ${name}`, async () => {
-    await logged(`bundle-${name}`, process.execPath, [join(ROOT, "build/programs.mjs"), name]);
+    await bundleProgram(name);
     const context = makeContext(name, join(CONTEXTS, name));
     const dockerfile = join(context, "Dockerfile");
     const tag = `dev-${keyOf([], base.key, treeKey(context))}`;
