@@ -1,9 +1,8 @@
 /**
- * Runs these simulated tests again with real threads, processes and TLS.
+ * Runs simulated tests again with real threads, processes and TLS, for features that have no other real test.
  *
  * @module-tag system
  */
 import { describe } from "vitest";
 
 describe("sources", async () => void (await import("./sources.sim.test.ts")));
-describe("wasapi", async () => void (await import("./wasapi.sim.test.ts")));

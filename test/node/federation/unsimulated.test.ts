@@ -1,11 +1,10 @@
 /**
- * Runs these simulated tests again with real threads, processes and TLS.
+ * Runs simulated tests again with real threads, processes and TLS, for features that have no other real test.
  *
  * @module-tag system
  */
 import { describe } from "vitest";
 
-describe("citations", async () => void (await import("./citations.sim.test.ts")));
 describe("coverage", async () => void (await import("./coverage.sim.test.ts")));
 describe("invitations", async () => void (await import("./invitations.sim.test.ts")));
 describe("peer-check", async () => void (await import("./peer-check.sim.test.ts")));

@@ -1,9 +1,8 @@
 /**
- * Runs these simulated tests again with real threads, processes and TLS.
+ * Runs simulated tests again with real threads, processes and TLS, for features that have no other real test.
  *
  * @module-tag system
  */
 import { describe } from "vitest";
 
-describe("operated", async () => void (await import("./operated.sim.test.ts")));
 describe("reaching-members", async () => void (await import("./reaching-members.sim.test.ts")));

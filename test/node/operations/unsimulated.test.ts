@@ -1,9 +1,8 @@
 /**
- * Runs these simulated tests again with real threads, processes and TLS.
+ * Runs simulated tests again with real threads, processes and TLS, for features that have no other real test.
  *
  * @module-tag system
  */
 import { describe } from "vitest";
 
 describe("quotas", async () => void (await import("./quotas.sim.test.ts")));
-describe("remote", async () => void (await import("./remote.sim.test.ts")));
