@@ -4,10 +4,10 @@
  */
 import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { rolldown } from "rolldown";
 import { escapeHtmlTemplates } from "./ascii-templates.mjs";
 import { ROOT } from "./build-once.mjs";
 import { loadBuiltinsQuickly } from "./builtin-imports.mjs";
+import { rolldown } from "./bundler.mjs";
 import { followFileUrls } from "./file-urls.mjs";
 import { NOTICES, noticesOf } from "./licences.mjs";
 import { loadOnDemand } from "./on-demand.mjs";
