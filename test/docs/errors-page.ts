@@ -50,7 +50,7 @@ export function errorsPage(): string {
     table(["code", "meaning"], exits),
     "## Reasons for missing files",
     `\`archive-node policy list\`, the metric \`archivestream_sync_missing_files\` and the status of a SyncPolicy give one of these reasons for
-each file that a [policy](older-forms.md#policies) wants and that is not here.`,
+each file that a [policy](policies.md#policies) wants and that is not here.`,
     table(["reason", "meaning"], reasons),
   );
 }
