@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { CLUSTERS, publishedConfig } from "./kind.mjs";
 
 test.each(Object.keys(CLUSTERS))("%s starts on a host with cgroup v1, and its controllers need no Lease", (name) => {
-  const patches = publishedConfig(name).kubeadmConfigPatches.map((patch: string): unknown => JSON.parse(patch));
+  const patches = publishedConfig(name).kubeadmConfigPatches.map((patch) => JSON.parse(patch) as unknown);
   expect(patches).toContainEqual({ kind: "KubeletConfiguration", failCgroupV1: false });
   const withoutElection = { extraArgs: { "leader-elect": "false" } };
   expect(patches).toContainEqual(
