@@ -378,6 +378,141 @@ spec:
                       unlisted:
                         type: boolean
                         description: "Leave it out of the list of sites. Its captures can still be found and read. Absent: `false`."
+                siteRecords:
+                  type: array
+                  maxItems: 1000
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - address
+                  description: "Hosts and URL prefixes with their descriptions, and how often they are crawled. Others are added in the browser. Absent: None."
+                  items:
+                    type: object
+                    required:
+                      - address
+                    description: One site. With only public fields, its private note and its crawls are set in the browser.
+                    properties:
+                      address:
+                        type: string
+                        minLength: 1
+                        maxLength: 2048
+                        description: A host or a URL prefix, such as `example.org/club/`.
+                      title:
+                        type: string
+                        maxLength: 200
+                        description: "Title of the site. Absent: That of its front page."
+                      description:
+                        type: string
+                        maxLength: 2000
+                        description: "Shown on its card and its page. Absent: None."
+                      featured:
+                        type: boolean
+                        description: "List it first. Absent: `false`."
+                      unlisted:
+                        type: boolean
+                        description: "Leave it out of the list of sites. Its captures can still be found and read. Absent: `false`."
+                      creator:
+                        type: string
+                        maxLength: 200
+                        description: "Who publishes the site. Absent: None."
+                      subjects:
+                        type: array
+                        maxItems: 30
+                        x-kubernetes-list-type: set
+                        description: "Topics of the site. Absent: None."
+                        items:
+                          type: string
+                          minLength: 1
+                          maxLength: 200
+                          description: One topic.
+                      language:
+                        type: string
+                        maxLength: 100
+                        description: "Language of the site, preferably a code such as `de`. Absent: None."
+                      rights:
+                        type: string
+                        maxLength: 1000
+                        description: "A statement of rights, or a licence. Absent: None."
+                      privateNote:
+                        type: string
+                        maxLength: 2000
+                        description: "A note for the staff. Readers of the archive and mirrors never get it. Absent: None."
+                      frequency:
+                        type: string
+                        enum:
+                          - Never
+                          - Once
+                          - Daily
+                          - Weekly
+                          - Monthly
+                          - Quarterly
+                          - Yearly
+                        maxLength: 9
+                        description: "How often the site is crawled. `allowInCollections.crawls` of the ArchiveNode must list the collection. Absent: `Never`."
+                      url:
+                        type: string
+                        minLength: 1
+                        maxLength: 2048
+                        description: "The page of the site at which crawls start. Absent: `address`."
+                      browser:
+                        type: boolean
+                        description: "Open pages in Chromium. Absent: Scripts are not run."
+                      depth:
+                        type: integer
+                        format: int32
+                        minimum: 0
+                        maximum: 1000
+                        description: "Maximum number of links followed from a seed. Absent: No limit."
+                      linkedPages:
+                        type: boolean
+                        description: "Also capture the pages and documents one link outside the scope, regardless of `depth`. Absent: false."
+                      exclude:
+                        type: array
+                        maxItems: 100
+                        x-kubernetes-list-type: set
+                        description: "Regular expressions (RE2). Matching URLs are not fetched. The Accepted condition reports invalid expressions. Absent: None."
+                        items:
+                          type: string
+                          minLength: 1
+                          maxLength: 512
+                          description: Regular expression, such as `[.]zip$`.
+                      limits:
+                        type: object
+                        description: "A crawl ends when it reaches any of these limits. Absent: 10,000 pages, 10 GiB, 24 hours."
+                        properties:
+                          pages:
+                            type: integer
+                            format: int32
+                            minimum: 1
+                            maximum: 100000000
+                            description: Pages fetched.
+                          bytes:
+                            x-kubernetes-int-or-string: true
+                            anyOf:
+                              - type: integer
+                              - type: string
+                            maxLength: 32
+                            pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
+                            description: Bytes received.
+                            x-kubernetes-validations:
+                              - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
+                                message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
+                                reason: FieldValueInvalid
+                          duration:
+                            type: string
+                            minLength: 2
+                            maxLength: 32
+                            pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
+                            description: Running time, without pauses and downtime.
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
+                                message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
+                                reason: FieldValueInvalid
+                      ignoreRobots:
+                        type: boolean
+                        description: "Ignore the robots.txt of its host, which `allowInCrawls.ignoreRobots` of the ArchiveNode must list. Absent: `false`."
+                      privateNetworks:
+                        type: boolean
+                        description: "The site may be in `allowInCrawls.networks` of the ArchiveNode. Absent: Only public addresses."
                 sources:
                   type: array
                   maxItems: 16
@@ -727,6 +862,16 @@ spec:
                       minimum: 0
                       maximum: 9007199254740991
                       description: Their size.
+                    sharedMachine:
+                      type: string
+                      maxLength: 253
+                      description: "The machine on which most holders have all their pods. Affects no condition and no count of copies. Absent: No two holders are known to share a machine."
+                    holdersOnSharedMachine:
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 2147483647
+                      description: The number of holders on `sharedMachine`, at least 2.
                 sources:
                   type: array
                   maxItems: 64

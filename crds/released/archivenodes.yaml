@@ -1023,7 +1023,7 @@ spec:
                                   type:
                                     type: string
                                     maxLength: 1024
-                                    description: Text to type.
+                                    description: Text to type, or option of a `select`.
                                   into:
                                     type: string
                                     minLength: 1
@@ -1088,7 +1088,7 @@ spec:
                         description: "`Federation`: the sites are divided among the trusted peers that have the same crawl, that is, the same collection, seeds, scope, depth, `linkedPages`, schedule and time zone. Absent: `Local`: the node crawls all sites."
                 browser:
                   type: object
-                  description: The pods in which Chromium opens pages for the archive. They have no secrets. Unless `networkPolicy.mode` is `Disabled`, their only network access is the connection from the archive.
+                  description: "The pods in which Chromium opens pages for the archive. They have no secrets. Unless `networkPolicy.mode` is `Disabled`, their only network access is the connection from the archive. Absent: The chart's `archiveDefaults.browser`, else the default of each field."
                   properties:
                     mode:
                       type: string
@@ -1235,7 +1235,7 @@ spec:
                         - Retain
                         - Delete
                       maxLength: 6
-                      description: "What happens to the volumes and a generated identity when the ArchiveNode is deleted; the last value applies. `Delete` needs a running operator at that time. Cache replicas always lose their volumes. Absent: `Retain`: an ArchiveNode of the same name reuses both."
+                      description: "What happens to the volumes and a generated identity when the ArchiveNode is deleted; the last value applies. `Delete` needs a running operator at that time, and also deletes promised and last copies of peers' files. Cache replicas always lose their volumes. Absent: `Retain`: an ArchiveNode of the same name reuses both."
                     filesVolume:
                       type: object
                       required:
@@ -1311,13 +1311,35 @@ spec:
                                 - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                                   message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
                                   reason: FieldValueInvalid
+                        encryption:
+                          type: string
+                          enum:
+                            - AES256
+                            - aws:kms
+                            - aws:kms:dsse
+                          maxLength: 12
+                          description: "Server-side encryption that uploads request, for policies that require the header `x-amz-server-side-encryption`. A change applies to new objects. Absent: `aws:kms` with `kmsKey`. Otherwise the default of the bucket."
+                        kmsKey:
+                          type: string
+                          minLength: 1
+                          maxLength: 2048
+                          pattern: ^[!-~]+$
+                          description: "ARN of the KMS key for uploads. Absent: The service chooses the key."
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[!-~]+$')
+                              message: must be the ARN or id of a key, without spaces
+                              reason: FieldValueInvalid
                         provider:
                           type: string
                           enum:
                             - S3
                             - Azure
                           maxLength: 5
-                          description: "With `Azure`, `endpoint` is the URL of the storage account and `bucket` a container. The Secret then has the keys of `ingest[].azure.credentialsRef`, or `podTemplate.azureIdentity` is used. `region` and `addressing` have no effect. Absent: `S3`."
+                          description: "With `Azure`, `endpoint` is the URL of the storage account and `bucket` a container. The Secret then has the keys of `ingest[].azure.credentialsRef`, or `podTemplate.azureIdentity` is used. `region`, `addressing`, `encryption` and `kmsKey` have no effect. Absent: `S3`."
+                      x-kubernetes-validations:
+                        - rule: "!has(self.kmsKey) || !has(self.encryption) || self.encryption != 'AES256'"
+                          message: "AES256 uses no KMS key: set storage.objectStore.encryption to aws:kms, or remove kmsKey"
+                          reason: FieldValueInvalid
                 index:
                   type: object
                   description: "Where the full text is indexed. Captures are always indexed on the volumes. Absent: On the volumes."
@@ -2885,6 +2907,18 @@ spec:
                           - rule: self.matches(r'^([-a-z0-9._]+|\[[0-9a-f:]+\]):[1-9][0-9]{0,4}$')
                             message: must be a host in lower case with a port, such as files.example.org:443
                             reason: FieldValueInvalid
+                    crawls:
+                      type: array
+                      minItems: 1
+                      maxItems: 256
+                      x-kubernetes-list-type: set
+                      description: "The collections whose `siteRecords` may be crawled, with `networks`, `ignoreRobots`, `maxBytes`, `minDelay` and `contact` of `allowInCrawls`. Absent: None: objects can only describe sites."
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 63
+                        pattern: ^([a-z0-9][-_a-z0-9]*)?\*?$
+                        description: A name, a prefix such as `history-*`, or `*`.
                     peers:
                       type: array
                       maxItems: 64
@@ -3427,7 +3461,7 @@ spec:
                       required:
                         - name
                       x-kubernetes-map-type: atomic
-                      description: "Secret with `endpoint` (URL of the S3 service), `bucket`, `access-key-id` and `secret-access-key`, and optionally `prefix`, `region`, `addressing` (as in `storage.objectStore`), `session-token` and `ca.crt`. Without the two access keys, the role of `podTemplate.webIdentity` is used. For Azure Blob Storage: `provider` with the text `Azure`, `endpoint`, `bucket`, and `account-key` or `sas-token` unless `podTemplate.azureIdentity` is set."
+                      description: "Secret with `endpoint` (URL of the S3 service), `bucket`, `access-key-id` and `secret-access-key`, and optionally `prefix`, `region`, `addressing`, `encryption`, `kms-key` (as in `storage.objectStore`), `session-token` and `ca.crt`. Without the two access keys, the role of `podTemplate.webIdentity` is used. For Azure Blob Storage: `provider` with the text `Azure`, `endpoint`, `bucket`, and `account-key` or `sas-token` unless `podTemplate.azureIdentity` is set."
                       properties:
                         name:
                           type: string
@@ -3632,7 +3666,7 @@ spec:
                       reason: FieldValueInvalid
                 ignoreDefaults:
                   type: array
-                  maxItems: 5
+                  maxItems: 6
                   x-kubernetes-list-type: set
                   description: "Values of the chart's `archiveDefaults` that do not apply to this archive. Absent: Each applies, unless the spec has a value of its own."
                   items:
@@ -3643,6 +3677,7 @@ spec:
                       - backup
                       - login
                       - notifications
+                      - browser
                     maxLength: 13
                     description: A value of the chart's `archiveDefaults`.
                 failover:
@@ -3655,13 +3690,13 @@ spec:
                         - Automatic
                         - Manual
                       maxLength: 9
-                      description: "`Automatic`: when the primary's pod is gone and no machine can run its replacement, for example because its volume is on a machine that was deleted. The replica must have been nearly current when the primary became unavailable. `Manual`: never. Absent: `Automatic`."
+                      description: "`Automatic`: when the primary is unreachable and has a successor on another machine, or when its pod is gone and no machine can run its replacement. The replica must have been nearly current when the primary became unavailable. A primary with a successor pauses writes while it reaches neither that pod nor the operator. `Manual`: never. Absent: `Automatic`."
                     delay:
                       type: string
                       minLength: 2
                       maxLength: 32
                       pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                      description: "How long the replacement must have been unschedulable. Absent: `2m`."
+                      description: "How long the primary must have been unreachable or unschedulable. Absent: `2m`."
                       x-kubernetes-validations:
                         - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                           message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
@@ -5633,7 +5668,7 @@ spec:
                           reason: FieldValueForbidden
                 suspend:
                   type: boolean
-                  description: "Stops reconciling child objects. Keys and certificates are not renewed, so some may expire after 30 days. The status is still updated, and deletion still works. Absent: false."
+                  description: "Stops reconciling child objects, and switches fencing and failover off. Keys and certificates are not renewed, so some may expire after 30 days. The status is still updated, and deletion still works. Absent: false."
                 deletion:
                   type: object
                   description: "What happens before the node is deleted. Absent: It is deleted at once; no finalizer is set."
@@ -5784,7 +5819,7 @@ spec:
                           required:
                             - name
                           x-kubernetes-map-type: atomic
-                          description: "Secret with `endpoint` (URL of the S3 service), `bucket`, `access-key-id` and `secret-access-key`, and optionally `prefix`, `region`, `addressing` (as in `storage.objectStore`), `session-token` and `ca.crt`. Without the two access keys, the role of `podTemplate.webIdentity` is used. For Azure Blob Storage: `provider` with the text `Azure`, `endpoint`, `bucket`, and `account-key` or `sas-token` unless `podTemplate.azureIdentity` is set."
+                          description: "Secret with `endpoint` (URL of the S3 service), `bucket`, `access-key-id` and `secret-access-key`, and optionally `prefix`, `region`, `addressing`, `encryption`, `kms-key` (as in `storage.objectStore`), `session-token` and `ca.crt`. Without the two access keys, the role of `podTemplate.webIdentity` is used. For Azure Blob Storage: `provider` with the text `Azure`, `endpoint`, `bucket`, and `account-key` or `sas-token` unless `podTemplate.azureIdentity` is set."
                           properties:
                             name:
                               type: string
@@ -5981,6 +6016,18 @@ spec:
                               maxLength: 253
                               pattern: ^[A-Za-z0-9][-.A-Za-z0-9]*$
                               description: Host name with which the pods greet the mail server (`EHLO`).
+                    browser:
+                      type: object
+                      description: When browser pods run.
+                      properties:
+                        mode:
+                          type: string
+                          enum:
+                            - Auto
+                            - Always
+                            - Never
+                          maxLength: 6
+                          description: "`Auto`: pods run only while a crawl, check or thumbnail needs a browser. `Always`: one pod keeps running, so that users do not wait for it. `Never`: the archive has no browser."
                     fromDefaults:
                       type: array
                       maxItems: 8
@@ -5994,6 +6041,7 @@ spec:
                           - backup
                           - login
                           - notifications
+                          - browser
                         maxLength: 13
                         description: A value of the chart's `archiveDefaults`.
                 replicas:
@@ -6008,6 +6056,10 @@ spec:
                   minimum: 0
                   maximum: 2147483647
                   description: Pods that are ready.
+                sharedMachine:
+                  type: string
+                  maxLength: 253
+                  description: "The machine on which all scheduled pods run, if there are several. Affects no condition. Absent: The archive has at most one scheduled pod, or runs on several machines."
                 selector:
                   type: string
                   maxLength: 1024
@@ -6363,6 +6415,16 @@ spec:
                         minimum: 0
                         maximum: 9007199254740991
                         description: Their size.
+                      sharedMachine:
+                        type: string
+                        maxLength: 253
+                        description: "The machine on which most holders have all their pods. Affects no condition and no count of copies. Absent: No two holders are known to share a machine."
+                      holdersOnSharedMachine:
+                        type: integer
+                        format: int32
+                        minimum: 0
+                        maximum: 2147483647
+                        description: The number of holders on `sharedMachine`, at least 2.
                       files:
                         type: integer
                         format: int32
@@ -6956,19 +7018,42 @@ spec:
                       minimum: 0
                       maximum: 9007199254740991
                       description: Number of promotions so far.
+                    successor:
+                      type: string
+                      minLength: 1
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                      description: The replica that confirms the primary, and replaces it if it becomes unreachable. Changes when the primary has acknowledged the change.
+                    silentSince:
+                      type: string
+                      maxLength: 20
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                      format: date-time
+                      description: "While a primary with a successor does not answer the operator: since when."
+                    unmerged:
+                      type: array
+                      maxItems: 32
+                      x-kubernetes-list-type: set
+                      description: Former primaries that have not handed over their last changes. Their takedowns may be missing, and they may still serve pages.
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        description: A pod.
                     unreadySince:
                       type: string
                       maxLength: 20
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                       format: date-time
-                      description: "While that pod is not ready: when the operator first saw that."
+                      description: "While the primary is not ready: when the operator first saw that."
                     candidates:
                       type: array
                       maxItems: 32
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
                         - pod
-                      description: "While that pod is not ready: the replicas that could be promoted, the most complete first."
+                      description: "While the primary is silent or not ready: the replicas that could be promoted, the most complete first."
                       items:
                         type: object
                         required:

@@ -92,6 +92,11 @@ spec:
                     - rule: "!(self in ['api', 'cdx', 'wasapi', 'timegate', 'timemap', 'memento', 'healthz', 'readyz', 'metrics', 'console'])"
                       message: "collection must not be one of api cdx wasapi timegate timemap memento healthz readyz metrics console: the node serves those paths itself"
                       reason: FieldValueInvalid
+                title:
+                  type: string
+                  minLength: 1
+                  maxLength: 200
+                  description: "What the archive's pages and notifications call the crawl. Not for campaigns. Absent: Its name."
                 nodes:
                   type: array
                   minItems: 1
@@ -404,7 +409,7 @@ spec:
                             type:
                               type: string
                               maxLength: 1024
-                              description: Text to type.
+                              description: Text to type, or option of a `select`.
                             into:
                               type: string
                               minLength: 1

@@ -279,7 +279,7 @@ spec:
                           - type: string
                         maxLength: 32
                         pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                        description: "What an ArchiveNode of this namespace offers. It then needs no object of its own, and shares `approve`, `approveAll`, `confirmRemovals`, `show` and `consent` with the founder. Ignored if it has such an object, or is in another namespace. Absent: It needs a FederationGroup of its own."
+                        description: "What an ArchiveNode of this namespace offers. It then needs no object of its own, and shares `approve`, `approveAll`, `confirmRemovals`, `show`, `fullText` and `consent` with the founder. Ignored if it has such an object, or is in another namespace. Absent: It needs a FederationGroup of its own."
                         x-kubernetes-validations:
                           - rule: type(self) in [int] || !(self.endsWith('B') || self.endsWith('b') || self.endsWith('K') || self.endsWith('g') || self.endsWith('gi') || self.endsWith('mi'))
                             message: "must be a number with an optional unit, such as 20Gi or 500M: k, M, G, T or Ki, Mi, Gi, Ti, without B"
@@ -423,6 +423,9 @@ spec:
                     - Hidden
                   maxLength: 8
                   description: "How the public collections that it keeps for others appear on its own site. Absent: `Unlisted`: they can be searched and read."
+                fullText:
+                  type: boolean
+                  description: "`false`: the text of the copies that it keeps for others is not indexed, except that of divided collections. Absent: true."
                 consent:
                   type: object
                   description: "Which changes made by the owners of collections are accepted in advance. Absent: Each of these changes needs consent."

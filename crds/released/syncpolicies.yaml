@@ -287,6 +287,9 @@ spec:
                     indexOnly:
                       type: boolean
                       description: "Keeps only the index of captures and their texts, answers searches, and replays from the holders. It does not count as a copy. Absent: false."
+                    fullText:
+                      type: boolean
+                      description: "`false`: the text of its pages is not indexed here, and searches ask the owner or other holders. Not for a divided or index-only mirror. Absent: true."
                     quota:
                       x-kubernetes-int-or-string: true
                       anyOf:
@@ -372,6 +375,9 @@ spec:
                       reason: FieldValueForbidden
                     - rule: "!has(self.indexOnly) || !self.indexOnly || !(has(self.sites) || has(self.from) || has(self.to) || has(self.divided) || has(self.takeOver))"
                       message: "an index-only mirror covers the whole collection: remove sites, from, to, divided, takeOver"
+                      reason: FieldValueForbidden
+                    - rule: "!has(self.fullText) || self.fullText || !((has(self.divided) && self.divided) || (has(self.indexOnly) && self.indexOnly))"
+                      message: "a divided or index-only mirror needs its full text: remove fullText"
                       reason: FieldValueForbidden
                 direction:
                   type: string
@@ -544,7 +550,7 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 64
-                      description: "Concurrent transfers per node. Absent: 4."
+                      description: "Concurrent transfers per node. Absent: 6."
                     maxItemSize:
                       x-kubernetes-int-or-string: true
                       anyOf:

@@ -43,6 +43,7 @@ const FORMATS: Readonly<Record<string, Partial<Record<keyof typeof STORES, numbe
   "9619e632": { ...UNCHANGED, copyMap: 2, textExtraction: 3 },
   "39c6209b": { ...UNCHANGED, copyMap: 3, textExtraction: 7, sourceContents: 1 },
   f827afeb: { ...UNCHANGED, copyMap: 3, textExtraction: 7, sourceContents: 1 },
+  "8c160acfa": { ...UNCHANGED, copyMap: 3, textExtraction: 8, sourceContents: 1, fullText: 9, sites: 4 },
 };
 const PATIENTLY = { timeout: 120_000, interval: 200 };
 const fileOf = (name: string) => sampleFile({ name, pages: 2 });
@@ -61,6 +62,7 @@ const REQUESTS = [
 
 describe.each(releasesSince("9619e632"))("the data of %s", (commit) => {
   const hasLaterFeatures = releasesSince("39c6209b").includes(commit);
+  const hasDigests = releasesSince("8c160acfa").includes(commit);
   const cleanUp = new AsyncDisposableStack();
   const pages: Record<string, string | SiteHandler> = {
     "/": '<title>Start</title><a href="/slow">slow</a><a href="/last">last</a>',
@@ -210,14 +212,14 @@ describe.each(releasesSince("9619e632"))("the data of %s", (commit) => {
     expect((await archive.upload(gone.bytes)).status).toBe(409);
   });
 
-  test("the journal is unverified, and agrees with the catalog", async () => {
+  test(`the journal is ${hasDigests ? "verified" : "unverified"}, and agrees with the catalog`, async () => {
     const { json } = await archive.send("POST", "/api/v1/journal/check", {});
     expect(json).toEqual({
       bytes: expect.any(Number) as number,
       unverifiedBytes: expect.any(Number) as number,
       catalogFaults: 0,
     });
-    expect(json).not.toMatchObject({ unverifiedBytes: 0 });
+    expect((json as { unverifiedBytes: number }).unverifiedBytes === 0).toBe(hasDigests);
   });
 
   test("a file in place is served without a copy", async () => {

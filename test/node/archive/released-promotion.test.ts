@@ -5,7 +5,7 @@
  */
 import { expect, test } from "vitest";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
-import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
+import { releasesSince } from "../../../tools/cluster/releases.mjs";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
@@ -19,13 +19,17 @@ const [gone, trashed, back, erased, added] = [
   file("added"),
 ];
 
-test.each(["former", "promoted"] as const)(
-  "histories are merged if the %s primary runs the last release",
+const CASES = releasesSince("f827afeb").flatMap((commit) =>
+  (["former", "promoted"] as const).map((released) => ({ commit, released })),
+);
+
+test.each(CASES)(
+  "histories are merged if the $released primary runs $commit",
   { timeout: 10 * 60_000 },
-  async (released) => {
+  async ({ commit, released }) => {
     await using archive = await operatedArchive(2);
     const [former, promoted] = archive.members as [OperatedMember, OperatedMember];
-    ({ former, promoted })[released].place.program = await releasedProgram(LAST_RELEASE);
+    ({ former, promoted })[released].place.program = await releasedProgram(commit);
     const [before, atReplica] = await Promise.all([former.start(), promoted.start()]);
     const trash = ({ sha256 }: typeof gone) =>
       before.send("DELETE", `/api/v1/collections/default/warcs/${sha256}?trash=true`);
@@ -52,10 +56,10 @@ test.each(["former", "promoted"] as const)(
   },
 );
 
-test("the last release accepts the assignment of a switchover, as after a rollback of the image", async () => {
+test("a release without switchovers accepts the assignment of one, as after a rollback of the image", async () => {
   await using archive = await operatedArchive(1);
   const [{ name, url, place, start, until }] = archive.members as [OperatedMember];
-  place.program = await releasedProgram(LAST_RELEASE);
+  place.program = await releasedProgram("f827afeb");
   await archive.publish({ primary: { term: 1, state: "Active", name, url, isSwitchover: true } });
   await start();
   const { role } = await until("to be the primary", ({ member }) => member === "primary");

@@ -21,6 +21,8 @@ import { tempDir } from "../../testkit/temp-dir.ts";
 
 const BLOCKED = "b".repeat(64);
 const GROUP = { name: "heritage", space: 2 ** 30 };
+/** The releases before and after f827afeb cover it here, and `released-folders.test.ts` restores its backups. */
+const ONLY_IN_FULL = ["d9011c4e", "f827afeb"];
 const keysOf = ({ configFile }: ConfiguredNode) => join(dirname(configFile), "keys");
 
 for (const commit of releasesSince("d9011c4e")) {
@@ -29,7 +31,7 @@ for (const commit of releasesSince("d9011c4e")) {
   const hasSecretsAndGroups = releasesSince("39c6209b").includes(commit);
   test.skipIf(S3_PROGRAM === undefined)(
     `backups of ${commit} are restored, counted and continued, and it restores the new ones`,
-    { tags: commit === "d9011c4e" ? ["full"] : [], timeout: 10 * 60_000 },
+    { tags: ONLY_IN_FULL.includes(commit) ? ["full"] : [], timeout: 10 * 60_000 },
     async () => {
       await using s3 = await s3Bucket();
       await using folder = await tempDir("released-backups");

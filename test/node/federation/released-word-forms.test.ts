@@ -1,6 +1,6 @@
 /**
- * The last release and the current version search each other for quoted words and prefixes. Both have the same texts
- * under different hosts, so what the release finds in its own index shows what it can verify of a peer.
+ * A release that indexes only stems and the current version search each other for quoted words and prefixes. Both have the
+ * same texts under different hosts, so what the release finds in its own index shows what it can verify of a peer.
  *
  * @module-tag system
  */
@@ -8,7 +8,6 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
-import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
 import { addPeer } from "../../testkit/clients/running-node.ts";
 import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
 import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
@@ -52,7 +51,7 @@ async function start(host: string, program?: string): Promise<Member> {
 }
 
 beforeAll(async () => {
-  const program = await releasedProgram(LAST_RELEASE);
+  const program = await releasedProgram("f827afeb");
   released = await start("released", program);
   current = await start("current");
   await addPeer(current.node, released.node);

@@ -19,7 +19,6 @@ import { OpenSearchEngine, type OpenSearchParts } from "../../../node/src/search
 import { forgetPrimary, rememberPrimary } from "../../../node/src/search/opensearch/handover/former-primary.ts";
 import { takeOverIndex } from "../../../node/src/search/opensearch/handover/take-over.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
-import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
 import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
 import type { SyncNode } from "../../testkit/federation/sync-nodes.ts";
 import { archiveMembers } from "../../testkit/nodes/archive-members.ts";
@@ -365,10 +364,10 @@ describe.skipIf(!(await hasOpenSearch(2)))("promotions with OpenSearch", () => {
     expect(started).toEqual([readIdentity(files.openSearch).generation, undefined]);
   });
 
-  test("the last release neither hands its ledger over nor takes one", { ...LONG, tags: "full" }, async () => {
+  test("release f827afeb neither hands its ledger over nor takes one", { ...LONG, tags: "full" }, async () => {
     const openSearch = newIndex("Delete");
     await using archive = await plainArchive(openSearch, async ([released]) => {
-      if (released !== undefined) released.program = await releasedProgram(LAST_RELEASE);
+      if (released !== undefined) released.program = await releasedProgram("f827afeb");
     });
     const { zero, one, start } = archive;
     for (const [primary, replica, stored] of [
