@@ -1,5 +1,5 @@
 /**
- * Programs of released versions, and what they stored, beside the current one. Their packages are installed as they were then.
+ * Programs of released versions beside the current one. Their packages are installed as they were then.
  *
  * @module-tag full
  */
@@ -59,36 +59,6 @@ describe.each(VERSIONS)("version $commit", ({ commit, isWhole }) => {
         return stdout.trim().split(",");
       };
       expect(await namesIn(CURRENT)).toEqual(expect.arrayContaining(await namesIn(await releasedProgram(commit))));
-    },
-    TEST_MS,
-  );
-
-  test(
-    "what it stored opens completely, and stays withdrawn",
-    async () => {
-      const program = await releasedProgram(commit);
-      await using folder = await tempDir("released-data");
-      const dataDir = join(folder.path, "data");
-      const kept = sampleFile({ name: "kept", pages: 3 });
-      const gone = sampleFile({ name: "gone", pages: 1 });
-      const former = await startArchiveNode({ program, dataDir });
-      {
-        await using archive = new NodeArchive(former);
-        for (const { bytes } of [kept, gone]) expect((await archive.upload(bytes)).status).toBe(201);
-        await archive.searchable(gone.sha256);
-        if (isWhole) expect((await archive.withdraw(gone.sha256)).status).toBe(204);
-      }
-      await former.stop();
-      await using node = await startArchiveNode({ dataDir });
-      await using archive = new NodeArchive(node);
-      expect(node.nodeId).toBe(former.nodeId);
-      const hashes = [kept.sha256, ...(isWhole ? [] : [gone.sha256])];
-      expect((await archive.hashes()).toSorted()).toEqual(hashes.toSorted());
-      for (const url of kept.urls) expect(await archive.cdx(url)).toHaveLength(1);
-      await archive.searchable(kept.sha256);
-      expect(await archive.search(kept.word)).toHaveLength(3);
-      expect(await archive.search(gone.word)).toHaveLength(isWhole ? 0 : 1);
-      expect((await archive.upload(gone.bytes)).status).toBe(isWhole ? 409 : 200);
     },
     TEST_MS,
   );

@@ -5,7 +5,7 @@ import { logged, output } from "../scripts/command.mjs";
 import { ROOT } from "../scripts/dependencies.mjs";
 import { CACHE } from "./cache-folder.mjs";
 import { once } from "./once.mjs";
-import { releasesSince } from "./releases.mjs";
+import { RELEASES } from "./releases.mjs";
 import { reusePackages } from "./reused-packages.mjs";
 
 /** These run their sources. Later commits run a bundle. */
@@ -54,7 +54,7 @@ export async function releasedProgram(commit) {
   return join(await releasedFolder(commit), "node/bin/archive-node");
 }
 
-/** Installs the releases that system tests run, for tests that have no network. Those tagged `full` also run older ones. */
+/** Installs every release, for tests that have no network. */
 export async function installReleases() {
-  for (const commit of releasesSince("d9011c4e")) await releasedFolder(commit);
+  for (const commit of RELEASES) await releasedFolder(commit);
 }
