@@ -1,6 +1,7 @@
 /** The Debian packages that the system tests need. As a script it installs them. Node 20, no dependencies. */
+import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { installPackages } from "../../tools/cluster/host.mjs";
+import { installPackages, isOnPath } from "../../tools/cluster/host.mjs";
 import { runScript } from "../../tools/scripts/script.mjs";
 import { PlainError } from "../../tools/scripts/steps.mjs";
 
@@ -26,7 +27,20 @@ const PACKAGES = [
   "unzip",
 ];
 /** Tests that need these are skipped where they are unavailable. */
-const OPTIONAL_PACKAGES = ["haproxy", "nginx", "nftables", "chromium", "firefox-esr"];
+const OPTIONAL_PACKAGES = ["haproxy", "nginx", "nftables"];
+/** Also optional. Each package has a program of its name. */
+const BROWSERS = ["chromium", "firefox-esr"];
+const OS_RELEASE = "/etc/os-release";
+
+/**
+ * Ubuntu has no Firefox ESR. Its Chromium is a snap, which cannot read the tests' temporary folders.
+ *
+ * @param {string} osRelease the text of /etc/os-release
+ * @param {(program: string) => boolean} isInstalled
+ * @returns {string[]} packages
+ */
+export const browsersToInstall = (osRelease, isInstalled) =>
+  /^ID="?ubuntu"?$/m.test(osRelease) ? [] : BROWSERS.filter((name) => !isInstalled(name));
 
 /**
  * @returns {Promise<void>}
@@ -39,7 +53,8 @@ export async function installSystemPackages() {
     );
   }
   await installPackages(PACKAGES);
-  for (const name of OPTIONAL_PACKAGES) {
+  const osRelease = existsSync(OS_RELEASE) ? readFileSync(OS_RELEASE, "utf8") : "";
+  for (const name of [...OPTIONAL_PACKAGES, ...browsersToInstall(osRelease, isOnPath)]) {
     await installPackages([name]).catch(({ message }) => process.stderr.write(`${message}\n`));
   }
 }
