@@ -1,11 +1,13 @@
 /** Signs images, charts and files, and generates SBOMs for images. */
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CACHE } from "../../tools/cluster/cache-folder.mjs";
 import { logged, output } from "../../tools/scripts/command.mjs";
 import type { Architecture } from "./base-image.ts";
 import type { Release } from "./release-of.ts";
 import { tool } from "./tools.ts";
+
+const READABLE_BY_ALL = 0o644;
 
 export interface Signer {
   /** @param name - name in the registry, with its digest */
@@ -48,6 +50,11 @@ export function createSigner({ key, isLocal }: Release): Signer {
         await cosign("attest", ...registry, "--type", "spdxjson", "--predicate", file, image);
       }
     },
-    signFile: (path) => cosign("sign-blob", "--bundle", `${path}.sigstore.json`, path),
+    signFile: async (path) => {
+      const signature = `${path}.sigstore.json`;
+      await cosign("sign-blob", "--bundle", signature, path);
+      // cosign lets only its owner read it. That is root, and another user uploads the files.
+      chmodSync(signature, READABLE_BY_ALL);
+    },
   };
 }
