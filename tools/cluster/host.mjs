@@ -56,14 +56,27 @@ export async function installPackages(packages) {
   await step("Debian packages", () => locked("Debian packages", () => installMissing(packages)));
 }
 
+/**
+ * Includes the names that installed packages provide. Docker's containerd.io provides containerd and runc, and installing those would
+ * remove Docker.
+ *
+ * @param {string} listed by dpkg-query: the status, the name and the provided names of each package
+ * @returns {Set<string>}
+ */
+export function installedPackages(listed) {
+  const names = listed.split("\n").flatMap((line) => {
+    const [status, ...provided] = line.split(",");
+    return status.endsWith(" installed") ? provided.map((name) => name.trim().split(" ")[0]) : [];
+  });
+  return new Set(names);
+}
+
 /** @param {readonly string[]} packages */
 async function installMissing(packages) {
-  const missing = [];
-  for (const name of packages) {
-    // biome-ignore lint/suspicious/noTemplateCurlyInString: the placeholder is dpkg-query's
-    const status = await output("dpkg-query", ["-W", "-f", "${Status}", name]).catch(() => "");
-    if (!status.endsWith(" installed")) missing.push(name);
-  }
+  // biome-ignore lint/suspicious/noTemplateCurlyInString: the placeholders are dpkg-query's
+  const listed = await output("dpkg-query", ["-W", "-f", "${Status},${Package},${Provides}\\n"]).catch(() => "");
+  const installed = installedPackages(listed);
+  const missing = packages.filter((name) => !installed.has(name));
   if (missing.length === 0) return "cached";
   const names = missing.join(" ");
   if (!isOnPath("apt-get")) throw new PlainError(`This needs a system with apt-get, to install: ${names}`);
@@ -71,7 +84,7 @@ async function installMissing(packages) {
   const env = { DEBIAN_FRONTEND: "noninteractive" };
   await logged("apt-update", "apt-get", ["update"], { env });
   // A new machine may still be installing its automatic updates.
-  const options = ["-y", "--no-install-recommends", "-o", "DPkg::Lock::Timeout=300"];
+  const options = ["-y", "--no-remove", "--no-install-recommends", "-o", "DPkg::Lock::Timeout=300"];
   await logged("apt-install", "apt-get", ["install", ...options, ...missing], { env });
   return names;
 }
