@@ -63,7 +63,10 @@ describe.each(VERSIONS)("version $commit", ({ commit, isWhole }) => {
     TEST_MS,
   );
 
-  test.runIf(isWhole)(
+  // Skipped tests would count as a missing tool.
+  if (!isWhole) return;
+
+  test(
     "the current plugin uploads to it, and runs commands through its API or else in its pod",
     async () => {
       const program = await releasedProgram(commit);
@@ -79,7 +82,7 @@ describe.each(VERSIONS)("version $commit", ({ commit, isWhole }) => {
     TEST_MS,
   );
 
-  test.runIf(isWhole)(
+  test(
     "it and the current version copy each other's files",
     async () => {
       const program = await releasedProgram(commit);
@@ -105,7 +108,7 @@ describe.each(VERSIONS)("version $commit", ({ commit, isWhole }) => {
     TEST_MS,
   );
 
-  test.runIf(isWhole).each(["former", "current"])(
+  test.each(["former", "current"])(
     "files are copied after the %s version was put back to an older copy of its folder",
     async (restored) => {
       const released = await releasedProgram(commit);
