@@ -231,4 +231,13 @@ export const WITHDRAWAL_KINDS: readonly WithdrawalKind[] = [
       (subject) => takenDown({ ...subject, hash: grown(subject.file, `${subject.name}more`).sha256 }),
     ],
   ]),
+  ...since("8c160acfa", [
+    [
+      "page-erased",
+      "hidden, erased",
+      added,
+      ({ archive, file }) => archive.ask("erase-page", { collection, ...pageOf(file), skipHolders: true }),
+      erased,
+    ],
+  ]),
 ];
