@@ -3,6 +3,7 @@
  * upgraded.
  *
  * @module-tag system
+ * @module-tag gate
  */
 import { once } from "node:events";
 import { globSync } from "node:fs";

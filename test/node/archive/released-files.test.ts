@@ -2,6 +2,7 @@
  * The files, captures, text and withdrawals of every release open in the current version.
  *
  * @module-tag system
+ * @module-tag gate
  */
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -2,6 +2,7 @@
  * A released program changes the journal, and leaves the digests as they are.
  *
  * @module-tag system
+ * @module-tag gate
  */
 import { rm, truncate } from "node:fs/promises";
 import { expect, test } from "vitest";

@@ -4,6 +4,7 @@
  * learn from the other what it failed to read.
  *
  * @module-tag system
+ * @module-tag gate
  */
 import { cp, mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -2,6 +2,7 @@
  * Every kind of withdrawal keeps its meaning between a release and this version: in a catalog, a journal, a backup and a feed.
  *
  * @module-tag system
+ * @module-tag gate
  */
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -2,6 +2,7 @@
  * Backups are exchanged with a released version in both directions.
  *
  * @module-tag system
+ * @module-tag gate
  */
 
 import { cp } from "node:fs/promises";

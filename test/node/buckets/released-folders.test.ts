@@ -2,6 +2,7 @@
  * This version continues on the folders and translations of a release, and restores them on a new server.
  *
  * @module-tag system
+ * @module-tag gate
  */
 import { mkdir, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
