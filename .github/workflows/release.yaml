@@ -25,6 +25,8 @@ jobs:
         # Some tests install released commits.
         with: { fetch-depth: 0, persist-credentials: false }
       - uses: ./.github/actions/prepare-runner
+      - name: Stop Docker, because some of the long tests need podman's node image
+        run: sudo systemctl stop docker.socket docker.service
       - run: as-root npm run test:full -- "$PROJECT"
         # Leaves time to upload the reports.
         timeout-minutes: 345

@@ -62,7 +62,7 @@ afterAll(async () => {
 });
 
 test.runIf(canInstallReleased(cluster, UPGRADED_RELEASE))(
-  "an upgrade from the last release keeps files and identities, and no read fails meanwhile",
+  "an upgrade from an earlier release keeps files and identities, and no read fails meanwhile",
   async () => {
     const old = sampleFile({ name: "old", pages: 1 });
     // Browser pods would otherwise ask a registry for their image.

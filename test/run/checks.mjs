@@ -63,7 +63,7 @@ const CHECKS = [
   ["format and lint", ANYTHING, tool("biome", ["check", "--error-on-warnings", "."])],
   ["types of browser scripts", CODE, tool("tsc", ["-b", "node/script-types"], TYPE_CHECKER_ENV)],
   ["documentation", ANYTHING, documentationIsRight],
-  ["suites", CODE, suitesAreComplete],
+  ["suites", CODE, () => suitesAreComplete(toolEnv())],
 ];
 /** Comes before the others, which read what it may write. */
 const GENERATED = [

@@ -4,8 +4,10 @@ import { countsLine, failedLines, totalOf } from "./summary.mjs";
 
 /** A run is stopped after 90 minutes. The rest is a reserve for retries and wrong estimates. */
 const LAST_MS = 82 * 60_000;
-/** The ratio of the time limits in `suites.mjs`. So the gate shows how fast this machine is. */
-const SUITE_SHARE_OF_GATE = 8 / 24;
+/** What still runs then is stopped and fails, so that there is time for the last lines and the cleanup. */
+export const DEADLINE_MS = 88 * 60_000;
+/** A suite may take 8 minutes where `npm test` takes 5. The gate's duration says less, because it includes downloads. */
+const SUITE_PER_NPM_TEST = 8 / 5;
 
 /**
  * @param {string[]} suites
@@ -27,10 +29,10 @@ export function inTurn(suites, commitCount) {
 
 /**
  * @param {number} elapsedMs since the start of continuous integration
- * @param {number} gateMs what the gate took
+ * @param {number} npmTestMs what `npm test` took
  * @returns {boolean}
  */
-export const anotherSuiteFits = (elapsedMs, gateMs) => elapsedMs + gateMs * SUITE_SHARE_OF_GATE <= LAST_MS;
+export const anotherSuiteFits = (elapsedMs, npmTestMs) => elapsedMs + npmTestMs * SUITE_PER_NPM_TEST <= LAST_MS;
 
 /**
  * @param {Run[]} runs

@@ -9,13 +9,13 @@ test("each commit begins with the next suite, and offers all of them", () => {
 });
 
 test.each([
-  [24, 7],
-  [36, 3],
-  [60, 1],
-  [75, 0],
-])("after a gate of %i minutes, %i suites at their limit run, and end within 82 minutes", (gate, expected) => {
+  [5, 24, 7],
+  [5, 61, 2],
+  [12.5, 60, 1],
+  [12.5, 63, 0],
+])("with npm test in %d minutes and the gate in %d, %d suites at their limit run", (npmTest, gate, expected) => {
   let [minutes, ran] = [gate, 0];
-  for (; anotherSuiteFits(minutes * MINUTE, gate * MINUTE); ran++) minutes += gate / 3;
+  for (; anotherSuiteFits(minutes * MINUTE, npmTest * MINUTE); ran++) minutes += (npmTest * 8) / 5;
   expect(ran).toBe(expected);
   expect(minutes).toBeLessThanOrEqual(82);
 });

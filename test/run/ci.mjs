@@ -8,10 +8,10 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { output, shown } from "../../tools/scripts/command.mjs";
-import { ROOT } from "../../tools/scripts/dependencies.mjs";
+import { installDependencies, ROOT } from "../../tools/scripts/dependencies.mjs";
 import { alone } from "../../tools/scripts/lock.mjs";
 import { runScript } from "../../tools/scripts/script.mjs";
-import { anotherSuiteFits, inTurn, lastLines, totalOfRuns } from "./ci-plan.mjs";
+import { anotherSuiteFits, DEADLINE_MS, inTurn, lastLines, totalOfRuns } from "./ci-plan.mjs";
 import { readLines, reportsOf } from "./reports.mjs";
 import { checkSuiteNames, GATE, SUITE_NAMES } from "./suites.mjs";
 import { counts } from "./summary.mjs";
@@ -23,27 +23,33 @@ import { installSystemPackages } from "./system-packages.mjs";
  * @param {string} name
  * @param {string} reports the folder that the command writes
  * @param {string[]} args of npm
+ * @param {AbortSignal | undefined} signal
  * @returns {Promise<Run>}
  */
-async function runNpm(name, reports, args) {
+async function runNpm(name, reports, args, signal) {
   process.stdout.write(`\n=== ${name}\n`);
   const start = performance.now();
   // A command that fails early must not be judged by an earlier report.
   rmSync(reports, { recursive: true, force: true });
-  const code = await shown("npm", args, { cwd: ROOT });
+  const code = await shown("npm", args, { cwd: ROOT, signal });
   const path = join(reports, "total.json");
   const { parts, failed } = existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : { parts: [], failed: 0 };
-  if (code !== 0 && failed === 0) parts.push({ name: `exit code ${code}`, ...counts({ failed: 1 }), durationMs: 0 });
+  if (code !== 0 && failed === 0) {
+    const cause = signal?.aborted ? "stopped at the deadline" : `exit code ${code}`;
+    parts.push({ name: cause, ...counts({ failed: 1 }), durationMs: performance.now() - start });
+  }
   return { name, durationMs: performance.now() - start, parts, failures: readLines(join(reports, "failures.ndjson")) };
 }
 
 /**
  * @param {string} name
+ * @param {AbortSignal} [signal]
  * @returns {Promise<Run[]>}
  */
-async function runSuite(name) {
-  const before = name === GATE ? [await runNpm("npm test", reportsOf("standard"), ["test", "--silent"])] : [];
-  return [...before, await runNpm(name, reportsOf(name), ["run", "test:system", "--silent", "--", "--suite", name])];
+async function runSuite(name, signal) {
+  const before = name === GATE ? [await runNpm("npm test", reportsOf("standard"), ["test", "--silent"], signal)] : [];
+  const args = ["run", "test:system", "--silent", "--", "--suite", name];
+  return [...before, await runNpm(name, reportsOf(name), args, signal)];
 }
 
 /**
@@ -58,14 +64,15 @@ async function runNamed(names) {
 
 /** @returns {Promise<Run[]>} */
 async function runWhatFits() {
+  const signal = AbortSignal.timeout(Math.round(DEADLINE_MS - performance.now()));
   const commitCount = Number(await output("git", ["rev-list", "--count", "HEAD"], { cwd: ROOT }));
-  const runs = await runSuite(GATE);
-  const gateMs = runs.reduce((sum, { durationMs }) => sum + durationMs, 0);
-  for (const name of inTurn(
-    SUITE_NAMES.filter((one) => one !== GATE),
-    commitCount,
-  )) {
-    if (anotherSuiteFits(performance.now(), gateMs)) runs.push(...(await runSuite(name)));
+  const suites = SUITE_NAMES.filter((name) => name !== GATE);
+  // A suite that does not run must not keep the report of another commit.
+  for (const name of suites) rmSync(reportsOf(name), { recursive: true, force: true });
+  const runs = await runSuite(GATE, signal);
+  const [npmTest] = runs;
+  for (const name of inTurn(suites, commitCount)) {
+    if (anotherSuiteFits(performance.now(), npmTest.durationMs)) runs.push(...(await runSuite(name, signal)));
   }
   return runs;
 }
@@ -77,6 +84,7 @@ async function runWhatFits() {
 async function runAndReport(names) {
   // `npm test` uses Chromium, but does not install it.
   await installSystemPackages();
+  await installDependencies();
   const runs = names.length === 0 ? await runWhatFits() : await runNamed(names);
   const notRun = SUITE_NAMES.filter((name) => !runs.some((run) => run.name === name));
   process.stdout.write(`${lastLines(runs, notRun)}\n`);

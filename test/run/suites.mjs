@@ -3,7 +3,7 @@
  * its `@module-tag` names, or else to the one that lists its nearest folder. Pure. Node 20, no dependencies.
  */
 import { PlainError } from "../../tools/scripts/steps.mjs";
-import { moduleTags } from "./levels.mjs";
+import { mayHaveTests, moduleTags } from "./levels.mjs";
 
 export const GATE = "gate";
 
@@ -60,6 +60,12 @@ export function checkSuiteNames(names) {
 
 /**
  * @param {TestFile} file
+ * @returns {boolean}
+ */
+export const hasSystemTests = ({ source }) => mayHaveTests(source, "system");
+
+/**
+ * @param {TestFile} file
  * @param {Record<string, string[]>} folders of each suite
  * @returns {string[]} the suites that claim the file, which must be exactly one
  */
@@ -74,11 +80,14 @@ export function suitesOf({ path, source }, folders = FOLDERS) {
 }
 
 /**
- * @param {TestFile[]} files all that have system tests
+ * @param {TestFile[]} all test files
  * @param {Record<string, string[]>} folders of each suite
  * @returns {string[]}
  */
-export function suiteProblems(files, folders = FOLDERS) {
+export function suiteProblems(all, folders = FOLDERS) {
+  const files = all.filter(hasSystemTests);
+  const isTaggedInVain = (file) =>
+    !hasSystemTests(file) && moduleTags(file.source).some((tag) => Object.hasOwn(folders, tag));
   const claims = files.map((file) => ({ path: file.path, names: suitesOf(file, folders) }));
   const ofFile = ({ path, names }) =>
     names.length === 0
@@ -88,6 +97,7 @@ export function suiteProblems(files, folders = FOLDERS) {
   const isUnused = (name) => !claims.some(({ names }) => names.includes(name));
   return [
     ...claims.filter(({ names }) => names.length !== 1).map(ofFile),
+    ...all.filter(isTaggedInVain).map(({ path }) => `${path} names a suite, but has no test with the tag system.`),
     ...Object.values(folders)
       .flat()
       .filter(isEmpty)

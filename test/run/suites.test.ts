@@ -2,10 +2,8 @@ import { expect, test } from "vitest";
 import { checkSuiteNames, suiteProblems, suitesOf } from "./suites.mjs";
 
 const FOLDERS = { gate: ["operator"], web: ["test/web"], pages: ["test/web/pages"] };
-const file = (path: string, ...tags: string[]) => ({
-  path,
-  source: tags.map((tag) => [" * @module", `tag ${tag}\n`].join("-")).join(""),
-});
+const tagged = (...tags: string[]) => tags.map((tag) => [" * @module", `tag ${tag}\n`].join("-")).join("");
+const file = (path: string, ...tags: string[]) => ({ path, source: tagged("system", ...tags) });
 const COMPLETE = [file("operator/a.test.ts"), file("test/web/a.test.ts"), file("test/web/pages/a.test.ts")];
 
 test.each([
@@ -25,6 +23,11 @@ test("a file in no suite or in two is a problem", () => {
     "test/new/a.test.ts belongs to neither the gate nor a suite.",
     "test/web/b.test.ts belongs to gate and pages.",
   ]);
+});
+
+test("a file without system tests needs no suite, and may not name one", () => {
+  const files = [...COMPLETE, { path: "a.test.ts", source: "" }, { path: "b.test.ts", source: tagged("gate") }];
+  expect(suiteProblems(files, FOLDERS)).toEqual(["b.test.ts names a suite, but has no test with the tag system."]);
 });
 
 test("a folder that was moved is a problem", () => {
