@@ -36,7 +36,9 @@ export type HiddenPreview = ValueOf<typeof HiddenPreviewSchema>;
 /** A repeated withdrawal keeps those of these fields that it leaves out. */
 export const TAKEDOWN_FIELDS = {
   skipInCrawls: Type.Optional(
-    Type.Boolean({ description: "Whether this archive's crawls into the collection leave the address out" }),
+    Type.Boolean({
+      description: "Whether crawls into the collection leave the address out. An erasure without `to` implies it",
+    }),
   ),
   partOf: Type.Optional(
     Type.String({

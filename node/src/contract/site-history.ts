@@ -95,6 +95,7 @@ export const STATE_CAUSES = [
   "failed-resources",
   "failed-pages",
   "limit",
+  "taken-down",
 ] as const;
 export type StateCause = (typeof STATE_CAUSES)[number];
 
@@ -121,6 +122,8 @@ const WITHOUT_PAGE: ReadonlyMap<string | undefined, Finding> = new Map([
   ["rate-limited", { state: "blocked", cause: "refused" }],
   ["robots", { state: "blocked", cause: "robots" }],
   ["pattern", { state: "blocked", cause: "excluded" }],
+  // The site itself is not lost. A curator should still learn that crawls no longer find its other pages.
+  ["taken-down", { state: "incomplete", cause: "taken-down" }],
 ]);
 
 /** Derives a site's state, such as `fine` or `moved`, and the cause of any trouble, from the result of one crawl. */

@@ -66,6 +66,7 @@ const REMEDIES: Readonly<Record<StateCause, readonly SiteRemedy[]>> = {
   "failed-resources": ["accept"],
   "failed-pages": ["accept"],
   limit: ["accept"],
+  "taken-down": ["stop", "accept"],
 };
 
 export function siteStatusOf(site: Cared, history: SiteHistory, nowMs: number): SiteStatus {

@@ -49,6 +49,8 @@ export const MemberStatusSchema = Type.Object({
   run: Type.Optional(Time),
   /** Only the owner reports this: the bytes that are left of its collection's quota. */
   quota_left: Type.Optional(Count),
+  /** It gets the withdrawals of the collection, and fetches none of those with `skip_in_crawls`. */
+  skips: Type.Optional(Type.Boolean()),
   claims: Type.Array(ClaimSchema, { maxItems: REPORT_LIMITS.claims }),
 });
 export type MemberStatus = Static<typeof MemberStatusSchema>;

@@ -34,6 +34,8 @@ const ChangeSchema = Type.Union([
     withdrawn: Type.Boolean(),
     /** The reason is an internal note, and is not sent. */
     tell_readers: Type.Boolean(),
+    /** A holder that crawls for a campaign of the collection does not fetch the address. */
+    skip_in_crawls: Type.Optional(Type.Boolean()),
   }),
 ]);
 export type CollectionChange = Static<typeof ChangeSchema>;

@@ -274,7 +274,8 @@ test("it is incomplete while the trash, another collection or a crawl has the pa
   await owner.upload(collection, trashed, original);
   for (const { sha256: hash } of [trashed, original])
     await owner.place.ask("withdraw", { collection, hash, trash: true });
-  const erasure = await erase(owner, page);
+  // Without an end date, the crawl would skip the page.
+  const erasure = await erase(owner, page, { to: "2099" });
   await untilErasure(owner, erasure, "incomplete", "other-collection", "trash");
   const id = await owner.place.ask("crawl-start", { seed: page, collection, scope: "Host", delayMs: 2_000 });
   await owner.until("the crawl", async () => site.asked.includes("/1"));

@@ -6,6 +6,7 @@
 
 import { hash as digestOf } from "node:crypto";
 import { afterEach, expect, onTestFinished, test } from "vitest";
+import { ArrivingFiles } from "../../../node/src/archive/erasure/arriving-files.ts";
 import { siteOf } from "../../../node/src/collect/crawl/scope/scope.ts";
 import type { HeldCampaign } from "../../../node/src/features/campaigns/definitions/interfaces.ts";
 import { SiteIndex } from "../../../node/src/features/campaigns/definitions/site-index.ts";
@@ -66,11 +67,13 @@ async function campaign() {
     reports: {
       files: () => state.reported,
       live: () => [OWNER, KEEPER],
+      claiming: () => [],
       earlierFiles: () => state.earlier,
       onChange: never,
     },
     mirrors: { get: () => undefined, onChange: never },
     records: { get: () => undefined },
+    arriving: new ArrivingFiles(archive.services),
     fetchFile: sync.fetchReported,
     hasStore: true,
     nodeId: () => OWNER,

@@ -3,10 +3,13 @@
  *
  * @module-tag system
  */
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { type CampaignWebsite, DeclaredCampaign, startSites } from "../../testkit/federation/campaign-archives.ts";
 import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { gzipEach, pageRecord } from "../../testkit/samples/warc-builder.ts";
+import { filesWithWord } from "../../testkit/volumes/word-scan.ts";
 import { erase, untilErasure } from "../archive/erasure-steps.ts";
 
 const [ANN, BOB] = ["https://town.example/ann", "https://town.example/bob"];
@@ -34,4 +37,24 @@ test("a released holder keeps the other captures, and is not listed as having er
   await holder.place.ask("collection-add", { name: "news", access: "Public" });
   await owner.addMirror("news", holder);
   await holder.untilHolder("news", owner, { state: "confirmed" });
+});
+
+test("a released participant goes on with its campaign, and is asked to erase the file with the page", {
+  timeout: 600_000,
+}, async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const released = killable("partner", await releasedProgram("f827afeb"));
+  const { owner, partner } = await MirrorArchive.startAll(cleanUp, "owner", released);
+  const [site] = (await startSites(cleanUp, 1)) as [CampaignWebsite];
+  site.pages["/one"] = "<title>Ann</title><p>zqxjkvw</p>";
+  const { id } = await erase(owner, `${site.seed}one`);
+  const campaign = new DeclaredCampaign(owner);
+  await campaign.declare({ seeds: [site.seed], campaign: { capacity: 0, invite: [partner.id] } });
+  await campaign.join(partner);
+  await campaign.until([owner, partner], { done: 1 }, { state: "complete" });
+  await partner.untilPending(campaign.name, { kind: "deletions" });
+  expect(site.counts()).toEqual([1, 1, 1]);
+  expect(await owner.shows("default", `${site.seed}two`)).toBe(true);
+  expect(filesWithWord([join(owner.place.dataDir, "blobs")], "zqxjkvw")).toEqual([]);
+  expect((await owner.place.ask("erasure-show", { collection: "default", id })).files).toHaveLength(1);
 });

@@ -10,9 +10,9 @@ import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { CachedEdits, EditService } from "../edits/edits.ts";
 import type { FileName } from "../history/file-state.ts";
-import { WITHDRAWN_PAGE } from "../withdrawals/withdrawn-pages.ts";
+import { WITHDRAWN_PAGE, type WithdrawnPage } from "../withdrawals/withdrawn-pages.ts";
 
-const PAGE_ERASURE = "page-erasure";
+export const PAGE_ERASURE = "page-erasure";
 const REWRITTEN_FILE = "rewritten-file";
 
 const { address, from, to, reason } = PageWithdrawalSchema.properties;
@@ -99,6 +99,14 @@ export class ErasureStore {
     const [key, erasure] = [erasureKey(name), this.get(name)];
     return erasure !== undefined && !erasure.isEnded && !!this.#withdrawals.get(key);
   };
+
+  /**
+   * Whether crawls leave out a withdrawn page: a curator has asked for that, or every new capture would have to be erased
+   * again. It is derived and not stored, so that it also holds for the erasures of earlier releases.
+   */
+  isSkippedInCrawls(page: ErasureName & Pick<WithdrawnPage, "to" | "skipInCrawls">): boolean {
+    return page.skipInCrawls === true || (page.to === undefined && this.isActive(page));
+  }
 
   /**
    * Stores a request to erase a page. If that erasure is already in force, it keeps the time and the author of the first

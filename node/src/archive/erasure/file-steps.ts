@@ -41,7 +41,9 @@ export interface StepParts {
   readonly fence: Pick<WriteFence, "whenConfirmedAgain">;
 }
 
-const isWanted = ({ services }: StepParts, { collection, erasures }: Rewrite): boolean =>
+type CopyParts = { readonly services: Pick<StepParts["services"], "erasureStore" | "pageFiles"> };
+
+const isWanted = ({ services }: CopyParts, { collection, erasures }: Rewrite): boolean =>
   erasures.every((id) => services.erasureStore.isActive({ collection, id }));
 
 /**
@@ -59,7 +61,7 @@ export const isChangeable = ({ services: { collectionList } }: Pick<StepParts, "
  *   none, the collection no longer has it, or one of its erasures was cancelled
  */
 export async function copyOf(
-  parts: StepParts,
+  parts: CopyParts,
   file: FileName,
   signal: AbortSignal,
 ): Promise<CatalogBlob | "empty" | undefined> {

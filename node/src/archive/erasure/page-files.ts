@@ -17,7 +17,7 @@ import type { FileHistory } from "../history/file-history.ts";
 import type { FileName } from "../history/file-state.ts";
 import { collectionOf, isIndexed } from "../history/listed-names.ts";
 import type { ArchiveParser } from "../ingest/archive-parser.ts";
-import type { IngestService } from "../ingest/ingest-service.ts";
+import type { FinishedFile, IngestService } from "../ingest/ingest-service.ts";
 import type { FileIntegrity } from "../integrity/file-integrity.ts";
 import type { StoredFiles } from "../services/stored-files.ts";
 import type { BlobStore } from "../storage/blob-store.ts";
@@ -168,6 +168,23 @@ export class PageFiles {
     const path = join(incoming, `${randomUUID()}.spool`);
     try {
       await store(await parser.rewrite({ hash, pages, path, hasVersions }, size, signal), path);
+    } finally {
+      await rm(path, { force: true });
+    }
+  }
+
+  /** The same for a file that has arrived and is not stored. The caller has checked it against its hash. */
+  async rewriteUnstored<T>(
+    { hash, size, path: source }: FinishedFile,
+    pages: readonly AddressInTime[],
+    store: (rewritten: Rewritten, path: string) => Promise<T>,
+    signal: AbortSignal,
+  ): Promise<T> {
+    const { blobs, parser, incoming } = this.#parts;
+    await blobs.checkRoom(size);
+    const path = join(incoming, `${randomUUID()}.spool`);
+    try {
+      return await store(await parser.rewrite({ hash, source, pages, path, hasVersions: false }, size, signal), path);
     } finally {
       await rm(path, { force: true });
     }

@@ -71,6 +71,8 @@ type PagesInput = ({ readonly hash: string } | { readonly path: string }) & {
 
 interface RewriteInput {
   readonly hash: string;
+  /** Where the file is, if it is not stored. */
+  readonly source?: string;
   readonly pages: readonly AddressInTime[];
   readonly hasVersions: boolean;
   /** Where the copy is written. */

@@ -95,8 +95,8 @@ export const main = await threadMain((options: LocationSettings) => {
       await using source = await ("hash" in file ? files.open(file.hash) : openFileSource(file.path));
       return await (await loadErasure()).findPages(source, pages);
     },
-    rewrite: async ({ hash, pages, path, hasVersions }) => {
-      await using source = await files.open(hash);
+    rewrite: async ({ hash, source: unstored, pages, path, hasVersions }) => {
+      await using source = await (unstored === undefined ? files.open(hash) : openFileSource(unstored));
       return await (await loadErasure()).rewriteFile(source, pages, path, hasVersions);
     },
   };

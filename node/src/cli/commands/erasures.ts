@@ -20,7 +20,8 @@ export const COMMANDS: Commands = {
       "--from TIME": "Only captures since this year, month or day, such as `2014-05-31` or `31 May 2014`.",
       "--to TIME": "Only captures up to this time.",
       "--silent": "Do not tell readers who open the page that it was withdrawn. A silent withdrawal stays silent.",
-      "--skip-in-crawls": "Leave the address out of future crawls into the collection.",
+      "--skip-in-crawls":
+        "Leave the address out of future crawls into the collection. Without `--to`, crawls always do.",
       "--lose-revisits": "Confirm that other captures which refer to the page lose their content.",
       "--skip-holders": "Do not wait until the holders of mirrors have the copies.",
     },

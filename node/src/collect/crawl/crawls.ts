@@ -2,6 +2,7 @@
 
 import { join } from "node:path";
 import type { EditService } from "../../archive/edits/edits.ts";
+import type { ErasureStore } from "../../archive/erasure/erasure-store.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import type { PageWithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import type { Settings } from "../../archive/settings/settings.ts";
@@ -37,7 +38,10 @@ export interface CrawlsParts
   readonly secrets: SecretStore;
   /** Hands sites to crawls that have no entry. */
   readonly sites?: SiteSource;
-  readonly services: SiteServices & { readonly withdrawnPages: Pick<PageWithdrawalService, "of"> };
+  readonly services: SiteServices & {
+    readonly withdrawnPages: Pick<PageWithdrawalService, "of">;
+    readonly erasureStore: Pick<ErasureStore, "isSkippedInCrawls">;
+  };
   /** Of the ArchiveNode. */
   readonly archiveUid?: () => string | undefined;
 }
@@ -73,7 +77,9 @@ export function createCrawls(parts: CrawlsParts): Crawls {
     return isReached;
   };
   const skippedIn = (collection: string) =>
-    services.withdrawnPages.of(collection).flatMap(({ address, skipInCrawls }) => (skipInCrawls ? address : []));
+    services.withdrawnPages
+      .of(collection)
+      .flatMap((page) => (services.erasureStore.isSkippedInCrawls(page) ? page.address : []));
   const ownCollections = () =>
     settings.list("collections").flatMap(({ name, mirror }) => (mirror === undefined ? name : []));
   const crawls: CrawlLifecycle = new CrawlLifecycle({

@@ -12,6 +12,7 @@ import { type SiteRecord, startUrlOf } from "../../contract/site-record.ts";
 import type { CrawlSettings } from "../crawl/crawl-service.ts";
 import { firstSeedUrls } from "../crawl/frontier/seed-list.ts";
 import type { StartPage } from "../crawl/frontier/site-findings.ts";
+import { SKIPPED } from "../crawl/frontier/skipped-pages.ts";
 import type { CrawlProgress } from "../crawl/run/crawl-calls.ts";
 
 /**
@@ -86,8 +87,9 @@ function startFacts(site: Site, { url, problem, detail = "", ...page }: StartPag
   const status = page.status ?? Number(/ responded with status (\d{3});/.exec(detail)?.[1]);
   const connection = problem === "unreachable" ? /^([a-z-]{1,40}): /.exec(detail)?.[1] : undefined;
   const answered = status === 429 ? "rate-limited" : "error";
+  const own = detail === SKIPPED.detail ? "taken-down" : problem;
   return {
-    ...(problem && { problem: problem === "unreachable" && status > 0 ? answered : problem }),
+    ...(own && { problem: own === "unreachable" && status > 0 ? answered : own }),
     ...(status > 0 && { status }),
     ...(connection && { connection }),
     ...(!isInSite(site, url) && { movedTo: url.slice(0, SITE_URL.maxLength) }),

@@ -29,6 +29,8 @@ export const CAMPAIGNS = {
       nodeId,
       membersOf: (group) => peers.trust.membersOf(group),
       isTrusted: (id) => peers.trust.isNamed(id),
+      peerName: peers.names.of,
+      skipsPages: (name, id) => reports.service.statuses(name).get(id)?.status.skips === true,
       monotonicMs: () => performance.now(),
     });
     const peerRoutes: PeerRoutes = async (app, { callerOf }) => {

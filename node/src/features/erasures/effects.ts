@@ -57,15 +57,21 @@ export async function pageErasureEffects(
       if (needsCustodian) losing.add(nodeId);
     }
   }
+  const isSkipped = page.to === undefined;
+  const untold = isSkipped ? needs.campaigns.untoldOfSkips(collection) : [];
   return {
     ...(await pageFiles.lossOf(collection, [page], erased, signal)),
-    partners: atHolders(needs, collection, (holder) => {
-      if (holder.role === "holder" && losing.has(holder.nodeId)) return "loses-file";
-      return having.has(holder.nodeId) ? ofWithdrawnFile(holder) : "hides";
-    }),
+    partners: [
+      ...atHolders(needs, collection, (holder) => {
+        if (holder.role === "holder" && losing.has(holder.nodeId)) return "loses-file";
+        return having.has(holder.nodeId) ? ofWithdrawnFile(holder) : "hides";
+      }),
+      ...untold.map((one) => ({ ...one, collection, effect: "keeps-crawling" }) as const),
+    ],
     notes: [
       { code: "files-rewritten", subject: String(files.length) },
       ...(files.length === 0 ? [] : [{ code: "dates-restart" } as const, erasedNote(needs)]),
+      ...(isSkipped ? [{ code: "crawls-skip" } as const] : []),
       { code: "future-erased" },
     ],
     canUndo: false,

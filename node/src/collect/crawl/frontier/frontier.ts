@@ -22,6 +22,7 @@ import type { SeedList } from "./seed-list.ts";
 import { keepSeedResults } from "./seed-results.ts";
 import { seedsWithoutPage } from "./seeds-without-page.ts";
 import { keepSketch, type SiteFindings, siteFindings } from "./site-findings.ts";
+import { IS_SKIPPED_START } from "./skipped-pages.ts";
 import { StoredControls } from "./stored-controls.ts";
 import {
   type FetchResult,
@@ -254,6 +255,11 @@ export class Frontier {
   /** Whether the run got any page, as opposed to errors, redirects and resources. */
   get hasPage(): boolean {
     return prepared(this.#database, `SELECT 1 FROM urls WHERE ${HAS_PAGE}`).get() !== undefined;
+  }
+
+  /** Whether the run has skipped a start page that was taken down. Its site is then not to blame for a lack of pages. */
+  get hasSkippedStart(): boolean {
+    return prepared(this.#database, `SELECT 1 FROM urls WHERE ${IS_SKIPPED_START}`).get() !== undefined;
   }
 
   /** The names of the files that have records of this run. */

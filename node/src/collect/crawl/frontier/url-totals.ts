@@ -3,9 +3,13 @@ import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../../archive/storage/database.ts";
 import type { ProblemKind } from "../report/crawl-report.ts";
 import { withoutSessions } from "../report/reported-urls.ts";
+import { IS_SKIPPED_START } from "./skipped-pages.ts";
 
-/** `limited`: `hostLimits` left URLs out. `interrupted`: the run reached a limit or was stopped, perhaps before it got anything. */
-export type SiteResult = "stored" | "unreachable" | "forbidden" | "robots" | "limited" | "interrupted";
+/**
+ * `limited`: `hostLimits` left URLs out. `interrupted`: the run reached a limit or was stopped, perhaps before it got anything.
+ * `skipped`: its start page was taken down.
+ */
+export type SiteResult = "stored" | "unreachable" | "forbidden" | "robots" | "limited" | "interrupted" | "skipped";
 
 /** SQL: the URL was requested as a page, and did not redirect. */
 export const IS_PAGE = "level = 0 AND origin IS NOT 'sitemap' AND sent IS NULL";
@@ -32,6 +36,7 @@ interface Group {
   readonly pages: number;
   readonly open: number;
   readonly failed: number;
+  readonly skippedStarts: number;
   readonly detail: string | null;
 }
 
@@ -43,7 +48,8 @@ export function urlTotals(database: DatabaseSync, column: "seed" | "site", value
     database,
     `SELECT problem, count(*) AS urls, total(bytes) AS bytes, total(${IS_PAGE}) AS requestedPages,
        total(${HAS_PAGE}) AS pages, total(state IN ('waiting', 'running', 'held')) AS open,
-       total(state = 'failed') AS failed, min(iif(depth = 0 AND level = 0, detail, NULL)) AS detail
+       total(state = 'failed') AS failed, total(${IS_SKIPPED_START}) AS skippedStarts,
+       min(iif(depth = 0 AND level = 0, detail, NULL)) AS detail
      FROM urls WHERE ${column} = ? GROUP BY problem ORDER BY min(id)`,
   ).all(value) as unknown as readonly Group[];
   const detail = groups.find((group) => group.detail !== null)?.detail ?? undefined;
@@ -64,6 +70,7 @@ function resultOf(groups: readonly Group[]): SiteResult {
   const ofPages = groups.filter(({ requestedPages }) => requestedPages > 0);
   if (ofPages.some(({ problem }) => REFUSALS.has(problem) || LOGINS.has(problem))) return "forbidden";
   if (ofPages.some(({ problem }) => problem === "robots")) return "robots";
+  if (groups.some(({ skippedStarts }) => skippedStarts > 0)) return "skipped";
   // Without any problem, it only redirected to a page that belongs to another seed.
   const isRedirect = groups.length > 0 && groups.every(({ problem, failed }) => problem === null && failed === 0);
   return isRedirect ? "stored" : "unreachable";

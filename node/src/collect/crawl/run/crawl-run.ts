@@ -2,9 +2,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { surt } from "../../../archive/captures/surt.ts";
 import { type StorageError, storageErrorOf } from "../../../archive/storage/errors.ts";
-import { hiddenCaptures, hidingOf } from "../../../archive/withdrawals/hidden-captures.ts";
 import { isLimit } from "../../../contract/crawl-requests.ts";
 import { hostMatcher } from "../../../contract/host-matcher.ts";
 import { urlMatcher } from "../../../platform/config/url-patterns.ts";
@@ -21,6 +19,7 @@ import { type TriedPage, withSecondTry } from "../fetch/second-try.ts";
 import type { Problem } from "../frontier/findings.ts";
 import { STAGES, type Stage } from "../frontier/queue-order.ts";
 import { firstSeedUrls, seedListOf } from "../frontier/seed-list.ts";
+import { SKIPPED, skippedMatcher } from "../frontier/skipped-pages.ts";
 import { causeOf, type QueuedTarget } from "../frontier/targets.ts";
 import { decodedBody, redirection } from "../links/page-links.ts";
 import type { PageReader } from "../links/page-reader.ts";
@@ -73,7 +72,7 @@ export class CrawlRun {
   readonly #plainHosts = new Set<string>();
   readonly #siteTurns: SiteTurns;
   readonly #seeds: RunSeeds;
-  readonly #isExcluded: (url: string) => boolean;
+  readonly #isSkipped: (url: string) => boolean;
   #exclusions: Exclusions;
   #stages: readonly Stage[];
   #maxRunning = MAX_RUNNING.usual;
@@ -107,8 +106,7 @@ export class CrawlRun {
     this.#stages = config.linkedPages === true && hasAllSeeds ? WITHIN_SCOPE : STAGES;
     this.#hosts.load(this.#stages);
     this.#exclusions = exclusionsOf(config.exclude ?? []);
-    const withdrawn = config.withdrawn && hidingOf(config.withdrawn.flatMap((address) => hiddenCaptures({ address })));
-    this.#isExcluded = (url) => this.#exclusions.matches(url) || withdrawn?.hides(surt(url), undefined) === true;
+    this.#isSkipped = skippedMatcher(config.withdrawn ?? []);
     this.#rules = new SiteRules((url) => this.#robots(url), parts.nowMs, {
       name: robotNameOf(config),
       isIgnored: hostMatcher(config.ignoreRobots ?? []),
@@ -121,7 +119,8 @@ export class CrawlRun {
       scopeOf: (target) => this.#seeds.of(target).scope,
       hosts: this.#hosts,
       headersFor,
-      isExcluded: this.#isExcluded,
+      isExcluded: (url) => this.#exclusions.matches(url) || this.#isSkipped(url),
+      isSkipped: this.#isSkipped,
     });
   }
 
@@ -232,7 +231,8 @@ export class CrawlRun {
   }
 
   get #stateWithEmptyQueue(): CrawlState {
-    return this.#parts.frontier.hasPage ? "finished" : "unreachable";
+    const { frontier } = this.#parts;
+    return frontier.hasPage || frontier.hasSkippedStart ? "finished" : "unreachable";
   }
 
   /** A limit is the result only if it leaves something out, or if it tells peers that this node takes no more sites. */
@@ -356,8 +356,9 @@ export class CrawlRun {
   }
 
   #exclusionOf(target: QueuedTarget): Problem | undefined {
+    if (this.#isSkipped(target.url)) return SKIPPED;
     const isSafe = mayRequest(target.url, causeOf(target), this.#isLoggedIn(target.url));
-    if (isSafe && !this.#isExcluded(target.url)) return undefined;
+    if (isSafe && !this.#exclusions.matches(target.url)) return undefined;
     // Not a kind of its own: after a rollback, the earlier version would discard the crawl's record.
     return { kind: "pattern", ...(!isSafe && { detail: UNSAFE_REQUEST }) };
   }
@@ -445,13 +446,14 @@ export class CrawlRun {
       });
       if (page === undefined) return { url, status: 200, text: onlyStartPage(this.#config) };
       checkRobotsResponse(page);
-      await this.#records.record(page);
+      // The rules must be obeyed even if robots.txt itself was taken down.
+      if (!this.#isSkipped(at)) await this.#records.record(page);
       const moved = redirection(page);
       const { status } = page;
       if (moved === undefined) {
         return { url: at, status, text: (await decodedBody(page, MAX_ROBOTS_BYTES)).toString() };
       }
-      if (!mayRequest(moved, "link", this.#isLoggedIn(moved))) break;
+      if (!mayRequest(moved, "link", this.#isLoggedIn(moved)) || this.#isSkipped(moved)) break;
       at = moved;
     }
     return { url: at, status: 404, text: "" };

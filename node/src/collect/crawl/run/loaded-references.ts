@@ -76,6 +76,12 @@ export class LoadedReferences {
       this.#omissions.push(...omissions, ...omitted("page-links", links.length - room));
   }
 
+  /** Adds a URL that the open page has asked for and did not get. */
+  add(url: string): void {
+    const target = this.#targetOf(url, undefined);
+    if (target !== undefined && this.#links.size < MAX_LINKS) this.#links.set(target.url, target);
+  }
+
   /** What was found since the last call. The queue ignores URLs that the browser has loaded whole. */
   take(): FoundReferences {
     const found = { links: [...this.#incomplete.values(), ...this.#links.values()], omissions: this.#omissions };

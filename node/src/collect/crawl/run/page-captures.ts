@@ -68,6 +68,8 @@ export interface PageCapturesParts {
   readonly hosts: Pick<HostRotation, "add">;
   readonly headersFor: FetcherParts["headersFor"];
   readonly isExcluded: (url: string) => boolean;
+  /** Those of the excluded URLs that were taken down. */
+  readonly isSkipped: (url: string) => boolean;
 }
 
 interface CrawlTab {
@@ -117,7 +119,12 @@ export class PageCaptures {
       await references.read(fetched);
     };
     const { clientFor, cookies } = parts.fetcher;
-    const requests = { clientFor, headersFor: parts.headersFor, isExcluded: parts.isExcluded, cookies };
+    const isExcluded = (url: string) => {
+      // The queue refuses it too, and thereby adds it to the report.
+      if (parts.isSkipped(url)) references.add(url);
+      return parts.isExcluded(url);
+    };
+    const requests = { clientFor, headersFor: parts.headersFor, isExcluded, cookies };
     const { folder, nowMs } = parts;
     const pauseHost = (host: string, pauseMs: number) => parts.turns.pause(host, pauseMs);
     const { steps, interact, readOnlyPosts, login, browserPod: pod } = config;

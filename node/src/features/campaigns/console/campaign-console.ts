@@ -23,6 +23,9 @@ interface ConsoleParts extends StatusParts {
   readonly views: Pick<CampaignViews, "progress" | "sites" | "incompleteOf">;
   /** The entry of a campaign that this archive owns. */
   readonly entryOf: (name: string) => CrawlConfig | undefined;
+  readonly peerName: (nodeId: string) => string;
+  /** Whether a member of the campaign has reported that it skips the pages which the owner has taken down. */
+  readonly skipsPages: (name: string, nodeId: string) => boolean;
   readonly monotonicMs: () => number;
 }
 
@@ -48,6 +51,16 @@ export class CampaignConsole {
 
   status(name: string): CampaignStatus {
     return this.#statusOf(this.#listed(name));
+  }
+
+  /** The archives that this one's campaigns invite to crawl into the collection, and that are not known to skip erased pages. */
+  untoldOfSkips(collection: string): readonly { readonly nodeId: string; readonly name: string }[] {
+    const { skipsPages, peerName } = this.#parts;
+    const untold = this.service.list().flatMap(({ name, held }) => {
+      if (held?.role !== "owner" || held.collection !== collection) return [];
+      return held.members.filter((id) => id !== held.ref.owner && !skipsPages(name, id));
+    });
+    return [...new Set(untold)].map((nodeId) => ({ nodeId, name: peerName(nodeId) }));
   }
 
   /** Empty until the definition has arrived. */

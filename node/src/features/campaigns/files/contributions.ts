@@ -9,6 +9,8 @@ export type Destination =
 export interface Contributions {
   /** A mirror accepts only files whose origin names the campaign. */
   readonly destinationOf: (campaign: string) => Destination;
+  /** Whether this archive is a participant that learns which pages the owner has withdrawn, and which of them crawls skip. */
+  readonly getsWithdrawals: (campaign: string) => boolean;
   /** Those of the files that this archive has stored for the campaign. */
   readonly held: (campaign: string, hashes: readonly string[], signal: AbortSignal) => Promise<ReadonlySet<string>>;
   /** Whether this archive has all the files, and none of them has a capture of the site. Hidden captures count. */

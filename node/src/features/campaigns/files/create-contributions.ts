@@ -49,6 +49,7 @@ export function createContributions(parts: ContributionParts): Contributions & C
       await collectors.keepOnly(new Set());
     },
     destinationOf: (name) => local.destinationOf(definitions.get(name)),
+    getsWithdrawals: (name) => local.getsWithdrawals(definitions.get(name)),
     held: (name, hashes, signal) => heldOf(parts, local, definitions.get(name), hashes, signal),
     lackSite: async (name, hashes, site, signal) => {
       const { collection } = local.destinationOf(definitions.get(name));
@@ -62,9 +63,9 @@ export function createContributions(parts: ContributionParts): Contributions & C
   };
 }
 
-/** A file that the owner has withdrawn needs no copy, so its site is done. */
+/** A file that the owner has withdrawn, or stored without its erased pages, needs no copy, so its site is done. */
 async function heldOf(
-  { services: { holdings } }: ContributionParts,
+  { services: { holdings }, arriving }: ContributionParts,
   local: ParticipantMirrors,
   campaign: HeldCampaign | undefined,
   hashes: readonly string[],
@@ -74,7 +75,8 @@ async function heldOf(
   if (campaign === undefined || collection === undefined) return new Set();
   const held = await holdings.heldOf(collection, hashes, signal);
   if (campaign.role !== "owner") return held;
-  return new Set([...held, ...(await holdings.withdrawnOf(collection, hashes, signal))]);
+  const replaced = await arriving.replacedOf(collection, hashes, signal);
+  return new Set([...held, ...replaced, ...(await holdings.withdrawnOf(collection, hashes, signal))]);
 }
 
 async function lackSite(

@@ -34,7 +34,7 @@ export class FileCollector {
   readonly #campaign: string;
   readonly #collection: string;
   readonly #lifetime = new AbortController();
-  /** Held or withdrawn here. The reports may be wrong about that after a restore. */
+  /** Held, replaced or withdrawn here. The reports may be wrong about that after a restore. */
   readonly #settled = new Set<string>();
   /** Why a file is not fetched, by hash. */
   readonly #problems = new Map<string, { readonly message: string; readonly isFinal: boolean }>();
@@ -74,6 +74,7 @@ export class FileCollector {
     const { reports, monotonicMs } = this.#parts;
     const { allowed, excess } = withinAllowance(reports.files(campaign.name), campaign.definition.terms.limits.bytes);
     const division = this.#divisionOf(campaign);
+    if (campaign.role === "owner") await this.#takeDownReplaced(campaign, allowed);
     await this.#findLost([...allowed, ...excess]);
     const isOpen = ({ hash }: CampaignFile) => !this.#settled.has(hash);
     const candidates = wantedFiles(allowed.filter(isOpen), division);
@@ -95,6 +96,18 @@ export class FileCollector {
     }
     const nextMs = attempts.reduce((first, { dueMs }) => (dueMs > nowMs ? Math.min(first, dueMs) : first), Infinity);
     return Number.isFinite(nextMs) ? nextMs - nowMs : undefined;
+  }
+
+  /**
+   * A file whose erased pages were left out on arrival is taken down only once its crawler claims no site. Sites share files,
+   * and a crawler reports a site as lost if its mirror has withdrawn one of them before the site has ended.
+   */
+  async #takeDownReplaced({ name }: HeldCampaign, files: readonly CampaignFile[]): Promise<void> {
+    const { arriving, reports } = this.#parts;
+    const [collection, { signal }, busy] = [this.#collection, this.#lifetime, reports.claiming(name)];
+    const hashes = files.flatMap(({ hash, crawler }) => (busy.includes(crawler) ? [] : hash));
+    for (const hash of await arriving.replacedOf(collection, hashes, signal))
+      await arriving.takeDown({ collection, hash }, signal);
   }
 
   /** The files that may be on their way keep their place. */
@@ -138,7 +151,8 @@ export class FileCollector {
     for (let at = 0; at < files.length; at += HASHES_PER_CALL) {
       const hashes = files.slice(at, at + HASHES_PER_CALL).map(({ hash }) => hash);
       const query = [this.#collection, hashes, this.#lifetime.signal] as const;
-      const settled = [...(await holdings.heldOf(...query)), ...(await holdings.withdrawnOf(...query))];
+      const replaced = await this.#parts.arriving.replacedOf(...query);
+      const settled = [...(await holdings.heldOf(...query)), ...replaced, ...(await holdings.withdrawnOf(...query))];
       for (const hash of hashes) this.#settled.delete(hash);
       for (const hash of settled) this.#settled.add(hash);
     }

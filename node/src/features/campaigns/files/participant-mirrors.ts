@@ -2,7 +2,7 @@
 import { isMirror, type MirrorState } from "../../../archive/collections/mirror-states.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import { follows, freeName, keptRules } from "../../../federation/mirrors/follow/binding.ts";
-import { admittedBy, needsCustody, recordRules } from "../../../protocol/collection-record.ts";
+import { admittedBy, type CollectionRecord, needsCustody, recordRules } from "../../../protocol/collection-record.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
 import type { Destination } from "./contributions.ts";
 import type { ContributionParts } from "./parts.ts";
@@ -76,12 +76,23 @@ export class ParticipantMirrors {
 
   /** The participants that may hold the files of others. Of a restricted collection, these are the custodians. */
   possibleHolders(campaign: HeldCampaign): readonly string[] {
-    const { services, records, presentId } = this.#parts;
-    const state = services.mirrorStates.all.get(this.collectionOf(campaign) ?? "");
-    const record = state && records.get(state)?.record;
+    const { presentId } = this.#parts;
+    const record = this.#recordOf(campaign);
     if (record === undefined) return [];
     const admitted = (needsCustody(recordRules(record)) ? record.custodians : admittedBy(record))?.map(presentId);
     return campaign.members.filter((id) => id !== campaign.ref.owner && (admitted?.includes(id) ?? true));
+  }
+
+  /** A participant that may not hold the collection gets only an excerpt of its record, without the withdrawn addresses. */
+  getsWithdrawals(campaign: HeldCampaign | undefined): boolean {
+    const record = campaign?.role === "participant" ? this.#recordOf(campaign) : undefined;
+    return record !== undefined && record.excerpt !== true;
+  }
+
+  #recordOf(campaign: HeldCampaign): CollectionRecord | undefined {
+    const { services, records } = this.#parts;
+    const state = services.mirrorStates.all.get(this.collectionOf(campaign) ?? "");
+    return state && records.get(state)?.record;
   }
 
   #ownProblem(collection: string): string | undefined {

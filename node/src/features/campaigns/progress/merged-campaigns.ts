@@ -75,6 +75,9 @@ export class MergedCampaigns implements CampaignViews, CampaignFiles {
     return [...new Set([this.#parts.nodeId(), ...others])];
   };
 
+  readonly claiming: CampaignFiles["claiming"] = (name) =>
+    (this.get(name)?.members ?? []).flatMap(({ nodeId, claims }) => (claims.length > 0 ? nodeId : []));
+
   /** The finished sites of the run that has the most. */
   readonly measured = (name: string): Measured | undefined => {
     const campaign = this.get(name);

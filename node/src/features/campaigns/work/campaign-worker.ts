@@ -362,6 +362,7 @@ export class CampaignWorker {
       state: this.#stateOf(held),
       ...(this.#run !== undefined && { run: this.#run }),
       ...(this.#quotaLeft <= Number.MAX_SAFE_INTEGER && { quota_left: Math.max(0, this.#quotaLeft) }),
+      ...(this.#parts.contributions.getsWithdrawals(this.#name) && { skips: true }),
       claims: Array.from(this.#jobs.values(), ({ claim }) => claim),
     };
     const isKnown = isDeepStrictEqual(status, reports.statuses(this.#name).get(nodeId())?.status);

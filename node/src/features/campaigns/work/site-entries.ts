@@ -22,6 +22,8 @@ export function siteEntryOf(
   if (flaw !== undefined) {
     return { ...entry, result: "unreachable", pages: 0, bytes: 0, failed: 0, problems: {}, files: [], detail: flaw };
   }
+  // Released members know no result for it, and the reason is not for all of them. `robots` ends a site without a refusal.
+  if (result === "skipped") return { ...entry, result: "robots", pages, bytes, failed, problems, files: [...files] };
   const detail = progress.detail !== undefined && { detail: progress.detail };
   return { ...entry, result, pages, bytes, failed, problems, files: [...files], ...detail };
 }

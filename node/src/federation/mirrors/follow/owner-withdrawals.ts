@@ -42,7 +42,7 @@ export class OwnerWithdrawals {
     const { withdrawnPages } = this.#parts.services;
     const known = new Map(withdrawnPages.of(name).map((page) => [subjectOfPage(page), page]));
     const apply = async (change: PageChange): Promise<void> => {
-      const { address, from, to, withdrawn, tell_readers: tellReaders } = change;
+      const { address, withdrawn } = change;
       const page = known.get(subjectOf(change));
       if (page !== undefined && page.by !== "owner") return;
       const key = hash("sha256", subjectOf(change));
@@ -51,11 +51,24 @@ export class OwnerWithdrawals {
         key,
         withdrawn || page === undefined ? null : { page: page.id, label: address },
       );
-      if (!withdrawn || page?.tellReaders === tellReaders) return;
-      const period = { ...(from !== undefined && { from }), ...(to !== undefined && { to }) };
-      await withdrawnPages.withdraw(name, { address, ...period, by: "owner", reason: "", tellReaders }, "");
+      if (withdrawn) await this.#hide(name, change, page);
+      else if (page !== undefined) await this.#crawlAgain(page);
     };
     await Promise.all(changes.map(apply));
+  }
+
+  async #hide(name: string, change: PageChange, known: WithdrawnPage | undefined): Promise<void> {
+    const { address, from, to, tell_readers: tellReaders, skip_in_crawls: skipInCrawls = false } = change;
+    if (known?.tellReaders === tellReaders && (known.skipInCrawls === true) === skipInCrawls) return;
+    const period = { ...(from !== undefined && { from }), ...(to !== undefined && { to }) };
+    const page = { address, ...period, by: "owner", reason: "", tellReaders, skipInCrawls } as const;
+    await this.#parts.services.withdrawnPages.withdraw(name, page, "");
+  }
+
+  /** Crawling a page again needs no consent, because its captures stay hidden here until the holder gives that. */
+  async #crawlAgain(page: WithdrawnPage): Promise<void> {
+    const { withdrawnPages } = this.#parts.services;
+    if (page.skipInCrawls) await withdrawnPages.withdraw(page.collection, { ...page, skipInCrawls: false }, "");
   }
 
   /** @param isUndo - the end of a withdrawal is a decision of the owner that the mirror already follows */
@@ -104,6 +117,7 @@ export class OwnerWithdrawals {
       const subject = subjectOfPage(page);
       if (page.by !== "owner" || pages.has(subject)) continue;
       await this.#parts.reopenings.set(name, hash("sha256", subject), { page: page.id, label: page.address });
+      await this.#crawlAgain(page);
     }
     const end = async (hashes: readonly string[]): Promise<void> => {
       for (const file of await signedAmong(hashes)) {

@@ -1,6 +1,7 @@
 /** Converts between the changes of a feed and the edits in which the archive stores tags and withdrawn pages. Pure. */
 import type { Edit, NewEdit } from "../../../archive/edits/edits.ts";
 import { TAGS, taggedIn, tagsEdit } from "../../../archive/edits/tags.ts";
+import type { ErasureStore } from "../../../archive/erasure/erasure-store.ts";
 import { pageWithdrawalEdit, pageWithdrawalIn, WITHDRAWN_PAGE } from "../../../archive/withdrawals/withdrawn-pages.ts";
 import type { CollectionChange } from "../../../protocol/collection-feed.ts";
 
@@ -14,12 +15,18 @@ export function editOfChange(collection: string, change: CollectionChange): NewE
   if (change.type === "file-withdrawal" || change.type === "file-replacement") return undefined;
   if (change.type === "page-tags") return tagsEdit(collection, { url: change.url }, change.tags, "");
   if (change.type === "file-tags") return tagsEdit(collection, { file: change.file }, change.tags, "");
-  const { address, from, to, tell_readers: tellReaders } = change;
+  const { address, from, to, tell_readers: tellReaders, skip_in_crawls: skipInCrawls } = change;
   const page = { address, ...(from && { from }), ...(to && { to }), reason: REASON, tellReaders, isDateUnknown: true };
-  return { ...pageWithdrawalEdit(collection, page, ""), ...(!change.withdrawn && { value: null }) };
+  return {
+    ...pageWithdrawalEdit(collection, { ...page, skipInCrawls }, ""),
+    ...(!change.withdrawn && { value: null }),
+  };
 }
 
-export function changeOfEdit(edit: Edit): CollectionChange | undefined {
+export function changeOfEdit(
+  edit: Edit,
+  erasures: Pick<ErasureStore, "isSkippedInCrawls">,
+): CollectionChange | undefined {
   if (edit.kind === TAGS) {
     const [tagged] = taggedIn(edit);
     if (tagged === undefined) return undefined;
@@ -32,11 +39,13 @@ export function changeOfEdit(edit: Edit): CollectionChange | undefined {
   if (page === undefined) return undefined;
   const { address, from, to, tellReaders } = page;
   const period = { ...(from && { from }), ...(to && { to }) };
+  const [collection = "", id = ""] = edit.key.split("/");
   return {
     type: "page-withdrawal",
     address: address.toWellFormed(),
     ...period,
     withdrawn: true,
     tell_readers: tellReaders,
+    ...(erasures.isSkippedInCrawls({ ...page, collection, id }) && { skip_in_crawls: true }),
   };
 }

@@ -22,7 +22,8 @@ import { changeOfEdit, editOfChange, PUBLISHED_KINDS } from "./change-edits.ts";
 import { type VariantServices, variantEntries } from "./variant-entries.ts";
 
 export interface TrackerParts {
-  readonly services: Pick<ArchiveServices, "edits" | "history" | "holdings" | "withdrawals"> & VariantServices;
+  readonly services: Pick<ArchiveServices, "edits" | "history" | "holdings" | "withdrawals" | "erasureStore"> &
+    VariantServices;
 }
 
 const FEED_CAUSES: Readonly<Record<Cause, FeedCause | undefined>> = {
@@ -147,7 +148,7 @@ export class FeedTracker {
     const changes = [...this.#changed].flatMap(([id, { kind, key }]) => {
       const before = this.#published.get(id);
       const edit = this.#parts.services.edits.cached(kind).get(key);
-      const found = (edit && changeOfEdit(edit)) ?? this.#variants.get(id)?.change;
+      const found = (edit && changeOfEdit(edit, this.#parts.services.erasureStore)) ?? this.#variants.get(id)?.change;
       // Other spellings of an address have the same tags here, but would be other subjects in the feed.
       const now = found?.type === "page-tags" && before?.type === "page-tags" ? { ...found, url: before.url } : found;
       if (isDeepStrictEqual(now, before)) return [];

@@ -7,7 +7,9 @@ import { randomBytes } from "node:crypto";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { COLLECTION_IMAGE } from "../../../archive/collections/collection-images.ts";
 import { DESCRIPTION } from "../../../archive/collections/collection-list.ts";
+import { PAGE_ERASURE } from "../../../archive/erasure/erasure-store.ts";
 import { handoverEdit } from "../../../archive/lifecycle/stored-handovers.ts";
+import { WITHDRAWN_PAGE } from "../../../archive/withdrawals/withdrawn-pages.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
@@ -117,11 +119,12 @@ export class Publisher implements Component {
     this.#problems = new CollectionProblems(parts.report);
     const { edits, settings } = parts.services;
     const changed = () => this.#addAll();
-    for (const kind of PUBLISHED_KINDS) {
+    for (const kind of [...PUBLISHED_KINDS, PAGE_ERASURE]) {
       edits.cached(kind).onChange((edited) => {
-        for (const edit of edited) {
-          const [name = ""] = edit.key.split("/");
-          this.#active.get(name)?.tracker.touch(edit);
+        for (const { key } of edited) {
+          const [name = ""] = key.split("/");
+          // An erasure has the key of its page's withdrawal, whose entry says whether crawls skip the page.
+          this.#active.get(name)?.tracker.touch({ kind: kind === PAGE_ERASURE ? WITHDRAWN_PAGE : kind, key });
           if (this.#active.has(name)) this.#add(name);
         }
       });

@@ -7,6 +7,7 @@ import type { ArchiveServices } from "../../../archive/archive.ts";
 import { CollectionList } from "../../../archive/collections/collection-list.ts";
 import { type Edit, Edits } from "../../../archive/edits/edits.ts";
 import { Tags } from "../../../archive/edits/tags.ts";
+import { ErasureStore } from "../../../archive/erasure/erasure-store.ts";
 import { Settings } from "../../../archive/settings/settings.ts";
 import { WithdrawnPages } from "../../../archive/withdrawals/withdrawn-pages.ts";
 import { signDelegation } from "../../../contract/delegation.ts";
@@ -71,6 +72,7 @@ class Archive {
     const stubs = {
       holdings: { inventory },
       withdrawnPages: Object.assign(this.pages, { variantsOf: async () => [] }),
+      erasureStore: new ErasureStore(edits),
       mirrorStates: { all: new Map() },
       history: { states: async () => new Map() },
       collections: { totals: async () => new Map() },

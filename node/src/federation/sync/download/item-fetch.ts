@@ -3,6 +3,7 @@
  * has it: otherwise a peer could expose a private file in another collection just by listing its hash.
  */
 import type { HoldingQueries, IntakeService } from "../../../archive/archive.ts";
+import type { ArrivingFiles } from "../../../archive/erasure/arriving-files.ts";
 import type { PolicyEntry } from "../../../contract/documents.ts";
 import { type MissingReason, shortageIn } from "../../../contract/federation-reports.ts";
 import type { FileOrigin } from "../../../contract/file-origin.ts";
@@ -51,6 +52,8 @@ export interface ItemRequest extends Pick<PlannedTarget, "peer" | "collection" |
   readonly isRecovered?: boolean | undefined;
   /** Checked before a file is stored, because the collection may have changed during the transfer. */
   readonly mayStore: () => boolean;
+  /** Stores the verified file in place of `intake.take`, for a caller that must change it first. */
+  readonly take?: ArrivingFiles["take"] | undefined;
   /** Rate limit shared by all transfers of the policy. */
   readonly throttle: Pick<Throttle, "pass"> | undefined;
   /** Called with the number of bytes downloaded so far. */
@@ -140,7 +143,8 @@ export class ItemFetch {
       evenIfFreed,
       origin: request.origin ?? originOf(request),
     };
-    const { created } = await this.#deps.intake.take(file, options);
+    const { intake } = this.#deps;
+    const { created } = await (request.take?.(intake, file, options, signal) ?? intake.take(file, options));
     if (created) this.#deps.stored();
     // Pieces downloaded under a wrong piece list may remain.
     if (file.size >= PIECES_FROM_BYTES) await removeParts(transfer.folder, hash);

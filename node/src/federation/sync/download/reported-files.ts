@@ -3,9 +3,9 @@ import { mkdir } from "node:fs/promises";
 import type { Throttle } from "../../../platform/limits/throttle.ts";
 import { PeerError } from "../../../platform/outgoing/errors.ts";
 import { NEVER_MS } from "../wanted/calls.ts";
-import type { ItemFetch, ItemOutcome } from "./item-fetch.ts";
+import type { ItemFetch, ItemOutcome, ItemRequest } from "./item-fetch.ts";
 
-export interface ReportedFileRequest {
+export interface ReportedFileRequest extends Pick<ItemRequest, "take"> {
   readonly peer: string;
   /** The local name. */
   readonly collection: string;
@@ -40,7 +40,7 @@ export interface ReportedFilesParts {
 /** Whoever reported the file may be hostile, so it is stored only if all its records match their digests. */
 export async function fetchReportedFile(
   { items, folder, maxBytes, throttle, mayAsk }: ReportedFilesParts,
-  { peer, collection, hash, size, campaign, isRecovered, mayStore }: ReportedFileRequest,
+  { peer, collection, hash, size, campaign, isRecovered, mayStore, take }: ReportedFileRequest,
   signal: AbortSignal,
 ): Promise<FetchOutcome> {
   if (!mayAsk(peer)) {
@@ -61,6 +61,7 @@ export async function fetchReportedFile(
     maxBytes: Math.min(size, maxBytes),
     isRecovered,
     mayStore,
+    take,
     throttle,
     progress: () => undefined,
   } as const;

@@ -1723,6 +1723,7 @@ export interface Texts {
         readonly robots: string;
         readonly limited: string;
         readonly interrupted: string;
+        readonly skipped: string;
       };
       readonly noTurn: string;
       readonly resourceError: string;
@@ -3321,6 +3322,7 @@ export interface Texts {
       readonly "files-rewritten": (count: string) => string;
       readonly "dates-restart": () => string;
       readonly "future-erased": () => string;
+      readonly "crawls-skip": () => string;
       readonly "erasure-ends": (reason: string) => string;
       readonly "bytes-erased": (until?: string) => string;
       readonly "bytes-remain": (source: string) => string;
@@ -3379,6 +3381,7 @@ export interface Texts {
       readonly "loses-copy": string;
       readonly "loses-file": string;
       readonly "stops-crawling": string;
+      readonly "keeps-crawling": string;
       readonly reassigns: string;
       readonly unknown: string;
     };
@@ -3686,6 +3689,7 @@ export interface Texts {
       readonly "failed-resources": (failed: number, all: number) => string;
       readonly "failed-pages": (failed: number, all: number) => string;
       readonly limit: (pages: number) => string;
+      readonly "taken-down": string;
     };
     readonly decision: {
       readonly subject: string;

@@ -1,0 +1,17 @@
+/** The pages that a crawl skips because they were taken down, and how its database and its report mark them. Pure. */
+import { surt } from "../../../archive/captures/surt.ts";
+import { erasedCaptures } from "../../../archive/erasure/page-scope.ts";
+import { hidingOf } from "../../../archive/withdrawals/hidden-captures.ts";
+
+/** Not a kind of its own: after a rollback, the earlier version would discard the crawl's record. */
+export const SKIPPED = { kind: "pattern", detail: "the page was taken down, so crawls skip it" } as const;
+
+/** SQL: the URL is a seed, or the end of a seed's redirects, and was skipped. */
+export const IS_SKIPPED_START = `depth = 0 AND level = 0 AND origin IS NULL AND detail IS '${SKIPPED.detail}'`;
+
+/** Matches what an erasure would remove. So `/ann/*` does not cost the captures of `/anna`, which it only hides. */
+export function skippedMatcher(addresses: readonly string[]): (url: string) => boolean {
+  if (addresses.length === 0) return () => false;
+  const { hides } = hidingOf(addresses.flatMap((address) => erasedCaptures({ address })));
+  return (url) => hides(surt(url), undefined);
+}
