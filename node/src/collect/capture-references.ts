@@ -37,7 +37,7 @@ export async function referencesOf(capture: Response, maxBytes: number): Promise
 }
 
 /** A damaged remainder is ignored, as in browsers. */
-async function readPrefix(
+export async function readPrefix(
   { status, headers, body, length }: Response,
   maxBytes: number,
 ): Promise<{ readonly bytes: Buffer; readonly isCut: boolean }> {

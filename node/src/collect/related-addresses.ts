@@ -4,18 +4,23 @@ import { withoutTracking } from "../archive/captures/tracking-parameters.ts";
 import { keysBeginning, onlyKey } from "../archive/catalog/key-ranges.ts";
 import type { RevisitCursor } from "../archive/catalog/revisits.ts";
 import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
+import type { SearchService } from "../archive/services/search-services.ts";
 import { digestKey, parseDigest } from "../archive/warc/digest.ts";
 import { ALL_TIMES, type HiddenCaptures, hiddenCaptures, hidingOf } from "../archive/withdrawals/hidden-captures.ts";
 import { shownCaptures } from "../archive/withdrawals/hidden-preview.ts";
-import { type AddressInTime, addressProblem, isPrefix } from "../contract/address-in-time.ts";
+import { type AddressInTime, addressProblem, hiddenPeriod, isPrefix } from "../contract/address-in-time.ts";
+import { fieldOf } from "../contract/header-field.ts";
 import type { RelatedAddress, RelatedAddresses } from "../contract/page-withdrawal.ts";
 import { anySignal } from "../platform/lifecycle/any-signal.ts";
 import type { LossDeps } from "../replay/loss-preview.ts";
 import { EMPTY_DIGEST, openCapture } from "../replay/raw-capture.ts";
-import { referencesOf } from "./capture-references.ts";
+import { DEFAULT_CAPS } from "../search/text/extraction-caps.ts";
+import { extractText, hasReadableBody } from "../search/text/text-extractor.ts";
+import { readPrefix, referencesOf } from "./capture-references.ts";
+import { phrasesOf } from "./quoted-phrases.ts";
 
 const LIMITS = {
-  /** The limits `addresses` and `searchMs` apply separately to each search: same path, same content, redirects and images. */
+  /** The limits `addresses` and `searchMs` apply separately to each search: same path, same content, redirects, images and quotations. */
   addresses: 30,
   searchMs: 3_000,
   ownCaptures: 1_000,
@@ -26,14 +31,23 @@ const LIMITS = {
 const BATCH = 1_000;
 const INDEX_NAMES = ["index.html", "index.htm", "index.php", "default.aspx"];
 const MEDIA = /^(?:image|audio|video)\//i;
+/** Unrelated sites have the same bytes in these files, and none of them has a page's content. */
+const STOCK = {
+  url: /^[^?]*\/(?:robots\.txt|favicon\.ico|[^/?]*\.(?:css|m?js|woff2?|[ot]tf|eot))(?:\?|$)/i,
+  mime: /^text\/css|(?:java|ecma)script|font/i,
+} as const;
+
+type Sighting = Pick<StoredCapture, "url" | "timestamp">;
+
+const isStock = ({ url, mime }: StoredCapture): boolean => STOCK.url.test(url) || STOCK.mime.test(mime);
 
 /**
  * Lists the addresses that a takedown of a page may also have to cover: variants of its path, the same content elsewhere,
- * redirects to it, and its images. The search starts from the page's captures even if they are hidden, so that the images of a
+ * redirects to it, its images, and the pages that quote it. The search starts from the page's captures even if they are hidden, so that the images of a
  * page that is already withdrawn can still be found and erased.
  */
 export async function relatedAddresses(
-  deps: LossDeps,
+  deps: LossDeps & { readonly search: SearchService },
   collection: string,
   page: AddressInTime,
   caller: AbortSignal,
@@ -51,9 +65,11 @@ export async function relatedAddresses(
     isCut ||= own.push(capture) > LIMITS.ownCaptures;
     if (isCut) break;
   }
+  // Whoever takes down one script or style sheet is looking for its copies.
+  const isNoise = !isPrefix(page.address) && own.some(isStock) ? () => false : isStock;
   // Only captures with status 200 are compared, because redirects and error pages have the same bytes all over a site.
   const oldestFirst = own
-    .filter(({ status = 200 }) => status === 200)
+    .filter((one) => (one.status ?? 200) === 200 && !isNoise(one))
     .sort((a, b) => Number(a.timestamp) - Number(b.timestamp));
   const versions = new Map(oldestFirst.map((one) => [digestKey(one.digest), one]));
 
@@ -81,7 +97,7 @@ export async function relatedAddresses(
     do {
       const query = { collection, digests, isAnyType: true, after, limit: BATCH };
       const { captures, next } = await deps.captures.read("revisits", query, signal);
-      yield* captures.filter(({ digest }) => digests.includes(digestKey(digest)));
+      yield* captures.filter((one) => digests.includes(digestKey(one.digest)) && !isNoise(one));
       after = next;
     } while (after !== undefined);
   }
@@ -131,10 +147,34 @@ export async function relatedAddresses(
     }
   }
 
+  /** Searches the collection for phrases of the page's latest versions. Those are read from the files, as they may be hidden. */
+  async function* quotations(signal: AbortSignal): AsyncIterable<Sighting> {
+    const texts = [...versions.values()].filter(({ mime }) => hasReadableBody(mime) || /revisit/.test(mime)).reverse();
+    isCut ||= texts.length > LIMITS.readVersions;
+    const searched = new Set<string>();
+    for (const version of texts.slice(0, LIMITS.readVersions)) {
+      for (const phrase of await phrasesIn(deps, collection, version, signal)) {
+        if (searched.has(phrase)) continue;
+        searched.add(phrase);
+        yield* await pagesWith(phrase, signal);
+      }
+    }
+  }
+
+  async function pagesWith(phrase: string, signal: AbortSignal): Promise<readonly Sighting[]> {
+    const { from, to } = hiddenPeriod(page);
+    const request = { q: `"${phrase}"`, collections: [collection], limit: LIMITS.addresses, offset: 0, from, to };
+    const { hits, total, isCut: isLate = false } = await deps.search.search(request, signal);
+    // A phrase of so many pages is most likely part of the site's template, and would crowd out the quotations.
+    const isCommon = total > LIMITS.addresses;
+    isCut ||= isLate || isCommon;
+    return isCommon ? [] : hits;
+  }
+
   const isNew = (key: string, time: string) =>
     time >= timeFrom && time <= timeTo && !found.has(key) && !isOwn(key, time);
 
-  async function add(kind: RelatedAddress["kind"], captures: AsyncIterable<StoredCapture>): Promise<void> {
+  async function add(kind: RelatedAddress["kind"], captures: AsyncIterable<Sighting>): Promise<void> {
     const most = found.size + LIMITS.addresses;
     for await (const { url, timestamp } of captures) {
       // A final `*` is escaped, because a withdrawal would read the address as a prefix.
@@ -151,6 +191,7 @@ export async function relatedAddresses(
     ["same-content", sameContent],
     ["redirect", redirects],
     ["image", images],
+    ["quotation", quotations],
   ] as const) {
     await add(kind, search(anySignal([caller, AbortSignal.timeout(LIMITS.searchMs)]))).catch(() => {
       // A timeout or a damaged file only marks the list as incomplete, because neither may prevent a takedown.
@@ -161,12 +202,21 @@ export async function relatedAddresses(
   return { related: [...found.values()], isCut };
 }
 
+async function phrasesIn(deps: LossDeps, collection: string, capture: StoredCapture, signal: AbortSignal) {
+  await using opened = await openCapture(deps, { name: collection, cutoff: undefined }, capture, signal);
+  const contentType = fieldOf(opened.headers, "content-type");
+  const mime = contentType?.split(";")[0]?.trim().toLowerCase() ?? capture.mime;
+  if (!hasReadableBody(mime)) return [];
+  const { bytes: body } = await readPrefix(opened, LIMITS.textBytes);
+  return phrasesOf(extractText({ url: capture.url, mime, contentType, body }, DEFAULT_CAPS, () => performance.now()));
+}
+
 async function* redirectsIn({ captures }: LossDeps, collection: string, hashes: Iterable<string>, signal: AbortSignal) {
   for (const hash of hashes) {
     const file = await captures.read("blob", { collection, hash }, signal);
     for (let skip = 0; file !== undefined && skip < file.captures; skip += BATCH) {
       const batch = await captures.read("blobCaptures", { sequence: file.sequence, skip, limit: BATCH }, signal);
-      yield* batch.filter(({ redirect }) => redirect !== undefined);
+      yield* batch.filter((one) => one.redirect !== undefined && !isStock(one));
     }
   }
 }

@@ -49,10 +49,13 @@ export const CampaignSiteSchema = Type.Object({
 });
 export type CampaignSite = Static<typeof CampaignSiteSchema>;
 
-/** Whether a site has ended without a page. One that only redirects to another site has no problem, and lacks nothing. */
+/**
+ * Whether a site has ended without a page. One that only redirects to another site has no problem, and lacks nothing. Nor does
+ * one whose seeds were taken down, which count as `pattern`. A seed that a real pattern excludes makes its site `refused`.
+ */
 export function lacksPage({ state, pages, problems }: Pick<CampaignSite, "state" | "pages" | "problems">): boolean {
   if (state !== "done" && state !== "stored") return state === "refused";
-  return pages === 0 && Object.values(problems).some((urls) => urls > 0);
+  return pages === 0 && Object.entries(problems).some(([kind, urls]) => kind !== "pattern" && urls > 0);
 }
 
 export const CampaignTotalsSchema = Type.Object({

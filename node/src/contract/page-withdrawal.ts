@@ -55,7 +55,7 @@ export const FirstWithdrawalSchema = Type.Object(
 export type FirstWithdrawal = Static<typeof FirstWithdrawalSchema>;
 
 const RelatedAddressSchema = Type.Object({
-  kind: Type.Enum(["same-path", "same-content", "redirect", "image", "other-collection"]),
+  kind: Type.Enum(["same-path", "same-content", "redirect", "image", "quotation", "other-collection"]),
   collection: Type.String(),
   address: Type.String(),
 });

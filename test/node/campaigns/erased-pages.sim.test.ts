@@ -45,7 +45,7 @@ async function firstRun(cleanUp: AsyncDisposableStack, access: "Public" | "Priva
 
 test("a participant that holds the collection skips an erased page, until the erasure is lifted", async () => {
   await using cleanUp = new AsyncDisposableStack();
-  const { owner, partner, sites, preview, erasure, startRun, untilDone } = await firstRun(cleanUp, "Public");
+  const { owner, partner, campaign, sites, preview, erasure, startRun, untilDone } = await firstRun(cleanUp, "Public");
   expect(preview).toContain("Crawls into the collection skip the page");
   expect(preview).not.toContain("cannot be told");
   await erase(owner, sites[1].seed, { collection, skipHolders: true });
@@ -56,6 +56,7 @@ test("a participant that holds the collection skips an erased page, until the er
     [2, 1, 2],
     [1, 1, 1],
   ]);
+  expect((await campaign.progress(owner)).result).toBe("captured");
 
   await owner.place.ask("withdrawn-page-restore", { collection, id: erasure.id });
   await startRun();

@@ -1,6 +1,7 @@
 /** Crawls of an archive that has erased a page. The judge is the site's own list of requests. */
 import { expect, test } from "vitest";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { gzipEach, pageRecord } from "../../testkit/samples/warc-builder.ts";
 import { type SiteHandler, startWebsite } from "../../testkit/servers/website.ts";
 import { world } from "../../testkit/simulation/world.ts";
 import { erase, untilErasure } from "../archive/erasure-steps.ts";
@@ -63,11 +64,25 @@ test("a running crawl skips a page from its erasure on, and reports say why", as
   await world.pass("40s");
   expect([site.asked.includes("/ann"), site.asked.includes("/5")]).toEqual([false, true]);
   const crawls = await owner.place.ask("crawl-list", {});
-  const problems = [{ kind: "pattern", examples: [{ url: ann, detail: expect.stringContaining("taken down") }] }];
+  const problems = [
+    { kind: "pattern", examples: [{ url: ann, detail: "the page was taken down, so crawls skip it" }] },
+  ];
   for (const one of [id, ofPage])
     expect(crawls.find((crawl) => crawl.id === one)).toMatchObject({
       state: "finished",
       failed: 0,
       report: { problems },
     });
+});
+
+test("the fetch of a page's missing resources leaves out an erased one, also at the end of a redirect", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  const site = stack.use(await startWebsite({ "/old": redirect("/ann"), "/ann": "Ann", "/bob": "Bob" }));
+  const url = `${site.url}/`;
+  await owner.api.upload(gzipEach([pageRecord(url, '<img src="/ann?fbclid=1"><img src="/old"><img src="/bob">')]));
+  await erase(owner, `${site.url}/ann`);
+  await owner.place.ask("check-fetch", { collection, url, timestamp: "20260102030405", isPrivate: true });
+  await world.pass("10s");
+  expect(site.asked.filter((path) => path !== "/robots.txt").sort()).toEqual(["/bob", "/old"]);
 });

@@ -83,9 +83,51 @@ test("the preview offers what belongs to a page, and only what is ticked goes wi
 
   const link = /href="(\/_takedown[^"]+)"/.exec((await user.get(FORM)).text)?.[1]?.replace("&amp;", "&") ?? "";
   const page = (await user.get(link)).text;
-  expect(page.match(/Hidden, but not erased/g)).toHaveLength(3);
+  expect(page).toMatch(/<h2>Summary.*and 2 more addresses.*Hidden, but not erased \(3\).*<h2>What it waits for/s);
+  expect(page.match(/Hidden, but not erased</g)).toHaveLength(3);
   expect(page).toContain("&lt;b&gt;asked");
   expect(await (await fetch(`${owner.node.webUrl}${link}`)).text()).not.toContain("ann.png");
+});
+
+test("the preview offers feeds and pages that quote a page, and neither its template nor files that all sites have", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  await owner.declare({ name: collection });
+  const [first, later] = ["Rhoda was treated for an illness last winter", "Her doctor didn't allow her to run"];
+  const template = "<p>Our club meets on every second Monday.";
+  const stock = (site: string) =>
+    [
+      ["robots.txt", "text/plain", "User-agent: *"],
+      ["theme.css", "text/css", "p { margin: 0 }"],
+    ].map(([path, type, body]) => {
+      const block = Buffer.from(`HTTP/1.1 200 OK\r\nContent-Type: ${type}\r\n\r\n${body}`);
+      return warcRecord({ uri: `${site}${path}`, block });
+    });
+  const item = `<item><description>&lt;p&gt;${first} and [&#8230;]&lt;/p&gt;</description></item>`;
+  await owner.api.upload(
+    gzipEach([
+      record("rhoda", `<title>A hard year for Rhoda | Town</title>${template}<p>${first} and spring. ${later}.`),
+      record("feed", `<?xml version="1.0"?><rss><channel>${item}</channel></rss>`, "application/rss+xml"),
+      record("api/posts", JSON.stringify([{ excerpt: first }]), "application/json"),
+      record("2026", "<title>Posts</title><li>A hard year for Rhoda"),
+      record("words", "<p>Last winter an illness was treated, for Rhoda"),
+      warcRecord({ uri: "https://blog.example/", block: httpResponse({ body: `<p>They write: “${later}”.` }) }),
+      ...Array.from({ length: 31 }, (_, number) => record(`news/${number}`, `${template}<p>Race ${number}`)),
+      ...[at(""), "https://other.example/"].flatMap(stock),
+    ]),
+    collection,
+  );
+  await world.pass("20s");
+  const offered = async (address: string) => {
+    const { related } = await owner.place.ask("withdrawn-page-related", { collection, address });
+    return related.map(({ kind, address: found }) => `${kind} ${found}`).sort();
+  };
+  const quoting = ["https://blog.example/", at("2026"), at("api/posts"), at("feed")].map((url) => `quotation ${url}`);
+  expect(await offered(at("rhoda"))).toEqual(quoting);
+  await owner.place.ask("withdraw-page", { collection, address: at("rhoda"), reason: "asked" });
+  expect(await offered(at("rhoda"))).toEqual(quoting);
+  expect((await offered(at("*"))).filter((one) => one.includes("other.example"))).toEqual([]);
+  expect(await offered(at("theme.css"))).toEqual(["same-content https://other.example/theme.css"]);
 });
 
 test("if a ticked page cannot be erased, it and the later ones are hidden, and the record says so", async () => {

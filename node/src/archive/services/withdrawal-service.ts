@@ -46,7 +46,7 @@ export interface PageWithdrawalService
   covered(collection: string, withdrawn: AddressInTime, signal: AbortSignal): Promise<HiddenPreview>;
   /** The stored captures with tracking parameters that are hidden with some ranges. */
   variantsOf(input: VariantsInput, signal: AbortSignal): Promise<readonly HiddenCaptures[]>;
-  /** Other addresses of the collection that may belong to the page. It takes about twelve seconds at most. */
+  /** Other addresses of the collection that may belong to the page. It takes about fifteen seconds at most. */
   relatedTo(collection: string, page: AddressInTime, signal: AbortSignal): Promise<RelatedAddresses>;
   /** The hashes of the present and former files that are known to have captures of the page. */
   filesEverWith(collection: string, page: AddressInTime, signal: AbortSignal): Promise<readonly string[]>;

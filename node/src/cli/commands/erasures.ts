@@ -64,12 +64,12 @@ async function statusText({ address, state, files, obstacles }: ErasureStatus): 
   const { obstacleText } = await import("../../features/erasures/obstacle-items.ts");
   const lines = [
     `${address}: ${state}`,
+    ...obstacles.map((one) => obstacleText(one, "en")),
     ...files.flatMap(({ hash, filename = hash, copy = "none: no record is left", records, takenDownAt }) => [
       `${filename}: ${records} record${records === 1 ? "" : "s"} left out`,
       `  original  ${hash}, ${takenDownAt === undefined ? "not taken down yet" : `taken down ${takenDownAt}`}`,
       `  copy      ${copy}`,
     ]),
-    ...obstacles.map((one) => obstacleText(one, "en")),
   ];
   // Line breaks within a line become spaces. A peer chooses the names of its files, and could otherwise use a name with a line
   // break to add false lines to this output.

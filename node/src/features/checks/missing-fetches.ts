@@ -323,7 +323,9 @@ class Fetching {
     try {
       await sites.fetchAll(
         { urls, cause: "page" },
-        async (url, response) => {
+        async (url, fetched) => {
+          // The address may have been taken down while it waited for its turn.
+          const response = this.#hiddenBy(url) ?? fetched;
           if (typeof response === "string") {
             this.#settle(url, { kind: "not-found", reason: response });
             return;

@@ -124,7 +124,10 @@ async function ofPage(needs: FeatureOptions, { collection, id }: Named, call: Ca
 
 async function holdersOf({ collectionHolders }: FeatureOptions, collection: string, items: readonly TakedownItem[]) {
   const isFollowed = !collectionHolders.isCutOff(collection) && items.every(({ state }) => state !== "lifted");
-  const isErasedHere = items.every(({ state }) => state === "erased");
+  // A file whose page was erased on arrival is taken down later. Until then, its crawler has not been asked to erase it.
+  const isErasedHere = items.every(
+    ({ state, erasure }) => state === "erased" && (erasure?.files ?? []).every(({ takenDownAt }) => takenDownAt),
+  );
   const { holders } = await collectionHolders.list(collection);
   return holders.map(({ nodeId, name, state }): TakedownRecord["holders"][number] => {
     if (!isFollowed || state === "not-confirmed") return { collection, nodeId, name, state: "unknown" };

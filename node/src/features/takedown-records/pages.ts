@@ -3,7 +3,8 @@ import type { TakedownRecord } from "../../contract/takedown-record.ts";
 import { html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
-import { exactTime, RECORD_TEXTS, type RecordSection, recordSections } from "./record-items.ts";
+import { exactTime, recordSections } from "./record-items.ts";
+import { RECORD_TEXTS, type RecordSection } from "./summary-items.ts";
 
 export const RECORD_PATH = "/_takedown";
 

@@ -1,28 +1,30 @@
 /** Turns the record of a takedown into headings and sentences, for its web page and for the command line. Pure. */
 import { writtenDate } from "../../contract/date-input.ts";
 import type { TakedownItem, TakedownRecord } from "../../contract/takedown-record.ts";
-import { catalog } from "../../web/ui/catalog.ts";
 import type { Language } from "../../web/ui/language.ts";
-import { ERASURE_TEXTS, obstacleText } from "../erasures/obstacle-items.ts";
-
-export const RECORD_TEXTS = catalog("takedownRecords");
-
-export interface RecordSection {
-  readonly heading: string;
-  /** Labels with their values. */
-  readonly facts: readonly (readonly [string, string])[];
-  readonly notes: readonly string[];
-}
+import { ERASURE_TEXTS } from "../erasures/obstacle-items.ts";
+import {
+  factsOf,
+  RECORD_TEXTS,
+  type RecordSection,
+  rewrittenFiles,
+  summarySection,
+  waitsSection,
+} from "./summary-items.ts";
 
 /** Formats a time in the same way in every language, because the record may be handed to others. */
 export const exactTime = (time: string): string => `${new Date(time).toISOString().slice(0, 19).replace("T", " ")} UTC`;
 
-export function recordSections(
-  { items, holders, backups, remains }: TakedownRecord,
-  language: Language,
-): readonly RecordSection[] {
+export function recordSections(record: TakedownRecord, language: Language): readonly RecordSection[] {
   const t = RECORD_TEXTS[language];
+  const { items, holders, backups, remains } = record;
+  const files = rewrittenFiles(items).flatMap(({ filename, hash, copy, takenDownAt }) => [
+    [takenDownAt ? t.labels.erasedFile : t.labels.waitingFile, filename ? `${filename} (${hash})` : hash],
+    [t.labels.copy, copy],
+  ]);
   return [
+    summarySection(record, language),
+    waitsSection(record, language),
     ...items.map((item) => itemSection(item, language)),
     {
       heading: t.holders.heading,
@@ -39,6 +41,7 @@ export function recordSections(
       facts: [],
       notes: remains.map((code) => (code in t.remains ? t.remains[code] : code)),
     },
+    ...(files.length === 0 ? [] : [{ heading: t.files, facts: factsOf(files), notes: [] }]),
   ];
 }
 
@@ -65,16 +68,12 @@ function itemSection(item: TakedownItem, language: Language): RecordSection {
     erasure?.completedAt
       ? [labels.completed, exactTime(erasure.completedAt)]
       : [labels.erasure, erasure && ERASURE_TEXTS[language].states[erasure.state]],
-    ...(erasure?.files ?? []).flatMap(({ filename, hash, copy, takenDownAt }) => [
-      [takenDownAt ? labels.erasedFile : labels.waitingFile, filename ? `${filename} (${hash})` : hash],
-      [labels.copy, copy],
-    ]),
     [labels.stillIn, item.stillIn.join(", ")],
   ];
   return {
     heading: item.subject,
-    facts: facts.flatMap(([label = "", value]) => (value ? [[label, value] as const] : [])),
-    notes: [...(erasure?.obstacles.map((one) => obstacleText(one, language)) ?? []), ...(isFile ? [t.otherFiles] : [])],
+    facts: factsOf(facts),
+    notes: isFile ? [t.otherFiles] : [],
   };
 }
 

@@ -25,7 +25,8 @@ export function checklist({ related, isCut }: RelatedAddresses, language: Langua
   };
   const groups = Array.from(
     Map.groupBy(related, ({ kind }) => kind),
-    ([kind, same]) => html`<fieldset><legend>${t[kind]}</legend>${same.map(item)}</fieldset>`,
+    ([kind, same]) =>
+      html`<fieldset><legend>${t[kind]}</legend>${same.map(item)}${kind === "quotation" ? html`<p class="hint">${t.quotationHint}</p>` : undefined}</fieldset>`,
   );
   return html`${groups.length === 0 ? undefined : html`<p>${t.introduction}</p>`}${groups}${isCut ? html`<p class="hint">${t.cut}</p>` : undefined}`;
 }

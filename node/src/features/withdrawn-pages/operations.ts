@@ -82,7 +82,7 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
     summary: "Other addresses that may belong to a page",
     description:
       "The same path with other queries or `index.html`, the same content at other addresses, redirects to the page, " +
-      "its images, and the page in other collections that the caller manages.",
+      "its images, pages that quote it, and the page in other collections that the caller manages.",
     input: Type.Object({ collection: CollectionName, address, from, to }),
     output: RelatedAddressesSchema,
     ...adminOf("collection"),

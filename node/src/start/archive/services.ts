@@ -305,7 +305,7 @@ function withdrawalService(
 }
 
 function pageWithdrawalService(
-  { index, integrity, collectionList, withdrawnPages: pages }: Engines,
+  { index, integrity, collectionList, fullText, withdrawnPages: pages }: Engines,
   others: OtherCollections,
   erasures: ErasureStore,
 ): PageWithdrawalService {
@@ -338,7 +338,7 @@ function pageWithdrawalService(
     relatedTo: async (...page) => {
       // Loaded on demand, with the parsers that it needs.
       const { relatedAddresses } = await import("../../collect/related-addresses.ts");
-      return relatedAddresses({ captures: index, open: integrity.open }, ...page);
+      return relatedAddresses({ captures: index, open: integrity.open, search: fullText.search }, ...page);
     },
     filesEverWith: (collection, page, signal) =>
       index.read("filesEverWith", { collection, ranges: hiddenCaptures(page) }, signal),

@@ -4406,6 +4406,22 @@ export interface Texts {
     readonly unknown: string;
     readonly unnamed: string;
     readonly otherFiles: string;
+    readonly files: string;
+    readonly summary: {
+      readonly heading: string;
+      readonly subject: string;
+      readonly subjects: (first: string, more: number) => string;
+      readonly files: (all: number, erased: number) => string;
+    };
+    readonly waits: {
+      readonly heading: string;
+      readonly work: string;
+      readonly moreFiles: (more: number) => string;
+      readonly confirmation: (name: string) => string;
+      readonly consent: (name: string) => string;
+      readonly backups: string;
+      readonly nothing: string;
+    };
     readonly labels: {
       readonly collection: string;
       readonly period: string;
@@ -4839,6 +4855,8 @@ export interface Texts {
       readonly introduction: string;
       readonly "same-path": string;
       readonly "same-content": string;
+      readonly quotation: string;
+      readonly quotationHint: string;
       readonly redirect: string;
       readonly image: string;
       readonly "other-collection": string;
