@@ -21,6 +21,7 @@ import type { SiteHistories } from "./collections/site-histories.ts";
 import type { SiteRecords } from "./collections/site-records.ts";
 import type { EditService } from "./edits/edits.ts";
 import type { Tags } from "./edits/tags.ts";
+import type { ComparedFiles } from "./erasure/compared-files.ts";
 import type { ErasureStore } from "./erasure/erasure-store.ts";
 import type { PageFiles } from "./erasure/page-files.ts";
 import type { FileHistory } from "./history/file-history.ts";
@@ -108,6 +109,8 @@ export interface IntakeService {
     file: FinishedFile,
     options: Pick<UploadOptions, "collection" | "filename"> &
       Partial<Pick<UploadOptions, "sizeBytes" | "sha256" | "origin" | "isExempt">> & {
+        /** RFC 3339. Default: now. */
+        readonly receivedAt?: string;
         /** Reject the file with `UNSOUND` if a record is damaged or does not match its declared digest. */
         readonly onlySound?: boolean;
         /** Which file keeps the name if a different file of the collection has it; absent: both. */
@@ -261,8 +264,17 @@ export interface BlobContents {
 }
 
 export interface PackageService {
-  /** The whole collection as a streamed WACZ file (`wacz-export.ts`). */
-  wacz(collection: string, sources: OriginalSources, signal: AbortSignal): AsyncIterable<Uint8Array>;
+  /**
+   * The whole collection as a streamed WACZ file (`wacz-export.ts`).
+   *
+   * @param check - gets the hash of each file before it is added, and ends the export by throwing
+   */
+  wacz(
+    collection: string,
+    sources: OriginalSources,
+    signal: AbortSignal,
+    check?: (hash: string) => Promise<void>,
+  ): AsyncIterable<Uint8Array>;
 }
 
 /** They read any collection that they are told to. Requests reach them through a `Reader` (`reader.ts`). */
@@ -297,6 +309,7 @@ export interface ArchiveServices extends CaptureServices {
   readonly trash: Trash;
   readonly erasureStore: ErasureStore;
   readonly pageFiles: PageFiles;
+  readonly comparedFiles: ComparedFiles;
   readonly withdrawnPages: PageWithdrawalService;
   readonly journal: JournalService;
   readonly journalFixity: JournalFixity;

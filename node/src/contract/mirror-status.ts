@@ -16,9 +16,26 @@ const consent = <K extends string, P extends Type.TProperties>(kind: K, details:
     ...details,
   });
 
+const ReplacementSchema = Type.Object(
+  {
+    files: Type.Integer({ minimum: 0, description: "How many of the withdrawn files are replaced" }),
+    keptCaptures: Type.Integer({ minimum: 0, description: "Their captures that the replacements have unchanged" }),
+    erasedCaptures: Type.Integer({ minimum: 0, description: "Their other captures, all of withdrawn pages" }),
+    addresses: Type.Array(Type.String(), { description: "The first 20 addresses of the records that go" }),
+    hasMoreAddresses: Type.Boolean(),
+  },
+  { description: "Present if this archive has verified that it stores some of the files without erased pages" },
+);
+export type Replacement = Static<typeof ReplacementSchema>;
+
 const PendingConsentSchema = Type.Union([
   /** Withdrawn files that are hidden and still stored. `examples` has the names of the first few. */
-  consent("deletions", { files: Count, bytes: Count, examples: Type.Array(Type.String()) }),
+  consent("deletions", {
+    files: Count,
+    bytes: Count,
+    examples: Type.Array(Type.String()),
+    replacement: Type.Optional(ReplacementSchema),
+  }),
   consent("fewerCopies", { from: Copies, to: Copies }),
   /** `pages` and `files` count what would be shown besides. `examples` has the first few. */
   consent("opening", {
@@ -39,6 +56,11 @@ const PendingConsentSchema = Type.Union([
   consent("handover", { peer: NodeIdSchema, collection: Type.String() }),
 ]);
 export type PendingConsent = Static<typeof PendingConsentSchema>;
+
+/** Whether the change deletes a file whose records no other file of the mirror is known to have. */
+export function mayDeleteLastCopy(change: PendingConsent): boolean {
+  return change.kind === "deletions" && change.replacement?.files !== change.files;
+}
 
 const MirrorHolderSchema = Type.Object({
   nodeID: NodeIdSchema,

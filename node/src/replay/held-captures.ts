@@ -4,6 +4,7 @@
  */
 
 import { recordTimestamp } from "../archive/captures/record-date.ts";
+import { placeKey } from "../archive/captures/record-place.ts";
 import { surt } from "../archive/captures/surt.ts";
 import { type AccessScope, isVisible } from "../archive/catalog/access.ts";
 import type { CaptureIndex } from "../archive/catalog/capture-index.ts";
@@ -116,9 +117,11 @@ async function withFiles(
 ): Promise<HeldCapture | "unreadable"> {
   const held: HeldRecord[] = [];
   for (const { stored, headers } of records) {
-    const file = await index.read("blob", { collection: stored.collection ?? "", hash: stored.hash }, signal);
-    if (file === undefined || damaged.has(file.hash)) return "unreadable";
-    held.push({ file, copiedFrom: fieldOf(headers, "warc-source-uri") });
+    const { collection = "", hash, place } = stored;
+    const file = await index.read("blob", { collection, hash }, signal);
+    const [age] = await index.read("fileAges", { collection, hashes: [hash], place: placeKey(place) }, signal);
+    if (file === undefined || age === undefined || damaged.has(file.hash)) return "unreadable";
+    held.push({ file, heldSince: age.heldSince, origin: age.origin, copiedFrom: fieldOf(headers, "warc-source-uri") });
   }
   const [own, ...original] = held;
   return own ? { capture, records: [own, ...original], isOriginalGuessed: isGuess(records) } : "unreadable";

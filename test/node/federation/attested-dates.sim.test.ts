@@ -164,21 +164,23 @@ test("dates survive the failover of a holder", SLOW, async () => {
   expect(await attestedDay(owner, holder)).toBe(first);
 });
 
-test("erasing a page restarts the dates of its file, as the preview says", SLOW, async () => {
+test("erasing a page keeps the dates of the other captures, as the preview says", SLOW, async () => {
   await using stack = new AsyncDisposableStack();
   const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
   await owner.declare({ name: "news" });
   await owner.upload("news", file);
   await holder.addMirror("news", owner);
   await holder.untilShown("news", url);
+  const first = today();
   await nextDay();
   const preview = await runCommandInProcess(
     ...["erase-page", erased, "--collection", "news", "--reason", "order", "--dry-run", "--data", owner.place.dataDir],
   );
-  expect(preview.stdout).toContain("the dates that holders attest begin again");
+  expect(preview.stdout).toContain("keep their attested dates");
   await untilErasure(owner, await erase(owner, erased, { collection: "news" }), "complete");
   await world.pass("1m");
-  expect(await attestedDay(owner, holder)).toBe(today());
+  expect(await attestedDay(owner, holder)).toBe(first);
+  expect((await owner.place.ask("evidence-show", { url })).since).toContain(first);
 });
 
 test("an index-only mirror attests nothing, and offers no evidence", SLOW, async () => {

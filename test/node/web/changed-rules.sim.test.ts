@@ -121,6 +121,8 @@ test("rules apply at once to lookups, search, tags and the summary for peers, an
 test("a withdrawn page, and then a withdrawn file, end the responses that have them", async () => {
   const pages = "/api/v1/collections/default/withdrawn-pages";
   const withdraw = (address: string) => archive.send("POST", pages, { address, reason: "asked" });
-  expect(await completed(() => withdraw("http://elsewhere.example/"))).toEqual(["file", "transfer", "capture"]);
+  const ofFilm = ["file", "transfer", "capture"];
+  expect(await completed(() => withdraw("http://elsewhere.example/"))).toEqual(ofFilm.toSpliced(1, 0, "export"));
+  expect(await completed(() => withdraw("http://list.example/0/*"))).toEqual(ofFilm);
   expect(await completed(() => archive.withdraw(HASH), node.token)).toEqual([]);
 });

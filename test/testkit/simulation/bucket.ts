@@ -59,7 +59,9 @@ function replyTo(objects: Objects, request: IncomingMessage, content: Buffer): R
   }
 }
 
-export async function simulatedBucket(): Promise<Bucket> {
+export async function simulatedBucket(): Promise<
+  Bucket & { readonly objects: ReadonlyMap<string, { readonly content: Buffer }> }
+> {
   const objects: Objects = new Map();
   const server = createServer((request, response) => {
     const respond = (body: Buffer): void => {
@@ -76,6 +78,7 @@ export async function simulatedBucket(): Promise<Bucket> {
   return {
     endpoint,
     name: NAME,
+    objects,
     secrets: { all: folder.path },
     [Symbol.asyncDispose]: () => {
       server.close().closeAllConnections();

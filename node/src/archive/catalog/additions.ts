@@ -4,7 +4,9 @@
  *
  * None has an entry for each capture, because SQLite would sort all of those in memory to create it.
  */
+
 import type { DatabaseSync } from "node:sqlite";
+import { FILE_COPIES } from "./file-copies.ts";
 
 const addToTotals = (row: "new" | "old", sign: "+" | "-"): string =>
   `INSERT INTO collection_totals
@@ -37,6 +39,7 @@ const ADDITIONS = {
       BEGIN DELETE FROM withdrawn_keys WHERE withdrawal = old.sequence; END`,
   replaced_by_hash: `CREATE INDEX replaced_by_hash ON former_files (hash) WHERE successor IS NOT NULL;
     CREATE INDEX replaced_by_successor ON former_files (successor) WHERE successor IS NOT NULL`,
+  file_copies: FILE_COPIES,
 };
 
 /** Call it in a transaction, after `indexNotes` and `followJournal`. */

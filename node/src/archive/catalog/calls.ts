@@ -8,6 +8,7 @@ import type { HiddenCaptures } from "../withdrawals/hidden-captures.ts";
 import type { CatalogBlob, DigestCounts } from "./blob-row.ts";
 import type { CandidateReads } from "./candidate-collections.ts";
 import type { AllTimesInput, CaptureTimesInput } from "./capture-times.ts";
+import type { FileCopyReads } from "./file-copies.ts";
 import type { FilesByTime, FilesInput } from "./files-by-time.ts";
 import type { FilesOnVolume, FilesOnVolumeInput } from "./files-on-volume.ts";
 import type { FilesWithCapturesInput } from "./files-with-captures.ts";
@@ -16,7 +17,7 @@ import type { Edit, JournalEntry, JournalLine, Withdrawal } from "./journal.ts";
 import type { JournalPage, JournalPosition } from "./journal-page.ts";
 import type { OriginalFilesInput } from "./original-files.ts";
 import type { RevisitCursor, RevisitsInput } from "./revisits.ts";
-import type { SameCaptureReads } from "./same-captures.ts";
+import type { CaptureName, SameCaptureReads } from "./same-captures.ts";
 import type { CaptureRange, StoredCapture } from "./stored-capture.ts";
 import type { VariantsInput } from "./tracked-keys.ts";
 
@@ -212,6 +213,8 @@ export interface ScanInput {
   readonly range: CaptureRange;
   readonly after: ScanPosition | undefined;
   readonly limit: number;
+  /** Also the captures of copies that repeat their originals: see `file-copies.ts`. */
+  readonly withRepeated?: boolean;
 }
 
 export interface ScanBatch {
@@ -327,6 +330,15 @@ export type CatalogReads = JournalReads &
     readonly storedVariants: (input: VariantsInput) => readonly HiddenCaptures[];
     readonly formerCaptures: SameCaptureReads["formerCaptures"];
     readonly sameCaptures: SameCaptureReads["sameCaptures"];
+    /** The hashes of the other files that have one of these captures or this name, in that order. */
+    readonly similarFiles: (input: {
+      readonly collection: string;
+      readonly onShelf: Shelf | undefined;
+      readonly hash: string;
+      readonly filename: string | undefined;
+      readonly captures: readonly CaptureName[];
+    }) => readonly string[];
+    readonly fileAges: FileCopyReads["fileAges"];
     /** The revisits of a collection in the order of their ids. A page may be empty although more follow. */
     readonly revisits: (input: RevisitsInput) => {
       readonly captures: readonly StoredCapture[];

@@ -3,6 +3,7 @@
 import type { DatabaseSync } from "node:sqlite";
 import { IS_NOTE } from "../captures/record-class.ts";
 import { prepared } from "../storage/database.ts";
+import { isUnrepeated } from "./file-copies.ts";
 
 export interface CaptureTimesInput {
   readonly collection: string;
@@ -40,7 +41,7 @@ export interface AllTimesInput {
 const NOTES_OF_KEY = `SELECT id ${NOTES} AND ${IN_COLLECTION} AND urlkey = :urlkey`;
 /** Most keys have no notes. SQLite finds that out once, and then skips the test of each capture. */
 const OF_KEY = `FROM captures INDEXED BY captures_by_key WHERE ${IN_COLLECTION} AND urlkey = :urlkey
-  AND (NOT EXISTS (${NOTES_OF_KEY}) OR id NOT IN (${NOTES_OF_KEY}))`;
+  AND (NOT EXISTS (${NOTES_OF_KEY}) OR id NOT IN (${NOTES_OF_KEY})) AND ${isUnrepeated("blob")}`;
 /** One row, because creating a row for each capture takes five times as long as finding it. */
 const ALL_TIMES = `SELECT json_group_array(timestamp) AS times
   FROM (SELECT timestamp ${OF_KEY} AND timestamp > :after ORDER BY timestamp LIMIT :limit + 0)`;

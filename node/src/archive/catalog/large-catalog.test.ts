@@ -127,6 +127,7 @@ test.each([
   [25, 2],
 ])("revisits are found by any spelling of a digest, passing %d captures for %d a call", (passed, limit) => {
   using catalog = earlierCatalog(passed);
+  addLookups(catalog.database);
   const bytes = digestOf("sha1", "a", "buffer").fill(0xfb, 0, 3);
   const encoded = (["hex", "base64", "base64url"] as const).map((as) => `SHA-1: ${bytes.toString(as)}`);
   const spellings = [...encoded, toBase32(bytes).toLowerCase(), "unknown:x"];

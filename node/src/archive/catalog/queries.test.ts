@@ -4,6 +4,7 @@ import { DatabaseSync } from "node:sqlite";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { ScanPosition } from "./calls.ts";
+import { FILE_COPIES } from "./file-copies.ts";
 import { indexNotes } from "./notes.ts";
 import { catalogQueries } from "./queries.ts";
 import { MIGRATIONS } from "./schema.ts";
@@ -34,6 +35,7 @@ const range: fc.Arbitrary<CaptureRange> = fc.record({
 function catalogOf(rows: readonly Row[]): DatabaseSync {
   const database = new DatabaseSync(":memory:");
   for (const step of MIGRATIONS) database.exec(step);
+  database.exec(FILE_COPIES);
   database.exec(`INSERT INTO collections VALUES (1, 'web'), (2, 'other');
     INSERT INTO blobs VALUES (1, 1, 'hash', NULL, 1, 'warc', 'gzip', 1, 1, '[]', NULL, '2026-01-01T00:00:00Z', 1, 100, 0, 0, NULL, NULL, NULL, NULL, NULL)`);
   const insert = database.prepare(

@@ -19,6 +19,7 @@ import type {
 import { candidateReads } from "./candidate-collections.ts";
 import { allTimes, captureTimes } from "./capture-times.ts";
 import { editOf, editsOf } from "./edits.ts";
+import { fileCopyReads, isUnrepeated } from "./file-copies.ts";
 import { defineCrawlOf, filesByTime } from "./files-by-time.ts";
 import { filesOnVolume } from "./files-on-volume.ts";
 import { filesEverWith, filesThatMayHave, filesWithCaptures } from "./files-with-captures.ts";
@@ -103,6 +104,8 @@ function select(database: DatabaseSync, columns: string, conditions: readonly Co
 }
 
 const IN_COLLECTION = "b.collection = (SELECT id FROM collections WHERE name = :collection)";
+const OF_COLLECTION = "t.collection = (SELECT id FROM collections WHERE name = :collection)";
+const SHOWN_OF_COLLECTION = `${OF_COLLECTION} AND ${isUnrepeated("t.blob")}`;
 const FROM_INDEX = "FROM captures t INDEXED BY captures_by_key";
 const WITH_FILES = `${CAPTURE_COLUMNS} ${FROM_INDEX} JOIN blobs b ON b.sequence = t.blob`;
 const ONE = `SELECT ${CAPTURE_COLUMNS} FROM captures t JOIN blobs b ON b.sequence = t.blob WHERE t.id = ?`;
@@ -115,7 +118,7 @@ function positionOf(row: Record<string, SQLOutputValue>): ScanPosition {
 
 function scan(database: DatabaseSync, input: ScanInput, passedPerCall: number): ScanBatch {
   const collection: Condition = [
-    "t.collection = (SELECT id FROM collections WHERE name = :collection)",
+    input.withRepeated === true ? OF_COLLECTION : SHOWN_OF_COLLECTION,
     { collection: input.collection },
   ];
   const { keyTo, timeFrom, timeTo } = input.range;
@@ -365,6 +368,7 @@ export function catalogQueries(
     prepared(database, `SELECT ${columns} FROM blobs b JOIN collections c ON c.id = b.collection WHERE ${where}`)
       .all(parameters)
       .map(toBlob);
+  const same = sameCaptureReads(database);
   const { withdrawnSince, ...withdrawn } = withdrawals(database);
   return {
     ...withdrawn,
@@ -413,7 +417,14 @@ export function catalogQueries(
     filesOnVolume: (input) => filesOnVolume(database, input),
     filesOfTime: (input) => filesByTime(database, input),
     originalFiles: (input) => originalFiles(database, input),
-    ...sameCaptureReads(database),
+    ...same,
+    similarFiles: ({ hash: except, filename, captures, ...among }) => {
+      const collection = storedName(among.collection, among.onShelf);
+      const { found } = same.sameCaptures({ collection, except, captures });
+      const named = filename === undefined ? [] : blobs(LISTED_COLUMNS, NAMED, { collection, filename });
+      return [...new Set([...found.toReversed(), ...named].map(({ hash }) => hash))].filter((hash) => hash !== except);
+    },
+    ...fileCopyReads(database),
     filesEverWith: (input) => filesEverWith(database, input),
     storedVariants: (input) => storedVariants(database, input),
     filesThatMayHave: (input) => filesThatMayHave(database, input),

@@ -1,7 +1,9 @@
 /** Finds the revisits of a collection. No index has the type, so the captures of its files are read in pieces. */
+
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../storage/database.ts";
 import { parseDigest, toBase32 } from "../warc/digest.ts";
+import { isUnrepeated } from "./file-copies.ts";
 
 /** The sequence of a file, and the last of its captures that was read. */
 export type RevisitCursor = { readonly file: number; readonly id: number };
@@ -17,7 +19,8 @@ export interface RevisitsInput {
 }
 
 const FILES = `SELECT sequence, first_id, last_id FROM blobs INDEXED BY blobs_by_collection
-  WHERE collection = (SELECT id FROM collections WHERE name = ?) AND sequence >= ? ORDER BY sequence`;
+  WHERE collection = (SELECT id FROM collections WHERE name = ?) AND sequence >= ? AND ${isUnrepeated("sequence")}
+  ORDER BY sequence`;
 /** Reading the row of a file takes about as long as passing this many captures. */
 const FILE_COST = 10;
 

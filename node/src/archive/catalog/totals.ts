@@ -5,7 +5,11 @@ import { prepared } from "../storage/database.ts";
 import type { CatalogReads } from "./calls.ts";
 
 const WITH_FILES = "FROM collection_totals t CROSS JOIN collections c ON c.id = t.collection WHERE t.files > 0";
-const TOTALS = `SELECT c.name, t.files, t.captures - t.notes AS captures, t.bytes,
+/** The share of the copies that repeat their originals: see `file-copies.ts`. */
+const repeated = (amount: string): string =>
+  `(SELECT total(${amount}) FROM blobs NOT INDEXED WHERE sequence IN (SELECT copy FROM repeated_files) AND collection = c.id)`;
+const TOTALS = `SELECT c.name, t.files - ${repeated("1")} AS files, t.bytes - ${repeated("size")} AS bytes,
+  t.captures - t.notes - ${repeated("captures - coalesce(notes, 0)")} AS captures,
   (SELECT min(first_time) FROM blobs INDEXED BY blobs_by_first_time WHERE collection = c.id AND first_time IS NOT NULL) AS first,
   (SELECT max(last_time) FROM blobs INDEXED BY blobs_by_last_time WHERE collection = c.id AND last_time IS NOT NULL) AS last
   ${WITH_FILES}`;

@@ -110,6 +110,13 @@ export const EDIT_STATES: readonly EditState[] = [
     liveRestore: "content",
     contents: "the copies that these erasures have made of files",
   }),
+  // A restore into a running archive adds files anew, and another archive's observations are not this one's.
+  defineState({
+    kind: "compared-file",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "how files differ from their copies without erased pages, and since when their records are here",
+  }),
   defineState({
     kind: "trash-review",
     merge: presenceWins,

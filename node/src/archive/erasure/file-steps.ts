@@ -2,7 +2,9 @@
  * The steps by which the erasure of a page replaces one file, the original, with a copy that lacks the page. What each step has
  * to do follows from the journal and the catalog alone, so that it can be repeated after a crash, a restore or a failover.
  */
+
 import type { ErasureObstacle } from "../../contract/page-erasure.ts";
+import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import type { WriteFence } from "../../platform/lifecycle/write-fence.ts";
 import type { ArchiveServices, IntakeService, WithdrawalService } from "../archive.ts";
 import type { CatalogBlob } from "../catalog/blob-row.ts";
@@ -30,7 +32,15 @@ export interface CopyQuery {
 export interface StepParts {
   readonly services: Pick<
     ArchiveServices,
-    "erasureStore" | "pageFiles" | "history" | "stored" | "tags" | "edits" | "withdrawals" | "collectionList"
+    | "erasureStore"
+    | "comparedFiles"
+    | "pageFiles"
+    | "history"
+    | "stored"
+    | "tags"
+    | "edits"
+    | "withdrawals"
+    | "collectionList"
   >;
   readonly intake: Pick<IntakeService, "take">;
   readonly withdraw: WithdrawalService["withdraw"];
@@ -95,7 +105,7 @@ export async function addCopy(
   erasures: readonly Erasure[],
   signal: AbortSignal,
 ): Promise<void> {
-  const { erasureStore, history, pageFiles } = services;
+  const { erasureStore, comparedFiles, history, pageFiles } = services;
   const { collection, hash, filename, origin } = file;
   const store = async ({ records, copy }: Rewritten, path: string): Promise<void> => {
     const rewrite = {
@@ -111,7 +121,10 @@ export async function addCopy(
     // cancelled. `again` accepts it anyway, which reveals nothing, because the original still shows everything that is in the
     // copy. The exception is a copy that was taken down or quarantined.
     const { mayCopyElsewhere: again } = await history.state({ collection, hash: copy.hash }, signal);
-    await intake.take({ ...copy, path }, { collection, filename, origin, again, isExempt: true });
+    const receivedAt = wholeSeconds(new Date());
+    // Writing the copy has verified its records. That is noted first too, so that readers never see a capture twice.
+    await comparedFiles.save(file, { hash: copy.hash, receivedAt, added: [] });
+    await intake.take({ ...copy, path }, { collection, filename, origin, receivedAt, again, isExempt: true });
   };
   await pageFiles.rewrite(file, erasures, store, signal);
 }

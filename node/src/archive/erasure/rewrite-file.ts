@@ -2,11 +2,13 @@
  * Finds the records of given pages in a WARC or ARC file, writes a copy of the file without them, and verifies that the other
  * records are unchanged. Runs in one of the worker threads that parse files.
  */
+
 import { createHash, type Hash } from "node:crypto";
 import { open } from "node:fs/promises";
 import type { AddressInTime } from "../../contract/address-in-time.ts";
 import { readCaptures } from "../captures/read-captures.ts";
 import { NO_TIMESTAMP, recordTimestamp } from "../captures/record-date.ts";
+import { placeKey } from "../captures/record-place.ts";
 import { surt } from "../captures/surt.ts";
 import { type AccessScope, isVisible } from "../catalog/access.ts";
 import {
@@ -15,7 +17,6 @@ import {
   hasDictionary,
   type MarkedRecord,
   openFileSource,
-  type RecordPlace,
   readArchive,
   withoutRecords,
 } from "../warc/index.ts";
@@ -32,7 +33,6 @@ export interface Rewritten {
 /** The WARC headers that link the records of one HTTP exchange, such as a request and its response, by their record ids. */
 const LINKS = /^warc-(?:record-id|concurrent-to|segment-origin-id)$/i;
 
-const placeKey = ({ offset, skip }: RecordPlace): string => `${offset} ${skip}`;
 const failure = (reason: string) => new ErasureError("REWRITE_FAILED", { reason });
 
 /** For each page, whether the file has a capture of it. */
@@ -88,7 +88,10 @@ export async function rewriteFile(
  * Its own date is ignored, because that can differ slightly from the capture's and so fall on the other side of the period's
  * limit. A record that is linked to no capture is judged by its own address and date.
  */
-async function recordsOfPages(source: ByteSource, pages: readonly AddressInTime[]): Promise<ReadonlySet<string>> {
+export async function recordsOfPages(
+  source: ByteSource,
+  pages: readonly AddressInTime[],
+): Promise<ReadonlySet<string>> {
   const [scope, atAnyTime] = [scopeWithout(pages), scopeWithout(pages.map(({ address }) => ({ address })))];
   const isCaptureHidden = new Map<string, boolean>();
   await readCaptures(source, { row: (row) => void isCaptureHidden.set(placeKey(row.place), !isVisible(scope, row)) });
@@ -129,12 +132,12 @@ async function survey(source: ByteSource, omitted: ReadonlySet<string>) {
   return { records, digest: digest.digest("hex") };
 }
 
-async function addRecord(digest: Hash, { targetUri, date, headers, block }: ArchiveRecord): Promise<void> {
+export async function addRecord(digest: Hash, { targetUri, date, headers, block }: ArchiveRecord): Promise<void> {
   digest.update(JSON.stringify([targetUri, date, headers, block.length]));
   for await (const chunk of block.chunks()) digest.update(chunk);
 }
 
-async function* recordsOf(source: ByteSource): AsyncIterable<ArchiveRecord> {
+export async function* recordsOf(source: ByteSource): AsyncIterable<ArchiveRecord> {
   for await (const entry of readArchive(source)) {
     if (entry.kind === "damage") throw failure(`it is damaged at byte ${entry.damage.offset}: ${entry.damage.reason}`);
     yield entry.record;

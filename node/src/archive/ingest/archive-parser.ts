@@ -12,6 +12,7 @@ import type { WorkLimits } from "../../platform/threads/work-limits.ts";
 import { THREAD_IDLE_MS } from "../../platform/threads/worker-calls.ts";
 import type { ParseResult } from "../catalog/calls.ts";
 import { countSpooled } from "../catalog/capture-spool.ts";
+import type { Difference } from "../erasure/file-difference.ts";
 import type { Rewritten } from "../erasure/rewrite-file.ts";
 import type { LocationSettings } from "../locations/file-locations.ts";
 import type { Place } from "../locations/in-place/place.ts";
@@ -79,6 +80,13 @@ interface RewriteInput {
   readonly path: string;
 }
 
+interface CompareInput {
+  /** The hashes of two stored files. */
+  readonly original: string;
+  readonly copy: string;
+  readonly pages: readonly AddressInTime[];
+}
+
 /** Rewriting reads a file, or its copy, this many times. */
 const REWRITE_READS = 5;
 
@@ -90,6 +98,7 @@ export type ParseCalls = {
   readonly hash: (input: PlaceInput) => Promise<FileHashes>;
   readonly findPages: (input: PagesInput) => Promise<readonly boolean[]>;
   readonly rewrite: (input: RewriteInput) => Promise<Rewritten>;
+  readonly compare: (input: CompareInput) => Promise<Difference>;
 };
 
 export interface ParseOutcome extends Parsed {
@@ -158,6 +167,11 @@ export class ArchiveParser {
   /** See `rewriteFile`. */
   rewrite(input: RewriteInput, sizeBytes: number, stop: AbortSignal): Promise<Rewritten> {
     return this.#stored.run("rewrite", input, REWRITE_READS * sizeBytes, stop);
+  }
+
+  /** See `compareFiles`. @param sizeBytes - of both files */
+  compare(input: CompareInput, sizeBytes: number, stop: AbortSignal): Promise<Difference> {
+    return this.#stored.run("compare", input, REWRITE_READS * sizeBytes, stop);
   }
 
   async close(): Promise<void> {

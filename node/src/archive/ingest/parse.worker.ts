@@ -99,6 +99,11 @@ export const main = await threadMain((options: LocationSettings) => {
       await using source = await (unstored === undefined ? files.open(hash) : openFileSource(unstored));
       return await (await loadErasure()).rewriteFile(source, pages, path, hasVersions);
     },
+    compare: async ({ pages, ...hashes }) => {
+      await using original = await files.open(hashes.original);
+      await using copy = await files.open(hashes.copy);
+      return await (await import("../erasure/compare-files.ts")).compareFiles(original, copy, pages);
+    },
   };
 
   handleCalls(() => calls, {

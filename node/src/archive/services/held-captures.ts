@@ -1,9 +1,11 @@
 /** The interface for reading this archive's own copies of a capture, with the files that they are in. */
+
 import type { CatalogBlob } from "../catalog/blob-row.ts";
+import type { Arrival } from "../catalog/file-copies.ts";
 import type { NamedCapture, RawCapture } from "./raw-capture-service.ts";
 import type { View } from "./view.ts";
 
-export interface HeldRecord {
+export interface HeldRecord extends Arrival {
   readonly file: CatalogBlob;
   /** The record's `WARC-Source-URI`, which this archive writes when it copies a capture from another archive. */
   readonly copiedFrom: string | undefined;

@@ -34,6 +34,14 @@ const SETTINGS = {
   "--bandwidth SIZE": "Bytes per second, such as `10Mi`.",
 } as const;
 
+function erasedLines(replacement: {
+  readonly addresses: readonly string[];
+  readonly hasMoreAddresses: boolean;
+}): readonly string[] {
+  const { addresses, hasMoreAddresses } = replacement;
+  return [...addresses, ...(hasMoreAddresses ? ["further addresses"] : [])].map((address) => `  - erases ${address}`);
+}
+
 export const COMMANDS: Commands = {
   "mirror offers": archiveCommand({
     description: "Lists the collections that a peer lets this archive mirror. Needs a running node.",
@@ -141,6 +149,7 @@ export const COMMANDS: Commands = {
         ...status.pending.flatMap(({ id, summary, ...change }) => [
           `waits for consent: ${summary}`,
           ...("restrictedFiles" in change ? change.examples.map((example) => `  - ${example}`) : []),
+          ...("replacement" in change ? erasedLines(change.replacement) : []),
           `  archive-node mirror consent ${name} ${id}`,
           `  archive-node mirror decline ${name} ${id}`,
         ]),

@@ -126,7 +126,7 @@ function describe(
   const firstMs = Math.min(...attestedMs, owner !== undefined || attestedMs.length === 0 ? sinceMs : Infinity);
   const gapDays = gapDaysOf(content.timestamp, firstMs);
   const { arrival, record } = arrivalOf(held.records, content.timestamp, parts.observedSinceMs());
-  const peer = arrival === "peer" ? record.file.origin?.peer : undefined;
+  const peer = arrival === "peer" ? record.origin?.peer : undefined;
   const sender = peer === undefined ? undefined : parts.presentId(peer);
   const { url, timestamp, status, content_type, content_encoding, location, sha256 } = content;
   const facts: CaptureFacts = {

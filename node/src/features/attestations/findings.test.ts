@@ -32,8 +32,9 @@ test.each([
   expect(gapDaysOf(timestamp, Date.parse(first))).toBe(days);
 });
 
-const record = (origin: FileOrigin | undefined, receivedAt = "2025-03-01", copiedFrom?: string) => ({
-  file: { origin, receivedAt },
+const record = (origin: FileOrigin | undefined, heldSince = "2025-03-01", copiedFrom?: string) => ({
+  origin,
+  heldSince,
   copiedFrom,
 });
 const [CRAWL, UPLOAD] = [{ kind: "crawl" }, { kind: "upload" }] as const;

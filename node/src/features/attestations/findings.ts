@@ -2,7 +2,6 @@
  * Interprets the facts about a capture: whether a holder's attestations agree with it, whether its date is plausible, and how
  * it came to this archive. Pure.
  */
-import type { CatalogBlob } from "../../archive/catalog/blob-row.ts";
 import type { HeldRecord } from "../../archive/services/held-captures.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
 import { rfc3339Of } from "../../contract/timestamp.ts";
@@ -64,9 +63,7 @@ export function gapDaysOf(timestamp: string, firstMs: number): number | undefine
   return days > LONG_GAP_DAYS || days < 0 ? days : undefined;
 }
 
-interface ArrivedRecord extends Pick<HeldRecord, "copiedFrom"> {
-  readonly file: Pick<CatalogBlob, "origin" | "receivedAt">;
-}
+type ArrivedRecord = Omit<HeldRecord, "file">;
 
 /**
  * Says how a capture came to this archive, such as by a crawl or an upload, and which of its WARC records came that way. A
@@ -87,9 +84,12 @@ export function arrivalOf<Held extends ArrivedRecord>(
  * backup may say `crawl` although the other archive crawled it. The file keeps that origin even when it is added again, for
  * example from the trash. So a crawl counts as this archive's only if it took place after the restore, at `observedSinceMs`.
  */
-function arrivalOfRecord({ file, copiedFrom }: ArrivedRecord, timestamp: string, observedSinceMs: number): Arrival {
-  const { origin, receivedAt } = file;
-  if (origin?.restoredFrom !== undefined || Date.parse(receivedAt) < observedSinceMs) return "restore";
+function arrivalOfRecord(
+  { origin, heldSince, copiedFrom }: ArrivedRecord,
+  timestamp: string,
+  observedSinceMs: number,
+): Arrival {
+  if (origin?.restoredFrom !== undefined || Date.parse(heldSince) < observedSinceMs) return "restore";
   if (origin?.kind !== "crawl") return origin?.kind ?? "unknown";
   // When this archive fetches the missing resources of a page, it stores them in files with the origin `crawl`, even those
   // that it copied from another archive. `copiedFrom` marks such copies, and begins with `asfp:` if they came from a peer.

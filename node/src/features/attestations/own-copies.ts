@@ -78,14 +78,14 @@ export async function* readCopies(
 }
 
 /**
- * Since when this archive has held a capture: usually since it received the capture's file. A revisit also needs the file of
- * its original, so the later of the two dates applies.
+ * Since when this archive has held a capture: usually since it received the capture's record. A revisit also needs the record
+ * of its original, so the later of the two dates applies.
  *
  * The result is the present time if a revisit does not name its original. Replay then uses the latest earlier capture, so an
  * owner could change the revisit's content by withdrawing that capture, and the new content would get the old date. The
  * present time also replaces a date that cannot be parsed, or that a wrong clock has put into the future.
  */
 function heldSinceMs({ records, isOriginalGuessed }: HeldCapture, observedSinceMs: number, nowMs: number): number {
-  const sinceMs = Math.max(observedSinceMs, ...records.map(({ file }) => Date.parse(file.receivedAt)));
+  const sinceMs = Math.max(observedSinceMs, ...records.map(({ heldSince }) => Date.parse(heldSince)));
   return isOriginalGuessed || Number.isNaN(sinceMs) ? nowMs : Math.min(sinceMs, nowMs);
 }

@@ -49,13 +49,21 @@ async function growthOf(
   let after: string | undefined;
   for (let read = 0; read < MAX_FILES; read += BATCH_SIZE) {
     const page = await services.blobs.blobs(collection, { limit: BATCH_SIZE, after }, signal);
-    for (const { receivedAt, size } of page?.blobs ?? []) {
-      const month = receivedAt.slice(0, MONTH_CHARS);
+    const files = page?.blobs ?? [];
+    const ages = await services.comparedFiles.ages(
+      collection,
+      files.map(({ hash }) => hash),
+      signal,
+    );
+    for (const { hash, size } of files) {
+      const age = ages.get(hash);
+      if (age === undefined || age.isRepeated) continue;
+      const month = age.heldSince.slice(0, MONTH_CHARS);
       months.set(month, (months.get(month) ?? 0) + size);
     }
     after = page?.next;
     if (after === undefined) break;
   }
-  const values = [...months].map(([value, count]) => ({ value, count })).toReversed();
+  const values = [...months].sort(([a], [b]) => a.localeCompare(b)).map(([value, count]) => ({ value, count }));
   return { values, newestFiles: after === undefined ? undefined : MAX_FILES };
 }

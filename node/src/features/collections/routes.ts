@@ -9,7 +9,7 @@ import { withScheme } from "../../web/requests/archived-url.ts";
 import { PUBLIC, PUBLIC_VIEW } from "../../web/requests/declarations.ts";
 import { pageRoute } from "../../web/requests/page-routes.ts";
 import { deadlineSignal } from "../../web/requests/request-signal.ts";
-import { hasRestrictedFiles, restrictedFor } from "../../web/requests/whole-files.ts";
+import { mayHaveRestrictedFiles, restrictedFor } from "../../web/requests/whole-files.ts";
 import { CollectionName, Hash } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { sendRedirect } from "../../web/responses/send-redirect.ts";
@@ -97,7 +97,8 @@ export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOption
       page.blobs.map(({ hash }) => hash),
       rules,
     );
-    const hasPackage = !hasRestrictedFiles(caller, name, rules);
+    const isEveryFileOpen = restricted.size === 0 && after === undefined && page.next === undefined;
+    const hasPackage = isEveryFileOpen || !mayHaveRestrictedFiles(caller, name, rules);
     const files = page.blobs.map((file) => ({
       ...file,
       isRestricted: restricted.has(file.hash),

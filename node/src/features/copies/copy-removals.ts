@@ -2,10 +2,12 @@
  * Finds two kinds of files among those that an operation deletes: promised copies, which this archive has promised a peer to
  * keep, and last copies, which no other archive is known to have.
  */
+
 import type { ArchiveServices, BlobInfo } from "../../archive/archive.ts";
 import type { RemovedCopies } from "../../contract/effects.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import type { CopyMapService, KeptElsewhere } from "../../federation/copy-map/copy-map-service.ts";
+import type { CopyComparer } from "../../federation/mirrors/follow/copy-comparer.ts";
 import type { OwnerWithdrawals } from "../../federation/mirrors/follow/owner-withdrawals.ts";
 import { filesOf } from "../../federation/mirrors/follow/stored-files.ts";
 import type { Sync } from "../../federation/sync/sync.ts";
@@ -19,12 +21,18 @@ export interface RemovalParts {
   readonly services: Pick<ArchiveServices, "blobs" | "collectionList" | "history" | "holdings">;
   readonly copyMap: Pick<CopyMapService, "keptElsewhere" | "leave">;
   readonly sync: Pick<Sync, "keeping">;
-  readonly mirrors: { readonly withdrawals: Pick<OwnerWithdrawals, "filesToDelete"> };
+  readonly mirrors: {
+    readonly withdrawals: Pick<OwnerWithdrawals, "filesToDelete">;
+    readonly comparer: Pick<CopyComparer, "replacedIn">;
+  };
   readonly localFacts: Pick<LocalFactsReader, "all">;
   readonly logger: Logger;
 }
 
-type StoredFile = Pick<BlobInfo, "hash" | "filename" | "origin">;
+type StoredFile = Pick<BlobInfo, "hash" | "filename" | "origin"> & {
+  /** The mirror keeps a copy of it without erased pages. */
+  readonly isReplaced?: boolean;
+};
 
 /** The files that an operation deletes from one collection. `pages` yields them in batches. */
 interface Listed {
@@ -159,7 +167,7 @@ export class CopyRemovals {
       const here = new Set(held.filter(({ collection }) => staying.has(collection)).map(({ hash }) => hash));
       yield* copies
         .filter(({ hash }) => !here.has(hash))
-        .map((file) => ({ ...file, isLast: !elsewhere?.has(file.hash) }));
+        .map((file) => ({ ...file, isLast: file.isReplaced !== true && !elsewhere?.has(file.hash) }));
     }
   }
 
@@ -172,9 +180,10 @@ export class CopyRemovals {
       yield* history.keptFiles(collection, "trash", signal);
     } else if (files === "withdrawn") {
       const isDeleted = localFacts.all().get(collection)?.isDeleted === true;
+      const replaced = isDeleted ? undefined : await mirrors.comparer.replacedIn(collection);
       const page: StoredFile[] = [];
       for await (const file of mirrors.withdrawals.filesToDelete(collection, isDeleted, signal))
-        if (page.push(file) === PAGE) yield page.splice(0);
+        if (page.push({ ...file, isReplaced: replaced?.has(file.hash) === true }) === PAGE) yield page.splice(0);
       yield page;
     } else yield await this.#stored(collection, files, signal);
   }

@@ -138,7 +138,7 @@ const packageRoute: Routes = async (app, options) => {
           "Its files as they were received, with an index, a list of pages, and the originals of its revisits from " +
           "other collections that the caller may read. `datapackage.json` says whether it is `complete`, and lists " +
           "what is lacking, such as files that the volume has lost. Needs the token if the collection has an embargo, " +
-          "exclusions or withdrawn pages. At most two exports at a time per trusted peer; for readers without " +
+          "exclusions or files with withdrawn pages. At most two exports at a time per trusted peer; for readers without " +
           "the token, two per network and eight in total.",
         params: Params,
         response: {
@@ -150,14 +150,17 @@ const packageRoute: Routes = async (app, options) => {
     async (request, reply) => {
       const caller = options.callerOf(request);
       const { name } = options.access.downloadable(caller, request.params.name);
-      checkWholeCollection(caller, name, options);
+      const signal = requestSignal(request);
       whileExportAllowed(request, name, options);
       takeSlot(request, reply, caller, slots);
+      await checkWholeCollection(caller, name, options, signal);
       reply.headers({ "content-type": WACZ_TYPE, "content-disposition": `attachment; filename="${name}.wacz"` });
       if (request.method === "HEAD") return sendHeadOnly(reply);
       const sources = originalSources(options.access, () => currentCaller(request, options.callerOf));
+      // A file with a withdrawn page may have arrived since the first check.
+      const check = (hash: string) => checkWholeFile(caller, { collection: name, hash }, options, signal);
       // Nothing is sent while the originals of many revisits are looked up.
-      return sendStream(reply, withSlowChunks(request, options.packages.wacz(name, sources, requestSignal(request))));
+      return sendStream(reply, withSlowChunks(request, options.packages.wacz(name, sources, signal, check)));
     },
   );
 };
@@ -167,7 +170,7 @@ function whileExportAllowed(request: FastifyRequest, name: string, options: Feat
   const { access, callerOf, withdrawals } = options;
   const withdrawnFiles = withdrawals.countsIn(name).files;
   const confirm = async (caller: Caller): Promise<boolean> => {
-    checkWholeCollection(caller, name, options);
+    await checkWholeCollection(caller, name, options, requestSignal(request));
     return withdrawals.countsIn(name).files === withdrawnFiles;
   };
   whileAllowed(request, { access, callerOf, collections: [name], isWholeFiles: true, confirm });

@@ -1,7 +1,7 @@
 /** Describes a change of an owner that needs consent, with exactly what it would do. Pure. */
 
 import { areClosed, type CollectionRules } from "../../contract/collection-rules.ts";
-import type { MirrorStatus, PendingConsent } from "../../contract/mirror-status.ts";
+import { type MirrorStatus, mayDeleteLastCopy, type PendingConsent } from "../../contract/mirror-status.ts";
 import { DAY_SECONDS } from "../../contract/time-units.ts";
 import { urlText } from "../../web/ui/elements.ts";
 import { html, type Part } from "../../web/ui/html.ts";
@@ -34,7 +34,7 @@ export function consentDecision(
     path,
     happened: (isCause ? findings[reason] : t.happened[eventOf(change)])(...partiesOf(status, names, language)),
     details: detailsOf(change, names, language),
-    follows: isDestructive ? html`${t.follows[kind]} <strong>${lastCopy}</strong>` : t.follows[kind],
+    follows: mayDeleteLastCopy(change) ? html`${t.follows[kind]} <strong>${lastCopy}</strong>` : t.follows[kind],
     choices: [
       {
         name: "accept",
@@ -62,7 +62,11 @@ function detailsOf(change: PendingConsent, { peerName }: MirrorNames, language: 
   const archive = (nodeId: string) => html`<bdi>${peerName(nodeId)}</bdi>: ${urlText(nodeId)}`;
   switch (change.kind) {
     case "deletions":
-      return [size(change.files, change.bytes), ...change.examples.map(urlText)];
+      return [
+        size(change.files, change.bytes),
+        ...(mayDeleteLastCopy(change) ? change.examples.map(urlText) : []),
+        ...replacementDetails(change, language),
+      ];
     case "fewerCopies":
       return (["from", "to"] as const).map((side) => {
         const { minCopies, targetCopies, maxCopies } = change[side];
@@ -83,6 +87,21 @@ function detailsOf(change: PendingConsent, { peerName }: MirrorNames, language: 
     case "custodians":
       return change.added.map(archive);
   }
+}
+
+function replacementDetails(
+  { files, replacement }: Extract<PendingConsent, { kind: "deletions" }>,
+  language: Language,
+): readonly Part[] {
+  if (replacement === undefined) return [];
+  const { consent: t } = MIRROR_TEXTS[language];
+  return [
+    replacement.files === files ? t.allReplaced(files) : t.someReplaced(replacement.files),
+    t.keptCaptures(replacement.keptCaptures),
+    t.erasedCaptures(replacement.erasedCaptures),
+    ...replacement.addresses.map(urlText),
+    ...(replacement.hasMoreAddresses ? [t.moreAddresses] : []),
+  ];
 }
 
 function differences(from: CollectionRules, to: CollectionRules, language: Language): readonly Part[] {

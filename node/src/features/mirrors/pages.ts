@@ -1,7 +1,7 @@
 /** The list of mirrors, and the page of one. Pure. */
 
 import type { Safety } from "../../contract/collection-safety.ts";
-import type { MirrorStatus } from "../../contract/mirror-status.ts";
+import { type MirrorStatus, mayDeleteLastCopy } from "../../contract/mirror-status.ts";
 import {
   MIRROR_FIELDS,
   type MirrorField,
@@ -261,7 +261,7 @@ function removeSection(page: MirrorPage, language: Language): Html | undefined {
   const t = MIRROR_TEXTS[language].remove;
   if ((page.entry?.owner ?? "user") !== "user") return undefined;
   const { state, indexOnly, pending, declined = [] } = page.status;
-  const mayBeLast = state !== "Following" || [...pending, ...declined].some(({ kind }) => kind === "deletions");
+  const mayBeLast = state !== "Following" || [...pending, ...declined].some(mayDeleteLastCopy);
   const warning =
     mayBeLast && !indexOnly ? html`<p><strong>${MIRROR_TEXTS[language].lastCopy}</strong></p>` : undefined;
   const form = html`${formStart(`/mirror/remove${REVIEW}`, page)}<p class="hint">${t.hint}</p>${warning}

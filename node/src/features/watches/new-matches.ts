@@ -22,6 +22,8 @@ const MIN_READ = 1_000;
 /** Hits for the pages of `NEWEST`, which other collections may have too. */
 const MAX_HITS = 200;
 const MAX_SEARCHES = 20;
+/** Versions of a page among which the one that arrived first is looked for. */
+const MAX_VERSIONS = 10;
 
 const keyOf = (collection: string, urlkey: string): string => `${collection} ${urlkey}`;
 
@@ -88,8 +90,7 @@ export async function oldPageTest(
   signal: AbortSignal,
 ): Promise<(page: MatchedPage) => Promise<boolean>> {
   const isOld = await guardOf(parts, search, limit, signal);
-  const period = strictQuery(search);
-  return async (page) => isOld?.(page.key, (await timesOf(parts, page, period, signal)).availableAt) ?? false;
+  return async (page) => isOld?.(page.key, (await firstTimesOf(parts, search, page, signal)).availableAt) ?? false;
 }
 
 export async function describeMatches(
@@ -99,17 +100,22 @@ export async function describeMatches(
   signal: AbortSignal,
 ): Promise<readonly Finding[]> {
   const shown = await hitsOf(parts, search, pages, signal);
-  const period = strictQuery(search);
   const findings: Finding[] = [];
+  let hasCopies = false;
   for (const page of pages) {
     const hit = shown.get(hitKey(page));
     if (hit === undefined) continue;
     const { key, collection, url } = page;
-    const times = await timesOf(parts, page, period, signal);
+    const { isInCopies, ...times } = await firstTimesOf(parts, search, page, signal);
+    hasCopies ||= isInCopies;
     findings.push({ kind: "match", key, collection, url, title: hit.title, snippet: hit.snippet, ...times });
   }
-  return findings;
+  return hasCopies ? findings.sort(newestFirst) : findings;
 }
+
+/** The order of arrival, where that of the files no longer tells it. */
+const newestFirst = (one: Finding, other: Finding): number =>
+  other.availableAt.localeCompare(one.availableAt) || other.timestamp.localeCompare(one.timestamp);
 
 const hitKey = ({ collection, url }: Pick<SearchHit, "collection" | "url">): string => keyOf(collection, surt(url));
 
@@ -135,16 +141,48 @@ async function hitsOf(
   return found;
 }
 
+type Times = Pick<Finding, "timestamp" | "availableAt" | "before">;
+
+/**
+ * The times of the matching version of a page that arrived first. The index knows only the order of the present files, which an
+ * erasure changes. So if the page has captures in copies, its oldest matching versions are compared by the dates of their originals.
+ */
+async function firstTimesOf(
+  parts: WatchParts,
+  search: WatchedSearch,
+  page: MatchedPage,
+  signal: AbortSignal,
+): Promise<Times & { readonly isInCopies: boolean }> {
+  const query = strictQuery(search);
+  const { collection, urlkey } = page;
+  const { hashes, ...listed } = await timesOf(parts, page, query, signal);
+  if (!(await parts.hasCopies(collection, hashes, signal))) return { ...listed, isInCopies: false };
+  const filters = [
+    ...query.filters.filter(({ field }) => field !== "urlkey"),
+    { field: "urlkey", value: urlkey } as const,
+  ];
+  const times: number[] = [];
+  const versions = parts.matches({ ...search, collections: [collection], parsed: { ...query, filters } }, signal);
+  for await (const { matches } of versions) times.push(...matches.map(({ timestamp }) => timestamp));
+  let first: Times = listed;
+  for (const time of times.sort((a, b) => a - b).slice(0, MAX_VERSIONS)) {
+    const version = { ...page, timestamp: timestampText(time) };
+    const { hashes: _hashes, ...other } = await timesOf(parts, version, query, signal);
+    if (other.availableAt < first.availableAt) first = other;
+  }
+  return { ...first, isInCopies: true };
+}
+
 /**
  * Finds the first capture of a match in the period of the search, because later crawls do not change it. The time from
- * the index may be that of a rendered text.
+ * the index may be that of a rendered text. `hashes` are the files with the page's captures up to the match.
  */
 async function timesOf(
   parts: WatchParts,
   { collection, urlkey, url, timestamp }: MatchedPage,
   { from = 0, gaps }: Pick<ParsedQuery, "from" | "gaps">,
   signal: AbortSignal,
-): Promise<Pick<Finding, "timestamp" | "availableAt" | "before">> {
+): Promise<Times & { readonly hashes: readonly string[] }> {
   const collections = [collection];
   const own = await historyOf(parts, { urlkey, collections, until: timestamp }, signal);
   const [version = [], earlier = []] = versionsOf(own.captures);
@@ -156,5 +194,10 @@ async function timesOf(
   const first = version.findLast(isInPeriod) ?? (await rendered()).findLast(isInPeriod);
   const availableAt = await parts.availableAt(first ?? { collection, timestamp, hash: "" }, signal);
   const before = earlier[0] && { collection, url: earlier[0].url, timestamp: earlier[0].timestamp };
-  return { timestamp: first?.timestamp ?? timestamp, availableAt, before };
+  return {
+    timestamp: first?.timestamp ?? timestamp,
+    availableAt,
+    before,
+    hashes: own.captures.map(({ hash }) => hash),
+  };
 }

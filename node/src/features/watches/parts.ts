@@ -13,6 +13,8 @@ export interface WatchParts extends Pick<ArchiveServices, "search" | "captures" 
   readonly matches: MatchListing;
   readonly upgradeTime: Pick<UpgradeTime, "ms" | "store">;
   readonly monotonicMs: () => number;
+  /** Whether any of the files is a copy that an erasure has made. */
+  readonly hasCopies: (collection: string, hashes: readonly string[], signal: AbortSignal) => Promise<boolean>;
   /** When readers could first see a capture, RFC 3339. */
   readonly availableAt: (
     capture: Pick<HeldCapture, "collection" | "timestamp" | "hash">,

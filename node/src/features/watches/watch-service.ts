@@ -8,22 +8,24 @@ import { describeMatches, matchedPages, newMatches, oldPageTest } from "./new-ma
 import { PageChangeReader } from "./page-changes.ts";
 import type { WatchParts } from "./parts.ts";
 
-interface Given extends Omit<WatchParts, "availableAt" | "monotonicMs"> {
+interface Given extends Omit<WatchParts, "availableAt" | "hasCopies" | "monotonicMs"> {
   readonly index: CaptureIndex;
   readonly settings: Pick<SettingsView, "get">;
 }
 
 export function createWatchService(given: Given): WatchService {
   const availableAt: WatchParts["availableAt"] = async ({ collection, hash, timestamp }, signal) => {
-    const file = await given.index.read("blob", { collection, hash }, signal);
+    const [file] = await given.index.read("fileAges", { collection, hashes: [hash] }, signal);
     const { embargoSeconds = 0 } = given.settings.get("collections", collection)?.value ?? {};
-    const receivedMs = Date.parse(file?.receivedAt ?? "") || 0;
+    const receivedMs = Date.parse(file?.heldSince ?? "") || 0;
     const releasedMs = (epochSecondsOf(timestamp) + embargoSeconds) * 1_000;
     // The time of a capture is only a claim, and may be in the future.
     const ms = releasedMs <= Date.now() ? Math.max(receivedMs, releasedMs) : receivedMs;
     return `${new Date(ms).toISOString().slice(0, 19)}Z`;
   };
-  const parts = { ...given, availableAt, monotonicMs: () => performance.now() };
+  const hasCopies: WatchParts["hasCopies"] = async (collection, hashes, signal) =>
+    (await given.index.read("fileAges", { collection, hashes }, signal)).some(({ isCopy }) => isCopy);
+  const parts = { ...given, availableAt, hasCopies, monotonicMs: () => performance.now() };
   const pages = new PageChangeReader(parts);
   return {
     urlkeyOf: surt,

@@ -53,14 +53,16 @@ const DIGEST_MEMORY_BYTES = 32 * 1024 ** 2;
 
 export function createPackageService(parts: PackageParts): PackageService {
   const memory = { leftBytes: DIGEST_MEMORY_BYTES };
-  return { wacz: (collection, sources, signal) => packageOf(collection, sources, { ...parts, memory }, signal) };
+  return {
+    wacz: (collection, sources, signal, check) => packageOf(collection, sources, { ...parts, memory, check }, signal),
+  };
 }
 
 /** @throws while iterating: what reading the files or the index throws; the signal's reason */
 async function* packageOf(
   collection: string,
   sources: OriginalSources,
-  given: PackageParts & { readonly memory: DigestMemory },
+  given: PackageParts & { readonly memory: DigestMemory; readonly check: Parameters<PackageService["wacz"]>[3] },
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array, void> {
   const { index, stored, open, titles, signer, memory } = given;
@@ -74,6 +76,7 @@ async function* packageOf(
   const extensions = new Map<string, string>();
   for await (const blob of blobsOf(collection, index, signal)) {
     const { hash, filename: title } = blob;
+    await given.check?.(hash);
     const path = `archive/${fileName(hash, blob)}`;
     let failure: StorageError | undefined;
     const file = { hash, captures: blob.captures, batches: () => capturesIn(blob, index, signal) };
@@ -131,7 +134,9 @@ async function* blobsOf(
 ): AsyncGenerator<CatalogBlob, void> {
   for (let before: number | undefined; ; ) {
     const blobs = await index.read("blobs", { collection, before, limit: BLOBS_PER_CALL }, signal);
-    yield* blobs;
+    const ages = await index.read("fileAges", { collection, hashes: blobs.map(({ hash }) => hash) }, signal);
+    const repeated = new Set(ages.flatMap(({ hash, isRepeated }) => (isRepeated ? hash : [])));
+    yield* blobs.filter(({ hash }) => !repeated.has(hash));
     if (blobs.length < BLOBS_PER_CALL) return;
     before = blobs.at(-1)?.sequence;
   }

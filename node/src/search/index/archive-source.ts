@@ -182,7 +182,8 @@ function recordsAt(
 ): readonly StoredCapture[] {
   const [timeFrom, timeTo] = [shifted(timestamp, -withinSeconds), shifted(timestamp, withinSeconds)];
   const range = { keyFrom: urlkey, keyTo: undefined, timeFrom, timeTo, descending: false };
-  return queries.scan({ collection, range, after: undefined, limit: ROWS_PER_CALL }).captures;
+  // A copy is indexed while it still repeats its original, so that its text is there when the original goes.
+  return queries.scan({ collection, range, after: undefined, limit: ROWS_PER_CALL, withRepeated: true }).captures;
 }
 
 /** A timestamp that is not a date stays as it is. */

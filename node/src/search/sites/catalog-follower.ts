@@ -5,6 +5,7 @@
 
 import type { DatabaseSync } from "node:sqlite";
 import { type ClassifiedFields, isContent } from "../../archive/captures/record-class.ts";
+import { HELD_SINCE, isUnrepeated } from "../../archive/catalog/file-copies.ts";
 import { sitePageFormat } from "../../archive/catalog/sites/site-keys.ts";
 import type { Days, StoredAmount } from "../../archive/services/site-list.ts";
 import { inTransaction, prepared } from "../../archive/storage/database.ts";
@@ -13,7 +14,7 @@ import type { StoredPage } from "./page-starts.ts";
 import { ON_HOST } from "./site-layout.ts";
 import { markHost, markInFile, type SiteId } from "./site-rows.ts";
 import type { TalliedCapture } from "./site-tally.ts";
-import { CLEAR } from "./site-view.ts";
+import { CLEAR, OUTDATE } from "./site-view.ts";
 
 /** Captures that are read without a break. */
 const STEP = 1_000;
@@ -27,11 +28,17 @@ const HOSTS_OF_CAPTURES = `SELECT substr(urlkey, 1, instr(urlkey, ')')) AS site,
 const CAPTURES_OF_HOST = `SELECT id, urlkey, url, timestamp AS time, digest, ${KIND} AS kind, blob AS file,
   iif(skip = 0, length, 0) AS bytes
   FROM captures INDEXED BY captures_by_key WHERE collection = (SELECT id FROM collections WHERE name = :collection)
-  AND (urlkey, timestamp, id) > (:urlkey, :time, :id) AND urlkey < :keyTo ORDER BY urlkey, timestamp, id LIMIT ${STEP}`;
+  AND (urlkey, timestamp, id) > (:urlkey, :time, :id) AND urlkey < :keyTo AND ${isUnrepeated("blob")}
+  ORDER BY urlkey, timestamp, id LIMIT ${STEP}`;
 const NEXT_FILE = `SELECT sequence, hash, first_id, last_id, c.name FROM blobs b JOIN collections c ON c.id = b.collection
   WHERE sequence > ? ORDER BY sequence LIMIT 1`;
 const EPOCH = "SELECT value FROM meta WHERE name = 'epoch'";
-const DAY = "replace(substr(received_at, 1, 10), '-', '')";
+const FILES = "blobs b JOIN collections c ON c.id = b.collection";
+const DAY = `replace(substr(${HELD_SINCE}, 1, 10), '-', '')`;
+const NEW_COPIES = `SELECT f.id, b.sequence FROM file_copies f LEFT JOIN collections c ON c.name = f.collection
+  LEFT JOIN blobs b ON b.collection = c.id AND b.hash = f.copy WHERE f.id > ? ORDER BY f.id`;
+const OF_FILE = `(collection, site) IN (SELECT s.collection, s.site FROM file_sites f CROSS JOIN sites s
+  ON s.collection = f.collection AND s.site >= f.site AND s.site < f.site || '!' WHERE file = ?)`;
 const HAS_RECORD = `SELECT 1 FROM usage WHERE ${ON_HOST}`;
 
 function kindOf(record: ClassifiedFields): HostCapture["kind"] {
@@ -54,6 +61,8 @@ export class CatalogFollower {
   /** Changes with each withdrawal. */
   withdrawal: number;
   #file: number;
+  /** The last row of `file_copies` that was seen. */
+  #copy: number;
   readonly #database: DatabaseSync;
   readonly #catalog: DatabaseSync;
 
@@ -66,6 +75,7 @@ export class CatalogFollower {
     const position = database.prepare("SELECT * FROM position").get();
     this.#file = Number(position?.["file"]);
     this.withdrawal = Number(position?.["withdrawal"]);
+    this.#copy = Number(catalog.prepare("SELECT max(id) AS last FROM file_copies").get()?.["last"] ?? 0);
   }
 
   /** The sequence of the catalog's last file. */
@@ -79,20 +89,27 @@ export class CatalogFollower {
   }
 
   applyWithdrawals(): void {
+    this.#markCopies();
     const sql = "SELECT sequence, blob FROM withdrawn WHERE sequence > ? ORDER BY sequence";
     const withdrawn = prepared(this.#catalog, sql).all(this.withdrawal);
     if (withdrawn.length === 0) return;
     const last = Number(withdrawn.at(-1)?.["sequence"]);
-    const ofFile = `(collection, site) IN (SELECT s.collection, s.site FROM file_sites f CROSS JOIN sites s
-      ON s.collection = f.collection AND s.site >= f.site AND s.site < f.site || '!' WHERE file = ?)`;
     inTransaction(this.#database, () => {
       for (const { blob = 0 } of withdrawn) {
-        prepared(this.#database, `UPDATE sites ${CLEAR} WHERE ${ofFile}`).run(blob);
+        prepared(this.#database, `UPDATE sites ${CLEAR} WHERE ${OF_FILE}`).run(blob);
         prepared(this.#database, "DELETE FROM file_sites WHERE file = ?").run(blob);
       }
       prepared(this.#database, "UPDATE position SET withdrawal = ?").run(last);
     });
     this.withdrawal = last;
+  }
+
+  /** A holder learns only after a file has arrived that it is a copy, so its sites may have been counted with it. */
+  #markCopies(): void {
+    for (const { id, sequence = null } of prepared(this.#catalog, NEW_COPIES).all(this.#copy)) {
+      prepared(this.#database, `UPDATE sites ${OUTDATE} WHERE ${OF_FILE}`).run(sequence);
+      this.#copy = Number(id);
+    }
   }
 
   /** Marks the sites of the files up to this sequence. It yields after each step. */
@@ -127,15 +144,15 @@ export class CatalogFollower {
   }
 
   factsOf(file: number): FileFacts {
-    const sql = `SELECT ${DAY} AS day, size / max(captures, 1) AS bytes FROM blobs WHERE sequence = ?`;
+    const sql = `SELECT ${DAY} AS day, size / max(captures, 1) AS bytes FROM ${FILES} WHERE sequence = ?`;
     const { day = "", bytes = 0 } = prepared(this.#catalog, sql).get(file) ?? {};
     return { day: String(day), bytesPerCapture: Number(bytes) };
   }
 
   /** Sums up the files of a collection that arrived on these days. */
   arrivedIn(collection: string, days: Days): StoredAmount {
-    const sql = `SELECT total(captures) AS captures, total(size) AS bytes FROM blobs
-      WHERE collection = (SELECT id FROM collections WHERE name = :collection) AND ${DAY} BETWEEN :from AND :to`;
+    const sql = `SELECT total(captures) AS captures, total(size) AS bytes FROM ${FILES}
+      WHERE c.name = :collection AND ${isUnrepeated("sequence")} AND ${DAY} BETWEEN :from AND :to`;
     const { captures, bytes } = prepared(this.#catalog, sql).get({ collection, ...days }) ?? {};
     return { captures: Number(captures), bytes: Number(bytes) };
   }

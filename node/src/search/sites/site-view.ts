@@ -27,7 +27,7 @@ export interface ViewInput {
 }
 
 export const CLEAR = `SET due = ${DUE.cleared}, listed = 0, name = NULL, words = NULL, first = NULL, last = NULL`;
-const OUTDATE = `SET due = max(due, ${DUE.outdated})`;
+export const OUTDATE = `SET due = max(due, ${DUE.outdated})`;
 /** Sites that are cleared without a break. */
 const CLEAR_STEP = 250;
 const IN_KEYS = "collection = :collection AND site >= :keyFrom AND site < :keyTo";

@@ -17,6 +17,7 @@ import { createLacksFiles } from "../../archive/collections/partial-mirrors.ts";
 import { SiteRecords } from "../../archive/collections/site-records.ts";
 import type { Edits } from "../../archive/edits/edits.ts";
 import type { Tags } from "../../archive/edits/tags.ts";
+import { ComparedFiles } from "../../archive/erasure/compared-files.ts";
 import { ErasureStore } from "../../archive/erasure/erasure-store.ts";
 import { PageFiles } from "../../archive/erasure/page-files.ts";
 import { FileHistory } from "../../archive/history/file-history.ts";
@@ -141,6 +142,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     history,
     trash,
     erasureStore,
+    comparedFiles: new ComparedFiles({ ...engines, stored }),
     pageFiles: new PageFiles({
       ...withHistory,
       ...{ stored, scopeOf, incoming: files.incoming },

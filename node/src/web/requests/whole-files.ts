@@ -1,6 +1,8 @@
 /** Restricts downloads of stored files that contain hidden captures to contributors and custodians. */
+
 import type { FastifyRequest } from "fastify";
 import type { AccessPolicy } from "../../archive/access.ts";
+import type { BlobQueries } from "../../archive/archive.ts";
 import type { Caller } from "../../archive/caller.ts";
 import { AccessError } from "../../archive/errors.ts";
 import type { PageWithdrawalService, WithdrawalService } from "../../archive/services/withdrawal-service.ts";
@@ -13,22 +15,51 @@ export interface Restrictions {
 }
 
 /** @throws {AccessError} `CONTENT_RESTRICTED` */
-export async function checkWholeFile(
+export function checkWholeFile(
   caller: Caller,
   { collection, hash }: { readonly collection: string; readonly hash: string },
   restrictions: Restrictions,
   signal: AbortSignal,
 ): Promise<void> {
-  const restricted = await restrictedFor(caller, collection, [hash], { ...restrictions, signal });
-  if (restricted.has(hash)) throw new AccessError("CONTENT_RESTRICTED", { collection });
+  return checkWholeFiles(caller, { collection, hashes: [hash] }, restrictions, signal);
 }
 
-/** @throws {AccessError} `CONTENT_RESTRICTED` */
-export function checkWholeCollection(caller: Caller, collection: string, restrictions: Restrictions): void {
-  if (hasRestrictedFiles(caller, collection, restrictions)) throw new AccessError("CONTENT_RESTRICTED", { collection });
+/** For a download of several files, such as a package. @throws {AccessError} `CONTENT_RESTRICTED` */
+async function checkWholeFiles(
+  caller: Caller,
+  { collection, hashes }: { readonly collection: string; readonly hashes: readonly string[] },
+  restrictions: Restrictions,
+  signal: AbortSignal,
+): Promise<void> {
+  const restricted = await restrictedFor(caller, collection, hashes, { ...restrictions, signal });
+  if (restricted.size > 0) throw new AccessError("CONTENT_RESTRICTED", { collection });
 }
 
-export function hasRestrictedFiles(
+/** The check can read every capture of these files, and other lookups wait meanwhile. */
+const FILES_PER_CHECK = 20;
+
+/**
+ * A withdrawn page restricts the collection only while a file has it, so its erasure ends that.
+ *
+ * @throws {AccessError} `CONTENT_RESTRICTED`
+ */
+export async function checkWholeCollection(
+  caller: Caller,
+  collection: string,
+  parts: Restrictions & { readonly blobs: Pick<BlobQueries, "blobs"> },
+  signal: AbortSignal,
+): Promise<void> {
+  if (!mayHaveRestrictedFiles(caller, collection, parts)) return;
+  let after: string | undefined;
+  do {
+    const page = await parts.blobs.blobs(collection, { limit: FILES_PER_CHECK, after }, signal);
+    if (page === undefined) throw new AccessError("CONTENT_RESTRICTED", { collection });
+    await checkWholeFiles(caller, { collection, hashes: page.blobs.map(({ hash }) => hash) }, parts, signal);
+    after = page.next;
+  } while (after !== undefined);
+}
+
+export function mayHaveRestrictedFiles(
   caller: Caller,
   collection: string,
   { access, withdrawnPages }: Restrictions,

@@ -11,6 +11,7 @@ import type { PageCapture, SiteSummary } from "../../services/site-summaries.ts"
 import { prepared } from "../../storage/database.ts";
 import { ALL_TIMES } from "../../withdrawals/hidden-captures.ts";
 import { type AccessScope, isVisible } from "../access.ts";
+import { isUnrepeated } from "../file-copies.ts";
 import type { KeyRange } from "../key-ranges.ts";
 import { isPageOf, rangesOfSite, summaryOf } from "./site-keys.ts";
 
@@ -25,7 +26,8 @@ const HIDDEN_RUN = 200;
 
 const FROM = "FROM captures t INDEXED BY captures_by_key WHERE collection = ?";
 const NEXT_KEY = `SELECT urlkey ${FROM} AND urlkey >= ? AND urlkey < ? ORDER BY urlkey LIMIT 1`;
-const VERSIONS = `SELECT timestamp, url, mime, status, type, blob ${FROM} AND urlkey = ? AND timestamp <= ? AND method IS NULL`;
+const VERSIONS = `SELECT timestamp, url, mime, status, type, blob ${FROM} AND urlkey = ? AND timestamp <= ? AND method IS NULL
+  AND ${isUnrepeated("blob")}`;
 const ORDERED = {
   oldest: `${VERSIONS} ORDER BY timestamp, id`,
   newest: `${VERSIONS} ORDER BY timestamp DESC, id DESC`,

@@ -1,9 +1,11 @@
 /** Creates and connects the parts that follow the collections of peers, on the primary. */
+
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { MirrorFiles, MirrorSource } from "../../sync/mirrors/mirror-source.ts";
 import { createExposedFiles, type ExposureSources } from "../../sync/policies/exposed-files.ts";
 import { IndexFiles } from "../index-only/index-files.ts";
 import { IndexMirrors, type IndexMirrorsParts } from "../index-only/index-mirrors.ts";
+import { type ComparerParts, CopyComparer } from "./copy-comparer.ts";
 import { MirrorError } from "./errors.ts";
 import { mirrorSourceOf } from "./file-plans.ts";
 import { Follower, type FollowerParts } from "./follower.ts";
@@ -23,9 +25,11 @@ export type MirrorsParts = Omit<
     MirrorEditorParts &
     OwnerWithdrawalsParts &
     IndexMirrorsParts &
+    ComparerParts &
     ReopeningsParts & { readonly services: ExposureSources },
   | "exposed"
   | "guarded"
+  | "comparer"
   | "reopenings"
   | "indexFiles"
   | "keeper"
@@ -43,6 +47,7 @@ export function createMirrors(given: MirrorsParts): {
   readonly service: Mirrors;
   readonly placed: PlacedMirrors;
   readonly withdrawals: Pick<OwnerWithdrawals, "filesToDelete">;
+  readonly comparer: Pick<CopyComparer, "replacedIn">;
   readonly files: MirrorSource;
   /** The state of the transfers of an index-only mirror. */
   readonly indexFilesOf: (name: string) => MirrorFiles | undefined;
@@ -61,13 +66,15 @@ export function createMirrors(given: MirrorsParts): {
     reopenings.noteChecked(name, hashes, refused);
     return guarded.add(name, guardedFiles);
   };
-  const withdrawals = new OwnerWithdrawals({ ...given, indexFiles, reopenings });
+  const comparer = new CopyComparer({ ...given, reopenings });
+  const withdrawals = new OwnerWithdrawals({ ...given, indexFiles, reopenings, comparer });
   const shared = {
     ...given,
     placed,
     withdrawals,
     reopenings,
     guarded,
+    comparer,
     replaced: new ReplacedFiles({ ...given, indexFiles }),
   };
   const keeper = new MirrorKeeper(shared);
@@ -110,8 +117,9 @@ export function createMirrors(given: MirrorsParts): {
     service,
     placed,
     withdrawals,
+    comparer,
     files: { ...mirrorSourceOf(follower.views, services, records), noteChecked },
     indexFilesOf: (name) => indexes.get(name)?.files,
-    components: [follower, indexes],
+    components: [comparer, follower, indexes],
   };
 }

@@ -17,6 +17,7 @@ import type { StoredRecord } from "../records/interfaces.ts";
 import { type ApplyParts, applyRecord, refOf, updateState, wantedTerms } from "./apply-record.ts";
 import { type Binding, bindingOf, follows } from "./binding.ts";
 import { type Backlogs, handoverConsent, opens, pendingConsents, withGuarded } from "./consent.ts";
+import type { CopyComparer } from "./copy-comparer.ts";
 import { MirrorError } from "./errors.ts";
 import { isDeletedByOwner } from "./mirror-condition.ts";
 import { type MirrorAction, type ObservedMirror, planMirror } from "./mirror-plan.ts";
@@ -27,6 +28,7 @@ import { beginTakeOver } from "./take-over.ts";
 export interface KeeperParts extends ApplyParts {
   readonly services: ApplyParts["services"] & Pick<ArchiveServices, "collections" | "holdings" | "withdrawals">;
   readonly loop: CollectionLoop;
+  readonly comparer: CopyComparer;
   readonly federation: { readonly allowsUserEntries: boolean };
   readonly trust: Pick<Trust, "memberOf" | "isPartner">;
 }
@@ -78,6 +80,10 @@ export class MirrorKeeper {
 
   declinedOf(name: string): PendingConsent[] {
     return this.#changesOf(name, true);
+  }
+
+  #changeOf(name: string, id: string): PendingConsent | undefined {
+    return this.#applied.get(name)?.pending.find((one) => one.id === id);
   }
 
   #changesOf(name: string, areDeclined: boolean): PendingConsent[] {
@@ -178,6 +184,8 @@ export class MirrorKeeper {
 
   /** @returns the change to which the holder has consented @throws {MirrorError} `CONSENT_OUTDATED` */
   async consent(name: string, id: string, author: string, signal: AbortSignal): Promise<PendingConsent> {
+    // This can take long, so it comes before the turn, for which the owner's takedowns wait.
+    if (this.#changeOf(name, id)?.kind === "deletions") await this.#parts.comparer.finish(name, signal);
     using _turn = await this.turn(name, signal);
     // Counts again, so that the id is compared with what would be changed now.
     this.#applied.delete(name);
@@ -268,7 +276,8 @@ export class MirrorKeeper {
       accepted.has("opening") &&
       files + pages > restrictedFiles &&
       (await this.#guardedFiles(name, stored, pages, signal)) === undefined;
-    const mayDelete = accepted.has("deletions") && (isReviewed || !this.isUndoneDeletion(name, stored));
+    const mustWait = this.isUndoneDeletion(name, stored) || this.#parts.comparer.isBusy(name);
+    const mayDelete = accepted.has("deletions") && (isReviewed || !mustWait);
     const deletes = mayDelete && backlogs.deletions.files > 0;
     if (reopens) await this.#parts.reopenings.accept(name, false, signal);
     if (deletes) await this.#parts.withdrawals.delete(name, stored.record.deleted === true, isReviewed, signal);

@@ -1,20 +1,24 @@
 /** Lists the mirrors of this archive with their status, and the collections that a peer offers. */
+
 import { isMirror, type MirrorState, rulesInForce } from "../../../archive/collections/mirror-states.ts";
 import { isUnreadable } from "../../../archive/lifecycle/stored-mirror.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
-import type { MirrorOffer, MirrorStatus } from "../../../contract/mirror-status.ts";
+import type { MirrorOffer, MirrorStatus, PendingConsent } from "../../../contract/mirror-status.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import { needsCustody } from "../../../protocol/collection-record.ts";
 import { refOf } from "./apply-record.ts";
 import { follows, freeName } from "./binding.ts";
+import type { CopyComparer } from "./copy-comparer.ts";
 import { MirrorError } from "./errors.ts";
 import type { Follower, FollowerParts } from "./follower.ts";
-import { conditionOf } from "./mirror-condition.ts";
+import { conditionOf, isDeletedByOwner } from "./mirror-condition.ts";
 import type { ListedMirror } from "./mirrors.ts";
+import { replacementOf, withReplacement } from "./replacement.ts";
 import { isNameUsed } from "./take-over.ts";
 
 export interface ReportParts extends Omit<FollowerParts, "directory" | "logger"> {
   readonly follower: Follower;
+  readonly comparer: Pick<CopyComparer, "replacedIn">;
   /** The name to show. */
   readonly peerName: (nodeId: string) => string;
 }
@@ -40,7 +44,19 @@ export async function listMirrors(parts: ReportParts, isCounted = true): Promise
   const removed = [...mirrorStates.all]
     .filter(([name, state]) => isMirror(state) && settings.get("mirrors", name) === undefined)
     .map(([name, state]) => ({ status: describe(name, undefined, state), entry: undefined }));
-  return [...entered, ...removed];
+  return Promise.all(
+    [...entered, ...removed].map(async ({ status, entry }) => ({ status: await compared(parts, status), entry })),
+  );
+}
+
+/** Adds to a deletion which of its files are replaced. When the owner deletes the collection, their copies go too. */
+async function compared({ comparer, keeper }: ReportParts, status: MirrorStatus): Promise<MirrorStatus> {
+  const { name, pending, declined } = status;
+  const deletes = [...pending, ...(declined ?? [])].some(({ kind }) => kind === "deletions");
+  if (!deletes || isDeletedByOwner(keeper.appliedTo(name))) return status;
+  const replacement = replacementOf(await comparer.replacedIn(name));
+  const completed = (change: PendingConsent) => withReplacement(change, replacement);
+  return { ...status, pending: pending.map(completed), ...(declined && { declined: declined.map(completed) }) };
 }
 
 function fullTextOf(

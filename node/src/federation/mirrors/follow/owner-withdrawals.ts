@@ -3,6 +3,7 @@
  * content applies. The bytes of a file move to the mirror's quarantine, and the end of a withdrawal is only noted, until
  * the holder consents.
  */
+
 import { hash } from "node:crypto";
 import type { ArchiveServices, BlobInfo } from "../../../archive/archive.ts";
 import type { WithdrawnPage } from "../../../archive/withdrawals/withdrawn-pages.ts";
@@ -10,6 +11,7 @@ import { type CollectionChange, causeOf, type FileWithdrawal, subjectOf } from "
 import type { IndexFiles } from "../index-only/index-files.ts";
 import type { CollectionRecords } from "../records/interfaces.ts";
 import { type Backlogs, Tally } from "./consent.ts";
+import type { CopyComparer } from "./copy-comparer.ts";
 import type { Reopenings } from "./reopenings.ts";
 import { type FileParts, filesOf, WITHOUT_WAITING } from "./stored-files.ts";
 
@@ -18,6 +20,7 @@ export interface OwnerWithdrawalsParts extends FileParts {
   readonly records: Pick<CollectionRecords, "isUnconfirmed">;
   readonly indexFiles: Pick<IndexFiles, "withdraw">;
   readonly reopenings: Reopenings;
+  readonly comparer: Pick<CopyComparer, "around">;
   /** Gets the files that a consent has deleted. Never rejects. */
   readonly onConsentedDeletion: (mirror: string, hashes: readonly string[]) => Promise<void>;
 }
@@ -73,12 +76,13 @@ export class OwnerWithdrawals {
 
   /** @param isUndo - the end of a withdrawal is a decision of the owner that the mirror already follows */
   async applyFile(name: string, change: FileWithdrawal, signal: AbortSignal, isUndo = false): Promise<void> {
-    const { services, withdraw, reopenings, indexFiles } = this.#parts;
+    const { services, withdraw, reopenings, indexFiles, comparer } = this.#parts;
     const { file } = change;
     if (change.withdrawn) {
       const cause = causeOf(change);
       await reopenings.set(name, file, null);
-      await withdraw(name, file, WITHOUT_WAITING, { ...OWNERS_DECISION, cause });
+      const quarantine = () => withdraw(name, file, WITHOUT_WAITING, { ...OWNERS_DECISION, cause });
+      await (cause === "takedown" ? comparer.around({ collection: name, hash: file }, quarantine) : quarantine());
       if (services.mirrorStates.all.get(name)?.isIndexOnly) await indexFiles.withdraw(name, file, cause, signal);
       return;
     }

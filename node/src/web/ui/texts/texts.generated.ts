@@ -2775,6 +2775,11 @@ export interface Texts {
       readonly copies: (min: number, target: number, max: number) => string;
       readonly restricted: (count: number) => string;
       readonly ended: (pages: number, count: number) => string;
+      readonly allReplaced: (count: number) => string;
+      readonly someReplaced: (count: number) => string;
+      readonly keptCaptures: (count: number) => string;
+      readonly erasedCaptures: (count: number) => string;
+      readonly moreAddresses: string;
       readonly from: string;
       readonly to: string;
       readonly days: (days: number) => string;

@@ -1,0 +1,68 @@
+/**
+ * Compares a file with another that may be its copy without erased pages, record by record. It believes neither file's digests
+ * nor anything that their sender says. Runs in one of the worker threads that parse files.
+ */
+import { createHash } from "node:crypto";
+import type { AddressInTime } from "../../contract/address-in-time.ts";
+import { readCaptures } from "../captures/read-captures.ts";
+import { isNote } from "../captures/record-class.ts";
+import { placeKey } from "../captures/record-place.ts";
+import type { ByteSource, CaptureRow } from "../warc/index.ts";
+import { type Difference, MAX_ADDED, MAX_ADDRESSES } from "./file-difference.ts";
+import { addRecord, recordsOf, recordsOfPages } from "./rewrite-file.ts";
+
+const ADDRESS_CHARS = 2_048;
+
+/**
+ * @param pages - the withdrawn pages, whose records the copy may lack
+ * @throws {ErasureError} `REWRITE_FAILED` if a part of either file cannot be read
+ */
+export async function compareFiles(
+  original: ByteSource,
+  copy: ByteSource,
+  pages: readonly AddressInTime[],
+): Promise<Difference> {
+  const inCopy = await placesByDigest(copy);
+  const ofPages = await recordsOfPages(original, pages);
+  const [matched, addresses] = [new Set<string>(), new Set<string>()];
+  const counts = { keptCaptures: 0, erasedCaptures: 0, lostRecords: 0 };
+  for await (const { place, digest, url, isCapture } of digestsOf(original)) {
+    if (inCopy.has(digest)) {
+      matched.add(digest);
+      counts.keptCaptures += Number(isCapture);
+    } else if (ofPages.has(place)) {
+      counts.erasedCaptures += Number(isCapture);
+      if (url !== "" && addresses.size <= MAX_ADDRESSES) addresses.add(url.slice(0, ADDRESS_CHARS));
+    } else counts.lostRecords += 1;
+  }
+  const added = [...inCopy].flatMap(([digest, places]) => (matched.has(digest) ? [] : places));
+  return { ...counts, addresses: [...addresses], ...(added.length <= MAX_ADDED && { added }) };
+}
+
+async function placesByDigest(source: ByteSource): Promise<ReadonlyMap<string, readonly string[]>> {
+  const places = new Map<string, string[]>();
+  for await (const { place, digest } of digestsOf(source)) {
+    const known = places.get(digest) ?? [];
+    known.push(place);
+    places.set(digest, known);
+  }
+  return places;
+}
+
+/**
+ * Hashes each record, together with the key under which it is listed. That key can depend on another record: without its request,
+ * the response to a POST would pass for that of a GET.
+ */
+async function* digestsOf(source: ByteSource) {
+  const captures = new Map<string, { readonly key: string; readonly isCapture: boolean }>();
+  const row = (one: CaptureRow): void =>
+    void captures.set(placeKey(one.place), { key: `${one.method} ${one.urlkey}`, isCapture: !isNote(one) });
+  await readCaptures(source, { row });
+  for await (const record of recordsOf(source)) {
+    const place = placeKey(record.place);
+    const { key = "", isCapture = false } = captures.get(place) ?? {};
+    const hash = createHash("sha256").update(JSON.stringify([record.format, record.version, key]));
+    await addRecord(hash, record);
+    yield { place, digest: hash.digest("base64"), url: record.targetUri ?? "", isCapture };
+  }
+}

@@ -1,0 +1,215 @@
+/**
+ * Lets a holder find out for itself what an erasure removes. The owner erases a page by withdrawing it, adding a copy of each
+ * file without the page, and withdrawing the originals. It does not say which files belong together, and a holder would not
+ * believe it. So in each mirror with withdrawn pages, this compares new and withdrawn files with similar ones.
+ */
+import type { ArchiveServices } from "../../../archive/archive.ts";
+import { isVisible, type SeenCapture } from "../../../archive/catalog/access.ts";
+import type { CatalogBlob } from "../../../archive/catalog/blob-row.ts";
+import { isMirror } from "../../../archive/collections/mirror-states.ts";
+import { fileKey } from "../../../archive/erasure/erasure-store.ts";
+import { scopeWithout } from "../../../archive/erasure/page-scope.ts";
+import type { FileName } from "../../../archive/history/file-state.ts";
+import type { Component } from "../../../platform/lifecycle/component.ts";
+import { Semaphore } from "../../../platform/limits/semaphore.ts";
+import type { Logger } from "../../../platform/observability/logging.ts";
+import { Scheduler } from "../../../platform/scheduling/scheduler.ts";
+import { onFileChange } from "../loop/collection-events.ts";
+import type { CollectionLoop } from "../loop/collection-loop.ts";
+import type { Reopenings } from "./reopenings.ts";
+import { type Replaced, replacedAmong } from "./replacement.ts";
+
+export interface ComparerParts {
+  readonly services: Pick<
+    ArchiveServices,
+    "comparedFiles" | "history" | "holdings" | "mirrorStates" | "pageFiles" | "stored" | "withdrawnPages"
+  >;
+  readonly reopenings: Pick<Reopenings, "has">;
+  readonly loop: CollectionLoop;
+  readonly logger: Pick<Logger, "warn">;
+}
+
+const GATHER_MS = 250;
+const RETRY_MS = 60_000;
+/** After a start, this many of the newest files are looked at again, because the stop may have come before their turn. */
+const RECENT_FILES = 200;
+/** Limits the reading that one file can cause. */
+const MAX_SIMILAR = 3;
+
+export class CopyComparer implements Component {
+  readonly name = "comparison of copies";
+  readonly #parts: ComparerParts;
+  readonly #turns = new Semaphore();
+  readonly #scheduler = new Scheduler({
+    schedule: {},
+    run: (signal) => this.#catchUp(signal).then(() => undefined),
+    onError: (err) => {
+      this.#parts.logger.warn({ err }, "cannot compare the files of mirrors; will retry");
+      return RETRY_MS;
+    },
+  });
+  /** By mirror: the hashes of the withdrawn files whose copy has yet to be looked for. */
+  readonly #due = new Map<string, Set<string>>();
+  /** The sequence of the last file whose original was looked for. */
+  #sequence: number | undefined;
+
+  constructor(parts: ComparerParts) {
+    this.#parts = parts;
+  }
+
+  async start(signal: AbortSignal): Promise<void> {
+    const { history, holdings } = this.#parts.services;
+    for (const name of this.#mirrors())
+      for await (const page of history.keptFiles(name, "quarantine", signal)) for (const file of page) this.#add(file);
+    onFileChange(holdings, () => this.#wake());
+    this.#scheduler.start();
+    this.#wake();
+  }
+
+  stop(): Promise<void> {
+    return this.#scheduler.stop();
+  }
+
+  /** Wraps the takedown of a file, which moves it into the quarantine. */
+  async around(file: FileName, takeDown: () => Promise<unknown>): Promise<void> {
+    const mayHaveCopy = this.#hasWithdrawnPages(file.collection);
+    // The takedown must apply even if that fails.
+    if (mayHaveCopy)
+      await this.#parts.services.comparedFiles.noteAge(file).catch((err: unknown) => {
+        this.#parts.logger.warn({ err, file: fileKey(file) }, "cannot note since when a withdrawn file was stored");
+      });
+    await takeDown();
+    if (mayHaveCopy) this.#add(file);
+  }
+
+  /** Whether deleting the mirror's withdrawn files now could cost their copies the dates. Its loop runs when that ends. */
+  isBusy(name: string): boolean {
+    return this.#due.has(name);
+  }
+
+  /** Makes the comparisons that are due, if any could concern this mirror. @throws {StorageError} */
+  async finish(name: string, signal: AbortSignal): Promise<void> {
+    if (this.#hasWithdrawnPages(name)) await this.#catchUp(signal);
+  }
+
+  /** Of the files that wait for deletion. It is not cached, because a copy can be freed or damaged at any time. */
+  async replacedIn(name: string): Promise<Replaced> {
+    const { services, reopenings } = this.#parts;
+    const copies = await services.comparedFiles.copiesIn(name);
+    const hashes = new Set([...copies].flatMap(([original, { hash }]) => [original, hash]));
+    const states = await services.history.states(name, [...hashes]);
+    const waiting: string[] = [];
+    for (const { hash, kept } of states.values())
+      if (kept.quarantine !== undefined && !(await reopenings.has(name, hash))) waiting.push(hash);
+    const isStored = (hash: string) => states.get(hash)?.isHeld === true && !services.stored.damaged.has(hash);
+    return replacedAmong(waiting, copies, isStored);
+  }
+
+  #hasWithdrawnPages(name: string): boolean {
+    const { mirrorStates, withdrawnPages } = this.#parts.services;
+    const state = mirrorStates.all.get(name);
+    return isMirror(state) && state.isIndexOnly !== true && withdrawnPages.hiddenIn(name) !== undefined;
+  }
+
+  #mirrors(): readonly string[] {
+    return [...this.#parts.services.mirrorStates.all.keys()].filter((name) => this.#hasWithdrawnPages(name));
+  }
+
+  #add({ collection, hash }: FileName): void {
+    this.#due.set(collection, (this.#due.get(collection) ?? new Set<string>()).add(hash));
+    this.#wake();
+  }
+
+  #wake(): void {
+    this.#scheduler.runBy(Date.now() + GATHER_MS);
+  }
+
+  async #catchUp(signal: AbortSignal): Promise<void> {
+    using _turn = await this.#turns.acquire(undefined, signal);
+    await this.#readNewFiles(signal);
+    for (const [collection, hashes] of this.#due) {
+      for (const hash of hashes) {
+        await this.#findCopy({ collection, hash }, signal);
+        hashes.delete(hash);
+      }
+      this.#due.delete(collection);
+      this.#parts.loop.queue.add(collection);
+    }
+  }
+
+  async #readNewFiles(signal: AbortSignal): Promise<void> {
+    const { comparedFiles, holdings } = this.#parts.services;
+    if (this.#mirrors().length === 0) {
+      this.#sequence = undefined;
+      return;
+    }
+    this.#sequence ??= (await holdings.lastSequence(signal)) - RECENT_FILES;
+    for (;;) {
+      const files = await comparedFiles.filesAfter(this.#sequence, signal);
+      if (files.length === 0) return;
+      for (const file of files) {
+        if (this.#hasWithdrawnPages(file.collection)) await this.#findOriginals(file, signal);
+        this.#sequence = file.sequence;
+      }
+    }
+  }
+
+  async #findOriginals(copy: CatalogBlob, signal: AbortSignal): Promise<void> {
+    const { comparedFiles, pageFiles, withdrawnPages } = this.#parts.services;
+    const { collection } = copy;
+    const isKept = this.#keptTest(collection);
+    const held = await comparedFiles.similarTo(copy, isKept, signal);
+    // An original that is not withdrawn yet still has the page, and has come first.
+    const withPages = held.length === 0 ? [] : await withdrawnPages.withHiddenCaptures(collection, held, signal);
+    for (const hash of [...withPages].slice(0, MAX_SIMILAR)) {
+      const original = await pageFiles.held({ collection, hash }, signal);
+      if (original !== undefined && original.records > copy.records) await this.#compare(original, copy, signal);
+    }
+    for (const hash of (await comparedFiles.similarTo(copy, isKept, signal, "quarantine")).slice(0, MAX_SIMILAR)) {
+      const original = await this.#takenDown({ collection, hash }, signal);
+      if (original !== undefined) await this.#compare(original, copy, signal);
+    }
+  }
+
+  async #findCopy(file: FileName, signal: AbortSignal): Promise<void> {
+    const { comparedFiles, pageFiles } = this.#parts.services;
+    const original = await this.#takenDown(file, signal);
+    if (original === undefined) return;
+    const similar = await comparedFiles.similarTo(original, this.#keptTest(file.collection), signal);
+    for (const hash of similar.slice(0, MAX_SIMILAR)) {
+      const copy = await pageFiles.held({ ...file, hash }, signal);
+      if (copy !== undefined) await this.#compare(original, copy, signal);
+    }
+  }
+
+  /** The quarantine also has files that have grown, or that are in the owner's trash. No erasure has made copies of those. */
+  async #takenDown(file: FileName, signal: AbortSignal): Promise<CatalogBlob | undefined> {
+    const { history } = this.#parts.services;
+    const { mayCopyElsewhere } = await history.state(file, signal);
+    return mayCopyElsewhere ? undefined : history.keptFile(file, "quarantine", signal);
+  }
+
+  #keptTest(name: string): (capture: SeenCapture) => boolean {
+    const scope = scopeWithout(this.#parts.services.withdrawnPages.of(name));
+    return (capture) => isVisible(scope, capture);
+  }
+
+  /** An original has one copy. Another file takes its place only if it loses fewer records, or if that copy is gone. */
+  async #compare(original: CatalogBlob, copy: CatalogBlob, signal: AbortSignal): Promise<void> {
+    const { comparedFiles, pageFiles, withdrawnPages } = this.#parts.services;
+    const before = await comparedFiles.copyOf(original);
+    const best = before && (await pageFiles.held({ ...original, hash: before.hash }, signal)) ? before : undefined;
+    if (best?.lostRecords === 0 || best?.hash === copy.hash) return;
+    const pages = withdrawnPages.of(original.collection);
+    const difference = await comparedFiles.compare(original, copy, pages, signal).catch((err: unknown) => {
+      signal.throwIfAborted();
+      this.#parts.logger.warn(
+        { err, file: fileKey(original), copy: copy.hash },
+        "cannot compare two files of a mirror",
+      );
+      return undefined;
+    });
+    if (difference === undefined || difference.lostRecords >= (best?.lostRecords ?? Number.POSITIVE_INFINITY)) return;
+    await comparedFiles.save(original, { hash: copy.hash, receivedAt: copy.receivedAt, ...difference });
+  }
+}
