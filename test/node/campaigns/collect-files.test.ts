@@ -5,7 +5,7 @@
  */
 
 import { hash as digestOf } from "node:crypto";
-import { afterEach, expect, onTestFinished, test } from "vitest";
+import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { ArrivingFiles } from "../../../node/src/archive/erasure/arriving-files.ts";
 import { siteOf } from "../../../node/src/collect/crawl/scope/scope.ts";
 import type { HeldCampaign } from "../../../node/src/features/campaigns/definitions/interfaces.ts";
@@ -60,6 +60,10 @@ async function campaign() {
     definition,
   } as unknown as HeldCampaign;
   const state = { reported: [] as CampaignFile[], earlier: [] as CampaignFile[], problem: "" };
+  const arriving = new ArrivingFiles(archive.services);
+  const fetchFile = vi.fn<typeof sync.fetchReported>((file, within) =>
+    sync.fetchReported({ ...file, take: (...taken) => arriving.take(...taken) }, within),
+  );
   const never = () => () => undefined;
   const contributions = createContributions({
     services: archive.services,
@@ -67,14 +71,13 @@ async function campaign() {
     reports: {
       files: () => state.reported,
       live: () => [OWNER, KEEPER],
-      claiming: () => [],
       earlierFiles: () => state.earlier,
       onChange: never,
     },
     mirrors: { get: () => undefined, onChange: never },
     records: { get: () => undefined },
-    arriving: new ArrivingFiles(archive.services),
-    fetchFile: sync.fetchReported,
+    arriving,
+    fetchFile,
     hasStore: true,
     nodeId: () => OWNER,
     presentId: (id) => id,
@@ -88,7 +91,7 @@ async function campaign() {
     await storeFile(keeper.archive, "default", bytes);
     return { hash: digestOf("sha256", bytes), size, run: 1, crawler: LOST, holders: [LOST, KEEPER] };
   };
-  return { services: archive.services, held, contributions, state, keep };
+  return { services: archive.services, held, contributions, state, keep, fetchFile };
 }
 
 test("the owner fetches only reported files that are sound, within their size and allowance, and not withdrawn", async () => {
@@ -110,6 +113,27 @@ test("the owner fetches only reported files that are sound, within their size an
   expect([...(await services.holdings.heldOf("default", hashes, signal()))]).toEqual([sound.hash]);
   expect(await contributions.held("vote", hashes, signal())).toEqual(new Set([sound.hash, withdrawn.hash]));
   expect(state.problem).toContain("exceed the limit of bytes");
+});
+
+test("a damaged file with an erased page is refused at the first attempt, like any damaged file", async () => {
+  const { services, contributions, state, keep, fetchFile } = await campaign();
+  const request = { address: "https://town.example/ann", reason: "court order" };
+  const { id } = await services.withdrawnPages.withdraw("default", { ...request, tellReaders: true }, "");
+  const requestedAt = new Date().toISOString();
+  await services.erasureStore.request({
+    ...request,
+    collection: "default",
+    id,
+    author: "",
+    requestedAt,
+    skipsHolders: false,
+  });
+  const damaged = await keep(Buffer.concat([page(request.address), page("https://town.example/bob").subarray(0, -30)]));
+  state.reported = [damaged];
+  await contributions.start(signal());
+  await eventually("the refusal", async () => state.problem.includes("was not rewritten"));
+  expect(fetchFile).toHaveBeenCalledOnce();
+  expect(await contributions.held("vote", [damaged.hash], signal())).toEqual(new Set());
 });
 
 test("earlier payloads are those of local files, and never one whose original is missing", async () => {

@@ -13,6 +13,7 @@ import {
   startSites,
 } from "../../testkit/federation/campaign-archives.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { simulatedBucket } from "../../testkit/simulation/bucket.ts";
 import { world } from "../../testkit/simulation/world.ts";
 import { filesWithWord } from "../../testkit/volumes/word-scan.ts";
 import { erase, untilErasure } from "../archive/erasure-steps.ts";
@@ -76,11 +77,12 @@ test("the preview names a participant that may not learn the address, and the ow
   await campaign.until([owner], { done: 1, crawling: 1 }, { earlierRuns: [{}] });
   expect(filesWithWord([join(owner.place.dataDir, "blobs")], WORD)).toEqual([]);
   // Its crawler may still need the file for the other site.
+  await untilErasure(owner, erasure, "incomplete", "crawl");
   expect((await show()).files.filter(({ takenDownAt }) => takenDownAt === undefined)).toHaveLength(1);
   await owner.restart();
   answer();
   await untilDone();
-  await world.pass("10s");
+  await untilErasure(owner, erasure, "complete");
 
   expect(sites[0].counts()).toEqual([2, 2, 2]);
   const { state, files } = await show();
@@ -88,4 +90,19 @@ test("the preview names a participant that may not learn the address, and the ow
   expect(await owner.api.cdx(`${sites[0].seed}two`, collection)).toHaveLength(2);
   const folders = ["blobs", "transfers", "incoming"].map((name) => join(owner.place.dataDir, name));
   expect(filesWithWord(folders, WORD)).toEqual([]);
+});
+
+test("the original of such captures goes once a backup has the copy, even if the campaign is gone by then", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, erasure, startRun, untilDone } = await firstRun(cleanUp, "Private");
+  const backup = { destination: cleanUp.use(await simulatedBucket()).secrets.all, schedule: "0 0 29 2 *" };
+  await owner.restart(() => owner.configure({ backup }));
+  await startRun();
+  await untilDone();
+  const { files } = await untilErasure(owner, erasure, "waiting", "backup");
+  expect(files.filter(({ takenDownAt }) => takenDownAt === undefined)).not.toEqual([]);
+  await owner.restart(() => owner.configure({ crawls: [] }));
+  await owner.place.command("backup");
+  const after = await untilErasure(owner, erasure, "complete");
+  expect(after.files.map(({ takenDownAt }) => takenDownAt !== undefined)).toEqual(files.map(() => true));
 });

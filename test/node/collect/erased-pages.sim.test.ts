@@ -45,6 +45,10 @@ test("a listed site is crawled without its erased pages and stays fine, until th
   await owner.place.ask("withdraw-page", { collection, address: `${site.url}/ann`, reason: "only hidden" });
   expect(await crawl()).toContain("/ann");
 
+  const eve = { collection, address: `${site.url}/eve/*`, reason: "asked", skipInCrawls: true };
+  await owner.place.ask("withdraw-page", eve);
+  expect(await crawl()).toEqual(expect.not.arrayContaining(["/evening"]));
+
   await erase(owner, address);
   expect(await crawl()).toEqual([]);
   expect(await state()).toMatchObject({ state: "incomplete", cause: "taken-down" });

@@ -58,3 +58,38 @@ test("a released participant goes on with its campaign, and is asked to erase th
   expect(filesWithWord([join(owner.place.dataDir, "blobs")], "zqxjkvw")).toEqual([]);
   expect((await owner.place.ask("erasure-show", { collection: "default", id })).files).toHaveLength(1);
 });
+
+test("crawls and campaigns skip a page that a release has erased, also at a participant that is upgraded last", {
+  timeout: 600_000,
+}, async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const program = await releasedProgram("8c160acfa");
+  const released = [killable("owner", program), killable("partner", program)] as const;
+  const { owner, partner } = await MirrorArchive.startAll(cleanUp, ...released);
+  const upgrade = (archive: MirrorArchive) => {
+    archive.place.program = undefined;
+    return archive.restart();
+  };
+  const [site] = (await startSites(cleanUp, 1)) as [CampaignWebsite];
+  const campaign = new DeclaredCampaign(owner);
+  await campaign.declare({ seeds: [site.seed], campaign: { capacity: 0, invite: [partner.id] } });
+  await campaign.join(partner);
+  await campaign.until([owner, partner], { done: 1 }, { state: "complete" });
+  await erase(owner, `${site.seed}one`);
+  expect(await partner.shows(campaign.name, `${site.seed}two`)).toBe(true);
+
+  await upgrade(owner);
+  // The partner applies this together with the repeated withdrawal of the erased page, or after it.
+  await owner.place.ask("withdraw-page", { collection: "default", address: `${site.seed}two`, reason: "asked" });
+  await partner.until("the withdrawal", async () => !(await partner.shows(campaign.name, `${site.seed}two`)));
+  await upgrade(partner);
+  await owner.place.ask("campaign-change", { name: campaign.name, command: { action: "start" } });
+  await campaign.until([owner], { done: 1 }, { state: "complete", earlierRuns: [{}] });
+  expect(site.counts()).toEqual([2, 1, 2]);
+
+  const id = await owner.place.ask("crawl-start", { seed: site.seed, scope: "Host", delayMs: 0 });
+  await owner.until("the crawl", async () =>
+    (await owner.place.ask("crawl-list", {})).some((one) => one.id === id && one.endedMs !== undefined),
+  );
+  expect(site.counts()).toEqual([3, 1, 3]);
+});

@@ -1,15 +1,14 @@
 /**
  * Erases pages from a file before it is stored. The collection gets only the copy without them, so the pages reach neither its
- * holders nor its backups. The journal records the rewrite as for a stored file, and the erasure's record lists it.
+ * holders nor its backups. The journal records the rewrite as for a stored file, and the erasure takes the original down.
  */
 import { rm } from "node:fs/promises";
 import type { ArchiveServices, IntakeService } from "../archive.ts";
-import type { FileName } from "../history/file-state.ts";
 import type { FinishedFile } from "../ingest/ingest-service.ts";
 import { copyOf } from "./file-steps.ts";
 import type { Rewritten } from "./rewrite-file.ts";
 
-type Services = Pick<ArchiveServices, "erasureStore" | "pageFiles" | "history" | "withdrawals">;
+type Services = Pick<ArchiveServices, "erasureStore" | "pageFiles" | "history">;
 
 export class ArrivingFiles {
   readonly #services: Services;
@@ -58,19 +57,5 @@ export class ArrivingFiles {
       if (!isHeld && withdrawal === undefined && (await copyOf({ services }, file, signal))) replaced.push(file.hash);
     }
     return replaced;
-  }
-
-  /** Records the takedown of one of `replacedOf`, so that the archives which have the original hide and erase it. */
-  async takeDown(file: FileName, signal: AbortSignal): Promise<void> {
-    const { erasureStore, withdrawals } = this.#services;
-    const { collection, hash } = file;
-    const rewrite = erasureStore.rewriteOf(file);
-    if (rewrite === undefined) return;
-    const decision = { cause: "takedown", evenIfUnknown: true, unlessHeld: true } as const;
-    const withdrawn = await withdrawals.withdraw(collection, hash, signal, decision);
-    if (withdrawn === undefined) return;
-    const { reason = "", author = "" } = erasureStore.get({ collection, id: rewrite.erasures[0] ?? "" }) ?? {};
-    await withdrawals.reasons.note(file, { reason, author }, false);
-    await erasureStore.saveRewrite({ ...rewrite, takenDownAt: withdrawn.withdrawnAt });
   }
 }

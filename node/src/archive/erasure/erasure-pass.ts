@@ -18,6 +18,7 @@ import {
   type StepParts,
   settleRewrite,
   takeDownOriginal,
+  takeDownUnstored,
 } from "./file-steps.ts";
 import type { FileWithPages } from "./page-files.ts";
 
@@ -186,9 +187,13 @@ export class ErasurePass {
     for (const rewrite of erasureStore.allRewrites().filter((one) => !this.#finished.has(one))) {
       const { collection } = rewrite;
       if (!collectionList.own().some(({ name }) => name === collection)) continue;
-      const left = await settleRewrite(this.#parts, rewrite, signal).catch((err) => this.#failed(rewrite, err, signal));
+      const failed = (err: unknown) => this.#failed(rewrite, err, signal);
+      const waits = await takeDownUnstored(this.#parts, rewrite, signal).catch((err) => [failed(err)]);
+      const left = await settleRewrite(this.#parts, rewrite, signal).catch(failed);
       if (left === "finished") this.#finished.add(rewrite);
-      else if (left) for (const id of rewrite.erasures) note(findings, erasureKey({ collection, id }), [left]);
+      const obstacles = left === undefined || left === "finished" ? waits : [...waits, left];
+      if (obstacles.length === 0) continue;
+      for (const id of rewrite.erasures) note(findings, erasureKey({ collection, id }), obstacles);
     }
     return findings;
   }

@@ -46,6 +46,8 @@ export interface StepParts {
   readonly withdraw: WithdrawalService["withdraw"];
   /** Lists which of the read replicas, the backup and the holders are not yet known to have the rewritten copy of a file. */
   readonly lacking: (query: CopyQuery, signal: AbortSignal) => Promise<readonly ErasureObstacle[]>;
+  /** Whether the participant of a campaign that has crawled the file may still need it to report a site. */
+  readonly isNeededByCrawler: (file: FileName) => boolean;
   readonly isInObjectStore: (hash: string, signal: AbortSignal) => Promise<boolean>;
   readonly changes: Pick<AuditLogService, "record">;
   readonly fence: Pick<WriteFence, "whenConfirmedAgain">;
@@ -129,6 +131,21 @@ export async function addCopy(
   await pageFiles.rewrite(file, erasures, store, signal);
 }
 
+/** It has no `receivedAt` if it was rewritten on arrival, and never stored. */
+type Original = FileName & { readonly receivedAt?: string };
+
+function waitsOf(
+  { receivedAt }: Original,
+  erasures: readonly Erasure[],
+): Pick<CopyQuery, "skipsHolders" | "startsBackup"> {
+  // No holder got an unstored file from this archive, and the participant that crawled it need not ever fetch the copy.
+  if (receivedAt === undefined) return { skipsHolders: true, startsBackup: false };
+  return {
+    skipsHolders: erasures.some((one) => one.skipsHolders),
+    startsBackup: erasures.some((one) => Date.parse(one.requestedAt) >= Date.parse(receivedAt)),
+  };
+}
+
 /**
  * Takes down a file with erased pages, once the read replicas, the backup and the holders have its rewritten copy.
  *
@@ -136,16 +153,14 @@ export async function addCopy(
  */
 export async function takeDownOriginal(
   parts: StepParts,
-  { original, copy }: { readonly original: CatalogBlob; readonly copy: CatalogBlob | "empty" },
+  { original, copy }: { readonly original: Original; readonly copy: CatalogBlob | "empty" },
   erasures: readonly Erasure[],
   signal: AbortSignal,
 ): Promise<readonly ErasureObstacle[]> {
   const { erasureStore, stored } = parts.services;
-  const { collection, hash } = original;
+  const { collection, hash, receivedAt } = original;
   if (copy !== "empty") {
-    const skipsHolders = erasures.some((one) => one.skipsHolders);
-    const startsBackup = erasures.some((one) => Date.parse(one.requestedAt) >= Date.parse(original.receivedAt));
-    const lacking = await parts.lacking({ original, copy, skipsHolders, startsBackup }, signal);
+    const lacking = await parts.lacking({ original, copy, ...waitsOf(original, erasures) }, signal);
     if (lacking.length > 0) return lacking;
     if (copy.reason !== undefined || !(await stored.check(copy.hash, signal, true)))
       return [{ kind: "damaged", collection, hash: copy.hash, subject: copy.filename }];
@@ -160,12 +175,36 @@ export async function takeDownOriginal(
   const [rewrite] = chain;
   if (!rewrite || !isCopyThere || !chain.every((one) => isWanted(parts, one)) || !isChangeable(parts, collection))
     return [];
-  await parts.withdraw(collection, hash, signal, { cause: "takedown", withVersions: "requested" });
+  const evenIfUnknown = receivedAt === undefined;
+  await parts.withdraw(collection, hash, signal, { cause: "takedown", withVersions: "requested", evenIfUnknown });
   const { reason = "", author = "" } = erasures[0] ?? {};
   await parts.services.withdrawals.reasons.note({ collection, hash }, { reason, author }, false);
   const { takenDownAt: _earlier, ...unsettled } = rewrite;
   await erasureStore.saveRewrite({ ...unsettled, erasures: erasures.map(({ id }) => id) });
   return [];
+}
+
+/**
+ * Takes down a file that was rewritten on arrival, so that the archives which have the original hide and erase it. That waits
+ * for the replicas and the backup, and for the file's crawler: sites share files, and it reports a site as lost if its mirror has
+ * withdrawn one of them before the site has ended.
+ *
+ * @returns what the takedown still waits for. Empty for any other file
+ */
+export async function takeDownUnstored(
+  parts: StepParts,
+  { collection, hash, erasures: ids, takenDownAt }: Rewrite,
+  signal: AbortSignal,
+): Promise<readonly ErasureObstacle[]> {
+  const { erasureStore, history } = parts.services;
+  const original = { collection, hash };
+  if (takenDownAt !== undefined || !isChangeable(parts, collection)) return [];
+  const { isHeld, withdrawal } = await history.state(original, signal);
+  const copy = isHeld || withdrawal !== undefined ? undefined : await copyOf(parts, original, signal);
+  if (copy === undefined) return [];
+  if (parts.isNeededByCrawler(original)) return [{ kind: "crawl" }];
+  const erasures = ids.flatMap((id) => erasureStore.get({ collection, id }) ?? []);
+  return takeDownOriginal(parts, { original, copy }, erasures, signal);
 }
 
 /**

@@ -40,7 +40,7 @@ export interface CrawlsParts
   readonly sites?: SiteSource;
   readonly services: SiteServices & {
     readonly withdrawnPages: Pick<PageWithdrawalService, "of">;
-    readonly erasureStore: Pick<ErasureStore, "isSkippedInCrawls">;
+    readonly erasureStore: Pick<ErasureStore, "isSkippedInCrawls" | "onChange">;
   };
   /** Of the ArchiveNode. */
   readonly archiveUid?: () => string | undefined;
@@ -79,7 +79,8 @@ export function createCrawls(parts: CrawlsParts): Crawls {
   const skippedIn = (collection: string) =>
     services.withdrawnPages
       .of(collection)
-      .flatMap((page) => (services.erasureStore.isSkippedInCrawls(page) ? page.address : []));
+      .filter((page) => services.erasureStore.isSkippedInCrawls(page))
+      .map(({ address, by, skipInCrawls }) => ({ address, isAsked: by === "archive" && skipInCrawls === true }));
   const ownCollections = () =>
     settings.list("collections").flatMap(({ name, mirror }) => (mirror === undefined ? name : []));
   const crawls: CrawlLifecycle = new CrawlLifecycle({
@@ -142,6 +143,7 @@ export function createCrawls(parts: CrawlsParts): Crawls {
   settings.onChange("collections", sitesChanged);
   services.siteRecords.onChange(sitesChanged);
   services.siteHistories.onChange(sitesChanged);
+  services.erasureStore.onChange(changed);
   parts.browsers.onChange(changed);
   return {
     name: "crawls",

@@ -47,6 +47,8 @@ export const CAMPAIGNS = {
       peerRoutes,
       /** For the crawler. */
       sites: work.sites,
+      /** For erasures. */
+      isNeededByCrawler: work.isNeededByCrawler,
       all: work.all,
       views: { ...work.views, list: held.service.list },
     };

@@ -66,6 +66,7 @@ const OTHERS: Readonly<Record<string, MissingReason>> = {
   "StorageError.QUOTA_REACHED": "collection-quota",
   "IngestError.NOT_AN_ARCHIVE": "not-an-archive",
   "IngestError.UNSOUND": "unsound",
+  "ErasureError.REWRITE_FAILED": "unsound",
   "PeerError.NOT_ADMITTED": "refused",
   "PeerError.NOT_TRUSTED": "refused",
   "PeerError.ANSWER_TOO_LARGE": "failed",

@@ -4,12 +4,13 @@
  */
 
 import { Erasures } from "../../archive/erasure/erasures.ts";
+import type { StepParts } from "../../archive/erasure/file-steps.ts";
 import { CopyWaits } from "../../features/erasures/copy-waits.ts";
 import { unstoredFilesIn } from "../../features/erasures/unstored-files.ts";
 import { replicasOf } from "../primary-recovery.ts";
 import type { WithCopies } from "./copies.ts";
 
-export function createErasures(node: WithCopies): Erasures {
+export function createErasures(node: WithCopies, isNeededByCrawler: StepParts["isNeededByCrawler"]): Erasures {
   const { services, changes, logger, buckets } = node;
   const { lacking } = new CopyWaits({
     services,
@@ -21,7 +22,7 @@ export function createErasures(node: WithCopies): Erasures {
     isDivided: (collection) => node.records.own(collection)?.placement?.divided === true,
   });
   return new Erasures({
-    ...{ services, changes, logger, lacking },
+    ...{ services, changes, logger, lacking, isNeededByCrawler },
     intake: node.owned.intake,
     withdraw: node.sync.keeping.withdraw,
     isInObjectStore: buckets.isInObjectStore,

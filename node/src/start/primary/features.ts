@@ -97,5 +97,6 @@ export function addFeatures(node: WithCopies, routes: () => Omit<PublicAppOption
     thumbnails: THUMBNAILS.create(core, () => openOwnReplaySource(routes(), services)),
     watches: WATCHES.create(core, notifications.channels),
   };
-  return { ...node, admitted, browsers, sharing, crawls, features, problems, copies, erasures: createErasures(node) };
+  const erasures = createErasures(node, campaigns.isNeededByCrawler);
+  return { ...node, admitted, browsers, sharing, crawls, features, problems, copies, erasures };
 }

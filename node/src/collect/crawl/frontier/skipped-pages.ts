@@ -1,7 +1,7 @@
 /** The pages that a crawl skips because they were taken down, and how its database and its report mark them. Pure. */
 import { surt } from "../../../archive/captures/surt.ts";
 import { erasedCaptures } from "../../../archive/erasure/page-scope.ts";
-import { hidingOf } from "../../../archive/withdrawals/hidden-captures.ts";
+import { hiddenCaptures, hidingOf } from "../../../archive/withdrawals/hidden-captures.ts";
 
 /** Not a kind of its own: after a rollback, the earlier version would discard the crawl's record. */
 export const SKIPPED = { kind: "pattern", detail: "the page was taken down, so crawls skip it" } as const;
@@ -9,9 +9,19 @@ export const SKIPPED = { kind: "pattern", detail: "the page was taken down, so c
 /** SQL: the URL is a seed, or the end of a seed's redirects, and was skipped. */
 export const IS_SKIPPED_START = `depth = 0 AND level = 0 AND origin IS NULL AND detail IS '${SKIPPED.detail}'`;
 
-/** Matches what an erasure would remove. So `/ann/*` does not cost the captures of `/anna`, which it only hides. */
-export function skippedMatcher(addresses: readonly string[]): (url: string) => boolean {
-  if (addresses.length === 0) return () => false;
-  const { hides } = hidingOf(addresses.flatMap((address) => erasedCaptures({ address })));
+export interface SkippedPage {
+  readonly address: string;
+  /**
+   * A curator of this archive has asked crawls to leave it out, which covers all that its withdrawal hides. Otherwise they
+   * skip only what an erasure would remove, so that `/ann/*` does not cost the captures of `/anna`.
+   */
+  readonly isAsked: boolean;
+}
+
+export function skippedMatcher(pages: readonly SkippedPage[]): (url: string) => boolean {
+  if (pages.length === 0) return () => false;
+  const { hides } = hidingOf(
+    pages.flatMap(({ address, isAsked }) => (isAsked ? hiddenCaptures : erasedCaptures)({ address })),
+  );
   return (url) => hides(surt(url), undefined);
 }

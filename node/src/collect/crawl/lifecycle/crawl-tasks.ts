@@ -5,6 +5,7 @@ import type { SavedSessions } from "../../sessions/saved-sessions.ts";
 import type { SessionState } from "../../sessions/session-state.ts";
 import type { CrawlObstacle } from "../crawl-service.ts";
 import { seedListOf } from "../frontier/seed-list.ts";
+import type { SkippedPage } from "../frontier/skipped-pages.ts";
 import type { CrawlTask } from "../run/crawl-calls.ts";
 import { siteOf } from "../scope/scope.ts";
 import type { SiteTask } from "../sites/site-orders.ts";
@@ -17,7 +18,7 @@ export interface CrawlTasksParts {
   /** Whether the collection has reached its quota, together with the files that these crawls have not stored yet. */
   readonly isFull?: (collection: string, crawls: readonly string[]) => Promise<boolean>;
   /** The withdrawn addresses that crawls into a collection leave out. */
-  readonly skippedIn?: (collection: string) => readonly string[];
+  readonly skippedIn?: (collection: string) => readonly SkippedPage[];
   readonly sessions: Pick<SavedSessions, "stateOf">;
   readonly passwords: Pick<CrawlPasswords, "of" | "credentialsOf">;
   readonly browsers: BrowserLimit;

@@ -8,6 +8,7 @@ import type { BrowserPod } from "../../../platform/config/env.ts";
 import type { SharedCrawl } from "../../../protocol/shared-crawl.ts";
 import type { SavedCookie, SessionState } from "../../sessions/session-state.ts";
 import type { SiteFindings } from "../frontier/site-findings.ts";
+import type { SkippedPage } from "../frontier/skipped-pages.ts";
 import type { CrawlReport } from "../report/crawl-report.ts";
 import type { SiteProgress, SiteTask } from "../sites/site-orders.ts";
 
@@ -100,8 +101,8 @@ export interface CrawlTask extends Omit<CrawlConfig, "campaign"> {
   readonly round?: number;
   /** The run stores everything again, instead of referring to files of earlier runs. */
   readonly isFull?: boolean;
-  /** The addresses of withdrawn pages that must not be fetched. */
-  readonly withdrawn?: readonly string[];
+  /** The withdrawn pages that must not be fetched. */
+  readonly withdrawn?: readonly SkippedPage[];
   /** Patterns that were just added to `exclude`. Matching URLs are removed from the queue. */
   readonly newExclusions?: readonly string[];
   /** The password that a user entered for `proxy`. */

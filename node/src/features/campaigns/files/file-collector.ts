@@ -74,7 +74,6 @@ export class FileCollector {
     const { reports, monotonicMs } = this.#parts;
     const { allowed, excess } = withinAllowance(reports.files(campaign.name), campaign.definition.terms.limits.bytes);
     const division = this.#divisionOf(campaign);
-    if (campaign.role === "owner") await this.#takeDownReplaced(campaign, allowed);
     await this.#findLost([...allowed, ...excess]);
     const isOpen = ({ hash }: CampaignFile) => !this.#settled.has(hash);
     const candidates = wantedFiles(allowed.filter(isOpen), division);
@@ -96,18 +95,6 @@ export class FileCollector {
     }
     const nextMs = attempts.reduce((first, { dueMs }) => (dueMs > nowMs ? Math.min(first, dueMs) : first), Infinity);
     return Number.isFinite(nextMs) ? nextMs - nowMs : undefined;
-  }
-
-  /**
-   * A file whose erased pages were left out on arrival is taken down only once its crawler claims no site. Sites share files,
-   * and a crawler reports a site as lost if its mirror has withdrawn one of them before the site has ended.
-   */
-  async #takeDownReplaced({ name }: HeldCampaign, files: readonly CampaignFile[]): Promise<void> {
-    const { arriving, reports } = this.#parts;
-    const [collection, { signal }, busy] = [this.#collection, this.#lifetime, reports.claiming(name)];
-    const hashes = files.flatMap(({ hash, crawler }) => (busy.includes(crawler) ? [] : hash));
-    for (const hash of await arriving.replacedOf(collection, hashes, signal))
-      await arriving.takeDown({ collection, hash }, signal);
   }
 
   /** The files that may be on their way keep their place. */

@@ -20,7 +20,7 @@ export interface ContributionParts {
   readonly mirrors: Pick<FollowedMirrors, "get" | "onChange">;
   readonly records: Pick<CollectionRecords, "get">;
   readonly fetchFile: Sync["fetchReported"];
-  readonly arriving: Pick<ArrivingFiles, "replacedOf" | "takeDown">;
+  readonly arriving: Pick<ArrivingFiles, "replacedOf">;
   /** Without the capability `store`, an archive neither serves nor copies files. */
   readonly hasStore: boolean;
   readonly nodeId: () => PresentNodeId;

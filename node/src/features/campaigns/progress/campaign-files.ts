@@ -16,8 +16,6 @@ export interface CampaignFiles {
   readonly files: (campaign: string) => readonly CampaignFile[];
   /** Members that have not left and whose lease has not expired, including this archive. */
   readonly live: (campaign: string) => readonly string[];
-  /** Members that have claims in the current run. */
-  readonly claiming: (campaign: string) => readonly string[];
   /** The files of a site in the earlier runs that are kept, the newest first. */
   readonly earlierFiles: (campaign: string, site: string) => readonly CampaignFile[];
   /** @returns unsubscribes */

@@ -75,8 +75,11 @@ export class MergedCampaigns implements CampaignViews, CampaignFiles {
     return [...new Set([this.#parts.nodeId(), ...others])];
   };
 
-  readonly claiming: CampaignFiles["claiming"] = (name) =>
-    (this.get(name)?.members ?? []).flatMap(({ nodeId, claims }) => (claims.length > 0 ? nodeId : []));
+  /** Whether a member has reported the file, and still has claims in the current run. */
+  isStillCrawling(name: string, hash: string): boolean {
+    const busy = (this.get(name)?.members ?? []).filter(({ claims }) => claims.length > 0);
+    return this.files(name).some((file) => file.hash === hash && busy.some(({ nodeId }) => nodeId === file.crawler));
+  }
 
   /** The finished sites of the run that has the most. */
   readonly measured = (name: string): Measured | undefined => {

@@ -1,6 +1,7 @@
 /** Connects the progress of campaigns, their files and this archive's share of the work. */
 
 import { ArrivingFiles } from "../../../archive/erasure/arriving-files.ts";
+import type { FileName } from "../../../archive/history/file-state.ts";
 import type { Core } from "../../feature.ts";
 import type { HeldCampaigns } from "../definitions/held-campaigns.ts";
 import { createContributions } from "../files/create-contributions.ts";
@@ -68,6 +69,8 @@ export function createWork(
     views: { progress, sites, incompleteOf, onChange },
     all,
     measured,
+    isNeededByCrawler: ({ collection, hash }: FileName): boolean =>
+      definitions.all().some((one) => one.collection === collection && merged.isStillCrawling(one.name, hash)),
     sites: work.source,
     components: [contributions, work],
   };

@@ -97,6 +97,7 @@ export async function applyRecord(
   // A restore can bring back the state of a newer record than the stored one.
   if (isOutdated(record, before, parts.presentId)) return false;
   const hasWithdrawals = await applyChanges(parts, name, before, record, signal);
+  await recallSkips(parts, name, before, record, signal);
   const hasDropped = await endDroppedWithdrawals(parts, name, before, record, signal);
   if (ownersDeletion(before) === "deleted" && record.deleted !== true)
     await endDeletion(parts, name, refOf(before), signal);
@@ -263,6 +264,18 @@ async function applyChanges(
     await Promise.all(changes.map((change) => applyTags(services, name, change)));
   }
   return total.pages + total.files + total.replaced > 0;
+}
+
+/** Only participants in campaigns need them, and other mirrors start without reading the feed. */
+async function recallSkips(
+  { withdrawals, presentId, nodeId }: ApplyParts,
+  name: string,
+  state: MirrorState,
+  record: CollectionRecord,
+  signal: AbortSignal,
+): Promise<void> {
+  const isParticipant = record.contributors?.some((id) => presentId(id) === nodeId()) === true;
+  if (isParticipant && record.feed !== undefined) await withdrawals.recallSkips(name, refOf(state), record, signal);
 }
 
 async function applyTags({ tags }: Pick<ArchiveServices, "tags">, name: string, change: CollectionChange) {

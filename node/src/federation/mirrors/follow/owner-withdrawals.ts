@@ -8,6 +8,7 @@ import { hash } from "node:crypto";
 import type { ArchiveServices, BlobInfo } from "../../../archive/archive.ts";
 import type { WithdrawnPage } from "../../../archive/withdrawals/withdrawn-pages.ts";
 import { type CollectionChange, causeOf, type FileWithdrawal, subjectOf } from "../../../protocol/collection-feed.ts";
+import type { CollectionRecord, CollectionRef } from "../../../protocol/collection-record.ts";
 import type { IndexFiles } from "../index-only/index-files.ts";
 import type { CollectionRecords } from "../records/interfaces.ts";
 import { type Backlogs, Tally } from "./consent.ts";
@@ -17,7 +18,7 @@ import { type FileParts, filesOf, WITHOUT_WAITING } from "./stored-files.ts";
 
 export interface OwnerWithdrawalsParts extends FileParts {
   readonly services: Pick<ArchiveServices, "blobs" | "edits" | "history" | "withdrawnPages" | "mirrorStates">;
-  readonly records: Pick<CollectionRecords, "isUnconfirmed">;
+  readonly records: Pick<CollectionRecords, "isUnconfirmed" | "changes">;
   readonly indexFiles: Pick<IndexFiles, "withdraw">;
   readonly reopenings: Reopenings;
   readonly comparer: Pick<CopyComparer, "around">;
@@ -35,6 +36,8 @@ export const OWNERS_DECISION = { by: "owner", keepIn: "quarantine", evenIfUnknow
 
 export class OwnerWithdrawals {
   readonly #parts: OwnerWithdrawalsParts;
+  /** The mirrors for which `recallSkips` has read the feed. */
+  readonly #recalled = new Set<string>();
 
   constructor(parts: OwnerWithdrawalsParts) {
     this.#parts = parts;
@@ -58,6 +61,25 @@ export class OwnerWithdrawals {
       else if (page !== undefined) await this.#crawlAgain(page);
     };
     await Promise.all(changes.map(apply));
+  }
+
+  /**
+   * Reads once after a start which pages the crawls of a campaign skip. An earlier release may have applied their withdrawals
+   * without that, and the owner does not repeat them.
+   */
+  async recallSkips(name: string, ref: CollectionRef, record: CollectionRecord, signal: AbortSignal): Promise<void> {
+    const { services, records } = this.#parts;
+    if (this.#recalled.has(name)) return;
+    if (services.withdrawnPages.of(name).length > 0) {
+      for await (const changes of records.changes(ref, record, undefined, signal)) {
+        const pages = changes.filter((change) => change.type === "page-withdrawal");
+        await this.applyPages(
+          name,
+          pages.filter((change) => change.withdrawn && change.skip_in_crawls),
+        );
+      }
+    }
+    this.#recalled.add(name);
   }
 
   async #hide(name: string, change: PageChange, known: WithdrawnPage | undefined): Promise<void> {
