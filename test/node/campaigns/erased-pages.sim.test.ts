@@ -88,6 +88,9 @@ test("the preview names a participant that may not learn the address, and the ow
   const { state, files } = await show();
   expect([state, files.filter(({ takenDownAt }) => takenDownAt).length]).toEqual(["complete", before + 1]);
   expect(await owner.api.cdx(`${sites[0].seed}two`, collection)).toHaveLength(2);
+  // It keeps the original, because it learns of no withdrawal.
+  const { holders } = await owner.place.ask("takedown-record", { collection, id: erasure.id });
+  expect(holders).toMatchObject([{ state: "unknown" }]);
   const folders = ["blobs", "transfers", "incoming"].map((name) => join(owner.place.dataDir, name));
   expect(filesWithWord(folders, WORD)).toEqual([]);
 });

@@ -47,7 +47,7 @@ test("a listed site is crawled without its erased pages and stays fine, until th
 
   const eve = { collection, address: `${site.url}/eve/*`, reason: "asked", skipInCrawls: true };
   await owner.place.ask("withdraw-page", eve);
-  expect(await crawl()).toEqual(expect.not.arrayContaining(["/evening"]));
+  expect((await crawl()).filter((path) => !path.startsWith("/ann"))).toEqual(["/bob"]);
 
   await erase(owner, address);
   expect(await crawl()).toEqual([]);
