@@ -4,6 +4,7 @@
  * aborts.
  */
 
+import type { PageCapture } from "./captures/attached-records.ts";
 import type { OriginService } from "./captures/captured-origins.ts";
 import type { CatalogBlob } from "./catalog/blob-row.ts";
 import type { CaptureOfPeer, HeldFile, LocalCapture, SameName } from "./catalog/calls.ts";
@@ -235,6 +236,8 @@ export interface HoldingQueries {
   ): Promise<{ readonly hash: string; readonly size: number } | undefined>;
   /** Those of these hashes that the collection holds. */
   heldOf(collection: string, hashes: readonly string[], signal: AbortSignal): Promise<ReadonlySet<string>>;
+  /** For each capture, the pages to which it is attached, if this archive has or had the same record. */
+  pagesOfCopies(captures: readonly CaptureOfPeer[], signal: AbortSignal): Promise<readonly (readonly PageCapture[])[]>;
   /** Those captures whose file any collection holds. Captures without a file are matched by key and time or digest. */
   heldAmong(captures: readonly CaptureOfPeer[], signal: AbortSignal): Promise<readonly LocalCapture[]>;
   /** Those captures that were withdrawn from any collection, with their files. Without file and time, the key counts. */

@@ -41,6 +41,7 @@ const NoteSchema = Type.Object({
     "erased-from-trash",
     "bytes-erased",
     "bytes-remain",
+    "attached-erased",
     "files-rewritten",
     "dates-restart",
     "future-erased",

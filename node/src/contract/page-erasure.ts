@@ -40,6 +40,7 @@ const ObstacleSchema = Type.Object({
     "closed",
     "copy-missing",
     "failed",
+    "unconfirmed",
   ]),
   collection: optionalText("The collection that has the file. Absent unless the caller manages it"),
   hash: optionalText("The file that it concerns"),

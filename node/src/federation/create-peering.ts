@@ -1,6 +1,7 @@
 /**
  * Creates and connects the components for peering: trust, handshakes in both directions, sessions, and calls to peers.
  */
+
 import { hostname } from "node:os";
 import type { Registry } from "prom-client";
 import packageJson from "../../package.json" with { type: "json" };
@@ -13,7 +14,7 @@ import type { Component } from "../platform/lifecycle/component.ts";
 import type { WriteFence } from "../platform/lifecycle/write-fence.ts";
 import type { Logger } from "../platform/observability/logging.ts";
 import { certificateKey } from "../platform/outgoing/spki.ts";
-import { ASFP_FEATURES } from "../protocol/limits.ts";
+import { ASFP_FEATURES, ATTACHMENTS_FEATURE } from "../protocol/limits.ts";
 import type { SignedPeerRecord } from "../protocol/peer-record.ts";
 import { REVERSE } from "../protocol/reverse.ts";
 import { tunnelEndpointOf } from "../protocol/tunnel.ts";
@@ -103,6 +104,7 @@ export function createPeering(parts: PeeringParts): Peering {
   const trust = new Trust(trusted, nodeId, nowMs);
   const authored = (id: string) => document()?.peers.find((peer) => peer.nodeID === id);
   const table = new PeerTable((id) => trust.isNamed(id) || (authored(id) ?? trust.memberOf(id)) !== undefined);
+  trust.hidesAttachments = (id) => table.get(id)?.signed?.record.features.includes(ATTACHMENTS_FEATURE) === true;
   const persistent = persistentPeerState(parts, {
     table,
     isTrusted: (id) => trust.isNamed(id),

@@ -49,6 +49,8 @@ export const CAMPAIGNS_FEATURE = "campaigns";
 export const GROUPS_FEATURE = "groups";
 /** `condition` in search requests. */
 export const CONDITIONS_FEATURE = "conditions";
+/** It hides the records that belong to a hidden page but have another address. */
+export const ATTACHMENTS_FEATURE = "attached-records";
 export const ASFP_FEATURES: readonly string[] = [
   "token",
   "feed",
@@ -73,6 +75,7 @@ export const ASFP_FEATURES: readonly string[] = [
   CONDITIONS_FEATURE,
   WORD_FORMS_FEATURE,
   ATTEST.feature,
+  ATTACHMENTS_FEATURE,
 ];
 
 /** Whether a peer supports this node's major version. */

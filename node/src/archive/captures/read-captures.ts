@@ -27,6 +27,7 @@ import {
   printable,
   type RecordMetadata,
 } from "./archive-report.ts";
+import { type AttachedRecord, AttachedRecords } from "./attached-records.ts";
 import { indexRowOf, isIndexRecord } from "./index-records.ts";
 import { type AppendedRequest, appendRequest } from "./post-append.ts";
 import { isListed } from "./record-class.ts";
@@ -36,6 +37,8 @@ import { surt } from "./surt.ts";
 export interface CaptureVisitor {
   /** Called once per capture, in stored order. A returned promise is awaited. */
   row?(row: CaptureRow): void | Promise<void>;
+  /** Called once, after the last row. */
+  attached?(records: readonly AttachedRecord[]): void;
   /** Stored bytes read so far. */
   progress?(bytes: number): void;
   /** Only in an index file are index records captures. Elsewhere they would claim pages that nobody holds. */
@@ -50,9 +53,11 @@ export async function readCaptures(
 ): Promise<ArchiveReport> {
   const tally = new ArchiveReportBuilder();
   const pairs = new AdjacentRecordPairs(visitor);
+  const attached = visitor.attached && new AttachedRecords();
   const add = (current: Inspected | undefined): void | Promise<void> => {
     if (current === undefined) return undefined;
     tally.record(current);
+    attached?.add(current.record);
     return visitor.row === undefined ? undefined : pairs.add(current);
   };
   const take = (entry: ArchiveEntry): void | Promise<void> => {
@@ -69,6 +74,7 @@ export async function readCaptures(
     }
   }
   await pairs.end();
+  if (attached !== undefined) visitor.attached?.(await attached.resolve(source, signal));
   visitor.progress?.(source.size);
   return tally.report(source, await detectCompression(source));
 }

@@ -2,6 +2,8 @@
 
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { timestampOf, timestampText } from "../../contract/timestamp.ts";
+import type { PageCapture } from "../captures/attached-records.ts";
+import { NAMED_PAGE, wrappedPage } from "../captures/record-address.ts";
 import { surt } from "../captures/surt.ts";
 import { withoutTracking } from "../captures/tracking-parameters.ts";
 import { ALL_TIMES, type HiddenCaptures, type Hiding } from "../withdrawals/hidden-captures.ts";
@@ -42,15 +44,18 @@ export interface SeenCapture {
   readonly url?: string;
   /** Set if the request was not a GET. */
   readonly method?: string | undefined;
+  /** Of an attached record (`attachments.ts`): the pages with which it is hidden. `unknown`: it is hidden with any. */
+  readonly pages?: readonly PageCapture[] | "unknown";
 }
 
 export function isVisible(scope: AccessScope, capture: SeenCapture): boolean {
   if (scope.cutoff !== undefined && capture.timestamp > scope.cutoff) return false;
   const { hidings = [], requestedKeys = [] } = scope;
   if (hidings.length === 0) return true;
-  return ![...keysOf(capture), ...requestedKeys].some((urlkey) =>
-    hidings.some((hiding) => hiding.hides(urlkey, capture.timestamp)),
-  );
+  const { pages = [] } = capture;
+  const isHidden = (urlkey: string, timestamp: string) => hidings.some((hiding) => hiding.hides(urlkey, timestamp));
+  if (pages === "unknown" || pages.some((page) => isHidden(page.urlkey, page.timestamp))) return false;
+  return ![...keysOf(capture), ...requestedKeys].some((urlkey) => isHidden(urlkey, capture.timestamp));
 }
 
 /**
@@ -82,7 +87,7 @@ export function requestedKeysOf(url: string | undefined): readonly string[] {
   return [...new Set([url, withoutBody, withoutTracking(withoutBody)])].map((one) => surt(one));
 }
 
-/** `isVisible` for many captures of one key, none of which has a `method`. @param times - 14 digits as numbers */
+/** `isVisible` for many captures of one key, none of which has a `method` or `pages`. @param times - 14 digits as numbers */
 export function visibleTimes(scope: AccessScope, urlkey: string, times: Float64Array): Float64Array {
   const { cutoff, hidings = [] } = scope;
   const isAffected = keysOf({ urlkey }).some((key) => hidings.some((hiding) => hiding.hides(key, undefined)));
@@ -114,19 +119,12 @@ export function explainVisibility(
   return isEmbargoed ? { outcome: "embargo" } : decision;
 }
 
-/**
- * Records that crawlers derive from a page, such as its text (`urn:text:`) or a screenshot (`urn:view:`), are hidden
- * with the page. Brozzler, the crawler of Archive-It, writes them without `urn:`, such as `screenshot:` and `thumbnail:`.
- */
-const NOTE = /^(urn:)?[a-z-]+:(https?:\/\/.+)$/;
-
-/** The keys by which a capture is hidden: its own, or that of the page to which it belongs. */
+/** The keys by which a capture is hidden: its own, or that of the page whose address it wraps. */
 export function keysOf({ urlkey, url, method }: Omit<SeenCapture, "timestamp">): readonly string[] {
   // The request body is sorted into the query parameters of the key, so the plain URL's key is checked too.
   if (method !== undefined && url !== undefined) return [urlkey, surt(url)];
-  const note = NOTE.exec(urlkey);
-  if (note === null) return [urlkey];
-  const [, urn, page = ""] = note;
-  // Existing rules apply to the own key of Brozzler's records, and one that allows the page must not widen.
-  return urn === undefined ? [surt(page), urlkey] : [surt(page)];
+  const page = wrappedPage(urlkey);
+  if (page === undefined) return [urlkey];
+  // Rules have always applied to the own key of the other records, and one that allows the page must not widen.
+  return NAMED_PAGE.exec(urlkey)?.[1] === undefined ? [surt(page), urlkey] : [surt(page)];
 }

@@ -6,6 +6,7 @@
  */
 
 import type { DatabaseSync } from "node:sqlite";
+import { ATTACHMENTS } from "./attachments.ts";
 import { FILE_COPIES } from "./file-copies.ts";
 
 const addToTotals = (row: "new" | "old", sign: "+" | "-"): string =>
@@ -40,6 +41,7 @@ const ADDITIONS = {
   replaced_by_hash: `CREATE INDEX replaced_by_hash ON former_files (hash) WHERE successor IS NOT NULL;
     CREATE INDEX replaced_by_successor ON former_files (successor) WHERE successor IS NOT NULL`,
   file_copies: FILE_COPIES,
+  attachments: ATTACHMENTS,
 };
 
 /** Call it in a transaction, after `indexNotes` and `followJournal`. */

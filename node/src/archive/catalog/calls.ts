@@ -1,10 +1,12 @@
 /** The interfaces of the catalog's threads. They use only plain data, which can be sent between threads. */
 
 import { dataFiles } from "../../platform/config/data-files.ts";
+import type { AttachedRecord } from "../captures/attached-records.ts";
 import type { Shelf } from "../history/file-state.ts";
 import type { HistoryReads } from "../history/history-table.ts";
 import type { CaptureRow, Compression, DamagedRange } from "../warc/index.ts";
 import type { HiddenCaptures } from "../withdrawals/hidden-captures.ts";
+import type { AttachmentReads, FileAttachments } from "./attachments.ts";
 import type { CatalogBlob, DigestCounts } from "./blob-row.ts";
 import type { CandidateReads } from "./candidate-collections.ts";
 import type { AllTimesInput, CaptureTimesInput } from "./capture-times.ts";
@@ -47,6 +49,8 @@ export interface ParseResult {
    * Date of the first record, in seconds since 1970; absent when reading ended early, or when the date cannot be read.
    */
   readonly createdSeconds?: number | undefined;
+  /** Absent if there are none, or when reading ended early. */
+  readonly attached?: readonly AttachedRecord[];
 }
 
 /** Which file keeps a name when the collection already has a different file of that name. */
@@ -167,6 +171,8 @@ export type CatalogWrites = {
   readonly withdraw: (input: Withdraw) => number | undefined;
   /** Replaces the captures of a file, without a journal line. @returns its new sequence; `undefined` if the entry is gone */
   readonly replaceReading: (input: NewReading) => number | undefined;
+  /** For files that an earlier release has indexed. */
+  readonly attach: (files: readonly FileAttachments[]) => void;
   /** Stores all of these values or none. */
   readonly edit: (input: WriteEdits) => void;
   /** Journal lines that are not in the catalog yet, at most `limit`, and fewer if they are long. */
@@ -339,6 +345,11 @@ export type CatalogReads = JournalReads &
       readonly captures: readonly CaptureName[];
     }) => readonly string[];
     readonly fileAges: FileCopyReads["fileAges"];
+    readonly attachmentsOf: AttachmentReads["attachmentsOf"];
+    readonly attachedRanges: AttachmentReads["attachedRanges"];
+    readonly filesWithAttached: AttachmentReads["filesWithAttached"];
+    readonly pagesOfCopies: AttachmentReads["pagesOfCopies"];
+    readonly unexamined: AttachmentReads["unexamined"];
     /** The revisits of a collection in the order of their ids. A page may be empty although more follow. */
     readonly revisits: (input: RevisitsInput) => {
       readonly captures: readonly StoredCapture[];

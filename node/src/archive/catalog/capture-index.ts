@@ -11,6 +11,7 @@ import { THREAD_IDLE_MS, WorkerCalls } from "../../platform/threads/worker-calls
 import { isIndexed } from "../history/listed-names.ts";
 import { holdOpen } from "../storage/database.ts";
 import { StorageError } from "../storage/errors.ts";
+import type { FileAttachments } from "./attachments.ts";
 import type {
   CatalogFiles,
   CatalogReads,
@@ -142,6 +143,11 @@ export class CaptureIndex implements CaptureReader {
   /** See `CatalogWrites`. @throws as `commit` */
   replaceReading(reading: NewReading): Promise<number | undefined> {
     return this.#write((limit) => this.#checked(this.#writer).call("replaceReading", reading, limit));
+  }
+
+  /** See `CatalogWrites`. @throws as `commit` */
+  attach(files: readonly FileAttachments[]): Promise<void> {
+    return this.#write((limit) => this.#checked(this.#writer).call("attach", files, limit));
   }
 
   /** See `CatalogWrites`. @throws as `edit` */

@@ -2,8 +2,11 @@ import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
 import { appendRequest } from "../captures/post-append.ts";
 import { surt } from "../captures/surt.ts";
-import { hiddenCaptures } from "../withdrawals/hidden-captures.ts";
+import { hiddenCaptures, hidingOf } from "../withdrawals/hidden-captures.ts";
+import { isVisible } from "./access.ts";
+import { ATTACHMENTS, storeAttachments } from "./attachments.ts";
 import { filesWithCaptures } from "./files-with-captures.ts";
+import { catalogQueries } from "./queries.ts";
 import { MIGRATIONS } from "./schema.ts";
 
 const TIME = 20_240_101_000_000;
@@ -12,6 +15,7 @@ const TIME = 20_240_101_000_000;
 function catalogOf(captures: Readonly<Record<string, { readonly url: string; readonly form?: string }>>): DatabaseSync {
   const database = new DatabaseSync(":memory:");
   for (const step of MIGRATIONS) database.exec(step);
+  database.exec(ATTACHMENTS);
   database.exec("INSERT INTO collections VALUES (1, 'web')");
   const file = database.prepare(
     `INSERT INTO blobs (sequence, collection, hash, size, format, compression, records, captures, damaged, received_at,
@@ -47,4 +51,25 @@ test("files with records derived from a withdrawn page, or with responses to its
     filesWithCaptures(database, { collection: "web", hashes, captures: hiddenCaptures({ address: page, from }) });
   expect(found("2024")).toEqual(["page", "text", "picture", "screenshot", "form"]);
   expect(found("2025")).toEqual([]);
+});
+
+test("a record that may be attached is hidden with any page until its file is read, and then only with its own", () => {
+  const [ann, bob] = ["http://example.org/ann", "http://example.org/bob"];
+  using database = catalogOf({ shot: { url: "file:///screenshot.png" }, lookup: { url: "dns:example.org" } });
+  const hiddenWith = (address: string) => {
+    const captures = hiddenCaptures({ address });
+    const scope = { name: "web", cutoff: undefined, hidings: [hidingOf(captures)] };
+    const rows = [1, 2].flatMap((sequence) => catalogQueries(database).blobCaptures({ sequence, skip: 0, limit: 1 }));
+    const files = filesWithCaptures(database, { collection: "web", hashes: ["shot", "lookup"], captures });
+    expect(rows.filter((row) => !isVisible(scope, row)).map(({ hash }) => hash)).toEqual(files);
+    return files;
+  };
+  expect([ann, bob].map(hiddenWith)).toEqual([["shot"], ["shot"]]);
+  const pages = [{ urlkey: surt(`${ann}?fbclid=1`), timestamp: String(TIME) }];
+  storeAttachments(database, { sequence: 1, records: [{ offset: 0, skip: 0, pages }] });
+  expect([ann, bob].map(hiddenWith)).toEqual([["shot"], []]);
+  const ranges = hiddenCaptures({ address: ann });
+  expect(catalogQueries(database).attachedRanges({ collection: "web", ranges })).toMatchObject([
+    { keyFrom: "file:/screenshot.png", timeFrom: String(TIME), timeTo: String(TIME) },
+  ]);
 });

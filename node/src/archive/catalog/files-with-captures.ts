@@ -5,6 +5,7 @@ import { timestampText } from "../../contract/timestamp.ts";
 import { prepared } from "../storage/database.ts";
 import { type HiddenCaptures, hidingOf } from "../withdrawals/hidden-captures.ts";
 import { type AccessScope, isVisible } from "./access.ts";
+import { attachmentsOf, filesWithAttached } from "./attachments.ts";
 import { textOf } from "./blob-row.ts";
 import { storedVariants, type VariantsInput } from "./tracked-keys.ts";
 
@@ -38,7 +39,9 @@ export function filesWithCaptures(
   const scope = { name: "", cutoff: undefined, hidings: [hidingOf(captures)] };
   const variants = captures.length > MAX_QUERIES ? [] : storedVariants(database, { collection, ranges: captures });
   const ranges = [...captures, ...variants];
+  const withAttached = new Set(filesWithAttached(database, { collection, hashes, captures }));
   return hashes.filter((hash) => {
+    if (withAttached.has(hash)) return true;
     const file = prepared(database, FILE).get({ collection, hash });
     if (file === undefined) return false;
     const row = file as unknown as FileRow;
@@ -70,7 +73,8 @@ export function filesThatMayHave(database: DatabaseSync, input: FilesWithCapture
     if (isOfForm || !isVisible(scope, { urlkey, timestamp: timestampText(Number(row["timestamp"])) })) found.add(hash);
     unknown.delete(hash);
   }
-  return [...found, ...unknown];
+  const attached = new Set(attachmentsOf(database, { collection, ranges: captures }).map(({ hash }) => hash));
+  return [...new Set([...found, ...unknown, ...gone.filter((hash) => attached.has(hash))])];
 }
 
 const IN_RANGE = "urlkey >= :keyFrom AND urlkey < :keyTo AND timestamp BETWEEN :from AND :to";
@@ -86,7 +90,7 @@ export function filesEverWith(database: DatabaseSync, { collection, ranges }: Va
   const rows = [...ranges, ...variants].flatMap(({ keyFrom, keyTo, timeFrom, timeTo }) =>
     prepared(database, EVER_WITH).all({ collection, keyFrom, keyTo, from: Number(timeFrom), to: Number(timeTo) }),
   );
-  return [...new Set(rows.map(({ hash }) => String(hash)))];
+  return [...new Set([...rows, ...attachmentsOf(database, { collection, ranges })].map(({ hash }) => String(hash)))];
 }
 
 interface FileRow {

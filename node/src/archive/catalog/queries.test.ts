@@ -3,6 +3,7 @@
 import { DatabaseSync } from "node:sqlite";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { ATTACHMENTS } from "./attachments.ts";
 import type { ScanPosition } from "./calls.ts";
 import { FILE_COPIES } from "./file-copies.ts";
 import { indexNotes } from "./notes.ts";
@@ -46,6 +47,8 @@ function catalogOf(rows: readonly Row[]): DatabaseSync {
   // In another collection: never part of a result.
   for (const urlkey of KEYS) insert.run(null, 2, urlkey, FIRST_TIME, 0);
   indexNotes(database);
+  database.exec(ATTACHMENTS);
+  database.exec("UPDATE blobs SET attached = 0");
   return database;
 }
 

@@ -6,6 +6,7 @@ import { timestampText } from "../../contract/timestamp.ts";
 import { historyQueries, IS_DATE_UNKNOWN } from "../history/history-table.ts";
 import { storedName, TRASH_GLOB } from "../history/stored-names.ts";
 import { prepared } from "../storage/database.ts";
+import { attachmentReads, PAGES_COLUMN, pagesIn } from "./attachments.ts";
 import { BLOB_COLUMNS, IS_UNFINISHED, LISTED_COLUMNS, textOf, toBlob } from "./blob-row.ts";
 import type {
   CatalogReads,
@@ -33,7 +34,7 @@ import { storedVariants } from "./tracked-keys.ts";
 
 const CAPTURE_COLUMNS = `t.id, t.urlkey, t.timestamp, t.url, t.mime, t.status, t.digest, t.offset, t.length, t.skip,
   t.type, t.method, t.request_body, t.redirect, b.hash, b.filename, b.format, b.compression,
-  b.origin ->> 'original' AS original`;
+  b.origin ->> 'original' AS original, ${PAGES_COLUMN}`;
 
 function toCapture(row: Record<string, SQLOutputValue>): StoredCapture {
   const hash = String(row["hash"]);
@@ -53,6 +54,7 @@ function toCapture(row: Record<string, SQLOutputValue>): StoredCapture {
     hash,
     filename: textOf(row["filename"]) ?? fileName(hash, formOf(row)),
     ...(original !== undefined && { original }),
+    ...pagesIn(row),
   };
 }
 
@@ -425,6 +427,7 @@ export function catalogQueries(
       return [...new Set([...found.toReversed(), ...named].map(({ hash }) => hash))].filter((hash) => hash !== except);
     },
     ...fileCopyReads(database),
+    ...attachmentReads(database),
     filesEverWith: (input) => filesEverWith(database, input),
     storedVariants: (input) => storedVariants(database, input),
     filesThatMayHave: (input) => filesThatMayHave(database, input),

@@ -1,9 +1,11 @@
 /** Lists the captures that a file has or had, and finds them in other files. Uses SQL on an open database. */
+
 import type { DatabaseSync } from "node:sqlite";
 import { timestampText } from "../../contract/timestamp.ts";
 import { prepared } from "../storage/database.ts";
 import { digestKey } from "../warc/digest.ts";
 import type { SeenCapture } from "./access.ts";
+import { PAGES_COLUMN, pagesIn } from "./attachments.ts";
 import { textOf } from "./blob-row.ts";
 
 export interface CaptureName {
@@ -40,9 +42,9 @@ const PASSED = `SELECT urlkey, timestamp, withdrawal FROM withdrawn_captures
 /** The end of the page comes from the same statement, because a withdrawal can add rows at any time. */
 const FORMER = `SELECT *, false AS is_end FROM (${PASSED} LIMIT ${PAGE}) WHERE withdrawal IN (${OWN})
   UNION ALL SELECT *, true FROM (${PASSED} LIMIT 1 OFFSET ${PAGE - 1})`;
-const AT_TIME = `SELECT b.hash, c.digest, c.url, c.method FROM captures c INDEXED BY captures_by_key
-  CROSS JOIN blobs b ON b.sequence = c.blob
-  WHERE c.collection = (SELECT id FROM collections WHERE name = ?) AND c.urlkey = ? AND c.timestamp = ? AND b.hash <> ?`;
+const AT_TIME = `SELECT b.hash, t.digest, t.url, t.method, ${PAGES_COLUMN} FROM captures t INDEXED BY captures_by_key
+  CROSS JOIN blobs b ON b.sequence = t.blob
+  WHERE t.collection = (SELECT id FROM collections WHERE name = ?) AND t.urlkey = ? AND t.timestamp = ? AND b.hash <> ?`;
 
 export function sameCaptureReads(database: DatabaseSync): SameCaptureReads {
   return {
@@ -79,6 +81,7 @@ function sameCaptures(
           hash: String(row["hash"]),
           url: String(row["url"]),
           method: textOf(row["method"]),
+          ...pagesIn(row),
         });
     }
   }

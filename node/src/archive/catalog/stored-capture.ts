@@ -1,7 +1,9 @@
 /** The types of captures in the index, and of ranges of them. */
-import type { CaptureRow } from "../warc/index.ts";
 
-export interface StoredCapture extends CaptureRow {
+import type { CaptureRow } from "../warc/index.ts";
+import type { SeenCapture } from "./access.ts";
+
+export interface StoredCapture extends CaptureRow, Pick<SeenCapture, "pages"> {
   /** The file that holds it. */
   readonly hash: string;
   /** The file name in CDX responses: the name given by the sender, or else the hash. */

@@ -14,6 +14,7 @@ import { lostEndError, storageErrorOf } from "../storage/errors.ts";
 import { limitPageCache } from "../storage/page-caches.ts";
 import type { CaptureRow } from "../warc/index.ts";
 import { addLookups } from "./additions.ts";
+import { storeAttachments } from "./attachments.ts";
 import { BLOB_COLUMNS, damagedColumn, toBlob } from "./blob-row.ts";
 import type { CatalogFiles, CatalogWrites, Commit, Committed, NewReading, UnappliedLine, Withdraw } from "./calls.ts";
 import { readSpool } from "./capture-spool.ts";
@@ -102,6 +103,7 @@ function insertBlob(database: DatabaseSync, { entry, reading, spool, rows, captu
   if (rows !== undefined) insertCaptures(database, sequence, collection, rows);
   if (spool !== undefined) insertCaptures(database, sequence, collection, readSpool(spool));
   countNotes(database);
+  if (reading.reason === undefined) storeAttachments(database, { sequence, records: reading.attached ?? [] });
   return sequence;
 }
 
@@ -253,6 +255,12 @@ export const main = await threadMain((files: CatalogFiles) => {
     commitAll,
     restore,
     replaceReading,
+    attach: (found) => {
+      const { database } = open();
+      inTransaction(database, () => {
+        for (const file of found) storeAttachments(database, file);
+      });
+    },
     withdraw,
     edit: ({ edits, journalEnd }) => {
       write(edits, journalEnd, (database) => {

@@ -34,7 +34,10 @@ export interface PassParts extends StepParts {
  */
 export type Findings = Map<string, readonly ErasureObstacle[]>;
 
-type Found = FileWithPages<Erasure>;
+interface Found extends FileWithPages<Erasure> {
+  /** Those of `pages` that may not change the file, because their request did not cover the attached records in it. */
+  readonly unconfirmed?: readonly Erasure[];
+}
 
 /** How long a failed rewrite waits for its next attempt. The pause is long, because each attempt reads the whole file. */
 const RETRY_MS = 10 * 60_000;
@@ -43,7 +46,7 @@ export class ErasurePass {
   readonly #parts: PassParts;
   /**
    * How far the search for files with erased pages has come: all files up to the commit number `sequence` were searched for the
-   * erasures in `keys` (their `erasureKey`s, joined). When the set of erasures changes, the search starts again.
+   * erasures in `keys` (their `erasureKey`s and extents, joined). When the set of erasures changes, the search starts again.
    */
   #searched = { keys: "", sequence: 0 };
   /**
@@ -96,7 +99,7 @@ export class ErasurePass {
 
   async #search(active: readonly Erasure[], signal: AbortSignal): Promise<void> {
     const { pageFiles } = this.#parts.services;
-    const keys = active.map(erasureKey).join();
+    const keys = active.map((one) => `${erasureKey(one)} ${one.withAttached}`).join();
     if (keys !== this.#searched.keys) {
       this.#searched = { keys: "", sequence: 0 };
       this.#found.clear();
@@ -105,8 +108,15 @@ export class ErasurePass {
     }
     if (active.length === 0) return;
     const { files, sequence } = await pageFiles.search(active, { after: this.#searched.sequence }, signal);
-    for (const file of files) this.#found.set(fileKey(file), file);
+    for (const file of files) this.#found.set(fileKey(file), await this.#withUnconfirmed(file, signal));
     this.#searched = { keys, sequence };
+  }
+
+  async #withUnconfirmed(file: Found, signal: AbortSignal): Promise<Found> {
+    const unconfirmed: Erasure[] = [];
+    for (const one of file.pages.filter(({ withAttached }) => !withAttached))
+      if (await this.#parts.services.pageFiles.hasAttached(file, one, signal)) unconfirmed.push(one);
+    return { ...file, unconfirmed };
   }
 
   /**
@@ -116,7 +126,7 @@ export class ErasurePass {
   #ownErasures(file: Found | undefined): readonly Erasure[] {
     const { erasureStore } = this.#parts.services;
     const own = file?.pages.filter((one) => one.collection === file.collection && erasureStore.isActive(one)) ?? [];
-    return own.flatMap((one) => erasureStore.get(one) ?? []);
+    return own.filter((one) => !file?.unconfirmed?.includes(one)).flatMap((one) => erasureStore.get(one) ?? []);
   }
 
   /**
@@ -205,12 +215,12 @@ export class ErasurePass {
    * @param waiting - by `fileKey`, why a file could not be rewritten or taken down in this pass
    */
   async #addFiles(findings: Findings, waiting: Findings, signal: AbortSignal): Promise<void> {
-    for (const [key, { collection, hash, filename: subject, pages }] of this.#found) {
+    for (const [key, { collection, hash, filename: subject, pages, unconfirmed }] of this.#found) {
       const state = await this.#parts.services.history.state({ collection, hash }, signal);
       const remaining = pages.filter((one) => state.hasBytes || (state.isShown && one.collection === collection));
       if (remaining.length === 0) this.#found.delete(key);
       for (const erasure of remaining) {
-        const kind = this.#placeOf(state, erasure);
+        const kind = this.#placeOf(state, erasure, unconfirmed);
         note(findings, erasureKey(erasure), kind ? [{ kind, collection, hash, subject }] : (waiting.get(key) ?? []));
       }
     }
@@ -218,17 +228,22 @@ export class ErasurePass {
 
   /**
    * Says why the erasure may not rewrite a file that has its page: the file is in a mirror, in the trash, in another collection
-   * or in a closed one, or it was freed.
+   * or in a closed one, it was freed, or its attached records need a confirmation.
    *
    * @returns `undefined` if none of these applies
    */
-  #placeOf({ collection, isHeld, hasBytes }: KnownFile, erasure: Erasure): ErasureObstacle["kind"] | undefined {
+  #placeOf(
+    { collection, isHeld, hasBytes }: KnownFile,
+    erasure: Erasure,
+    unconfirmed: readonly Erasure[] = [],
+  ): ErasureObstacle["kind"] | undefined {
     const { collectionList } = this.#parts.services;
     if (collectionList.all().some(({ name, mirror }) => name === collection && mirror !== undefined)) return "mirror";
     if (!hasBytes) return "freed";
     if (!isHeld || collectionList.lifecycleOf(collection).is === "trashed") return "trash";
     if (collection !== erasure.collection) return "other-collection";
-    return isChangeable(this.#parts, collection) ? undefined : "closed";
+    if (!isChangeable(this.#parts, collection)) return "closed";
+    return unconfirmed.includes(erasure) ? "unconfirmed" : undefined;
   }
 
   async #inCrawls(erasures: readonly Erasure[], signal: AbortSignal): Promise<readonly Erasure[]> {

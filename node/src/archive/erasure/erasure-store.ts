@@ -24,6 +24,11 @@ const ErasureSchema = Type.Object({
   author: Type.String(),
   requestedAt: Type.String(),
   skipsHolders: Type.Boolean(),
+  /**
+   * Absent if an earlier release took the request. Nobody has then agreed to the loss of the page's attached records, so files
+   * with these stay as they are until the request is repeated.
+   */
+  withAttached: Type.Optional(Type.Boolean()),
   completedAt: Type.Optional(Type.String()),
   /**
    * True once the page's withdrawal was lifted, which cancels the erasure. A new withdrawal of the same page only hides the

@@ -2,6 +2,7 @@
  * For the erasure of pages: finds the files that have captures of given pages, tells whether such a file can be rewritten, and
  * writes its copy without these captures.
  */
+
 import { randomUUID } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -10,13 +11,14 @@ import type { ErasureRefusal } from "../../contract/page-erasure.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
 import { surt } from "../captures/surt.ts";
 import { type AccessScope, isVisible } from "../catalog/access.ts";
+import type { Attachment } from "../catalog/attachments.ts";
 import type { CatalogBlob } from "../catalog/blob-row.ts";
-import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { EditService } from "../edits/edits.ts";
 import type { FileHistory } from "../history/file-history.ts";
 import type { FileName } from "../history/file-state.ts";
 import { collectionOf, isIndexed } from "../history/listed-names.ts";
 import type { ArchiveParser } from "../ingest/archive-parser.ts";
+import { type AttachmentParts, findAttachments } from "../ingest/find-attachments.ts";
 import type { FinishedFile, IngestService } from "../ingest/ingest-service.ts";
 import type { FileIntegrity } from "../integrity/file-integrity.ts";
 import type { StoredFiles } from "../services/stored-files.ts";
@@ -29,9 +31,8 @@ import { ErasureError } from "./errors.ts";
 import { erasedCaptures, scopeWithout } from "./page-scope.ts";
 import type { Rewritten } from "./rewrite-file.ts";
 
-interface PageFileParts {
-  readonly index: Pick<CaptureIndex, "read">;
-  readonly parser: Pick<ArchiveParser, "findPages" | "rewrite">;
+interface PageFileParts extends AttachmentParts {
+  readonly parser: Pick<ArchiveParser, "findPages" | "findAttached" | "rewrite">;
   readonly blobs: Pick<BlobStore, "checkRoom">;
   readonly integrity: Pick<FileIntegrity, "openToCopy">;
   readonly ingest: Pick<IngestService, "withdrawnFiles">;
@@ -79,6 +80,8 @@ export class PageFiles {
     for (let sequence = after; ; ) {
       const batch = await this.#parts.index.read("blobsAfter", { sequence, limit: FILES_PER_CALL }, signal);
       const wanted = batch.filter(({ collection }) => only === undefined || collection === only);
+      const [first, last] = [wanted[0], wanted.at(-1)];
+      if (first && last) await findAttachments(this.#parts, { after: first.sequence - 1, last: last.sequence }, signal);
       for (const [name, blobs] of Map.groupBy(wanted, ({ collection }) => collection))
         files.push(...(await this.#among(name, blobs, pages, signal)));
       sequence = batch.at(-1)?.sequence ?? sequence;
@@ -109,6 +112,18 @@ export class PageFiles {
   ): Promise<readonly Page[]> {
     const found = await this.#parts.parser.findPages({ ...file, pages }, file.size, signal);
     return pages.filter((_page, at) => found[at]);
+  }
+
+  /** The attached records of a page in the present files of a collection. Call it after a `search`, which completes them. */
+  async attachedTo(collection: string, page: AddressInTime, signal: AbortSignal): Promise<readonly Attachment[]> {
+    const found = await this.#parts.index.read("attachmentsOf", { collection, ranges: erasedCaptures(page) }, signal);
+    return found.filter(({ isHeld }) => isHeld);
+  }
+
+  /** Whether the file has attached records of the page, or may have. */
+  async hasAttached({ collection, hash }: FileName, page: AddressInTime, signal: AbortSignal): Promise<boolean> {
+    const query = { collection, hashes: [hash], captures: erasedCaptures(page) };
+    return (await this.#parts.index.read("filesWithAttached", query, signal)).length > 0;
   }
 
   held({ collection, hash }: FileName, signal: AbortSignal): Promise<CatalogBlob | undefined> {
@@ -211,9 +226,11 @@ export class PageFiles {
     const collection = collectionOf(name);
     const hashes = blobs.map(({ hash }) => hash);
     const listed = await this.#listed(isIndexed(name) ? name : collection, hashes, pages, signal);
+    // The attached records of a file that an earlier release has moved into the trash are stored under the shelf's name.
+    const onShelf = isIndexed(name) ? undefined : await this.#listed(name, hashes, pages, signal);
     const files: FileWithPages<Page>[] = [];
     for (const { hash, size, filename, damaged } of blobs) {
-      const possible = listed.get(hash) ?? [];
+      const possible = pages.filter((page) => listed.get(hash)?.includes(page) || onShelf?.get(hash)?.includes(page));
       // Files in the trash are not indexed, so they are read. A file that cannot be read is assumed to have the pages.
       const mustRead = !isIndexed(name) && possible.length > 0;
       const own = mustRead ? await this.read({ hash, size }, possible, signal).catch(() => possible) : possible;

@@ -106,6 +106,56 @@ test("a request follows its response across the end of the period", async () => 
   expect(await without(file, { address: ANN, from: "2021" })).toEqual(plain(earlier));
 });
 
+test.for([plain, gzipEach])("attached records go with their page, wherever they are in the file: %o", async (pack) => {
+  const record = (type: string, uri: string | undefined, fields: Record<string, string> = {}) =>
+    warcRecord({ type, ...(uri && { uri }), block: JSON.stringify([uri, fields]), fields });
+  const recordsOf = (page: string) => [
+    record("metadata", undefined, { "WARC-Concurrent-To": `<${page}#note>` }),
+    record("response", page, { "WARC-Record-ID": `<${page}>` }),
+    record("metadata", undefined, { "WARC-Record-ID": `<${page}#note>`, "WARC-Refers-To": `<${page}>` }),
+    record("resource", "metadata://crawler/picture", { "WARC-Concurrent-To": `<${page}>` }),
+    record("response", "file:///screenshot.png", { "WARC-Refers-To-Target-URI": page }),
+    record("resource", `youtube-dl:00001:${page}`),
+    record("resource", `urn:X-wpull:snapshot?url=${page.replace("&", "%26")}`),
+    record("resource", `urn:X-wpull:snapshot?url=${encodeURIComponent(page)}`),
+  ];
+  const page = `${ANN}?x=1&a=2`;
+  const naming = { "WARC-Refers-To": `<${page}>`, "WARC-Refers-To-Target-URI": page };
+  const others = [
+    ...recordsOf(`${ANN}?x=1`),
+    record("revisit", BOB, naming),
+    record("revisit", "file:///bob.html", naming),
+    record("response", BOB, { ...naming, "WARC-Concurrent-To": `<${page}>` }),
+    record("resource", `urn:view:${BOB}`, naming),
+    record("resource", `youtube-dl:00001:${BOB}`, naming),
+    record("response", `https://web.archive.org/web/2020/${page}`),
+    record("resource", "urn:X-wpull:log"),
+  ];
+  expect(await without(pack([...recordsOf(page), ...others]), page)).toEqual(pack(others));
+  const alone = memorySource(pack([record("metadata", undefined, naming)]));
+  expect(await findPages(alone, [{ address: page }, { address: BOB }])).toEqual([true, false]);
+});
+
+test("a record that names a capture follows it across the end of the period", async () => {
+  const response = warcRecord({
+    uri: ANN,
+    date: "2020-12-31T23:59:59Z",
+    block: "",
+    fields: { "WARC-Record-ID": "<a>" },
+  });
+  const note = warcRecord({
+    type: "metadata",
+    date: "2021-01-01T00:00:01Z",
+    block: "",
+    fields: { "WARC-Refers-To": "<a>" },
+  });
+  const later = pageRecord(ANN);
+  expect(await without(plain([response, note, later]), { address: ANN, to: "2020" })).toEqual(later);
+  expect(await without(plain([response, note, later]), { address: ANN, from: "2021" })).toEqual(
+    plain([response, note]),
+  );
+});
+
 test("a damaged file, one with a dictionary and one without the page are refused", async () => {
   await expect(without(gzipEach(all).subarray(0, -40), ANN)).rejects.toThrow("damaged");
   const dictionary = Buffer.concat([Buffer.from("5d2a4d1806000000", "hex"), Buffer.from("secret")]);

@@ -6,6 +6,7 @@
 import { createHash, type Hash } from "node:crypto";
 import { open } from "node:fs/promises";
 import type { AddressInTime } from "../../contract/address-in-time.ts";
+import type { AttachedRecord, PageCapture } from "../captures/attached-records.ts";
 import { readCaptures } from "../captures/read-captures.ts";
 import { NO_TIMESTAMP, recordTimestamp } from "../captures/record-date.ts";
 import { placeKey } from "../captures/record-place.ts";
@@ -35,15 +36,17 @@ const LINKS = /^warc-(?:record-id|concurrent-to|segment-origin-id)$/i;
 
 const failure = (reason: string) => new ErasureError("REWRITE_FAILED", { reason });
 
-/** For each page, whether the file has a capture of it. */
+/** For each page, whether the file has a capture or an attached record of it. */
 export async function findPages(source: ByteSource, pages: readonly AddressInTime[]): Promise<readonly boolean[]> {
   const [ofAll, scopes] = [scopeWithout(pages), pages.map((page) => scopeWithout([page]))];
   let found = pages.map(() => false);
-  await readCaptures(source, {
-    row: (row) => {
-      if (!isVisible(ofAll, row)) found = scopes.map((scope, at) => found[at] === true || !isVisible(scope, row));
-    },
-  });
+  const row = (one: PageCapture): void => {
+    if (!isVisible(ofAll, one)) found = scopes.map((scope, at) => found[at] === true || !isVisible(scope, one));
+  };
+  const attached = (records: readonly AttachedRecord[]): void => {
+    for (const record of records) for (const page of record.pages) row(page);
+  };
+  await readCaptures(source, { row, attached });
   return found;
 }
 
@@ -86,7 +89,7 @@ export async function rewriteFile(
  * Finds the records to leave out of the copy, and returns their `placeKey`s. A capture is left out if it matches the address
  * and the period of one of the pages. A request or metadata record is left out exactly if the capture to which it is linked is.
  * Its own date is ignored, because that can differ slightly from the capture's and so fall on the other side of the period's
- * limit. A record that is linked to no capture is judged by its own address and date.
+ * limit. A record that is linked to no capture is judged by its own address and date. An attached record goes with its page.
  */
 export async function recordsOfPages(
   source: ByteSource,
@@ -94,7 +97,13 @@ export async function recordsOfPages(
 ): Promise<ReadonlySet<string>> {
   const [scope, atAnyTime] = [scopeWithout(pages), scopeWithout(pages.map(({ address }) => ({ address })))];
   const isCaptureHidden = new Map<string, boolean>();
-  await readCaptures(source, { row: (row) => void isCaptureHidden.set(placeKey(row.place), !isVisible(scope, row)) });
+  const attached: string[] = [];
+  await readCaptures(source, {
+    row: (row) => void isCaptureHidden.set(placeKey(row.place), !isVisible(scope, row)),
+    attached: (records) => {
+      for (const one of records) if (one.pages.some((page) => !isVisible(scope, page))) attached.push(placeKey(one));
+    },
+  });
   const omitted = new Set([...isCaptureHidden].filter(([, isHidden]) => isHidden).map(([key]) => key));
 
   const byLink = new Map<string, boolean>();
@@ -109,7 +118,7 @@ export async function recordsOfPages(
   const going = others.filter(
     ({ links, isHidden }) => links.map((link) => byLink.get(link)).find((goes) => goes !== undefined) ?? isHidden,
   );
-  return new Set([...omitted, ...going.map(({ key }) => key)]);
+  return new Set([...omitted, ...attached, ...going.map(({ key }) => key)]);
 }
 
 function hides(scope: AccessScope, { type, targetUri: url, date = "" }: ArchiveRecord): boolean {

@@ -10,6 +10,7 @@ import { isBeyondLimits, isFaultOfInput, isStall } from "../../platform/threads/
 import { ThreadPool } from "../../platform/threads/thread-pool.ts";
 import type { WorkLimits } from "../../platform/threads/work-limits.ts";
 import { THREAD_IDLE_MS } from "../../platform/threads/worker-calls.ts";
+import type { AttachedRecord } from "../captures/attached-records.ts";
 import type { ParseResult } from "../catalog/calls.ts";
 import { countSpooled } from "../catalog/capture-spool.ts";
 import type { Difference } from "../erasure/file-difference.ts";
@@ -97,6 +98,7 @@ export type ParseCalls = {
   readonly parse: (input: ParseInput) => Promise<Parsed>;
   readonly hash: (input: PlaceInput) => Promise<FileHashes>;
   readonly findPages: (input: PagesInput) => Promise<readonly boolean[]>;
+  readonly findAttached: (hash: string) => Promise<readonly AttachedRecord[]>;
   readonly rewrite: (input: RewriteInput) => Promise<Rewritten>;
   readonly compare: (input: CompareInput) => Promise<Difference>;
 };
@@ -162,6 +164,11 @@ export class ArchiveParser {
   /** See `findPages` in `../erasure/rewrite-file.ts`. */
   findPages(input: PagesInput, sizeBytes: number, stop: AbortSignal): Promise<readonly boolean[]> {
     return this.#stored.run("findPages", input, sizeBytes, stop);
+  }
+
+  /** It may read the stored file twice. */
+  findAttached(hash: string, sizeBytes: number, stop: AbortSignal): Promise<readonly AttachedRecord[]> {
+    return this.#stored.run("findAttached", hash, 2 * sizeBytes, stop);
   }
 
   /** See `rewriteFile`. */

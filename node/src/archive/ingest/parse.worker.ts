@@ -4,7 +4,8 @@ import { epochSecondsOf } from "../../contract/timestamp.ts";
 import { threadMain } from "../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import type { ArchiveReport } from "../captures/archive-report.ts";
-import { readCaptures } from "../captures/read-captures.ts";
+import { type AttachedRecord, attachedRecordsOf } from "../captures/attached-records.ts";
+import { type CaptureVisitor, readCaptures } from "../captures/read-captures.ts";
 import type { ParseResult } from "../catalog/calls.ts";
 import { SpoolWriter } from "../catalog/capture-spool.ts";
 import { FileLocations, type LocationSettings } from "../locations/file-locations.ts";
@@ -40,6 +41,14 @@ function readingOf({
   };
 }
 
+async function readFile(source: ByteSource, visitor: CaptureVisitor, signal?: AbortSignal): Promise<ParseResult> {
+  const found: { attached?: readonly AttachedRecord[] } = {};
+  const attached = (records: readonly AttachedRecord[]): void => {
+    if (records.length > 0) found.attached = records;
+  };
+  return { ...readingOf(await readCaptures(source, { ...visitor, attached }, signal)), ...found };
+}
+
 async function readSmall(bytes: Uint8Array): Promise<SmallParseResult | undefined> {
   const rows: CaptureRow[] = [];
   const tooMany = new AbortController();
@@ -47,8 +56,7 @@ async function readSmall(bytes: Uint8Array): Promise<SmallParseResult | undefine
     if (rows.push(capture) > MAX_ROWS) tooMany.abort();
   };
   try {
-    const report = await readCaptures(memorySource(bytes), { row }, tooMany.signal);
-    return { reading: readingOf(report), rows };
+    return { reading: await readFile(memorySource(bytes), { row }, tooMany.signal), rows };
   } catch (error) {
     if (tooMany.signal.aborted) return undefined;
     throw error;
@@ -57,9 +65,9 @@ async function readSmall(bytes: Uint8Array): Promise<SmallParseResult | undefine
 
 async function parse(source: ByteSource, spool: string, isIndexFile = false): ReturnType<ParseCalls["parse"]> {
   using rows = new SpoolWriter(spool);
-  const report = await readCaptures(source, { row: (row) => rows.write(row), isIndexFile });
-  const advice = report.records === 0 ? await describeFileType(source) : undefined;
-  return { reading: readingOf(report), captures: rows.rows, advice };
+  const reading = await readFile(source, { row: (row) => rows.write(row), isIndexFile });
+  const advice = reading.records === 0 ? await describeFileType(source) : undefined;
+  return { reading, captures: rows.rows, advice };
 }
 
 export const main = await threadMain((options: LocationSettings) => {
@@ -94,6 +102,10 @@ export const main = await threadMain((options: LocationSettings) => {
     findPages: async ({ pages, ...file }) => {
       await using source = await ("hash" in file ? files.open(file.hash) : openFileSource(file.path));
       return await (await loadErasure()).findPages(source, pages);
+    },
+    findAttached: async (hash) => {
+      await using source = await files.open(hash);
+      return await attachedRecordsOf(source);
     },
     rewrite: async ({ hash, source: unstored, pages, path, hasVersions }) => {
       await using source = await (unstored === undefined ? files.open(hash) : openFileSource(unstored));

@@ -29,7 +29,14 @@ test("a file that was unavailable is indexed when it is back, unless it was with
   const isDamaged = () => attempts++ === 0;
   await mkdir(dirname(blobs.pathOf(HASH)), { recursive: true });
   await writeFile(blobs.pathOf(HASH), bytes);
-  const unfinished = new UnfinishedFiles({ index, ingest, isDamaged, logger: { warn: () => {} } });
+  const unfinished = new UnfinishedFiles({
+    index,
+    ingest,
+    parser,
+    isDamaged,
+    onAttached: () => {},
+    logger: { warn: () => {} },
+  });
   unfinished.start();
   running.defer(() => unfinished.stop());
   const later = async () => {

@@ -1,20 +1,20 @@
 /**
  * Reads stored files again whose captures are not all in the catalog: their storage was unavailable or hung, or an
- * earlier version gave up after a fixed time.
+ * earlier version gave up after a fixed time, or did not look for attached records.
  */
+
 import { DAY_MS } from "../../contract/time-units.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import { Wakeup } from "../../platform/scheduling/wakeup.ts";
 import type { CatalogBlob } from "../catalog/blob-row.ts";
-import type { CaptureIndex } from "../catalog/capture-index.ts";
+import { type AttachmentParts, findAttachments } from "./find-attachments.ts";
 import type { IngestService } from "./ingest-service.ts";
 
-interface UnfinishedParts {
-  readonly index: Pick<CaptureIndex, "read">;
+interface UnfinishedParts extends AttachmentParts {
   readonly ingest: Pick<IngestService, "readAgain">;
-  readonly isDamaged: (hash: string) => boolean;
+  readonly onAttached: () => void;
   readonly logger: Pick<Logger, "warn">;
 }
 
@@ -60,7 +60,9 @@ export class UnfinishedFiles {
   /** @returns whether none is left @throws the first failure, after all files were tried */
   async #readAll(signal: AbortSignal): Promise<boolean> {
     const { ingest, isDamaged } = this.#parts;
-    let isDone = true;
+    const { read, left } = await findAttachments(this.#parts, { after: 0, last: Number.MAX_SAFE_INTEGER }, signal);
+    if (read > 0) this.#parts.onAttached();
+    let isDone = left === 0;
     let failure: Error | undefined;
     const noteFailure = (error: Error): false => {
       failure ??= error;

@@ -4,6 +4,7 @@ import type { AddressInTime } from "../../contract/address-in-time.ts";
 import type { CollectionRules } from "../../contract/collection-rules.ts";
 import type { HiddenPreview, RelatedAddresses } from "../../contract/page-withdrawal.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
+import type { AttachedInput } from "../catalog/attachments.ts";
 import type { WithdrawnFile } from "../catalog/calls.ts";
 import type { VariantsInput } from "../catalog/tracked-keys.ts";
 import type { Decision } from "../history/file-history.ts";
@@ -46,6 +47,14 @@ export interface PageWithdrawalService
   covered(collection: string, withdrawn: AddressInTime, signal: AbortSignal): Promise<HiddenPreview>;
   /** The stored captures with tracking parameters that are hidden with some ranges. */
   variantsOf(input: VariantsInput, signal: AbortSignal): Promise<readonly HiddenCaptures[]>;
+  /** The attached records that are hidden with some ranges, for holders that can only hide addresses. */
+  attachedRanges(input: AttachedInput, signal: AbortSignal): Promise<readonly HiddenCaptures[]>;
+  /** Those of the files that have attached records of hidden captures. */
+  withHiddenAttachments(
+    collection: string,
+    hashes: readonly string[],
+    signal: AbortSignal,
+  ): Promise<ReadonlySet<string>>;
   /** Other addresses of the collection that may belong to the page. It takes about fifteen seconds at most. */
   relatedTo(collection: string, page: AddressInTime, signal: AbortSignal): Promise<RelatedAddresses>;
   /** The hashes of the present and former files that are known to have captures of the page. */

@@ -29,7 +29,11 @@ test.each([
       { ...open, name: "wrong" },
       { ...open, name: "right", access },
     ],
-    holdings: { withdrawnAmong: async () => [{ place: 0, collection: "wrong", hash: "a" }], heldAmong: async () => [] },
+    holdings: {
+      withdrawnAmong: async () => [{ place: 0, collection: "wrong", hash: "a" }],
+      pagesOfCopies: async () => [],
+      heldAmong: async () => [],
+    },
     history: historyOf(["wrong", "a", cause], ["right", "a", "freed"]),
     withdrawnPages: { hidden: [], hiddenIn: () => undefined },
     signedOf: async () => new Set(),
@@ -49,7 +53,7 @@ test("captures of peers are hidden if any collection excludes or withdrew them",
   const hidden = [hidingOf(hiddenCaptures({ address: "open.example/page", from: "2020" }))];
   const withheld = createWithheld({
     collections: async () => collections,
-    holdings: { withdrawnAmong, heldAmong: async () => [] },
+    holdings: { withdrawnAmong, pagesOfCopies: async () => [], heldAmong: async () => [] },
     history: historyOf(),
     withdrawnPages: { hidden, hiddenIn: () => undefined },
     signedOf: async () => new Set(),
@@ -81,7 +85,7 @@ test("captures of a freed copy are shown, unless they were withdrawn with anothe
   ];
   const withheld = createWithheld({
     collections: async () => [],
-    holdings: { withdrawnAmong: async () => found, heldAmong: async () => [] },
+    holdings: { withdrawnAmong: async () => found, pagesOfCopies: async () => [], heldAmong: async () => [] },
     history: historyOf(["web", left, "freed"], ["news", left, "takedown"], ["news", withdrawn, "takedown"]),
     withdrawnPages: { hidden: [], hiddenIn: () => undefined },
     signedOf: async () => new Set(),
@@ -98,7 +102,7 @@ test("a freed copy keeps the access level and the embargo of its collection", as
   const freed = ["closed", "late", "late"].map((collection, place) => ({ place, collection, hash: "a" }));
   const withheld = createWithheld({
     collections: async () => collections,
-    holdings: { withdrawnAmong: async () => freed, heldAmong: async () => [] },
+    holdings: { withdrawnAmong: async () => freed, pagesOfCopies: async () => [], heldAmong: async () => [] },
     history: historyOf(["closed", "a", "freed"], ["late", "a", "freed"]),
     withdrawnPages: { hidden: [], hiddenIn: () => undefined },
     signedOf: async () => new Set(),
@@ -114,6 +118,7 @@ test("an allow list hides the copies of its own files, and not what else peers h
     collections: async () => [{ name: "web", access: "Public", embargoSeconds: 0, exclude: [], visibilityRules }],
     holdings: {
       withdrawnAmong: async () => [],
+      pagesOfCopies: async () => [],
       heldAmong: async () => [0, 2].map((place) => ({ place, collection: "web", hash: "a" })),
     },
     history: historyOf(),
@@ -133,6 +138,7 @@ test("a hit with only the address of a withdrawn capture is withheld if the same
         asked.flatMap(({ urlkey, file = "a" }, place) =>
           urlkey.startsWith("erased") && file === "a" ? { place, collection: "erased", hash: "a" } : [],
         ),
+      pagesOfCopies: async () => [],
       heldAmong: async () => [],
     },
     history: historyOf(),

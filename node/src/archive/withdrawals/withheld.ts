@@ -5,9 +5,12 @@
  * Copies are recognised by the hash of their file, because a peer can keep it in a collection of any name. The rules of
  * a mirror apply only to the files of its collection: its owner does not decide about the captures of other archives.
  */
+
 import { hidesCaptures, isRestricted } from "../../contract/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { CaptureOfPeer, HoldingQueries } from "../archive.ts";
+import type { PageCapture } from "../captures/attached-records.ts";
+import { isHostKey } from "../captures/record-address.ts";
 import { type AccessScope, isVisible, keysOf, scopeOf } from "../catalog/access.ts";
 import type { LocalCapture } from "../catalog/calls.ts";
 import { ruleSetOf } from "../catalog/rule-set.ts";
@@ -31,7 +34,7 @@ export type Withheld = <C extends CheckedCapture>(
 export interface WithheldParts {
   /** Also those that are hidden. */
   readonly collections: () => Promise<readonly CollectionConfig[]>;
-  readonly holdings: Pick<HoldingQueries, "withdrawnAmong" | "heldAmong">;
+  readonly holdings: Pick<HoldingQueries, "withdrawnAmong" | "heldAmong" | "pagesOfCopies">;
   readonly history: Pick<FileHistory, "everywhere">;
   readonly withdrawnPages: {
     readonly hiddenIn: (collection: string) => Hiding | undefined;
@@ -62,7 +65,8 @@ export function createWithheld(parts: WithheldParts): Withheld {
     // A freed file still belongs to its collection.
     const own = isOpen ? [] : [...freed, ...(await holdings.heldAmong(captures.map(identityOf), signal))];
     const signed = await signedAmong(parts, restricting, captures, signal);
-    const restricted = restrictedPlaces({ all, withdrawnPages }, captures, [...own, ...signed], audience);
+    const pagesOf = await attachedAmong(holdings, captures, signal);
+    const restricted = restrictedPlaces({ all, withdrawnPages, pagesOf }, captures, [...own, ...signed], audience);
     const pagesOfMirrors = mirrors.flatMap(({ name }) => withdrawnPages.hiddenIn(name) ?? []);
     const isHiddenByMirror = hiddenByAddress(mirrors, pagesOfMirrors);
     const isHiddenHere = hiddenByAddress(
@@ -70,10 +74,24 @@ export function createWithheld(parts: WithheldParts): Withheld {
       ownWithdrawals(all, withdrawnPages),
     );
     const isHidden = (one: CheckedCapture): boolean =>
-      isHiddenHere(one) || (one.lacksFile === true && isHiddenByMirror(one));
+      [one, ...pagesOf(one)].some((page) => isHiddenHere(page) || (one.lacksFile === true && isHiddenByMirror(page)));
     const places = new Set([...withdrawn, ...suspected, ...restricted]);
     return new Set(captures.filter((one, place) => places.has(place) || isHidden(one)));
   };
+}
+
+type PagesOf = (capture: CaptureOfPeer) => readonly PageCapture[];
+
+/** A peer does not say to which page a record such as `file:///screenshot.png` belongs, but this archive's copy of it does. */
+async function attachedAmong(
+  holdings: WithheldParts["holdings"],
+  captures: readonly CaptureOfPeer[],
+  signal: AbortSignal,
+): Promise<PagesOf> {
+  const asked = captures.filter(({ urlkey }) => !isHostKey(urlkey));
+  const found = asked.length === 0 ? [] : await holdings.pagesOfCopies(asked.map(identityOf), signal);
+  const pages = new Map(asked.map((capture, at) => [capture, found[at]]));
+  return (capture) => pages.get(capture) ?? [];
 }
 
 /** The page withdrawals that are not those of mirrors. They apply to every capture of their addresses. */
@@ -246,7 +264,11 @@ function isReadable({ access }: CollectionConfig, audience: Audience): boolean {
 
 /** Indexes of the captures that belong to collections of this archive, none of which shows them to the audience. */
 function restrictedPlaces(
-  { all, withdrawnPages }: { readonly all: readonly CollectionConfig[] } & Pick<WithheldParts, "withdrawnPages">,
+  {
+    all,
+    withdrawnPages,
+    pagesOf,
+  }: { readonly all: readonly CollectionConfig[]; readonly pagesOf: PagesOf } & Pick<WithheldParts, "withdrawnPages">,
   captures: readonly CaptureOfPeer[],
   own: readonly LocalCapture[],
   audience: Audience,
@@ -259,17 +281,17 @@ function restrictedPlaces(
     if (collection === undefined) continue;
     const scope = scopeOf(collection, now, withdrawnPages.hiddenIn(name));
     for (const { place } of ofCollection) {
-      (isReadable(collection, audience) && isShown(scope, captures[place]) ? shown : restricted).add(place);
+      (isReadable(collection, audience) && isShown(scope, captures[place], pagesOf) ? shown : restricted).add(place);
     }
   }
   return new Set([...restricted].filter((place) => !shown.has(place)));
 }
 
 /** A capture without a timestamp may be from any hidden period. */
-function isShown(scope: AccessScope, capture: CaptureOfPeer | undefined): boolean {
+function isShown(scope: AccessScope, capture: CaptureOfPeer | undefined, pagesOf: PagesOf): boolean {
   if (capture === undefined) return false;
   const { urlkey, timestamp } = capture;
-  if (timestamp !== undefined) return isVisible(scope, { urlkey, timestamp });
+  if (timestamp !== undefined) return isVisible(scope, { urlkey, timestamp, pages: pagesOf(capture) });
   return scope.cutoff === undefined && !scope.hidings?.some((hiding) => hiding.hides(urlkey, undefined));
 }
 

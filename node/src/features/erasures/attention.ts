@@ -45,7 +45,7 @@ export const erasureProblems: ProblemSource<Needs> = ({ erasures }, { language }
 };
 
 export const erasureDecisions: DecisionSource<Needs> = ({ erasures }, { language, nameOf }) => {
-  const { recover, skip } = ERASURE_TEXTS[language];
+  const { recover, skip, extend } = ERASURE_TEXTS[language];
   const stalled = erasures.list().filter(({ isStalled }) => isStalled);
   const decisions: Decision[] = [];
   for (const [name, missing] of missingCopiesOf({ erasures })) {
@@ -70,6 +70,27 @@ export const erasureDecisions: DecisionSource<Needs> = ({ erasures }, { language
       happened: `${skip.happened(address)} ${causesOf(holders, language)}`,
       follows: skip.follows,
       choices: [{ name: "skip", label: skip.label, operation: "erasure-skip-holders", input, isDestructive: true }],
+    });
+  }
+  for (const { collection, address, from, to, reason, obstacles } of stalled) {
+    if (!obstacles.some(({ kind }) => kind === "unconfirmed")) continue;
+    const input = { collection, address, ...(from && { from }), ...(to && { to }), reason };
+    decisions.push({
+      kind: "erasure-attached",
+      subject: address,
+      path: pathOf(collection),
+      happened: extend.happened(address),
+      follows: extend.follows,
+      choices: [
+        {
+          name: "erase",
+          label: extend.label,
+          operation: "erase-page",
+          input,
+          question: "erasePage",
+          isDestructive: true,
+        },
+      ],
     });
   }
   return decisions;

@@ -1,4 +1,5 @@
 /** Works out what erasing a page from the stored files would do, without changing anything: for previews and confirmations. */
+import type { Attachment } from "../../archive/catalog/attachments.ts";
 import type { CatalogBlob } from "../../archive/catalog/blob-row.ts";
 import { ErasureError } from "../../archive/erasure/errors.ts";
 import { hasLongerVersion } from "../../archive/erasure/file-steps.ts";
@@ -69,6 +70,7 @@ export async function pageErasureEffects(
       ...untold.map((one) => ({ ...one, collection, effect: "keeps-crawling" }) as const),
     ],
     notes: [
+      ...attachedNotes(await pageFiles.attachedTo(collection, page, signal)),
       { code: "files-rewritten", subject: String(files.length) },
       ...(files.length === 0 ? [] : [{ code: "dates-restart" } as const, erasedNote(needs)]),
       ...(isSkipped ? [{ code: "crawls-skip" } as const] : []),
@@ -76,6 +78,18 @@ export async function pageErasureEffects(
     ],
     canUndo: false,
   };
+}
+
+const MAX_NAMED = 5;
+
+/** Gives the number of the records, and some of their addresses. */
+function attachedNotes(records: readonly Attachment[]) {
+  if (records.length === 0) return [];
+  const keys = [...new Set(records.flatMap(({ capture }) => capture?.urlkey.replace(/^file:\//, "file:///") ?? []))];
+  const named = [...keys.slice(0, MAX_NAMED), ...(keys.length > MAX_NAMED ? ["…"] : [])].join(", ");
+  return [
+    { code: "attached-erased", subject: named ? `${records.length} (${named})` : String(records.length) } as const,
+  ];
 }
 
 async function filesToRewrite(

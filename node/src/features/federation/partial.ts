@@ -6,6 +6,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
+import { missesAttachments } from "../../archive/caller.ts";
 import { hidesCaptures } from "../../contract/collection-rules.ts";
 import { FEDERATION_PATH } from "../../contract/federation-url.ts";
 import type { PartialFile } from "../../federation/sync/pieces/partial-files.ts";
@@ -52,7 +53,7 @@ export function readablePart(
   if (collection === undefined) return undefined;
   // Its captures are not known yet, so any of them may be hidden.
   const mayHide = hidesCaptures(collection) || withdrawnPages.of(collection.name).length > 0;
-  return !mayHide || access.isUnrestricted(caller, collection.name) ? part : undefined;
+  return !mayHide || (access.isUnrestricted(caller, collection.name) && !missesAttachments(caller)) ? part : undefined;
 }
 
 /** @throws {HttpProblem} the requested range is not available */

@@ -51,6 +51,8 @@ test("only an administrator of the whole archive asks its peers to withdraw a pa
       previewGain: unasked,
       restrictedOf: unasked,
       mayHavePages: unasked,
+      attachedRanges: unasked,
+      withHiddenAttachments: unasked,
       withHiddenCaptures: unasked,
     }),
     withdrawalRequests: { sent: { send: async (request) => asked.push(request) } },

@@ -131,7 +131,7 @@ export class PeerCaptureQueries {
   }
 
   /** Those captures of a URL that this archive does not withhold from the audience. */
-  async shown<C extends Pick<ListedCapture, "url" | "timestamp" | "file">>(
+  async shown<C extends Pick<ListedCapture, "url" | "timestamp" | "file"> & { readonly digest?: string }>(
     captures: readonly C[],
     { url, requestedUrl, audience, divided }: Pick<PeerQuery, "url" | "requestedUrl" | "audience" | "divided">,
     signal: AbortSignal,
@@ -144,6 +144,7 @@ export class PeerCaptureQueries {
         urlkey,
         timestamp: capture.timestamp,
         file: capture.file,
+        digest: capture.digest,
         lacksFile: capture.file === undefined,
       })),
     );

@@ -3,6 +3,7 @@
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { type CaptureUse, isError } from "../../archive/captures/capture-choice.ts";
 import { originsStartingWith } from "../../archive/captures/captured-origins.ts";
+import { isHostKey, mayBeAttached } from "../../archive/captures/record-address.ts";
 import { isNote } from "../../archive/captures/record-class.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import { type AccessScope, isVisible, requestedKeysOf, visibleTimes } from "../../archive/catalog/access.ts";
@@ -162,8 +163,9 @@ export function cdxService(reading: (view: View) => Reading): CdxService {
 
 const KEYS_PER_CALL = 1_000;
 
-/** A POST is also hidden by its URL, which its key and time do not show. */
-const isPost = (urlkey: string): boolean => /__wb_method=/i.test(urlkey);
+/** A POST is also hidden by its URL, and an attached record with its page. Their keys and times do not show that. */
+const needsRows = ({ url, urlkey }: Readonly<Record<"url" | "urlkey", string>>): boolean =>
+  /__wb_method=/i.test(urlkey) || (mayBeAttached(url) && (!isHostKey(urlkey) || /^metadata:/i.test(url)));
 
 /** Reads the captures of a key until one is visible. @param timestamp - absent: any time */
 async function hasVisible(
@@ -187,8 +189,8 @@ async function shownUrls(
 ): Promise<readonly string[]> {
   const shown: string[] = [];
   const all = urls.map((url) => ({ url, urlkey: surt(url), after: -1 }));
-  for (const one of all) if (isPost(one.urlkey) && (await hasVisible(index, scope, one, signal))) shown.push(one.url);
-  let open = all.filter(({ urlkey }) => !isPost(urlkey));
+  for (const one of all) if (needsRows(one) && (await hasVisible(index, scope, one, signal))) shown.push(one.url);
+  let open = all.filter((one) => !needsRows(one));
   for (let limit = 1; open.length > 0; limit = 100) {
     const keys = open.map(({ urlkey, after }) => [urlkey, after] as const);
     const found = await index.read("captureTimes", { collection: scope.name, keys, limit }, signal);
@@ -204,15 +206,16 @@ async function shownUrls(
 
 const TIMES_PER_CALL = 25_000;
 
-/** The times of the visible captures of a key, oldest first, in batches. */
+/** The times of the visible captures of a URL, oldest first, in batches. */
 async function* timesOf(
   index: CaptureIndex,
   { captures, scope, isJoined }: Reading,
-  urlkey: string,
+  url: string,
   signal: AbortSignal,
 ): AsyncGenerator<Float64Array, void> {
+  const urlkey = keyRange(url, "exact").keyFrom;
   // The index alone does not show which records several collections share.
-  if (isJoined || isPost(urlkey)) {
+  if (isJoined || needsRows({ url, urlkey })) {
     const range = { keyFrom: urlkey, keyTo: undefined, timeFrom: undefined, timeTo: undefined, descending: false };
     for await (const batch of captures.scan(scope.name, range, signal))
       yield Float64Array.from(
@@ -234,7 +237,7 @@ function listService(index: CaptureIndex, reading: (view: View) => Reading): Cap
     times: async (view, url, limit, signal) => {
       const batches: Float64Array[] = [];
       let length = 0;
-      for await (const batch of timesOf(index, reading(view), keyRange(url, "exact").keyFrom, signal)) {
+      for await (const batch of timesOf(index, reading(view), url, signal)) {
         batches.push(batch);
         length += batch.length;
         if (length >= limit) break;
@@ -264,7 +267,7 @@ function listService(index: CaptureIndex, reading: (view: View) => Reading): Cap
       const isShown: boolean[] = [];
       for (const [at, { url, timestamp }] of captures.entries()) {
         const seen = { urlkey: surt(url), timestamp };
-        if (isPost(seen.urlkey)) isShown.push(await hasVisible(index, scope, seen, signal));
+        if (needsRows({ ...seen, url })) isShown.push(await hasVisible(index, scope, seen, signal));
         else isShown.push(found[at]?.[0] === Number(timestamp) && isVisible(scope, seen));
       }
       return captures.filter((_capture, at) => isShown[at]);

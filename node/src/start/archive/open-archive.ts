@@ -200,7 +200,14 @@ export function openArchive(parts: ArchiveParts): Archive {
         noteVersions(edits, collection, new Map([[hash, longer]])),
     },
   );
-  const unfinished = new UnfinishedFiles({ index, ingest, isDamaged: (hash) => integrity.damaged.has(hash), logger });
+  const unfinished = new UnfinishedFiles({
+    index,
+    ingest,
+    parser,
+    isDamaged: (hash) => integrity.damaged.has(hash),
+    onAttached: () => fileEvents.notify(),
+    logger,
+  });
   const edits = new Edits({
     store: async (edited) => {
       await guardWrite({ index, volume }, () => index.edit({ edits: edited, journalEnd: undefined }));

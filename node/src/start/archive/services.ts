@@ -56,6 +56,7 @@ import { latestVersions } from "../../archive/withdrawals/replacements.ts";
 import { reportRestored, stayingFiles, takeDown } from "../../archive/withdrawals/staying-files.ts";
 import type { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-counts.ts";
 import type { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
+import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import type { ContentReader } from "../../features/exports/content-reader.ts";
 import { createExportService } from "../../features/exports/export-service.ts";
@@ -146,6 +147,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     pageFiles: new PageFiles({
       ...withHistory,
       ...{ stored, scopeOf, incoming: files.incoming },
+      isDamaged: (hash) => engines.integrity.damaged.has(hash),
       lossOf: (...change) => previewLoss({ captures: index, open: engines.integrity.open }, ...change),
     }),
     withdrawnPages: pageWithdrawalService(engines, others, erasureStore),
@@ -315,6 +317,8 @@ function pageWithdrawalService(
     if (query.captures.length === 0 || query.hashes.length === 0) return new Set();
     return new Set(await index.read("filesWithCaptures", query, signal));
   };
+  const hiddenUnder = (entry: CollectionConfig) =>
+    hiddenRangesOf(scopeOf(entry, new Date(), pages.hiddenIn(entry.name)));
   return {
     of: (collection) => pages.of(collection),
     hiddenIn: (collection) => pages.hiddenIn(collection),
@@ -376,8 +380,16 @@ function pageWithdrawalService(
         ? { ...previewed, name: collection }
         : collectionList.all().find(({ name }) => name === collection);
       if (entry === undefined) return new Set(hashes);
-      const captures = hiddenRangesOf(scopeOf(entry, new Date(), pages.hiddenIn(collection)));
-      return filesWith({ collection, hashes, captures }, signal);
+      return filesWith({ collection, hashes, captures: hiddenUnder(entry) }, signal);
+    },
+    attachedRanges: async (input, signal) =>
+      input.ranges.length === 0 ? [] : index.read("attachedRanges", input, signal),
+    withHiddenAttachments: async (collection, hashes, signal) => {
+      // Every release applies an embargo to each record by its own time.
+      const entry = collectionList.all().find(({ name }) => name === collection);
+      const captures = entry === undefined ? [] : hiddenUnder({ ...entry, embargoSeconds: 0 });
+      if (captures.length === 0) return new Set();
+      return new Set(await index.read("filesWithAttached", { collection, hashes, captures }, signal));
     },
   };
 }
@@ -429,6 +441,7 @@ function holdingQueries(engines: Engines): HoldingQueries {
         blob: infoOf(engines, blob),
       })),
     sample: (collection, from, signal) => index.read("sample", { collection, from }, signal),
+    pagesOfCopies: (captures, signal) => index.read("pagesOfCopies", captures, signal),
     heldAmong: (captures, signal) => index.read("heldAmong", captures, signal),
     withdrawnAmong: (captures, signal) => index.read("withdrawnAmong", captures, signal),
     withdrawnOf: async (collection, hashes, signal) =>

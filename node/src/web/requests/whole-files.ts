@@ -3,7 +3,7 @@
 import type { FastifyRequest } from "fastify";
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { BlobQueries } from "../../archive/archive.ts";
-import type { Caller } from "../../archive/caller.ts";
+import { type Caller, missesAttachments } from "../../archive/caller.ts";
 import { AccessError } from "../../archive/errors.ts";
 import type { PageWithdrawalService, WithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import { type Permission, whileAllowed } from "../responses/running-permission.ts";
@@ -11,7 +11,7 @@ import { requestSignal } from "./request-signal.ts";
 
 export interface Restrictions {
   readonly access: Pick<AccessPolicy, "isUnrestricted">;
-  readonly withdrawnPages: Pick<PageWithdrawalService, "of" | "withHiddenCaptures">;
+  readonly withdrawnPages: Pick<PageWithdrawalService, "of" | "withHiddenCaptures" | "withHiddenAttachments">;
 }
 
 /** @throws {AccessError} `CONTENT_RESTRICTED` */
@@ -74,9 +74,8 @@ export async function restrictedFor(
   hashes: readonly string[],
   { access, withdrawnPages, signal }: Restrictions & { readonly signal: AbortSignal },
 ): Promise<ReadonlySet<string>> {
-  return access.isUnrestricted(caller, collection)
-    ? new Set()
-    : withdrawnPages.withHiddenCaptures(collection, hashes, signal);
+  if (!access.isUnrestricted(caller, collection)) return withdrawnPages.withHiddenCaptures(collection, hashes, signal);
+  return missesAttachments(caller) ? withdrawnPages.withHiddenAttachments(collection, hashes, signal) : new Set();
 }
 
 interface FileGuards extends Pick<Permission, "callerOf">, Restrictions {

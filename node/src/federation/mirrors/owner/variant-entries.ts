@@ -2,9 +2,12 @@
  * Makes holders also hide the variants of a hidden page whose URL differs only by a tracking parameter, such as `/ann?fbclid=1`
  * for `/ann`. Holders that run earlier releases hide only the exact address that they are given, and would confirm a takedown
  * while they still show such a variant. So the collection's feed (the list of changes that holders follow) gets a withdrawal
- * for each captured variant, for as long as its page is withdrawn or excluded.
+ * for each captured variant, for as long as its page is withdrawn or excluded. The same goes for the page's attached records,
+ * such as a screenshot under another address.
  */
+
 import type { ArchiveServices } from "../../../archive/archive.ts";
+import { isHostKey } from "../../../archive/captures/record-address.ts";
 import { surt } from "../../../archive/captures/surt.ts";
 import { derivedRanges, isDerivedKey } from "../../../archive/catalog/derived-keys.ts";
 import { ruleSetOf } from "../../../archive/catalog/rule-set.ts";
@@ -23,7 +26,8 @@ const ADDRESS_CHARS = 2_048;
 const MONTH_DIGITS = 6;
 
 /**
- * Returns a withdrawal for the collection's feed for each captured URL that is a hidden page's URL plus tracking parameters.
+ * Returns a withdrawal for the collection's feed for each captured URL that is a hidden page's URL plus tracking parameters,
+ * and for each record of a hidden page under another address.
  *
  * @param published - the entries that the feed has now. Their URLs are considered too, because after a restore from a backup
  *   the catalog may lack captures that holders still have
@@ -41,8 +45,9 @@ export async function variantEntries(
   const derived = told.filter(isDerivedKey);
   const entriesFor = async (ranges: readonly HiddenCaptures[], digits: number) => {
     const stored = await withdrawnPages.variantsOf({ collection, ranges, withFormer: true, withDerived: true }, signal);
+    const attached = await withdrawnPages.attachedRanges({ collection, ranges }, signal);
     const all = [...stored, ...variantRanges(ranges, known), ...derivedRanges(ranges, derived)];
-    return all.flatMap((range): CollectionChange | [] => {
+    const entryFor = (range: HiddenCaptures, digits: number): CollectionChange | [] => {
       const address = addressOfKey(range.keyFrom);
       if (address === undefined) return [];
       const from = dateOf(range.timeFrom.slice(0, digits), firstMoment);
@@ -50,7 +55,9 @@ export async function variantEntries(
       const period = { ...(from && { from }), ...(to && { to }) };
       const isTold = withdrawnPages.noticeFor([collection], address) !== undefined;
       return { type: "page-withdrawal", address, ...period, withdrawn: true, tell_readers: isTold };
-    });
+    };
+    // The period of an attached record is never widened, because the records of other pages have the same address.
+    return [...all.flatMap((range) => entryFor(range, digits)), ...attached.flatMap((range) => entryFor(range, 14))];
   };
   return [
     ...(await entriesFor(rules?.ranges() ?? [], rules?.isMoving ? MONTH_DIGITS : 14)),
@@ -65,7 +72,10 @@ export async function variantEntries(
  */
 export function addressOfKey(key: string): string | undefined {
   // Such a key is its own address. It cannot be shortened, because a prefix must be that of a web address.
-  if (isDerivedKey(key)) return key.length <= ADDRESS_CHARS && !key.endsWith("*") ? key : undefined;
+  if (!isHostKey(key)) {
+    const isValid = key.length <= ADDRESS_CHARS && !key.endsWith("*") && addressProblem({ address: key }) === undefined;
+    return isValid ? key : undefined;
+  }
   const [, labels = "", port = "", rest = ""] = /^(.*?)(:\d+)?\)(.*)$/s.exec(key) ?? [];
   // A URL key has an IPv6 host without its brackets, so a final `:80` may be the host's last group or a port. Both are tried.
   const named = `${labels.split(",").reverse().join(".")}${port}`;

@@ -1942,6 +1942,11 @@ export interface Texts {
       readonly follows: string;
       readonly label: string;
     };
+    readonly extend: {
+      readonly happened: (address: string) => string;
+      readonly follows: string;
+      readonly label: string;
+    };
     readonly skip: {
       readonly happened: (address: string) => string;
       readonly follows: string;
@@ -1959,6 +1964,7 @@ export interface Texts {
       readonly "object-store": (name: string) => string;
       readonly index: (name: string) => string;
       readonly trash: (name: string) => string;
+      readonly unconfirmed: (name: string) => string;
       readonly "shorter-version": (name: string) => string;
       readonly "other-collection": (name: string) => string;
       readonly mirror: (name: string) => string;
@@ -3324,6 +3330,7 @@ export interface Texts {
       readonly "other-copies": () => string;
       readonly "kept-in-trash": () => string;
       readonly "erased-from-trash": () => string;
+      readonly "attached-erased": (records: string) => string;
       readonly "files-rewritten": (count: string) => string;
       readonly "dates-restart": () => string;
       readonly "future-erased": () => string;
