@@ -17,21 +17,59 @@ const collection = "town";
 const RUNS = 20;
 const SECRET = "zqxjkvw";
 
-/** The views with totals, of which the erased page had a share. Scores depend on the total of pages. */
-const WITH_TOTALS = /^(?:\/town\/$|\/$|\/charts|\/_site|\/search|search |export |site-(?:list|table|report))/;
-/** A number that is no part of a date, a time or an address. */
-const TOTAL = /(?<=^|\s|":)\d+(?:\.\d+)?(?=$|[\s,}])/g;
+/** The erased page changes in every third run. */
+const VERSIONS = 7;
 
-function expectUnchanged(now: VisibleState, before: VisibleState, when: string): void {
+/** By the name of a view: exactly by how much its totals may have shrunk. */
+type Shares = readonly (readonly [name: RegExp, amounts: readonly number[]])[];
+
+/** The erased page's share of the numbers of addresses, captures and indexed texts. */
+const COUNTS: Shares = [
+  [/^(?:\/|\/town\/|export captures|export texts|site-report)$/, [RUNS]],
+  [/^site-report of ten days$/, [10]],
+  [/^(?:\/_site|site-list)/, [1, RUNS]],
+  [/^\/charts/, [1]],
+  [/^\/?search/, [VERSIONS]],
+];
+
+/** For each run, the bytes of the page's capture, and those of the file before and after the erasure. */
+interface RunBytes {
+  readonly capture: number;
+  readonly original: number;
+  readonly copy: number;
+}
+
+const sumOf = (runs: readonly RunBytes[], part: keyof RunBytes): number =>
+  runs.reduce((sum, run) => sum + run[part], 0);
+
+function sharesOfBytes(runs: readonly RunBytes[]): Shares {
+  const ofFiles = (some: readonly RunBytes[]) => sumOf(some, "original") - sumOf(some, "copy");
+  const ofReport = (some: readonly RunBytes[]) => {
+    const ofSite = sumOf(some, "capture");
+    return [ofFiles(some), ofSite, ofFiles(some) - ofSite];
+  };
+  const kilobytes = (part: keyof RunBytes) => Math.round(sumOf(runs, part) / 1_000);
+  return [
+    [/^site-report$/, ofReport(runs)],
+    [/^site-report of ten days$/, ofReport(runs.slice(0, 10))],
+    [/^site-table$/, [sumOf(runs, "capture")]],
+    [/^copies$/, [ofFiles(runs)]],
+    [/^\/charts/, [kilobytes("original") - kilobytes("copy")]],
+  ];
+}
+
+/** A number that is no part of a date, a time or an address. */
+const TOTAL = /(?<=^|\s|":)\d+(?=$|[\s,}])/g;
+
+function expectUnchanged(now: VisibleState, before: VisibleState, shares: Shares, when: string): void {
   expect(Object.keys(now), when).toEqual(Object.keys(before));
   for (const [name, earlier] of Object.entries(before)) {
+    const amounts = shares.flatMap(([pattern, some]) => (pattern.test(name) ? some : []));
     const totals = earlier.match(TOTAL) ?? [];
-    // The page is one of four, so a total may have lost about a quarter. Such a total is put back.
     let at = 0;
     const withShare = now[name]?.replace(TOTAL, (total) => {
       const former = totals[at++] ?? "";
-      const ratio = Number(total) / Number(former);
-      return WITH_TOTALS.test(name) && ratio > 0.6 && ratio < 0.9 ? former : total;
+      return amounts.includes(Number(former) - Number(total)) ? former : total;
     });
     expect.soft(withShare, `${name} ${when}`).toBe(earlier);
   }
@@ -102,9 +140,9 @@ test("an erasure changes nothing else, and leaves no byte of the page", { timeou
     for (const archive of archives) states.push(await visibleState(archive, seen, archive === owner ? id : undefined));
     return states;
   };
-  const expectAsIn = async (before: readonly VisibleState[], when: string): Promise<void> => {
+  const expectAsIn = async (before: readonly VisibleState[], shares: Shares, when: string): Promise<void> => {
     for (const [at, now] of (await look(all.slice(0, before.length))).entries())
-      expectUnchanged(now, before[at] ?? {}, `at archive ${at}, ${when}`);
+      expectUnchanged(now, before[at] ?? {}, [...COUNTS, ...shares], `at archive ${at}, ${when}`);
   };
   const placesWithSecret = () => [
     ...filesWithWord(
@@ -120,17 +158,27 @@ test("an erasure changes nothing else, and leaves no byte of the page", { timeou
   await society.stop();
   const [atOwner = {}, atMuseum = {}] = await look([owner, museum]);
 
+  const captures = (await owner.api.get(`/${collection}/cdx?url=${erased}&output=json`)).text.trim().split("\n");
   const erasure = await erase(owner, erased, { collection });
   await untilErasure(owner, erasure, "waiting", "holder");
+  const listed = await owner.api.get(`/api/v1/collections/${collection}/warcs?limit=${2 * RUNS}`);
+  const { blobs } = listed.json as { blobs: readonly { filename: string; size: number }[] };
+  const runs = captures.map((line): RunBytes => {
+    const { filename, length } = JSON.parse(line) as { filename: string; length: string };
+    const sizes = blobs.filter((blob) => blob.filename === filename).map(({ size }) => size);
+    return { capture: Number(length), original: Math.max(...sizes), copy: Math.min(...sizes) };
+  });
   await untilInStep(museum);
   expect(await filesAt(museum)).toHaveLength(2 * RUNS);
+  // The copy map tells what is stored, which is now both files of each run.
+  const bothFiles: Shares = [[/^copies$/, [-RUNS, -sumOf(runs, "copy")]]];
   // A mirror's staff get no more than the public, so no package while its files have the page.
-  await expectAsIn([atOwner, { ...atMuseum, package: "refused" }], "while the erasure waits");
+  await expectAsIn([atOwner, { ...atMuseum, package: "refused" }], bothFiles, "while the erasure waits");
 
   await society.start();
   await untilErasure(owner, erasure, "complete");
   for (const holder of [museum, society]) await untilInStep(holder);
-  await expectAsIn(before, "before the consent");
+  await expectAsIn(before, sharesOfBytes(runs), "before the consent");
   for (const { objects } of buckets)
     expect([...objects.values()].some(({ content }) => hasWord(content, SECRET))).toBe(true);
   for (const holder of [museum, society]) {
@@ -140,7 +188,7 @@ test("an erasure changes nothing else, and leaves no byte of the page", { timeou
       await holder.untilPending(collection, { kind: "deletions", files: RUNS, replacement }),
     );
   }
-  await expectAsIn(before, "after the consent");
+  await expectAsIn(before, sharesOfBytes(runs), "after the consent");
 
   for (const start of [crawlSite, () => owner.place.ask("crawl-repeat", { id }), crawlSite]) {
     await crawl(start);

@@ -1,6 +1,6 @@
 /**
  * Collects what readers and staff see of a site, so that a test can compare it at two times. It leaves out file identifiers,
- * offsets, the time of the request, and the rows about one page that is to be erased.
+ * offsets, the time of the request, scores, which follow from the total of pages, and the rows about one page that is to be erased.
  */
 import { expect } from "vitest";
 import { logIn } from "../../testkit/clients/logged-in.ts";
@@ -25,7 +25,7 @@ const textOf = (page: string): string =>
 const withoutIdentifiers = (text: string): string =>
   text
     .replace(/\b[0-9a-f]{64}\b/g, "HASH")
-    .replace(/"(offset|took_ms|tookMs|snapshot|created)": ?("[^"]*"|[\d.]+)/g, '"$1"')
+    .replace(/"(offset|score|took_ms|tookMs|snapshot|created)": ?("[^"]*"|[\d.]+)/g, '"$1"')
     .replace(/http:\/\/localhost:\d+/g, "");
 
 /** Notes what requests show, each under its name. */
@@ -110,9 +110,9 @@ async function lookAtReports(
     note(name, await place.ask(name, { collection }));
   note("site-state", await place.ask("site-state", { collection, address: site }));
   for (const period of [{}, { from: "2027-01-05", to: "2027-01-14" }]) {
-    // The copy map is about files. It counts an original and its copy for as long as both are stored.
-    const { copies: _copies, ...report } = await place.ask("site-report", { collection, ...period });
-    note(`site-report ${report.to}`, report);
+    const { copies, ...report } = await place.ask("site-report", { collection, ...period });
+    note("to" in period ? "site-report of ten days" : "site-report", report);
+    note("copies", copies);
   }
   note("crawl-status", await place.ask("crawl-status", { id }));
   for (const path of ["/crawl", "/crawls/runs", "/crawls/seeds"]) await open(`${path}?id=${id}`);
