@@ -131,6 +131,56 @@ test("a changed record keeps the warning, and gets no earlier date", SLOW, async
   expect([await since(BOB), await since(EVE)]).toEqual([today(), first]);
 });
 
+test("a copy that arrives before the withdrawal of its page still replaces the original", SLOW, async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder, original, upload } = await mirrored(stack);
+  await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+  await holder.untilShown(collection, ANN, false);
+  const copy = await upload(info, eve);
+  await holder.until("the file", async () => (await holder.api.hashes(collection)).includes(copy));
+  await holder.until("the comparison", async () => (await holder.api.cdx(EVE, collection)).length === 1);
+  await owner.place.ask("withdraw-page", { collection, address: BOB, reason: "asked" });
+  await holder.untilShown(collection, BOB, false);
+  await owner.place.ask("withdraw", { collection, hash: original });
+  await holder.untilPending(collection, { kind: "deletions", replacement: { files: 1, addresses: [ANN, BOB] } });
+});
+
+test("readers get the copy's captures if the original is lost during the wait", SLOW, async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder, original } = await mirrored(stack);
+  await holder.stop();
+  await untilErasure(owner, await erase(owner, ANN, { collection }), "waiting", "holder");
+  await owner.restart(() =>
+    rm(join(owner.place.dataDir, "blobs", "sha256", original.slice(0, 2), original.slice(2, 4), original)),
+  );
+  await owner.until("the page", async () => (await owner.api.get(`/${collection}/2026id_/${EVE}`)).status === 200);
+  expect(await owner.api.cdx(EVE, collection)).toHaveLength(1);
+  expect((await owner.api.get(`/${collection}/2026id_/${ANN}`)).status).toBe(404);
+});
+
+test("the pages of a copy displace no newer page from the feed of a search", SLOW, async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  await owner.declare({ name: collection });
+  const meadow = (url: string) => pageRecord(url, `<p>The meadow of ${url}</p>`);
+  await owner.api.upload(
+    gzipEach([ann, ...Array.from({ length: 55 }, (_page, at) => meadow(`${BOB}/${at}`))]),
+    collection,
+  );
+  await world.skip("1d");
+  await owner.api.upload(gzipEach([meadow(EVE)]), collection);
+  const entries = async () => {
+    await world.pass("70s");
+    const { text } = await owner.api.get(`/_feed?q=meadow&collection=${collection}`);
+    return text.match(/<entry>.*?<\/entry>/gs) ?? [];
+  };
+  const before = await entries();
+  expect([before.length, before[0]]).toEqual([50, expect.stringContaining(EVE)]);
+  await world.skip("1d");
+  await untilErasure(owner, await erase(owner, ANN, { collection }), "complete");
+  expect(await entries()).toEqual(before);
+});
+
 test("consent in advance keeps the dates, until the copy is added anew", SLOW, async () => {
   await using stack = new AsyncDisposableStack();
   const { owner, holder, original, first, since } = await mirrored(stack, { consent: { deletions: true } });

@@ -219,8 +219,6 @@ export interface ScanInput {
   readonly range: CaptureRange;
   readonly after: ScanPosition | undefined;
   readonly limit: number;
-  /** Also the captures of copies that repeat their originals: see `file-copies.ts`. */
-  readonly withRepeated?: boolean;
 }
 
 export interface ScanBatch {

@@ -120,7 +120,7 @@ function positionOf(row: Record<string, SQLOutputValue>): ScanPosition {
 
 function scan(database: DatabaseSync, input: ScanInput, passedPerCall: number): ScanBatch {
   const collection: Condition = [
-    input.withRepeated === true ? OF_COLLECTION : SHOWN_OF_COLLECTION,
+    input.range.withRepeated === true ? OF_COLLECTION : SHOWN_OF_COLLECTION,
     { collection: input.collection },
   ];
   const { keyTo, timeFrom, timeTo } = input.range;

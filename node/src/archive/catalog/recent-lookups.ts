@@ -21,6 +21,7 @@ export class RecentLookups {
 
   async scan(input: ScanInput, read: Read): Promise<ScanBatch> {
     const { range, after, limit } = input;
+    if (range.withRepeated === true) return read(input);
     // The writer's thread commits before this one learns of it.
     if (range.keyTo !== undefined || after !== undefined || this.#runningWrites > 0) return read(input);
     const { timeFrom, timeTo, descending } = range;

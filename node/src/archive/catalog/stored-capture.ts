@@ -25,6 +25,8 @@ export interface CaptureRange {
   readonly timeTo: string | undefined;
   /** True for the reverse order. */
   readonly descending: boolean;
+  /** Also the captures of copies that repeat their originals: see `file-copies.ts`. */
+  readonly withRepeated?: boolean;
 }
 
 export interface CaptureReader {

@@ -61,13 +61,37 @@ export async function newMatches(parts: WatchParts, search: WatchedSearch, signa
     read += pages.length;
     if (read >= MIN_READ) break;
   }
-  const newest = [...byKey.values()].slice(0, NEWEST);
+  const newest = await newestOf(parts, search, [...byKey.values()], signal);
   const described = await describeMatches(parts, search, newest, signal);
   const isOld = await guardOf(parts, search, NEWEST, signal);
   const findings: Finding[] = [];
   for (const finding of described) if (!(await isOld?.(finding.key, finding.availableAt))) findings.push(finding);
   const hasOlder = byKey.size > NEWEST || read >= MIN_READ || findings.length < described.length;
   return { findings, isComplete: isComplete && described.length === newest.length, hasOlder, isPending: false };
+}
+
+/**
+ * The index lists the pages of copies too early, because an erasure has added those files late. So pages are dated until enough
+ * of them are in no copy: all further ones are older than these.
+ */
+async function newestOf(
+  parts: WatchParts,
+  search: WatchedSearch,
+  pages: readonly MatchedPage[],
+  signal: AbortSignal,
+): Promise<readonly MatchedPage[]> {
+  if (pages.length <= NEWEST) return pages;
+  const query = strictQuery(search);
+  const dated: (Times & { readonly page: MatchedPage })[] = [];
+  let inOrder = 0;
+  for (const page of pages) {
+    const { hashes, ...times } = await timesOf(parts, page, query, signal);
+    dated.push({ page, ...times });
+    if (!(await parts.hasCopies(page.collection, hashes, signal))) inOrder += 1;
+    if (inOrder === NEWEST) break;
+  }
+  if (inOrder < dated.length) dated.sort((one, other) => other.availableAt.localeCompare(one.availableAt));
+  return dated.slice(0, NEWEST).map(({ page }) => page);
 }
 
 /** `undefined` if the archive has always had written forms. */

@@ -183,7 +183,8 @@ function recordsAt(
   const [timeFrom, timeTo] = [shifted(timestamp, -withinSeconds), shifted(timestamp, withinSeconds)];
   const range = { keyFrom: urlkey, keyTo: undefined, timeFrom, timeTo, descending: false };
   // A copy is indexed while it still repeats its original, so that its text is there when the original goes.
-  return queries.scan({ collection, range, after: undefined, limit: ROWS_PER_CALL, withRepeated: true }).captures;
+  const withCopies = { ...range, withRepeated: true };
+  return queries.scan({ collection, range: withCopies, after: undefined, limit: ROWS_PER_CALL }).captures;
 }
 
 /** A timestamp that is not a date stays as it is. */

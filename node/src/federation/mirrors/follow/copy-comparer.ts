@@ -199,7 +199,8 @@ export class CopyComparer implements Component {
     const { comparedFiles, pageFiles, withdrawnPages } = this.#parts.services;
     const before = await comparedFiles.copyOf(original);
     const best = before && (await pageFiles.held({ ...original, hash: before.hash }, signal)) ? before : undefined;
-    if (best?.lostRecords === 0 || best?.hash === copy.hash) return;
+    // The same pair is compared again, because the withdrawal of a page can arrive after the copy that lacks it.
+    if (best?.lostRecords === 0) return;
     const pages = withdrawnPages.of(original.collection);
     const difference = await comparedFiles.compare(original, copy, pages, signal).catch((err: unknown) => {
       signal.throwIfAborted();
