@@ -15,9 +15,7 @@ export function preferringIntact(captures: CaptureReader, damaged: Pick<DamageLi
         const kept = batch.filter((capture) => isIntact(capture) || !intact.has(idOf(capture)));
         const lost = kept.filter((capture) => !isIntact(capture));
         const again = rangeInCopies(range, lost);
-        const found = again === undefined ? [] : await Array.fromAsync(captures.scan(collection, again, signal));
-        const spares = found.flat().filter(isIntact);
-        const byRecord = new Map(spares.map((capture) => [recordOf(capture), capture]));
+        const byRecord = await intactByRecord(again && captures.scan(collection, again, signal), isIntact);
         yield kept.map((capture) => (isIntact(capture) ? capture : (byRecord.get(recordOf(capture)) ?? capture)));
       }
     },
@@ -29,4 +27,13 @@ function rangeInCopies(range: CaptureRange, lost: readonly StoredCapture[]): Cap
   if (lost.length === 0 || range.keyTo !== undefined) return undefined;
   const times = lost.map(({ timestamp }) => timestamp).sort();
   return { ...range, timeFrom: times[0], timeTo: times.at(-1), withRepeated: true };
+}
+
+async function intactByRecord(
+  batches: AsyncIterable<readonly StoredCapture[]> | undefined,
+  isIntact: (capture: StoredCapture) => boolean,
+): Promise<ReadonlyMap<string, StoredCapture>> {
+  const found = new Map<string, StoredCapture>();
+  for await (const batch of batches ?? []) for (const one of batch.filter(isIntact)) found.set(recordOf(one), one);
+  return found;
 }
