@@ -123,6 +123,7 @@ export function createPublishing(parts: PublishingParts) {
     confirmations,
     refresh,
     isTrusted,
+    hidesAttachments: (id) => peers.trust.hidesAttachments(id),
     canEnforce,
     nameOf: peers.names.of,
   });

@@ -11,7 +11,7 @@ import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { sha256Of } from "../../testkit/clients/uploads.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { attachedRecords, SCREENSHOT, snapshotOf, videoOf } from "../../testkit/samples/attached-records.ts";
-import { gzipEach, pageRecord } from "../../testkit/samples/warc-builder.ts";
+import { gzipEach, pageRecord, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { world } from "../../testkit/simulation/world.ts";
 import { filesWithWord } from "../../testkit/volumes/word-scan.ts";
 import { erase, untilErasure } from "./erasure-steps.ts";
@@ -57,6 +57,9 @@ test("single records are hidden at the owner and the holder, come back, and are 
     expect(await seenAt(archive)).toEqual(ONLY_BOB);
     expect(await download(archive)).toBe(401);
   }
+  expect((await owner.api.get(`/town/*/${videoOf(ANN)}`)).text).not.toContain("20260102030405");
+  const record = await owner.place.ask("takedown-record", { collection, id: page?.id ?? "" });
+  expect(record.holders).toMatchObject([{ state: "hidden" }]);
   const exported = await owner.api.get("/api/v1/collections/town/export?rows=captures");
   expect(exported.text).toContain(videoOf(BOB));
   expect(exported.text).not.toContain(ANN);
@@ -119,5 +122,31 @@ test("an erasure that did not cover such records hides them, and erases them onc
   await owner.place.command("call", choice?.operation ?? "", JSON.stringify(choice?.input));
   await untilErasure(owner, erasure, "complete");
   expect(await seenAt(owner)).toEqual(ONLY_BOB);
+  expect(filesWithWord([owner.place.dataDir], SECRET)).toEqual([]);
+});
+
+test("a record that names only a response which an earlier erasure removed is hidden, and erased when asked", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  await owner.place.ask("collection-add", { name: collection, access: "Public" });
+  const note = { type: "metadata", contentType: "application/warc-fields", block: `title: ${SECRET}\r\n` };
+  const orphan = warcRecord({ ...note, fields: { "WARC-Refers-To": "<urn:uuid:gone>" } });
+  await owner.api.upload(gzipEach([pageRecord(ANN), orphan, pageRecord(BOB), pageRecord(`${BOB}/ferns`)]), collection);
+  const erasure = await untilErasure(owner, await erase(owner, ANN, { collection }), "complete");
+  await owner.restart(async () => {
+    using catalog = new DatabaseSync(dataFiles(owner.place.dataDir).catalog);
+    catalog.exec("UPDATE edits SET value = json_remove(value, '$.withAttached') WHERE kind = 'page-erasure'");
+    catalog.exec("UPDATE blobs SET attached = NULL");
+  });
+  await untilErasure(owner, erasure, "incomplete", "unconfirmed");
+  // The orphan passes into the copy of the copy.
+  await untilErasure(owner, await erase(owner, BOB, { collection }), "complete");
+  await untilErasure(owner, erasure, "incomplete", "unconfirmed");
+  const [copy] = await owner.api.hashes(collection);
+  expect((await read(owner, `/api/v1/collections/town/warcs/${copy}/content`)).status).toBe(401);
+
+  await erase(owner, ANN, { collection });
+  await untilErasure(owner, erasure, "complete");
+  expect((await read(owner, `/town/2030id_/${BOB}/ferns`)).status).toBe(200);
   expect(filesWithWord([owner.place.dataDir], SECRET)).toEqual([]);
 });

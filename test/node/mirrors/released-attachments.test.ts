@@ -37,9 +37,12 @@ test("a released custodian hides those that it has, and gets no others", { timeo
   await holder.addMirror(collection, owner);
   await holder.untilShown(collection, ANN);
 
-  await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+  const page = await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
   await owner.untilHolder(collection, holder, { state: "confirmed" });
   expect(await listedAt(holder)).toEqual([1, 0, 0, 1]);
+  // No withdrawal can name the record without an address.
+  const record = await owner.place.ask("takedown-record", { collection, id: page?.id ?? "" });
+  expect(record.holders).toMatchObject([{ state: "unknown" }]);
 
   const later = gzipEach(attachedRecords(ANN, "later", "2026-02-02T00:00:00Z"));
   await owner.api.upload(later, collection);

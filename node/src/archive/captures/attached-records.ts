@@ -16,6 +16,7 @@ export interface PageCapture {
 }
 
 export interface AttachedRecord extends Pick<RecordPlace, "offset" | "skip"> {
+  /** Empty for an orphan: a record that names only the ids of records which the file lacks. */
   readonly pages: readonly PageCapture[];
 }
 
@@ -55,8 +56,12 @@ export class AttachedRecords {
 
   /** Call it for each record of the file. */
   add(record: Head): void {
+    if (!mayBeAttached(record.targetUri)) this.#addConversion(record);
+    else if (record.type !== "warcinfo") this.#addUnfetched(record);
+  }
+
+  #addUnfetched(record: Head): void {
     const { type, targetUri, headers, date, place } = record;
-    if (!mayBeAttached(targetUri) || type === "warcinfo") return;
     const wrapped = pageAt(targetUri ?? "", date);
     const page = wrapped ?? namedPage(record);
     const link = type === "revisit" ? LINK_OF_REVISIT : LINK;
@@ -71,6 +76,14 @@ export class AttachedRecords {
     }
   }
 
+  /** A page in another format is no other page, even if it has a web address, as the converted videos of warcit do. */
+  #addConversion(record: Head): void {
+    const { type, targetUri = "", place } = record;
+    const page = type === "conversion" ? namedPage(record) : undefined;
+    if (page === undefined || page.urlkey === surt(targetUri)) return;
+    this.#candidates.push({ offset: place.offset, skip: place.skip, id: undefined, pages: [page] });
+  }
+
   /**
    * Reads the file a second time if a record names another by its id. That is rare, whereas remembering all ids would slow
    * down the reading of every file.
@@ -82,7 +95,21 @@ export class AttachedRecords {
       for (const page of [...pages]) this.#passOn(id, page);
     }
     if (missing.size > 0) await this.#findNamed(source, missing, signal);
-    return this.#candidates.flatMap(({ offset, skip, pages }) => (pages.length === 0 ? [] : { offset, skip, pages }));
+    const orphans = this.#orphans(missing);
+    const found = this.#candidates.filter((one) => one.pages.length > 0 || orphans.has(one));
+    return found.map(({ offset, skip, pages }) => ({ offset, skip, pages }));
+  }
+
+  /** The records without a page that name one of these ids, or such a record. */
+  #orphans(missing: Iterable<string>): ReadonlySet<Candidate> {
+    const [ids, orphans] = [new Set(missing), new Set<Candidate>()];
+    for (const id of ids) {
+      for (const record of this.#naming.get(id)?.filter(({ pages }) => pages.length === 0) ?? []) {
+        orphans.add(record);
+        if (record.id !== undefined) ids.add(record.id);
+      }
+    }
+    return orphans;
   }
 
   async #findNamed(source: ByteSource, missing: Set<string>, signal: AbortSignal | undefined): Promise<void> {

@@ -12,7 +12,7 @@ const AFTER_NAMES = /^[a-z-][\w+.:-]*?:((?:https?|ftp):\/\/.+)$/i;
 /** Wpull's `urn:X-wpull:snapshot?url=`. */
 const IN_QUERY = /^urn:[\w+.:-]+\?url=((?:https?|ftp)(?::|%3a).+)$/i;
 
-/** A record with such an address is a page itself, or a part of that page's exchange. It never belongs to another page. */
+/** A record with such an address is a page itself, or a part of that page's exchange. Only a conversion of another page is not. */
 export const isFetchedAddress = (url: string): boolean => FETCHED.test(url);
 
 /** Whether a key begins with a reversed host, as those of web addresses do. */

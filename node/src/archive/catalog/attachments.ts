@@ -13,6 +13,7 @@ import { prepared } from "../storage/database.ts";
 import { type HiddenCaptures, type Hiding, hidingOf } from "../withdrawals/hidden-captures.ts";
 import type { SeenCapture } from "./access.ts";
 import { onlyKey } from "./key-ranges.ts";
+import { pagesOfOrphans } from "./orphans.ts";
 import { trackingPositions } from "./tracked-keys.ts";
 
 /**
@@ -40,8 +41,9 @@ const ADD_CAPTURES = `UPDATE attachments AS a SET (urlkey, timestamp, digest) = 
 
 /** Call it in a transaction, after the file's captures are stored. */
 export function storeAttachments(database: DatabaseSync, { sequence, records }: FileAttachments): void {
+  const erased = records.some(({ pages }) => pages.length === 0) ? pagesOfOrphans(database, sequence) : [];
   for (const { offset, skip, pages } of records)
-    for (const { urlkey, timestamp } of pages)
+    for (const { urlkey, timestamp } of pages.length === 0 ? erased : pages)
       prepared(database, INSERT).run({ sequence, offset, skip, urlkey, time: Number(timestamp) });
   if (records.length > 0) prepared(database, ADD_CAPTURES).run({ sequence });
   const counted = { sequence, count: records.length };
@@ -66,8 +68,10 @@ const pageOf = (row: Record<string, SQLOutputValue>): PageCapture => ({
   timestamp: timestampText(Number(row["page_time"])),
 });
 
-const UNEXAMINED = "SELECT hash, captures, first_id, last_id FROM blobs WHERE sequence = ? AND attached IS NULL";
-const OTHER_ADDRESSES = "SELECT url FROM captures NOT INDEXED WHERE id BETWEEN ? AND ? AND url NOT LIKE 'http%'";
+const UNEXAMINED =
+  "SELECT hash, captures, reason, first_id, last_id FROM blobs WHERE sequence = ? AND attached IS NULL";
+const OTHER_ADDRESSES = `SELECT url, type FROM captures NOT INDEXED
+  WHERE id BETWEEN ? AND ? AND (url NOT LIKE 'http%' OR type = 'conversion')`;
 const COPIES = "SELECT value ->> 'copy' AS copy FROM edits WHERE kind = 'rewritten-file'";
 
 /**
@@ -80,9 +84,11 @@ function unknownAttachmentsIn(database: DatabaseSync): (sequence: number) => boo
   return (sequence) => {
     const file = prepared(database, UNEXAMINED).get(sequence);
     if (file === undefined) return false;
-    const { hash, captures, first_id: first = 0, last_id: last = 0 } = file;
-    for (const { url } of prepared(database, OTHER_ADDRESSES).iterate(first, last))
-      if (mayBeAttached(String(url))) return true;
+    const { hash, captures, reason, first_id: first = 0, last_id: last = 0 } = file;
+    for (const { url, type } of prepared(database, OTHER_ADDRESSES).iterate(first, last))
+      if (type === "conversion" || mayBeAttached(String(url))) return true;
+    // A file whose reading failed is never examined, and would count as having every page for good.
+    if (reason !== null) return false;
     copies ??= new Set(Array.from(prepared(database, COPIES).iterate(), ({ copy }) => copy));
     return captures === 0 || copies.has(hash);
   };
@@ -181,6 +187,18 @@ function attachedRanges(database: DatabaseSync, input: AttachedInput): readonly 
   });
 }
 
+const ANY_UNEXAMINED = `SELECT 1 FROM blobs INDEXED BY blobs_unexamined
+  WHERE attached IS NULL AND reason IS NULL AND ${OF_COLLECTION} LIMIT 1`;
+
+/** Whether the pages may have attached records that a holder still shows after it has applied `attachedRanges`. */
+function hasUntoldAttachments(database: DatabaseSync, input: AttachedInput): boolean {
+  if (prepared(database, ANY_UNEXAMINED).get({ collection: input.collection }) !== undefined) return true;
+  const told = hidingOf([...input.ranges, ...attachedRanges(database, input)]);
+  return attachmentsOf(database, input).some(
+    ({ capture }) => !capture || !told.hides(capture.urlkey, capture.timestamp),
+  );
+}
+
 const OF_CAPTURE = `SELECT DISTINCT page_key, page_time, digest FROM attachments INDEXED BY attachments_by_key
   WHERE urlkey = :urlkey AND timestamp = :time`;
 
@@ -207,6 +225,7 @@ export interface UnexaminedFile {
 export interface AttachmentReads {
   readonly attachmentsOf: (input: AttachedInput) => readonly Attachment[];
   readonly attachedRanges: (input: AttachedInput) => readonly HiddenCaptures[];
+  readonly hasUntoldAttachments: (input: AttachedInput) => boolean;
   readonly filesWithAttached: (input: AttachedFilesInput) => readonly string[];
   readonly pagesOfCopies: (captures: readonly Copy[]) => readonly (readonly PageCapture[])[];
   /** The first files in a range of sequences whose attached records are not stored. */
@@ -221,6 +240,7 @@ export function attachmentReads(database: DatabaseSync): AttachmentReads {
   return {
     attachmentsOf: (input) => attachmentsOf(database, input),
     attachedRanges: (input) => attachedRanges(database, input),
+    hasUntoldAttachments: (input) => hasUntoldAttachments(database, input),
     filesWithAttached: (input) => filesWithAttached(database, input),
     pagesOfCopies: (captures) => captures.map((capture) => pagesOfCopy(database, capture)),
     unexamined: (range) => {

@@ -345,6 +345,7 @@ export type CatalogReads = JournalReads &
     readonly fileAges: FileCopyReads["fileAges"];
     readonly attachmentsOf: AttachmentReads["attachmentsOf"];
     readonly attachedRanges: AttachmentReads["attachedRanges"];
+    readonly hasUntoldAttachments: AttachmentReads["hasUntoldAttachments"];
     readonly filesWithAttached: AttachmentReads["filesWithAttached"];
     readonly pagesOfCopies: AttachmentReads["pagesOfCopies"];
     readonly unexamined: AttachmentReads["unexamined"];

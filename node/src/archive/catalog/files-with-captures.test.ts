@@ -73,3 +73,10 @@ test("a record that may be attached is hidden with any page until its file is re
     { keyFrom: "file:/screenshot.png", timeFrom: String(TIME), timeTo: String(TIME) },
   ]);
 });
+
+test("a file of which nothing could be read does not count as having every page", () => {
+  using database = catalogOf({ broken: { url: "http://example.org/" } });
+  database.exec("DELETE FROM captures; UPDATE blobs SET captures = 0, reason = 'too much memory'");
+  const captures = hiddenCaptures({ address: "http://example.org/ann" });
+  expect(filesWithCaptures(database, { collection: "web", hashes: ["broken"], captures })).toEqual([]);
+});

@@ -24,7 +24,7 @@ import type { FileIntegrity } from "../integrity/file-integrity.ts";
 import type { StoredFiles } from "../services/stored-files.ts";
 import type { BlobStore } from "../storage/blob-store.ts";
 import { hasDictionary } from "../warc/index.ts";
-import { hidingOf } from "../withdrawals/hidden-captures.ts";
+import { hiddenCaptures, hidingOf } from "../withdrawals/hidden-captures.ts";
 import type { Loss } from "../withdrawals/hidden-preview.ts";
 import { knownVersions } from "../withdrawals/known-versions.ts";
 import { ErasureError } from "./errors.ts";
@@ -120,6 +120,11 @@ export class PageFiles {
     return found.filter(({ isHeld }) => isHeld);
   }
 
+  /** Whether a holder that hides only addresses and periods may still show an attached record of the page. */
+  hasUntoldAttachments(collection: string, page: AddressInTime, signal: AbortSignal): Promise<boolean> {
+    return this.#parts.index.read("hasUntoldAttachments", { collection, ranges: hiddenCaptures(page) }, signal);
+  }
+
   /** Whether the file has attached records of the page, or may have. */
   async hasAttached({ collection, hash }: FileName, page: AddressInTime, signal: AbortSignal): Promise<boolean> {
     const query = { collection, hashes: [hash], captures: erasedCaptures(page) };
@@ -180,9 +185,12 @@ export class PageFiles {
       throw new ErasureError("REWRITE_FAILED", { reason: "it is damaged" });
     const hasVersions =
       origin?.kind === "source" || [...(await knownVersions(this.#parts, collection)).values()].includes(hash);
+    const ranges = pages.flatMap(erasedCaptures);
+    const attached = await this.#parts.index.read("attachmentsOf", { collection, ranges }, signal);
+    const known = attached.filter((one) => one.hash === hash);
     const path = join(incoming, `${randomUUID()}.spool`);
     try {
-      await store(await parser.rewrite({ hash, pages, path, hasVersions }, size, signal), path);
+      await store(await parser.rewrite({ hash, pages, path, hasVersions, known }, size, signal), path);
     } finally {
       await rm(path, { force: true });
     }

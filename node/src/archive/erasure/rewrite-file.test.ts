@@ -115,6 +115,7 @@ test.for([plain, gzipEach])("attached records go with their page, wherever they 
     record("metadata", undefined, { "WARC-Record-ID": `<${page}#note>`, "WARC-Refers-To": `<${page}>` }),
     record("resource", "metadata://crawler/picture", { "WARC-Concurrent-To": `<${page}>` }),
     record("response", "file:///screenshot.png", { "WARC-Refers-To-Target-URI": page }),
+    record("conversion", `${page}.mp4`, { "WARC-Refers-To-Target-URI": page }),
     record("resource", `youtube-dl:00001:${page}`),
     record("resource", `urn:X-wpull:snapshot?url=${page.replace("&", "%26")}`),
     record("resource", `urn:X-wpull:snapshot?url=${encodeURIComponent(page)}`),
@@ -130,6 +131,7 @@ test.for([plain, gzipEach])("attached records go with their page, wherever they 
     record("resource", `youtube-dl:00001:${BOB}`, naming),
     record("response", `https://web.archive.org/web/2020/${page}`),
     record("resource", "urn:X-wpull:log"),
+    record("metadata", undefined, { "WARC-Refers-To": "<in another file>" }),
   ];
   expect(await without(pack([...recordsOf(page), ...others]), page)).toEqual(pack(others));
   const alone = memorySource(pack([record("metadata", undefined, naming)]));

@@ -57,6 +57,7 @@ export async function findPages(source: ByteSource, pages: readonly AddressInTim
  * @param hasVersions - true if the file may have grown from shorter versions. If its last record is left out, the copy then
  *   ends with padding that readers skip. Without padding, the copy could equal a shorter version byte for byte, and the
  *   takedown of the original, which erases all its versions, would erase the copy too
+ * @param known - records of the pages according to the catalog, which also knows the page of orphans
  * @throws {ErasureError} `REWRITE_FAILED`
  */
 export async function rewriteFile(
@@ -64,9 +65,10 @@ export async function rewriteFile(
   pages: readonly AddressInTime[],
   path: string,
   hasVersions = false,
+  known: readonly Omit<AttachedRecord, "pages">[] = [],
 ): Promise<Rewritten> {
   if (await hasDictionary(source)) throw failure("it has a zstd dictionary");
-  const omitted = await recordsOfPages(source, pages);
+  const omitted = new Set([...(await recordsOfPages(source, pages)), ...known.map(placeKey)]);
   if (omitted.size === 0) throw failure("it lacks the captures that the index lists");
   const before = await survey(source, omitted);
   if (before.records.length === omitted.size) return { records: omitted.size };

@@ -79,6 +79,7 @@ interface RewriteInput {
   readonly hasVersions: boolean;
   /** Where the copy is written. */
   readonly path: string;
+  readonly known?: readonly Omit<AttachedRecord, "pages">[];
 }
 
 interface CompareInput {

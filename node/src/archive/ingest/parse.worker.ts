@@ -107,9 +107,9 @@ export const main = await threadMain((options: LocationSettings) => {
       await using source = await files.open(hash);
       return await attachedRecordsOf(source);
     },
-    rewrite: async ({ hash, source: unstored, pages, path, hasVersions }) => {
+    rewrite: async ({ hash, source: unstored, pages, path, hasVersions, known }) => {
       await using source = await (unstored === undefined ? files.open(hash) : openFileSource(unstored));
-      return await (await loadErasure()).rewriteFile(source, pages, path, hasVersions);
+      return await (await loadErasure()).rewriteFile(source, pages, path, hasVersions, known);
     },
     compare: async ({ pages, ...hashes }) => {
       await using original = await files.open(hashes.original);

@@ -21,6 +21,8 @@ const BUCKET_SEARCH_MS = 20_000;
 
 type Named = Pick<TakedownItem, "collection" | "id">;
 
+const isFileId = (id: string): boolean => id.length === 64;
+
 interface Found {
   readonly item: TakedownItem;
   /** The hashes of the files that have or had the withdrawn content. The backups are searched for these files. */
@@ -36,7 +38,7 @@ export const TAKEDOWN_RECORD_OPERATIONS = {
     ...adminOf("collection"),
     timeoutMs: 2 * 60_000,
     run: async (needs, named, call) => {
-      const found = await (named.id.length === 64 ? ofFile(needs, named, call) : ofPages(needs, named, call));
+      const found = await (isFileId(named.id) ? ofFile(needs, named, call) : ofPages(needs, named, call));
       if (found.length === 0) throw new OperationError("WITHDRAWAL_UNKNOWN", { collection: named.collection });
       const items = found.map(({ item }) => item);
       const byCollection = [...Map.groupBy(items, ({ collection }) => collection)];
@@ -44,7 +46,7 @@ export const TAKEDOWN_RECORD_OPERATIONS = {
       return {
         checkedAt: new Date().toISOString(),
         items,
-        holders: (await Promise.all(byCollection.map((own) => holdersOf(needs, ...own)))).flat(),
+        holders: (await Promise.all(byCollection.map((own) => holdersOf(needs, ...own, call.signal)))).flat(),
         backups: await backupsOf(needs, [...new Set(files)], call.signal),
         remains: [...REMAINS],
       };
@@ -122,15 +124,35 @@ async function ofPage(needs: FeatureOptions, { collection, id }: Named, call: Ca
   ];
 }
 
-async function holdersOf({ collectionHolders }: FeatureOptions, collection: string, items: readonly TakedownItem[]) {
+/** Whether a page that is still in the files has records which a holder hides only if it finds them by itself. */
+async function hasUntoldRecords({ pageFiles }: FeatureOptions, items: readonly TakedownItem[], signal: AbortSignal) {
+  for (const { collection, id, subject: address, from, to, state } of items) {
+    if (state !== "hidden" || isFileId(id)) continue;
+    if (await pageFiles.hasUntoldAttachments(collection, { address, from, to }, signal)) return true;
+  }
+  return false;
+}
+
+async function holdersOf(
+  needs: FeatureOptions,
+  collection: string,
+  items: readonly TakedownItem[],
+  signal: AbortSignal,
+) {
+  const { collectionHolders } = needs;
   const isFollowed = !collectionHolders.isCutOff(collection) && items.every(({ state }) => state !== "lifted");
   // A file whose page was erased on arrival is taken down later. Until then, its crawler has not been asked to erase it.
   const isErasedHere = items.every(
     ({ state, erasure }) => state === "erased" && (erasure?.files ?? []).every(({ takenDownAt }) => takenDownAt),
   );
   const { holders } = await collectionHolders.list(collection);
-  return holders.map(({ nodeId, name, state }): TakedownRecord["holders"][number] => {
-    if (!isFollowed || state === "not-confirmed") return { collection, nodeId, name, state: "unknown" };
+  const isUntold = holders.length > 0 && (await hasUntoldRecords(needs, items, signal));
+  // Only this archive knows to which page the orphans of an earlier erasure belong.
+  const isUnconfirmed = items.some(({ erasure }) => erasure?.obstacles.some(({ kind }) => kind === "unconfirmed"));
+  return holders.map(({ nodeId, name, role, state }): TakedownRecord["holders"][number] => {
+    const mayShow =
+      isUntold && state !== "closed" && (isUnconfirmed || !collectionHolders.findsAttachments({ nodeId, role }));
+    if (!isFollowed || state === "not-confirmed" || mayShow) return { collection, nodeId, name, state: "unknown" };
     const isErased = isErasedHere && state === "confirmed" && collectionHolders.keepsNoWithdrawn(collection, nodeId);
     return { collection, nodeId, name, state: isErased ? "reportedly-erased" : "hidden" };
   });

@@ -28,6 +28,8 @@ export interface HoldersParts {
   readonly isTrusted: (nodeId: string) => boolean;
   /** Whether the peer announces the feature `mirror-rules`. */
   readonly canEnforce: (nodeId: string) => boolean;
+  /** Whether the peer announces the feature `attached-records`. */
+  readonly hidesAttachments: (nodeId: string) => boolean;
   readonly nameOf: (nodeId: string) => string;
   /** Whether the collection's holders may no longer follow this archive, after a removal from its group or an adoption. */
   readonly isCutOff: (collection: string) => boolean;
@@ -49,6 +51,11 @@ export class Holders {
 
   isCutOff(collection: string): boolean {
     return this.#parts.isCutOff(collection);
+  }
+
+  /** Whether the holder finds the attached records of a page by itself. An index does not say to which page they belong. */
+  findsAttachments({ nodeId, role }: Pick<CollectionHolder, "nodeId" | "role">): boolean {
+    return role !== "index-only" && this.#parts.hidesAttachments(nodeId);
   }
 
   async report(collection: CollectionConfig, signal: AbortSignal): Promise<CollectionHolders> {
