@@ -139,6 +139,7 @@ export const ON_REPLICA = {
         | "full"
         | "hasWithdrawals"
         | "custodyNeed"
+        | "findsAttachments"
         | "admittedUnder"
       >
     >(),

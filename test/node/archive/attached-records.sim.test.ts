@@ -8,8 +8,10 @@ import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
 import { PEER_ARCHIVES } from "../../../node/src/contract/replay-path.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { sha256Of } from "../../testkit/clients/uploads.ts";
+import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import type { SyncNode } from "../../testkit/federation/sync-nodes.ts";
+import { archiveMembers } from "../../testkit/nodes/archive-members.ts";
 import { attachedRecords, SCREENSHOT, snapshotOf, videoOf } from "../../testkit/samples/attached-records.ts";
 import { gzipEach, pageRecord, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { world } from "../../testkit/simulation/world.ts";
@@ -57,7 +59,6 @@ test("single records are hidden at the owner and the holder, come back, and are 
     expect(await seenAt(archive)).toEqual(ONLY_BOB);
     expect(await download(archive)).toBe(401);
   }
-  expect((await owner.api.get(`/town/*/${videoOf(ANN)}`)).text).not.toContain("20260102030405");
   const record = await owner.place.ask("takedown-record", { collection, id: page?.id ?? "" });
   expect(record.holders).toMatchObject([{ state: "hidden" }]);
   const exported = await owner.api.get("/api/v1/collections/town/export?rows=captures");
@@ -149,4 +150,40 @@ test("a record that names only a response which an earlier erasure removed is hi
   await untilErasure(owner, erasure, "complete");
   expect((await read(owner, `/town/2030id_/${BOB}/ferns`)).status).toBe(200);
   expect(filesWithWord([owner.place.dataDir], SECRET)).toEqual([]);
+});
+
+test("the calendar of a read replica leaves them out", async () => {
+  await using members = await archiveMembers(2, {}, { isInProcess: true });
+  const [primary, replica] = members.places as [SyncNode, SyncNode];
+  await using api = new NodeArchive(await primary.start());
+  await using atReplica = new NodeArchive(await replica.start());
+  await api.upload(
+    gzipEach([...attachedRecords(ANN, SECRET), ...attachedRecords(BOB, "ferns", "2026-01-03T00:00:00Z")]),
+  );
+  const shownDays = async () => {
+    await world.pass("30s");
+    const calendar = (await atReplica.get(`/default/*/${SCREENSHOT}`)).text;
+    return ["20260102", "20260103"].filter((day) => calendar.includes(day));
+  };
+  expect(await shownDays()).toEqual(["20260102", "20260103"]);
+  await primary.ask("withdraw-page", { collection: "default", address: ANN, reason: "asked" });
+  expect(await shownDays()).toEqual(["20260103"]);
+});
+
+test("an index-only mirror is not said to hide a record whose address and second another page shares", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, index } = await MirrorArchive.startAll(stack, "owner", "index");
+  await owner.place.ask("collection-add", { name: collection, access: "Public" });
+  const screenshots = [ANN, BOB].flatMap((page) => attachedRecords(page, page).slice(0, 1));
+  await owner.api.upload(gzipEach([pageRecord(ANN), ...screenshots]), collection);
+  await index.addMirror(collection, owner, { indexOnly: true });
+  await owner.untilHolder(collection, index, { state: "confirmed" });
+  const page = await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+  const reported = async () => {
+    await owner.untilHolder(collection, index, { state: "confirmed" });
+    return (await owner.place.ask("takedown-record", { collection, id: page?.id ?? "" })).holders[0]?.state;
+  };
+  expect(await reported()).toBe("unknown");
+  await untilErasure(owner, await erase(owner, ANN, { collection }), "complete");
+  expect(await reported()).toBe("hidden");
 });

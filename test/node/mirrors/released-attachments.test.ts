@@ -82,3 +82,22 @@ test("a release's erasure hides them after the upgrade, and erases them when ask
   expect(await listedAt(owner)).toEqual([1, 0, 0, 1]);
   expect(filesWithWord([owner.place.dataDir], SECRET)).toEqual([]);
 });
+
+test("they stay hidden after a rollback, also in the files that arrived meanwhile", { timeout: 600_000 }, async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(cleanUp, killable("owner", await releasedProgram("8c160acfa")));
+  const released = owner.place.program;
+  const run = (program: typeof released) => {
+    owner.place.program = program;
+    return owner.restart();
+  };
+  await run(undefined);
+  await owner.place.ask("collection-add", { name: collection, access: "Public" });
+  await owner.api.upload(both, collection);
+  await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+
+  await run(released);
+  await owner.api.upload(gzipEach(attachedRecords(ANN, "later", "2026-02-02T00:00:00Z")), collection);
+  await run(undefined);
+  expect(await listedAt(owner)).toEqual([1, 0, 0, 1]);
+});
