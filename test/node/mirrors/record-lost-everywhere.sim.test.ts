@@ -1,18 +1,17 @@
 /**
- * The owner and the only holder with its latest record have both gone back in time. The holder's restore has kept the owner's latest restriction,
- * but not the signed record of it.
+ * The owner has gone back in time, and the only holder with its latest restriction lacks the signed record of it. An earlier
+ * release leaves a holder so when it restores an older backup.
  *
  * @module-tag system
  */
-import { readdir, rm } from "node:fs/promises";
-import { join } from "node:path";
+import { appendFile, readFile } from "node:fs/promises";
 import { expect, test, vi } from "vitest";
 import { ClosingMarks } from "../../../node/src/archive/lifecycle/closing-marks.ts";
 import { CollectionRestorer } from "../../../node/src/federation/mirrors/recovery/collection-restorer.ts";
 import { RollbackCheck } from "../../../node/src/federation/mirrors/recovery/rollback-check.ts";
+import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
-import { simulatedBucket } from "../../testkit/simulation/bucket.ts";
 import { world } from "../../testkit/simulation/world.ts";
 import { entryOf } from "./recovery-steps.ts";
 
@@ -30,21 +29,16 @@ async function mirroredTown(owner: MirrorArchive, ...holders: readonly MirrorArc
   for (const holder of holders) await holder.addMirror("town", owner).then(() => holder.untilShown("town", page));
 }
 
-/** @returns a function that makes a later backup, stops the holder, and has its next start restore the first one */
-async function backUp(stack: AsyncDisposableStack, holder: MirrorArchive): Promise<() => Promise<void>> {
-  const { secrets } = stack.use(await simulatedBucket());
-  const run = () => holder.place.ask("backup-start", {}).then(() => world.pass("5s"));
-  await holder.restart(() => holder.configure({ backup: { destination: secrets.all, schedule: "0 0 1 7 *" } }));
-  await run();
-  const names = (await holder.place.ask("backup-list", {})).map(({ backup }) => backup);
+/** @returns a function that waits for the restriction, stops the holder, and gives it its present record back */
+async function noteRecord(holder: MirrorArchive): Promise<() => Promise<void>> {
+  const { journal } = dataFiles(holder.place.dataDir);
+  await world.pass("5s");
+  const lines = (await readFile(journal, "utf8")).split(/(?<=\n)/);
   return async () => {
     await holder.untilShown("town", page, false);
-    await run();
+    await world.pass("5s");
     await holder.stop();
-    const { dataDir } = holder.place;
-    for (const entry of await readdir(dataDir))
-      if (entry !== "keys") await rm(join(dataDir, entry), { recursive: true });
-    await holder.configure({ restoreFrom: secrets.all, restoreBackup: names.sort().at(-1) });
+    await appendFile(journal, lines.filter((line) => line.startsWith('{"kind":"collection-record",')).join(""));
   };
 }
 
@@ -58,9 +52,9 @@ async function goBack(
   const empty = loses === "collection" ? await owner.snapshot() : undefined;
   await mirroredTown(owner, holder);
   const rollBack = empty ?? (await owner.snapshot());
-  const restore = await backUp(stack, holder);
+  const loseRecord = await noteRecord(holder);
   await RESTRICTIONS[restriction](owner);
-  await restore();
+  await loseRecord();
   await rollBack();
   return { owner, holder };
 }
@@ -123,10 +117,10 @@ test.each([
   const { owner, holder, other } = await MirrorArchive.startAll(stack, "owner", "holder", "other");
   const lose = await owner.snapshot();
   await mirroredTown(owner, holder, other);
-  const restore = await backUp(stack, holder);
+  const loseRecord = await noteRecord(holder);
   await other.stop();
   await RESTRICTIONS.exclusion(owner);
-  await restore();
+  await loseRecord();
   await lose();
   await other.start();
   await owner.untilShown("town", page);
@@ -148,14 +142,14 @@ test.each(["present", "former"])("a known notice of the %s key does not hide a l
   await mirroredTown(owner, holder);
   await admit();
   await holder.untilShown("town", page, false);
-  const restore = await backUp(stack, holder);
+  const loseRecord = await noteRecord(holder);
   if (key === "former") await owner.restart(() => owner.place.command("identity", "rotate"));
   await admit(holder.id);
   await holder.consent("town", await holder.untilPending("town", { kind: "opening" }));
   await holder.untilShown("town", page);
   const rollBack = await owner.snapshot();
   await RESTRICTIONS.exclusion(owner);
-  await restore();
+  await loseRecord();
   await owner.stop();
   await holder.start();
   await world.pass("20s");

@@ -352,7 +352,7 @@ export const EDIT_STATES: readonly EditState[] = [
     kind: "mirror-state",
     merge: stricterMirrorState,
     liveRestore: "restrictions",
-    waitsForBackup: true,
+    progress: ["version", "liveVersion", "feedHead", "fileSum", "isReplacing"],
     contents: "the rules in force for each mirror",
   }),
   defineState({
@@ -403,7 +403,8 @@ export const EDIT_STATES: readonly EditState[] = [
     kind: "collection-record",
     merge: partsStay,
     liveRestore: "skipped",
-    contents: "signed records of collections",
+    contents:
+      "signed records of collections. As an exception, every restore takes [the latest one of each mirror](backups.md#mirrors)",
   }),
   defineState({
     kind: "collection-record-part",

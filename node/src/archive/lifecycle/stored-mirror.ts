@@ -16,6 +16,11 @@ const MirrorStateSchema = Type.Object({
   collection: Type.String(),
   /** The version of the owner's last collection record that this mirror has applied completely. */
   version: Type.Optional(Type.Integer()),
+  /**
+   * The version in which the owner last changed its rules or withdrawals, according to that record. A change of it sends the
+   * state, and with it the signed record, to the newest backup.
+   */
+  rulesVersion: Type.Optional(Type.Integer()),
   feedHead: Type.Optional(Type.String()),
   /**
    * A checksum of the set of files that the collection has according to the owner's applied record (see `sumWith`). Comparing

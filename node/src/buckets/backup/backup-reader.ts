@@ -53,15 +53,19 @@ export async function readBackups(bucket: Pick<Bucket, "list" | "read">, signal:
 
 /** The journal of a backup, followed by the restrictions that were made after it. */
 export function withRestrictions(reader: BackupReader, backup: StoredBackup): Readable {
+  return withLines(reader.journal(backup), () => reader.restrictions(backup));
+}
+
+export function withLines(journal: Readable, lines: () => Promise<string>): Readable {
   async function* chunks(): AsyncGenerator<Buffer, void> {
     let lastByte = NEWLINE;
-    for await (const chunk of reader.journal(backup) as AsyncIterable<Buffer>) {
+    for await (const chunk of journal as AsyncIterable<Buffer>) {
       lastByte = chunk.at(-1) ?? lastByte;
       yield chunk;
     }
     // A journal with a damaged end must not make the first restriction unreadable.
     if (lastByte !== NEWLINE) yield Buffer.of(NEWLINE);
-    yield Buffer.from(await reader.restrictions(backup));
+    yield Buffer.from(await lines());
   }
   return Readable.from(chunks(), { objectMode: false });
 }

@@ -11,9 +11,11 @@ import { heldFiles } from "./journal-lines.ts";
 import {
   type LaterRestrictions,
   laterBackups,
+  laterHistories,
   laterRestrictions,
   separatedRestrictions,
 } from "./later-restrictions.ts";
+import { laterRecords } from "./mirror-records.ts";
 import { type RestoredSecrets, restoredSecrets } from "./restored-secrets.ts";
 import type { SelectedBackup } from "./select-backup.ts";
 
@@ -58,7 +60,9 @@ export async function draftRestore(
     ...(isReplicated && { restrictions: async () => "" }),
   };
   const later = await laterRestrictions(source, selected);
-  await appendFile(draft, later.withdrawals, { flush: true });
+  const records = await laterRecords(() => createReadStream(draft), laterHistories(source, selected));
+  const lines = records.map((edit) => `${JSON.stringify(edit)}\n`).join("");
+  await appendFile(draft, later.withdrawals + lines, { flush: true });
   const held = await heldFiles(createReadStream(draft));
   const folder = filesFolder(backup.archive);
   const objects = new Map<string, StoredObject>();

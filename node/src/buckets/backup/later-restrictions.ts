@@ -46,20 +46,26 @@ export function laterBackups({ backup, history: { backups, heads } }: SelectedBa
   return backups.filter((one) => one !== backup && (one.at > backup.at || heads.includes(one)));
 }
 
+/** The selected backup with its added restrictions, and the later ones with theirs. */
+export function laterHistories(reader: BackupReader, selected: SelectedBackup): readonly (() => Readable)[] {
+  const backups = [...[selected.backup].filter(hasRestrictions), ...laterBackups(selected)];
+  return backups.flatMap(branchesOf).map((backup) => () => withRestrictions(reader, backup));
+}
+
 /** @param kinds - of further values to read from the selected backup */
 export async function laterRestrictions(
   reader: BackupReader,
   selected: SelectedBackup,
   kinds: Iterable<string> = [],
 ): Promise<LaterRestrictions> {
-  const others = [...[selected.backup].filter(hasRestrictions), ...laterBackups(selected)];
+  const others = laterHistories(reader, selected);
   const replaced = new Set<string>();
   const own = await readNotingReplaced(reader.journal(selected.backup), replaced, kinds);
   const offered = new Map<string, Edit>();
   let later = historyOf([]);
   const subjects = withdrawnSubjects(own);
-  for (const backup of others.flatMap(branchesOf)) {
-    const other = await readNotingReplaced(withRestrictions(reader, backup), replaced);
+  for (const history of others) {
+    const other = await readNotingReplaced(history(), replaced);
     for (const key of withdrawnSubjects(other)) subjects.add(key);
     later = mergeHistory(later, other.history(subjects));
     for (const edit of other.values.filter(mayRestrict)) offered.set(JSON.stringify(edit), edit);

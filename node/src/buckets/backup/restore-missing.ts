@@ -26,12 +26,19 @@ import { type BackupReader, readBackups } from "./backup-reader.ts";
 import { filesFolder, type StoredBackup } from "./bucket-layout.ts";
 import { checkIntact } from "./check-intact.ts";
 import type { ArchiveIdentity } from "./history.ts";
-import { type LaterRestrictions, laterRestrictions } from "./later-restrictions.ts";
+import { type LaterRestrictions, laterHistories, laterRestrictions } from "./later-restrictions.ts";
 import { leftOutOf } from "./left-out.ts";
+import { laterRecords } from "./mirror-records.ts";
 import { mismatchedCollections, mismatchMessage } from "./mismatched-mirrors.ts";
 import { reportedMessage } from "./requests.ts";
 import { requiredRules } from "./required-rules.ts";
-import { prepareCollection, type RestoreTarget, restoreSettings, restoreWithdrawals } from "./restore-restrictions.ts";
+import {
+  prepareCollection,
+  type RestoreTarget,
+  restoreSettings,
+  restoreWithdrawals,
+  writeEdits,
+} from "./restore-restrictions.ts";
 import { restoredOrigin } from "./restored-origin.ts";
 import { restoredSecrets } from "./restored-secrets.ts";
 import { reportTakedowns } from "./restored-takedowns.ts";
@@ -152,8 +159,7 @@ async function prepare(
   // Outside of Kubernetes, many archives have the same name.
   const isSameObject = isNamesake && namespace !== undefined && namespace === parts.own.namespace;
   const isOwn = isSameObject || parts.ownIds.includes(backup.archive);
-  const found = isOwn ? await restoredSecrets(reader, selected) : undefined;
-  if (found !== undefined) await parts.secrets.merge(found.secrets);
+  const found = isOwn ? await restoreOwn(parts, reader, selected) : undefined;
   const made = await restoreSettings(parts, {
     restored: standingValues(merged, edits).filter(isRestored),
     later: standingValues(merged, later.edits).filter(isRestored),
@@ -177,6 +183,15 @@ async function prepare(
     doubt,
     secretsProblem: found?.damaged?.message,
   };
+}
+
+/** Secrets and the records of mirrors are taken only from the archive's own backups. */
+async function restoreOwn(parts: RestoreMissingParts, reader: BackupReader, selected: SelectedBackup) {
+  const found = await restoredSecrets(reader, selected);
+  await parts.secrets.merge(found.secrets);
+  const histories = [() => reader.journal(selected.backup), ...laterHistories(reader, selected)];
+  await writeEdits(parts.services, await laterRecords(() => createReadStream(parts.journal), histories));
+  return found;
 }
 
 function keptFiles(kept: readonly FileName[]): Pick<RestoreProgress, "failed" | "message"> {

@@ -75,7 +75,7 @@ export async function restoreSettings(
   const changes = [...added, ...restrictedEdits([...own.values(), ...added], unseen)];
   // Only the last value of each, so that no collection is open in between.
   const values = new Map(changes.map((edit) => [editKey(edit), edit]));
-  for (const batch of batches([...values.values()])) await services.edits.write(...batch);
+  await writeEdits(services, [...values.values()]);
   return madeCollections(unseen);
 }
 
@@ -164,6 +164,6 @@ export async function prepareCollection(
   return reportedMessage(new BackupError("LESS_RESTRICTED", { collection: name, rules }));
 }
 
-function* batches<T>(items: readonly T[]): Generator<readonly T[], void> {
-  for (let at = 0; at < items.length; at += PER_CALL) yield items.slice(at, at + PER_CALL);
+export async function writeEdits({ edits }: RestoreTarget["services"], values: readonly Edit[]): Promise<void> {
+  for (let at = 0; at < values.length; at += PER_CALL) await edits.write(...values.slice(at, at + PER_CALL));
 }

@@ -9,7 +9,7 @@ import { Readable } from "node:stream";
 import { fencedAccess, READ_ONLY } from "../../archive/bucket/access.ts";
 import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { inParts, PART_BYTES } from "../../archive/bucket/send-file.ts";
-import type { JournalLine } from "../../archive/catalog/journal.ts";
+import type { Edit, JournalLine } from "../../archive/catalog/journal.ts";
 import { editKey, journalPart, lineText, type ParsedLine, parsedLines } from "../../archive/catalog/journal-state.ts";
 import { lineSelector, ONLY_FILES } from "../../archive/catalog/selected-lines.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
@@ -22,12 +22,14 @@ import { closedIfDisputed } from "../../archive/history/merge-values.ts";
 import { maskDamage } from "../../archive/journal-fixity/damaged-lines.ts";
 import { decodeEntry } from "../../archive/lifecycle/stored-entry.ts";
 import type { BackupLocation } from "../../contract/bucket-fields.ts";
+import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { WriteFence } from "../../platform/lifecycle/write-fence.ts";
-import { type BackupReader, readBackups, readCurrent } from "./backup-reader.ts";
+import { type BackupReader, readBackups, readCurrent, withLines } from "./backup-reader.ts";
 import { restrictionsKey, type StoredBackup, storedBackups, successorKey } from "./bucket-layout.ts";
 import { knownFacts } from "./continuity.ts";
 import { type ArchiveName, readHistory } from "./history.ts";
 import { namesFiles } from "./journal-lines.ts";
+import { laterRecords, recordChanges, recordsNamedBy } from "./mirror-records.ts";
 import { OwnJournal } from "./own-journal.ts";
 import { withDigest } from "./restriction-digests.ts";
 
@@ -69,18 +71,37 @@ export async function storedRestrictions(parts: Parts, signal: AbortSignal): Pro
   return lines;
 }
 
+/**
+ * The values that give the archive the later records of its mirrors from the result of `storedRestrictions`. The backup's journal
+ * is read too, because a volume that is older than the backup lacks the blocks in between.
+ *
+ * @throws {BucketError} {PeerError}
+ */
+export async function storedRecords(parts: Parts, lines: string, signal: AbortSignal): Promise<readonly Edit[]> {
+  await using bucket = await openBucketOfSecret(parts.destination, READ_ONLY);
+  const reader = await readBackups(bucket, signal);
+  const backup = newestOwnBackup(reader.backups, parts.ownIds()) ?? (await inheritedBackup(reader, parts));
+  if (backup === undefined) return [];
+  const history = () => withLines(reader.journal(backup), async () => lines);
+  return await laterRecords(() => journalPart(parts.journal), [history]);
+}
+
 /** For one backup. Create another when the archive has made the next. */
 export class RestrictionBackup {
   readonly #parts: Parts;
   readonly #fence: WriteFence;
   /** `null` if the archive has none. */
   #backup: StoredBackup | null | undefined;
+  /** Whether the journal begins with that of the backup. */
+  #isBeginning = false;
   #readBytes = 0;
   readonly #decode = eventDecoder();
   #unsent: JournalLine[] = [];
   /** By `keyOf`: the files that the journal has withdrawn so far, and those that a mirror keeps in spite of that. */
   readonly #withdrawn = new Set<string>();
   readonly #quarantined = new Set<string>();
+  /** By `editKey`, for the kinds with `progress`: the other members of the last value, as JSON. */
+  readonly #terms = new Map<string, string>();
 
   constructor(parts: Parts, fence: WriteFence) {
     this.#fence = fence;
@@ -106,13 +127,21 @@ export class RestrictionBackup {
     const ownIds = this.#parts.ownIds();
     const newest = newestOwnBackup(await storedBackups(bucket, signal), [...ownIds, backup.archive]);
     if (newest?.journal.key !== backup.journal.key) return false;
+    const backedUp = () => bucket.read(backup.journal, signal);
     const due = await this.#sparingUnknownFiles(
       this.#unsent.filter((line) => !waiting.has(line)),
-      () => bucket.read(backup.journal, signal),
+      backedUp,
     );
     const key = (ownIds.includes(backup.archive) ? restrictionsKey : successorKey)(backup.archive, backup.at);
     // Read each time, because a former primary may have added lines.
-    const text = (await readCurrent(bucket, key, signal)) + due.map(lineText).map(withDigest).join("");
+    const stored = await readCurrent(bucket, key, signal);
+    const records = await recordChanges(recordsNamedBy(due), {
+      // A common beginning need not be compared.
+      source: () => journalPart(this.#parts.journal, this.#isBeginning ? backup.journal.sizeBytes : 0, this.#readBytes),
+      target: () => withLines(this.#isBeginning ? Readable.from([]) : backedUp(), async () => stored),
+    });
+    const added = [...records.map((edit) => `${JSON.stringify(edit)}\n`), ...due.map(lineText)];
+    const text = stored + added.map(withDigest).join("");
     await bucket.write(key, inParts(Readable.from([Buffer.from(text)]), PART_BYTES), signal);
     this.#unsent = [...waiting];
     return true;
@@ -161,21 +190,32 @@ export class RestrictionBackup {
   /** Must see each line once, in order. */
   #isWanted(line: ParsedLine): boolean {
     const event = this.#decode(line);
-    if (line.edit !== undefined) return editStateOf(line.edit.kind)?.waitsForBackup !== true;
+    if (line.edit !== undefined) return this.#isWantedEdit(line.edit);
     if (event === undefined) return false;
     const key = keyOf(event);
     if ("shelf" in event) {
-      // An entry in the trash keeps a restore from erasing the file.
+      // An entry on a shelf keeps a restore from erasing the file.
       if (event.shelf === "trash") return true;
       if (event.type === "kept") this.#quarantined.add(key);
       else this.#quarantined.delete(key);
-      return false;
+      // A file also leaves the quarantine when an adoption moves it, and a restore would take that for a consent to erase it.
+      return event.type === "kept";
     }
     // An upload ends the withdrawal of its file.
     if (event.type === "added") return this.#withdrawn.delete(key);
-    // Without the holder's consent, an owner must not be able to remove files from its backup.
-    if (this.#quarantined.has(key)) return false;
+    // A further withdrawal comes without an entry, so it could erase the file without the holder's consent.
+    if (this.#quarantined.has(key) && this.#withdrawn.has(key)) return false;
     this.#withdrawn.add(key);
+    return true;
+  }
+
+  #isWantedEdit(edit: Edit): boolean {
+    const { waitsForBackup, progress } = editStateOf(edit.kind) ?? {};
+    if (progress === undefined) return waitsForBackup !== true;
+    const members = Object.entries(membersOf(edit.value)).filter(([name]) => !progress.includes(name));
+    const terms = JSON.stringify(members.sort(([one], [other]) => (one < other ? -1 : 1)));
+    if (terms === this.#terms.get(editKey(edit))) return false;
+    this.#terms.set(editKey(edit), terms);
     return true;
   }
 
@@ -190,6 +230,7 @@ export class RestrictionBackup {
     const other = ownIds().includes(backup.archive) ? "successor" : "restrictions";
     const text = await reader.restrictions({ ...backup, [other]: undefined });
     const isBeginning = await new OwnJournal(journal).beginsWith(reader, backup);
+    this.#isBeginning = isBeginning;
     const later = this.#unsent.filter(({ end }) => !isBeginning || end > backup.journal.sizeBytes);
     const unsent = new Set(later.map(lineText));
     for (const stored of [Readable.from([text]), ...(isBeginning ? [] : [reader.journal(backup)])])

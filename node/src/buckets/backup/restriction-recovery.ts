@@ -4,6 +4,7 @@
  */
 import { createReadStream } from "node:fs";
 import { rm } from "node:fs/promises";
+import { Readable } from "node:stream";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists } from "../../platform/files/durable-file.ts";
@@ -66,17 +67,20 @@ export class RestrictionRecovery implements Component {
    */
   async complete(signal: AbortSignal, waitMs?: number): Promise<boolean> {
     using _turn = await this.#lock.acquire();
-    const { config, ownIds } = this.#parts;
+    const { config, ownIds, services } = this.#parts;
     if (this.#state === "complete" || config.backup === undefined) return true;
-    const { storedRestrictions } = await import("./restriction-backup.ts");
+    const { storedRecords, storedRestrictions } = await import("./restriction-backup.ts");
+    const { hasLaterRecord } = await import("./mirror-records.ts");
     const { journal } = dataFiles(config.dataDir);
     if (this.#state === "volume-lost" && !(await namesFiles(createReadStream(journal)))) return false;
     const within = waitMs === undefined ? signal : anySignal([signal, AbortSignal.timeout(waitMs)]);
-    const lines = await storedRestrictions(
-      { journal, destination: config.backup.destination, ownIds, own: config },
-      within,
-    );
+    const place = { journal, destination: config.backup.destination, ownIds, own: config };
+    const lines = await storedRestrictions(place, within);
     if (lines !== undefined) await this.#apply(lines);
+    if (lines !== undefined && (await hasLaterRecord(Readable.from([lines]), services.edits))) {
+      const { writeEdits } = await import("./restore-restrictions.ts");
+      await writeEdits(services, await storedRecords(place, lines, within));
+    }
     this.#state = lines === undefined ? "volume-lost" : "complete";
     return lines !== undefined;
   }

@@ -49,6 +49,8 @@ export interface EditState extends Described {
   readonly mustContinue?: (value: unknown) => boolean;
   /** Its restrictions are not sent to the bucket between backups, because they change often or need other state. */
   readonly waitsForBackup?: boolean;
+  /** Members that change often and restrict nothing. A change of these alone is not sent to the bucket between backups. */
+  readonly progress?: readonly string[];
   /** How long a removal waits before it is sent to the bucket between backups. */
   readonly removalDelayMs?: number;
 }

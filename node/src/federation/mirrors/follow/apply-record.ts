@@ -14,6 +14,7 @@ import {
   type CollectionRef,
   isDeletion,
   recordDescription,
+  rulesVersionOf,
 } from "../../../protocol/collection-record.ts";
 import type { CollectionRecords, StoredRecord } from "../records/interfaces.ts";
 import { opens, type Terms, termsInForce, termsOf } from "./consent.ts";
@@ -104,7 +105,7 @@ export async function applyRecord(
   const { hasReplaced, ...ofFiles } = await applyReplacements(parts, name, before, stored, signal);
   await moveOwnFiles(parts, name, signal);
   const hasOwnFiles = await reopenOwnFiles(parts, name, before, record, signal);
-  if (before.version !== record.version) await describe(parts, name, refOf(before), record, signal);
+  if (!isDescribed(before, record)) await describe(parts, name, refOf(before), record, signal);
   // Also for a known version: an earlier release may have applied it without its prefixes.
   await followSiteNotes(services.settings, name, record);
   const base = await undoTrash(parts, name, { ...before, beforeTrash }, stored, signal);
@@ -113,6 +114,7 @@ export async function applyRecord(
     ...terms,
     beforeTrash: isInTrash(stored) || opens(terms.rules, wanted.rules) ? base.beforeTrash : undefined,
     version: record.version,
+    rulesVersion: rulesVersionOf(record),
     feedHead: record.feed?.head,
     ...ofFiles,
     signer: literalId(record.owner) === before.owner ? undefined : record.owner,
@@ -283,6 +285,10 @@ async function applyTags({ tags }: Pick<ArchiveServices, "tags">, name: string, 
   const subject = change.type === "page-tags" ? { url: change.url } : { file: change.file };
   if (!isDeepStrictEqual(tags.of(name, subject), change.tags)) await tags.set(name, subject, change.tags, "");
 }
+
+/** A restore takes `version` from a later history, but neither `rulesVersion` nor the description. */
+const isDescribed = ({ version, rulesVersion }: MirrorState, record: CollectionRecord): boolean =>
+  version === record.version && rulesVersion === rulesVersionOf(record);
 
 /** The description of a deleted collection stays for as long as its files do. */
 async function describe(

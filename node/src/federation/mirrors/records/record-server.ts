@@ -145,7 +145,7 @@ export class RecordServer {
   }
 
   /**
-   * A holder that was restored from an older backup enforces later restrictions without having their signed record. It tells
+   * A holder that an earlier release has restored can enforce later restrictions without having their signed record. It tells
    * the owner their version, so that an owner that has lost the record too keeps the collection closed.
    */
   #appliedFor(caller: PeerCaller, { held, local }: Served): Pick<RecordResponse, "applied"> {

@@ -132,7 +132,7 @@ export class RollbackCheck implements Component {
   async noteReport({ nodeId, isTrusted }: PeerCaller, query: RecordQuery, lostUpTo: number): Promise<void> {
     const { services, store } = this.#parts;
     const { collection, id, after, follows, closed, applied = 0 } = query;
-    // A restored holder keeps the restrictions of a later record than it has.
+    // A holder that an earlier release has restored keeps the restrictions of a later record than it has.
     const versions = [closed ?? 0, Math.max(after ?? 0, applied)].filter((version) => version > 0);
     if (!isTrusted || (closed ?? after) === undefined || id === undefined || id !== store.own(collection)?.id) return;
     const areKnown = await Promise.all(versions.map((version) => isKnownVersion(services.edits, collection, version)));
