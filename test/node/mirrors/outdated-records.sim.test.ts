@@ -80,6 +80,8 @@ test("a consent in advance does not erase a file whose withdrawal a rebuilt owne
   await lose();
   await stale.start();
   await owner.untilShown("news", second.urls[0]);
+  // Without a new restriction, the other holder could not pass this record on.
+  await owner.place.ask("withdraw-page", { collection: "news", address: "https://example.org/new", reason: "asked" });
   await owner.upload("news", third);
   await stale.untilShown("news", third.urls[0]);
   await owner.stop();

@@ -12,6 +12,7 @@ import {
   type CollectionRecord,
   type CollectionRef,
   closesCopyOf,
+  rulesVersionOf,
   type SignedNotice,
 } from "../../../protocol/collection-record.ts";
 import type { Pulled } from "../../documents/document-follower.ts";
@@ -117,7 +118,7 @@ export class RecordClient implements CollectionClient {
       {
         using _held = await this.#locks.acquire(`${ref.owner}/${ref.collection}`, signal);
         const held = store.get(ref);
-        if (!isNewer(record, held)) return false;
+        if (!isNewer(record, held) || (peer !== owner && lacksRulesOf(record, held))) return false;
         const { sig = "" } = held?.signed ?? {};
         if (sig === fetchedBeside) return await store.save(ref, { signed, unconfirmed }, signal).then(() => true);
         fetchedBeside = sig;
@@ -167,6 +168,14 @@ function isNewer(statement: Pick<CollectionRecord, "owner" | "version" | "excerp
   // The notice of the same version may have come from another holder first, or may have been ended by the owner.
   const endsNotice = statement.excerpt === true || ("id" in statement && held?.revokedBy?.notice.only !== undefined);
   return endsNotice && held?.isRevoked === true && statement.version === last.version;
+}
+
+/**
+ * Whether the owner has signed a record after it had lost the rules or withdrawals of the held one. The held record may be their
+ * only proof, so only the owner replaces it, which first asks for it. The newer record has no later restriction to miss.
+ */
+function lacksRulesOf(record: CollectionRecord, held: HeldRecord | undefined): boolean {
+  return record.owner === held?.record.owner && rulesVersionOf(record) < rulesVersionOf(held.record);
 }
 
 function compared(held: HeldRecord | undefined, version: number, found: { local: string; cursor: Cursor }): Pulled {

@@ -26,7 +26,7 @@ import { Publisher } from "../owner/publisher.ts";
 import { contributorsOf } from "../owner/record-content.ts";
 import { RecordClient } from "./record-client.ts";
 import { RecordServer } from "./record-server.ts";
-import { RecordStore } from "./record-store.ts";
+import { ownRef, RecordStore } from "./record-store.ts";
 
 const NEVER = new AbortController().signal;
 const OPEN: CollectionConfig = { name: "news", access: "Public", embargoSeconds: 0, exclude: [] };
@@ -323,6 +323,22 @@ test("an older record of a holder replaces nothing", async () => {
   await behind.pull(owner, owner);
   await holder.pull(owner, owner);
   expect(await holder.pull(owner, behind)).toBe("behind");
+});
+
+test("only the owner replaces a record by a newer one that it has signed after losing a restriction", async () => {
+  const [owner, stale, holder] = [new Archive(), new Archive(), new Archive()];
+  await owner.own({});
+  await stale.pull(owner, owner);
+  const earlier = owner.store.get(ownRef("news")) ?? expect.unreachable();
+  await owner.own({ exclude: ["https://example.org/ann"], custodians: [literalId(holder.id)] });
+  await holder.pull(owner, owner);
+  await owner.own({});
+  await owner.store.save(ownRef("news"), earlier, NEVER);
+  await expect.poll(() => Date.now()).toBeGreaterThan(holder.store.get(owner.ref)?.record.version ?? 0);
+  await owner.publisher.publish("news", { isForced: true });
+  expect(await stale.pull(owner, owner)).toBe("stored");
+  expect(await holder.pull(owner, stale)).toBe("behind");
+  expect(await holder.pull(owner, owner)).toBe("stored");
 });
 
 test.each([

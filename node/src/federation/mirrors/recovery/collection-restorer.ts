@@ -69,6 +69,8 @@ export interface Found {
   readonly peer: string;
   readonly local: string;
   readonly signed: SignedCollectionRecord;
+  /** Whether this archive knows the version of that record, so that it has lost nothing of it. */
+  readonly isKnown: boolean;
   /** The newest version of which the peer knows, even if it no longer got that record. */
   readonly noticed: number;
   /** Whether that version deletes the collection. */
@@ -84,6 +86,19 @@ export const refused = (reason: string) => new RecordError("RESTORE_REFUSED", { 
 
 /** The deletion of an earlier release has only rules that show nothing, even to staff. */
 export const hasRules = (record: CollectionRecord): boolean => !isDeletion(record) || record.former !== undefined;
+
+/**
+ * Lost records come first, and then the newest. A record that this archive has signed since its loss has a later version than the
+ * lost one, but lacks its restrictions.
+ */
+const byPrecedence = (one: Found, other: Found): number =>
+  Number(one.isKnown) - Number(other.isKnown) || other.signed.record.version - one.signed.record.version;
+
+/** The holder that knows of the latest version. A known record without a notice does not displace the first. */
+function latestNoticed([first, ...others]: readonly [Found, ...Found[]]): Found {
+  const mayBeLost = others.filter(({ isKnown, noticed, signed }) => !isKnown || noticed > signed.record.version);
+  return mayBeLost.reduce((one, other) => (other.noticed > one.noticed ? other : one), first);
+}
 
 function originEdits({ collection, handovers: received, adoptions }: CollectionRecord) {
   const origin = { ...(received && { received }), ...(adoptions && { adoptions }) };
@@ -119,9 +134,8 @@ export class CollectionRestorer {
     const { collection, peer, author } = request;
     const first = await this.fetch(peer, request, signal);
     if (first === undefined) throw refused("it has no record of this collection that this archive has signed");
-    const isKnown = await isKnownVersion(this.#parts.services.edits, collection, first.signed.record.version);
     let wasDeleted = false;
-    if (this.#isDeleted(collection) || (isKnown && author === undefined)) {
+    if (this.#isDeleted(collection) || (first.isKnown && author === undefined)) {
       await this.#awaitRecord(collection, first.noticed);
       source.hasShown = false;
     } else wasDeleted = await this.#restoreNewest(first, source, signal);
@@ -149,7 +163,7 @@ export class CollectionRestorer {
     {
       using _held = await publisher.suspend(collection);
       const found = await this.#askMirrors(first, request, mayTrust, signal);
-      const { noticed, isDeleted } = found.reduce((one, other) => (other.noticed > one.noticed ? other : one));
+      const { noticed, isDeleted } = latestNoticed(found);
       // A holder may not have heard yet that a deletion was undone.
       if (isDeleted && !(await isKnownVersion(services.edits, collection, noticed))) deletedIn = noticed;
       await this.#awaitRecord(collection, noticed);
@@ -268,10 +282,11 @@ export class CollectionRestorer {
     if (signed === undefined || local === undefined || !signers.includes(signed.record.owner)) return undefined;
     const noticed = notice !== undefined && signers.includes(notice.notice.owner) ? notice.notice.version : 0;
     const latest = notice !== undefined && noticed > signed.record.version ? notice.notice : signed.record;
-    return { peer, local, signed, noticed: latest.version, isDeleted: isDeletion(latest), applied };
+    const isKnown = await isKnownVersion(this.#parts.services.edits, collection, signed.record.version);
+    return { peer, local, signed, isKnown, noticed: latest.version, isDeleted: isDeletion(latest), applied };
   }
 
-  /** Follows the lists of mirrors as long as they lead to later records. @returns the newest first */
+  /** Follows the lists of mirrors as long as they lead to later records. @returns them `byPrecedence` */
   async #askMirrors(
     first: Found,
     request: RestoreRequest,
@@ -295,7 +310,7 @@ export class CollectionRestorer {
         this.fetch(current(node_id), request, waiting).catch(() => undefined),
       );
       found.push(...(await Promise.all(asking)).flatMap((one) => one ?? []));
-      found.sort((one, other) => other.signed.record.version - one.signed.record.version);
+      found.sort(byPrecedence);
     }
     const isListed = isAmong(
       trustedMirrors(newest.signed.record).map(({ node_id }) => node_id),
