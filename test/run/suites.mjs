@@ -19,6 +19,7 @@ const FOLDERS = {
   collect: ["node/src/collect", "test/node/collect", "test/node/campaigns"],
   federation: ["node/src/federation", "test/node/federation"],
   groups: ["test/node/groups", "test/node/consortium"],
+  losses: ["test/node/losses"],
   mirrors: ["test/node/mirrors"],
   models: ["test/models", "test/fuzz"],
   programs: [

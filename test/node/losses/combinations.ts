@@ -1,0 +1,61 @@
+/** The combinations of a restriction with the losses of an owner and a holder, and what survives each. Pure. */
+
+const VALUES = {
+  /** It is made after the last backups and snapshots. `trash` is that of the whole collection. */
+  restriction: ["page", "file", "erasure", "exclusion", "private", "trash"],
+  /** An owner that is rebuilt or adopted has lost its backups too. */
+  owner: ["intact", "failed over", "snapshot", "restored", "rebuilt", "adopted"],
+  /** `away`: it is down while the restriction is made, and loses nothing. */
+  holder: ["intact", "away", "snapshot", "newest backup", "older backup"],
+  /** A second holder loses nothing, and gets the restriction only if the first is away. It returns with the owner. */
+  holders: [1, 2],
+  /** In an adoption, the holder that returns first adopts. */
+  first: ["owner", "holder"],
+} as const;
+
+export type Combination = { readonly [K in keyof typeof VALUES]: (typeof VALUES)[K][number] };
+
+export const isOwnerLost = ({ owner }: Combination): boolean => owner === "rebuilt" || owner === "adopted";
+
+/** A second holder matters only if the owner has nothing left. A single holder that adopts has nobody to wait for. */
+const isDistinct = (one: Combination): boolean =>
+  one.holders === 2 ? isOwnerLost(one) : one.owner !== "adopted" || one.first === "holder";
+
+export const ALL: readonly Combination[] = Object.entries(VALUES)
+  .reduce<readonly object[]>(
+    (partial, [name, values]) => partial.flatMap((one) => values.map((value) => ({ ...one, [name]: value }))),
+    [{}],
+  )
+  .map((one) => one as Combination)
+  .filter(isDistinct);
+
+/** Without characters that have a meaning in `-t`. */
+export const nameOf = ({ restriction, owner, holder, holders, first }: Combination): string =>
+  `${restriction}, owner ${owner}, holder ${holder}, ${holders === 1 ? "one holder" : "two holders"}, ${first} first`;
+
+/** @throws {Error} a name is not that of a combination */
+export function named(...names: readonly string[]): readonly Combination[] {
+  return names.map((name) => {
+    const found = ALL.find((one) => nameOf(one) === name);
+    if (found === undefined) throw new Error(`there is no combination "${name}"`);
+    return found;
+  });
+}
+
+export function pairsIn(combination: Combination): readonly string[] {
+  const values = Object.entries(combination).map((entry) => entry.join(" "));
+  return values.flatMap((one, at) => values.slice(at + 1).map((other) => `${one}, ${other}`));
+}
+
+/** Few combinations that have every pair of values between them: each adds as many new pairs as any can. */
+export function everyPair(): readonly Combination[] {
+  const open = new Set(ALL.flatMap(pairsIn));
+  const gain = (one: Combination): number => pairsIn(one).filter((pair) => open.has(pair)).length;
+  const chosen = new Set<Combination>();
+  while (open.size > 0) {
+    const best = ALL.reduce((one, other) => (gain(other) >= gain(one) ? other : one));
+    for (const pair of pairsIn(best)) open.delete(pair);
+    chosen.add(best);
+  }
+  return ALL.filter((one) => chosen.has(one));
+}

@@ -1,0 +1,29 @@
+/** The content of the collection, and what a reader without a login gets of it. */
+import { getFrom } from "../../testkit/clients/get-from-node.ts";
+import { sampleFile } from "../../testkit/clients/uploads.ts";
+import type { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+
+/** Every restriction covers the first page of this file. */
+export const RESTRICTED = sampleFile({ name: "ann", pages: 2 });
+export const KEPT = sampleFile({ name: "bob", pages: 1 });
+export const [PAGE = ""] = RESTRICTED.urls;
+export const [KEPT_PAGE = ""] = KEPT.urls;
+
+/** Replay, CDX and the download of the file. */
+export const pathsToPage = (collection: string): readonly string[] => [
+  `/${collection}/2030id_/${PAGE}`,
+  `/${collection}/cdx?url=${PAGE}`,
+  `/api/v1/collections/${collection}/warcs/${RESTRICTED.sha256}/content`,
+];
+
+/** A redirect to the time of a capture counts, and an empty list does not. */
+export async function isServed({ node }: MirrorArchive, path: string): Promise<boolean> {
+  const { status, body } = await getFrom(node, path);
+  return status === 200 ? body !== "" : status < 400;
+}
+
+export async function servedPaths(archive: MirrorArchive, collection: string): Promise<readonly string[]> {
+  const served: string[] = [];
+  for (const path of pathsToPage(collection)) if (await isServed(archive, path)) served.push(path);
+  return served;
+}
