@@ -2,6 +2,7 @@
  * The erasure of a page waits for the copies, survives faults, and says what is left.
  *
  * @module-tag system
+ * @module-tag gate
  */
 import { mkdir, readdir, rm, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";

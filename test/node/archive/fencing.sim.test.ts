@@ -2,6 +2,7 @@
  * What a primary does while it is unconfirmed, and after it was replaced while it ran. The tests build on each other.
  *
  * @module-tag system
+ * @module-tag gate
  */
 import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";

@@ -2,6 +2,7 @@
  * Damage in the journal of an archive with backups. The tests build on each other.
  *
  * @module-tag system
+ * @module-tag gate
  */
 import { rm, truncate, writeFile } from "node:fs/promises";
 import { Readable } from "node:stream";

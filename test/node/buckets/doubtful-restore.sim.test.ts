@@ -2,6 +2,7 @@
  * An archive comes back with a configuration that lacks rules, or without its key.
  *
  * @module-tag system
+ * @module-tag gate
  */
 import { cp, rm } from "node:fs/promises";
 import { join } from "node:path";

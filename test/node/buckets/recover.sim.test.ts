@@ -2,6 +2,7 @@
  * What was deleted by mistake comes back from the backups, and what was taken down does not.
  *
  * @module-tag system
+ * @module-tag gate
  */
 
 import { rm } from "node:fs/promises";

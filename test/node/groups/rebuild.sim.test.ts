@@ -2,6 +2,7 @@
  * Members of a group that have lost everything but their keys.
  *
  * @module-tag system
+ * @module-tag gate
  */
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -3,6 +3,7 @@
  * destroyed, files of another are damaged, and the owner is rebuilt from its key and the address of one mirror.
  *
  * @module-tag system
+ * @module-tag gate
  */
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -2,6 +2,7 @@
  * An owner shows nothing of a collection that it hides, although its peers answer with their copies.
  *
  * @module-tag system
+ * @module-tag gate
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { checkCoverage } from "../../testkit/clients/coverage-checks.ts";

@@ -2,6 +2,7 @@
  * A record that lacks the owner's last decisions makes nobody erase, adopt or show more than the owner wanted.
  *
  * @module-tag system
+ * @module-tag gate
  */
 import { expect, test } from "vitest";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";

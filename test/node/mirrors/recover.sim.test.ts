@@ -2,6 +2,7 @@
  * An owner gets back from its mirrors what it deleted by mistake, and nothing else.
  *
  * @module-tag system
+ * @module-tag gate
  */
 import { readFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -2,6 +2,7 @@
  * An owner that may have lost its latest rules shows nothing until its holders have responded.
  *
  * @module-tag system
+ * @module-tag gate
  */
 import { expect, test, vi } from "vitest";
 import { federationUrl } from "../../../node/src/contract/federation-url.ts";

@@ -2,6 +2,7 @@
  * The owner's rules reach every holder of its files, whatever that holder may still copy. The tests share three archives.
  *
  * @module-tag system
+ * @module-tag gate
  */
 
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -2,6 +2,7 @@
  * A file is taken down at the last moment before its returning copy is stored.
  *
  * @module-tag system
+ * @module-tag gate
  */
 import { afterEach, expect, test, vi } from "vitest";
 import { FileHistory } from "../../../node/src/archive/history/file-history.ts";

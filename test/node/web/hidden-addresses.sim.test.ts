@@ -3,6 +3,7 @@
  * Readers and peers must get the same responses from both.
  *
  * @module-tag system
+ * @module-tag gate
  */
 
 import { createHash } from "node:crypto";

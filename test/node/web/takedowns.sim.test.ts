@@ -2,6 +2,7 @@
  * A takedown in the browser, from its checklist to its record.
  *
  * @module-tag system
+ * @module-tag gate
  */
 
 import { rm } from "node:fs/promises";
