@@ -1,4 +1,8 @@
-/** A primary that is told to stop hands its role over first. The tests act as the operator and the kubelet. */
+/**
+ * A primary that is told to stop hands its role over first. The tests act as the operator and the kubelet.
+ *
+ * @module-tag gate
+ */
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { ADMIN_PATHS } from "../../../node/src/contract/admin-api.ts";

@@ -1,4 +1,8 @@
-/** Deleted files and collections are hidden at once, can be restored for 30 days, and are erased after that. */
+/**
+ * Deleted files and collections are hidden at once, can be restored for 30 days, and are erased after that.
+ *
+ * @module-tag gate
+ */
 import { readFile, writeFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { OPERATIONS_PATH, PREVIEW_SUFFIX } from "../../../node/src/contract/operation-calls.ts";

@@ -71,7 +71,7 @@ class Archive {
     };
     const stubs = {
       holdings: { inventory },
-      withdrawnPages: Object.assign(this.pages, { variantsOf: async () => [] }),
+      withdrawnPages: Object.assign(this.pages, { variantsOf: async () => [], attachedRanges: async () => [] }),
       erasureStore: new ErasureStore(edits),
       mirrorStates: { all: new Map() },
       history: { states: async () => new Map() },
