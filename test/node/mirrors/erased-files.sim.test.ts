@@ -4,6 +4,7 @@
  * @module-tag system
  */
 
+import { randomBytes } from "node:crypto";
 import { cp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -82,6 +83,26 @@ test("two erasures are summed up without a warning, and the dates survive a rest
   });
   await holder.consent(collection, await holder.untilPending(collection, { kind: "deletions", replacement }));
   expect(await since(EVE)).toBe(first);
+});
+
+test.for([
+  ["small files, which arrive together", 10],
+  ["large files", 1_200_000],
+] as const)("a holder never lists a capture twice: %s", SLOW, async ([, bytes]) => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
+  await owner.declare({ name: collection });
+  const runs = [1, 2].map(() => pageRecord(EVE, randomBytes(bytes).toString("base64")));
+  for (const run of runs) await owner.api.upload(gzipEach([ann, run]), collection);
+  await holder.addMirror(collection, owner);
+  await holder.until("the files", async () => (await holder.api.hashes(collection)).length === 2);
+  await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+  await holder.untilShown(collection, ANN, false);
+  for (const run of runs) await owner.api.upload(gzipEach([run]), collection);
+  for (let files = 0; files < 4; await world.pass("100ms")) {
+    files = (await holder.api.hashes(collection)).length;
+    expect(await holder.api.cdx(EVE, collection)).toHaveLength(2);
+  }
 });
 
 test("a holder that gets the takedown before the copy warns only until it has the copy", SLOW, async () => {

@@ -15,6 +15,8 @@ import { type Arrival, COMPARED_FILE, type FileAge } from "../catalog/file-copie
 import type { EditService } from "../edits/edits.ts";
 import type { FileName, Shelf } from "../history/file-state.ts";
 import type { ArchiveParser } from "../ingest/archive-parser.ts";
+import type { ArrivingFile } from "../ingest/arrivals.ts";
+import type { IngestService } from "../ingest/ingest-service.ts";
 import type { StoredFiles } from "../services/stored-files.ts";
 import { fileKey } from "./erasure-store.ts";
 import { type Difference, DifferenceSchema } from "./file-difference.ts";
@@ -44,6 +46,7 @@ const isCompared = lazyValidator(ComparedSchema);
 interface ComparedParts {
   readonly index: Pick<CaptureIndex, "read">;
   readonly edits: Pick<EditService, "get" | "list" | "write">;
+  readonly ingest: Pick<IngestService, "arrivals">;
   readonly parser: Pick<ArchiveParser, "compare">;
   readonly stored: Pick<StoredFiles, "check">;
 }
@@ -58,6 +61,11 @@ export class ComparedFiles {
 
   constructor(parts: ComparedParts) {
     this.#parts = parts;
+  }
+
+  /** A comparison that the listener saves applies from the moment at which the file's captures are listed. */
+  onArrival(listener: (file: ArrivingFile) => Promise<void>, until: AbortSignal): void {
+    this.#parts.ingest.arrivals.listen(listener, until);
   }
 
   async ages(collection: string, hashes: readonly string[], signal?: AbortSignal): Promise<Map<string, FileAge>> {
@@ -98,20 +106,22 @@ export class ComparedFiles {
   }
 
   /**
-   * Reads both files. Each is checked against its hash first, because its date is that of exactly these bytes.
+   * Reads both files. A stored one is checked against its hash first, because its date is that of exactly these bytes.
    *
    * @returns `undefined` if one of them is damaged
    * @throws {ErasureError} `REWRITE_FAILED` if a part of either cannot be read
    */
   async compare(
     original: CatalogBlob,
-    copy: CatalogBlob,
+    copy: CatalogBlob | ArrivingFile,
     pages: readonly AddressInTime[],
     signal: AbortSignal,
   ): Promise<Difference | undefined> {
     const { stored, parser } = this.#parts;
-    for (const { hash } of [original, copy]) if (!(await stored.check(hash, signal, true))) return undefined;
-    return parser.compare({ original: original.hash, copy: copy.hash, pages }, original.size + copy.size, signal);
+    const content = "content" in copy ? copy.content : { hash: copy.hash };
+    for (const file of [original, content])
+      if ("hash" in file && !(await stored.check(file.hash, signal, true))) return undefined;
+    return parser.compare({ original: original.hash, copy: content, pages }, original.size + copy.size, signal);
   }
 
   /**
@@ -121,13 +131,17 @@ export class ComparedFiles {
    * @param shelf - looks there instead of in the file's collection
    */
   async similarTo(
-    { sequence, collection, hash, filename }: CatalogBlob,
+    file: CatalogBlob | ArrivingFile,
     isKept: (capture: SeenCapture) => boolean,
     signal: AbortSignal,
     shelf?: Shelf,
   ): Promise<readonly string[]> {
     const { index } = this.#parts;
-    const first = await index.read("blobCaptures", { sequence, skip: 0, limit: PAGE }, signal);
+    const { collection, hash, filename } = file;
+    const first =
+      "content" in file
+        ? Iterator.from(file.captures()).take(PAGE).toArray()
+        : await index.read("blobCaptures", { sequence: file.sequence, skip: 0, limit: PAGE }, signal);
     const captures = first.filter(isKept).slice(0, SAMPLE);
     return index.read("similarFiles", { collection, onShelf: shelf, hash, filename, captures }, signal);
   }

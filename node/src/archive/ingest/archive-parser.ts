@@ -19,6 +19,7 @@ import type { LocationSettings } from "../locations/file-locations.ts";
 import type { Place } from "../locations/in-place/place.ts";
 import { StorageError } from "../storage/errors.ts";
 import type { CaptureRow } from "../warc/index.ts";
+import type { UnstoredContent } from "./arrivals.ts";
 import type { FileHashes } from "./start-hashes.ts";
 
 /** Heap limit of a thread, MiB. The parser needs far less; the limit guards against pathological files. */
@@ -83,9 +84,9 @@ interface RewriteInput {
 }
 
 interface CompareInput {
-  /** The hashes of two stored files. */
+  /** The hash of a stored file. */
   readonly original: string;
-  readonly copy: string;
+  readonly copy: { readonly hash: string } | UnstoredContent;
   readonly pages: readonly AddressInTime[];
 }
 

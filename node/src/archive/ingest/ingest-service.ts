@@ -19,6 +19,7 @@ import type { OffloadMark } from "../locations/offload-mark.ts";
 import type { BlobStore, ReceivedBlob } from "../storage/blob-store.ts";
 import type { CaptureRow, DamagedRange } from "../warc/index.ts";
 import type { ArchiveParser, ParseOutcome } from "./archive-parser.ts";
+import { Arrivals } from "./arrivals.ts";
 import { checkAnnounced, checkSound, checkWithdrawn } from "./checks.ts";
 import { IngestError } from "./errors.ts";
 import type { ReadProgress } from "./hashing-source.ts";
@@ -75,6 +76,7 @@ export interface IngestDeps extends WithdrawalDeps, Pick<OutgrownDeps, "noteLong
   readonly spoolFolder: string;
   /** Awaited before a new entry is written to the journal. If it fails, the file is not added. */
   readonly beforeCommit: (collection: string) => Promise<void>;
+  readonly arrivals: Pick<Arrivals, "announce">;
   /** Called after each commit. */
   readonly committed: (sequence: number) => void;
   /** Called when a stored file was indexed although its content was unavailable. */
@@ -109,6 +111,8 @@ interface PlacedFile {
 
 /** A complete file that is not in the catalog yet. */
 interface Arrival extends Omit<ReceivedBlob, "path"> {
+  /** Absent if the file stays at its source. */
+  readonly path?: string;
   /** Calls `work` with what the file holds, and the spool with its captures. */
   readonly withCaptures: (
     work: (parsed: ParseOutcome, spool: string) => Promise<IngestReceipt>,
@@ -116,6 +120,7 @@ interface Arrival extends Omit<ReceivedBlob, "path"> {
 }
 
 export interface IngestService {
+  readonly arrivals: Pick<Arrivals, "listen">;
   /**
    * Stores and indexes a file. Durable when it returns; nothing is left behind when it throws.
    *
@@ -197,7 +202,8 @@ export interface IngestService {
   readAgain(file: CatalogBlob, signal: AbortSignal): Promise<boolean>;
 }
 
-export function createIngestService(deps: IngestDeps): IngestService {
+export function createIngestService(given: Omit<IngestDeps, "arrivals">): IngestService {
+  const deps = { ...given, arrivals: new Arrivals() };
   const locks = new Semaphore();
   const withdrawnFiles = new WithdrawnFiles(deps.index);
   const withdraw: IngestService["withdraw"] = async (file, line) => {
@@ -211,6 +217,7 @@ export function createIngestService(deps: IngestDeps): IngestService {
     versionLocks.acquire(`${collection}/${hash}`);
   const ofSources = { ...deps, withdrawnFiles, withdraw, lockVersion };
   return {
+    arrivals: deps.arrivals,
     ingest: (body, request, signal) => withMetrics(deps, () => ingest(deps, locks, body, request, signal)),
     take: (file, request) => withMetrics(deps, () => take(ofSources, locks, file, request)),
     link: (file, request) => withMetrics(deps, () => link(ofSources, locks, file, request)),
@@ -520,6 +527,7 @@ async function store(
       journalEnd: undefined,
     };
     using _room = await deps.room.admit({ ...request, sizeBytes: size, isExempt });
+    await announce(deps, commit, received);
     await deps.beforeCommit(collection);
     await received.keep();
     const { sequence } = await deps.index.commit(commit);
@@ -528,6 +536,10 @@ async function store(
     const { records, damaged, digests } = reading;
     return { hash, size, records, captures, damaged, digests, created: !isReadAgain };
   });
+}
+
+async function announce({ arrivals }: IngestDeps, commit: Commit, { path }: Arrival): Promise<void> {
+  if (!commit.isReadAgain && path !== undefined) await arrivals.announce(commit, { path });
 }
 
 function checkReading(reading: ParseOutcome["reading"], { onlySound, onlyWhole }: IngestRequest): void {

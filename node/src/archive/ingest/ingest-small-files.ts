@@ -10,6 +10,7 @@ import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { FileIntegrity } from "../integrity/file-integrity.ts";
 import type { BlobStore } from "../storage/blob-store.ts";
 import type { ArchiveParser, SmallParseResult } from "./archive-parser.ts";
+import type { Arrivals } from "./arrivals.ts";
 import { checkSound, checkWithdrawn } from "./checks.ts";
 import { IngestError } from "./errors.ts";
 import type { IngestMetrics } from "./metrics.ts";
@@ -36,6 +37,7 @@ export interface TakeSmallDeps {
   readonly parser: Pick<ArchiveParser, "parseSmall">;
   readonly index: Pick<CaptureIndex, "read" | "commit">;
   readonly integrity: Pick<FileIntegrity, "damaged">;
+  readonly arrivals: Pick<Arrivals, "announce">;
   readonly beforeCommit: (collection: string) => Promise<void>;
   /** Called after each commit. */
   readonly committed: (sequence: number) => void;
@@ -75,6 +77,7 @@ export async function ingestSmallFiles(
   if (ready.length === 0) return outcomes;
   const sizeBytes = ready.reduce((sum, { file }) => sum + file.bytes.length, 0);
   using _room = await deps.room.admit({ ...request, sizeBytes });
+  await announce(deps, ready);
   await deps.beforeCommit(request.collection);
   await store(deps, ready, outcomes);
   return outcomes;
@@ -99,6 +102,10 @@ async function knownFiles(
     }
   }
   return outcomes;
+}
+
+async function announce({ arrivals }: TakeSmallDeps, ready: readonly ReadyFile[]): Promise<void> {
+  for (const { file, commit } of ready) await arrivals.announce(commit, { bytes: file.bytes });
 }
 
 async function store(deps: TakeSmallDeps, ready: readonly ReadyFile[], outcomes: Outcomes): Promise<void> {

@@ -111,10 +111,12 @@ export const main = await threadMain((options: LocationSettings) => {
       await using source = await (unstored === undefined ? files.open(hash) : openFileSource(unstored));
       return await (await loadErasure()).rewriteFile(source, pages, path, hasVersions, known);
     },
-    compare: async ({ pages, ...hashes }) => {
-      await using original = await files.open(hashes.original);
-      await using copy = await files.open(hashes.copy);
-      return await (await import("../erasure/compare-files.ts")).compareFiles(original, copy, pages);
+    compare: async ({ original: hash, copy: file, pages }) => {
+      const { compareFiles } = await import("../erasure/compare-files.ts");
+      await using original = await files.open(hash);
+      if ("bytes" in file) return await compareFiles(original, memorySource(file.bytes), pages);
+      await using copy = await ("hash" in file ? files.open(file.hash) : openFileSource(file.path));
+      return await compareFiles(original, copy, pages);
     },
   };
 

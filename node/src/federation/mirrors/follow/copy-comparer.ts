@@ -2,6 +2,9 @@
  * Lets a holder find out for itself what an erasure removes. The owner erases a page by withdrawing it, adding a copy of each
  * file without the page, and withdrawing the originals. It does not say which files belong together, and a holder would not
  * believe it. So in each mirror with withdrawn pages, this compares new and withdrawn files with similar ones.
+ *
+ * A new file is compared with the listed ones before it is listed itself, so that readers never see a capture twice. All else
+ * happens in the background, which also makes up for a comparison that has failed.
  */
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { isVisible, type SeenCapture } from "../../../archive/catalog/access.ts";
@@ -10,6 +13,7 @@ import { isMirror } from "../../../archive/collections/mirror-states.ts";
 import { fileKey } from "../../../archive/erasure/erasure-store.ts";
 import { scopeWithout } from "../../../archive/erasure/page-scope.ts";
 import type { FileName } from "../../../archive/history/file-state.ts";
+import type { ArrivingFile } from "../../../archive/ingest/arrivals.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
@@ -40,6 +44,7 @@ export class CopyComparer implements Component {
   readonly name = "comparison of copies";
   readonly #parts: ComparerParts;
   readonly #turns = new Semaphore();
+  readonly #stopped = new AbortController();
   readonly #scheduler = new Scheduler({
     schedule: {},
     run: (signal) => this.#catchUp(signal).then(() => undefined),
@@ -58,7 +63,8 @@ export class CopyComparer implements Component {
   }
 
   async start(signal: AbortSignal): Promise<void> {
-    const { history, holdings } = this.#parts.services;
+    const { comparedFiles, history, holdings } = this.#parts.services;
+    comparedFiles.onArrival((file) => this.#beforeListing(file), this.#stopped.signal);
     for (const name of this.#mirrors())
       for await (const page of history.keptFiles(name, "quarantine", signal)) for (const file of page) this.#add(file);
     onFileChange(holdings, () => this.#wake());
@@ -67,6 +73,7 @@ export class CopyComparer implements Component {
   }
 
   stop(): Promise<void> {
+    this.#stopped.abort();
     return this.#scheduler.stop();
   }
 
@@ -154,17 +161,32 @@ export class CopyComparer implements Component {
     }
   }
 
-  async #findOriginals(copy: CatalogBlob, signal: AbortSignal): Promise<void> {
+  /** Never rejects, because the file must be stored anyway. */
+  async #beforeListing(file: ArrivingFile): Promise<void> {
+    if (!this.#hasWithdrawnPages(file.collection)) return;
+    const { signal } = this.#stopped;
+    await this.#findListedOriginals(file, signal).catch((err: unknown) => {
+      if (!signal.aborted) this.#parts.logger.warn({ err, file: fileKey(file) }, "cannot compare an arriving file");
+    });
+  }
+
+  async #findListedOriginals(copy: CatalogBlob | ArrivingFile, signal: AbortSignal): Promise<void> {
     const { comparedFiles, pageFiles, withdrawnPages } = this.#parts.services;
     const { collection } = copy;
-    const isKept = this.#keptTest(collection);
-    const held = await comparedFiles.similarTo(copy, isKept, signal);
+    const held = await comparedFiles.similarTo(copy, this.#keptTest(collection), signal);
     // An original that is not withdrawn yet still has the page, and has come first.
     const withPages = held.length === 0 ? [] : await withdrawnPages.withHiddenCaptures(collection, held, signal);
     for (const hash of [...withPages].slice(0, MAX_SIMILAR)) {
       const original = await pageFiles.held({ collection, hash }, signal);
       if (original !== undefined && original.records > copy.records) await this.#compare(original, copy, signal);
     }
+  }
+
+  async #findOriginals(copy: CatalogBlob, signal: AbortSignal): Promise<void> {
+    const { comparedFiles } = this.#parts.services;
+    const { collection } = copy;
+    const isKept = this.#keptTest(collection);
+    await this.#findListedOriginals(copy, signal);
     for (const hash of (await comparedFiles.similarTo(copy, isKept, signal, "quarantine")).slice(0, MAX_SIMILAR)) {
       const original = await this.#takenDown({ collection, hash }, signal);
       if (original !== undefined) await this.#compare(original, copy, signal);
@@ -195,7 +217,7 @@ export class CopyComparer implements Component {
   }
 
   /** An original has one copy. Another file takes its place only if it loses fewer records, or if that copy is gone. */
-  async #compare(original: CatalogBlob, copy: CatalogBlob, signal: AbortSignal): Promise<void> {
+  async #compare(original: CatalogBlob, copy: CatalogBlob | ArrivingFile, signal: AbortSignal): Promise<void> {
     const { comparedFiles, pageFiles, withdrawnPages } = this.#parts.services;
     const before = await comparedFiles.copyOf(original);
     const best = before && (await pageFiles.held({ ...original, hash: before.hash }, signal)) ? before : undefined;
