@@ -21,7 +21,9 @@ const ReplacementSchema = Type.Object(
     files: Type.Integer({ minimum: 0, description: "How many of the withdrawn files are replaced" }),
     keptCaptures: Type.Integer({ minimum: 0, description: "Their captures that the replacements have unchanged" }),
     erasedCaptures: Type.Integer({ minimum: 0, description: "Their other captures, all of withdrawn pages" }),
-    addresses: Type.Array(Type.String(), { description: "The first 20 addresses of the records that go" }),
+    addresses: Type.Array(Type.String(), {
+      description: "The first 20 addresses of the records that go, with their page in brackets if it is not obvious",
+    }),
     hasMoreAddresses: Type.Boolean(),
   },
   { description: "Present if this archive has verified that it stores some of the files without erased pages" },

@@ -77,6 +77,24 @@ test("single records are hidden at the owner and the holder, come back, and are 
   expect(filesWithWord([owner.place.dataDir, holder.place.dataDir], SECRET)).toEqual([]);
 });
 
+test("a holder is asked about one page when its withdrawal ends, and then shows all its records", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
+  await owner.place.ask("collection-add", { name: collection, access: "Public" });
+  const variant = `${ANN}?fbclid=1`;
+  await owner.api.upload(gzipEach([pageRecord(ANN), pageRecord(variant), ...attachedRecords(ANN, SECRET)]), collection);
+  await holder.addMirror(collection, owner);
+  await holder.untilShown(collection, ANN);
+  const page = await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+  await holder.untilShown(collection, ANN, false);
+  await owner.place.ask("withdrawn-page-restore", { collection, id: page?.id ?? "" });
+  const opening = await holder.untilPending(collection, { kind: "opening" });
+  expect(opening).toMatchObject({ pages: 1, examples: [ANN] });
+  await holder.consent(collection, opening);
+  await holder.untilShown(collection, variant);
+  expect((await seenAt(holder)).listed).toEqual([1, 1, 1, 0]);
+});
+
 test("a peer's copy does not bring a hidden record back", async () => {
   await using stack = new AsyncDisposableStack();
   const { owner, peer } = await MirrorArchive.startAll(stack, "owner", "peer");

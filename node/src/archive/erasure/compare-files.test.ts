@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { attachedRecords, SCREENSHOT, snapshotOf, videoOf } from "../../../../test/testkit/samples/attached-records.ts";
 import {
   gzipEach,
   httpResponse,
@@ -24,6 +25,14 @@ test("a copy without the withdrawn page loses nothing, whatever its compression"
     added: [],
   });
 });
+
+test.for([[[ann]], [[]]])(
+  "a record whose address does not name its page is listed with it (%#)",
+  async ([page = []]) => {
+    const { addresses } = await compare([...page, ...attachedRecords(ANN, "ann"), bob], [bob]);
+    expect(addresses.toSorted()).toEqual([`${SCREENSHOT} (${ANN})`, ANN, snapshotOf(ANN), videoOf(ANN)]);
+  },
+);
 
 const edited = (from: string, to: string) => Buffer.from(bob.toString().replace(from, to));
 

@@ -4,10 +4,13 @@
  */
 import { createHash } from "node:crypto";
 import type { AddressInTime } from "../../contract/address-in-time.ts";
+import { fieldOf } from "../../contract/header-field.ts";
+import type { AttachedRecord } from "../captures/attached-records.ts";
 import { readCaptures } from "../captures/read-captures.ts";
+import { wrappedPage } from "../captures/record-address.ts";
 import { isNote } from "../captures/record-class.ts";
 import { placeKey } from "../captures/record-place.ts";
-import type { ByteSource, CaptureRow } from "../warc/index.ts";
+import type { ArchiveRecord, ByteSource, CaptureRow } from "../warc/index.ts";
 import { type Difference, MAX_ADDED, MAX_ADDRESSES } from "./file-difference.ts";
 import { addRecord, recordsOf, recordsOfPages } from "./rewrite-file.ts";
 
@@ -55,14 +58,33 @@ async function placesByDigest(source: ByteSource): Promise<ReadonlyMap<string, r
  */
 async function* digestsOf(source: ByteSource) {
   const captures = new Map<string, { readonly key: string; readonly isCapture: boolean }>();
-  const row = (one: CaptureRow): void =>
-    void captures.set(placeKey(one.place), { key: `${one.method} ${one.urlkey}`, isCapture: !isNote(one) });
-  await readCaptures(source, { row });
+  const [urls, pages] = [new Map<string, string>(), new Map<string, string | undefined>()];
+  const row = (one: CaptureRow): void => {
+    captures.set(placeKey(one.place), { key: `${one.method} ${one.urlkey}`, isCapture: !isNote(one) });
+    urls.set(one.urlkey, one.url);
+  };
+  const attached = (records: readonly AttachedRecord[]): void => {
+    for (const one of records) pages.set(placeKey(one), one.pages[0]?.urlkey);
+  };
+  await readCaptures(source, { row, attached });
   for await (const record of recordsOf(source)) {
     const place = placeKey(record.place);
     const { key = "", isCapture = false } = captures.get(place) ?? {};
     const hash = createHash("sha256").update(JSON.stringify([record.format, record.version, key]));
     await addRecord(hash, record);
-    yield { place, digest: hash.digest("base64"), url: record.targetUri ?? "", isCapture };
+    yield { place, digest: hash.digest("base64"), url: addressOf(record, pages.get(place), urls), isCapture };
   }
+}
+
+/**
+ * An address such as `file:///screenshot.png` does not tell whose record it is, so its page follows in brackets.
+ *
+ * @param pageKey - of the page to which the record is attached
+ * @param urls - those of the file's captures, by their keys
+ */
+function addressOf(record: ArchiveRecord, pageKey: string | undefined, urls: ReadonlyMap<string, string>): string {
+  const { targetUri: url = "", headers } = record;
+  if (pageKey === undefined || wrappedPage(url) !== undefined) return url;
+  const page = urls.get(pageKey) ?? fieldOf(headers, "warc-refers-to-target-uri") ?? pageKey;
+  return url === "" ? page : `${url} (${page})`;
 }

@@ -67,6 +67,11 @@ export class Tally {
     if (this.needsExample) this.#examples.push(label);
   }
 
+  /** For what the consent covers too, but is not worth counting or naming. */
+  include(id: string): void {
+    this.#digest.update(`${id}\n`);
+  }
+
   result(): Backlog {
     return { ...this.#counts, examples: this.#examples, digest: this.#digest.digest("hex") };
   }

@@ -6,6 +6,7 @@
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { ExposedFiles } from "../../sync/policies/exposed-files.ts";
 import type { CollectionLoop } from "../loop/collection-loop.ts";
+import { accompanyingAmong } from "../owner/variant-entries.ts";
 import { type Backlogs, Tally } from "./consent.ts";
 import type { GuardedFiles } from "./guarded-files.ts";
 import { WITHOUT_WAITING } from "./stored-files.ts";
@@ -30,6 +31,7 @@ type Reopening = { readonly label: string } & (
   | { readonly page: string }
 );
 type Waiting = Reopening & { readonly subject: string; readonly restrictedIn: string | undefined };
+type WaitingPage = Extract<Waiting, { readonly page: string }>;
 
 const PAGE = 1_000;
 /** A count reads the whole list, so the refusals within this time share one. */
@@ -68,15 +70,17 @@ export class Reopenings {
     const rules = this.#rules;
     await this.#addRefused(name, signal);
     const [tally, restricted] = [new Tally(), new Set<string>()];
+    const pages: WaitingPage[] = [];
     for await (const waiting of this.#list(name, signal)) {
       const { subject, label, restrictedIn } = waiting;
       const id = `${name}/${subject}`;
       if (restrictedIn !== undefined) {
         restricted.add(subject);
         tally.add("files", `${id} restricted`, `${label} (${restrictedIn})`, 0);
-      } else if (!(await this.#dropIfAllowed(name, waiting, signal)))
-        tally.add("file" in waiting ? "files" : "pages", id, label, 0);
+      } else if ("page" in waiting) pages.push(waiting);
+      else if (!(await this.#dropIfAllowed(name, waiting, signal))) tally.add("files", id, label, 0);
     }
+    await this.#countPages(name, pages, tally, signal);
     if (restricted.size > 0) this.#counted.set(name, { restricted, rules });
     else this.#counted.delete(name);
     return { ...tally.result(), restrictedFiles: restricted.size };
@@ -116,6 +120,19 @@ export class Reopenings {
     this.#changed.delete(name);
   }
 
+  /** A page counts once, although the owner has also withdrawn its screenshot or its variants for holders of earlier releases. */
+  async #countPages(name: string, waiting: readonly WaitingPage[], tally: Tally, signal: AbortSignal): Promise<void> {
+    if (waiting.length === 0) return;
+    const { withdrawnPages } = this.#parts.services;
+    const ids = new Set(waiting.map(({ page }) => page));
+    const pages = withdrawnPages.of(name).filter(({ id }) => ids.has(id));
+    const accompanying = await accompanyingAmong(withdrawnPages, name, pages, signal);
+    for (const { subject, label, page } of waiting) {
+      if (accompanying.has(page)) tally.include(`${name}/${subject}`);
+      else tally.add("pages", `${name}/${subject}`, label, 0);
+    }
+  }
+
   get #rules(): string {
     const { collectionList, withdrawnPages } = this.#parts.services;
     return `${collectionList.digest} ${withdrawnPages.digest}`;
@@ -150,8 +167,7 @@ export class Reopenings {
   }
 
   /** No consent is needed for a timely return from the trash, or once another collection no longer holds a file back. */
-  async #dropIfAllowed(name: string, waiting: Waiting, signal: AbortSignal): Promise<boolean> {
-    if ("page" in waiting) return false;
+  async #dropIfAllowed(name: string, waiting: Exclude<Waiting, WaitingPage>, signal: AbortSignal): Promise<boolean> {
     const {
       services: { history },
       guarded,

@@ -9,11 +9,19 @@
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { isHostKey } from "../../../archive/captures/record-address.ts";
 import { surt } from "../../../archive/captures/surt.ts";
+import { withoutTracking } from "../../../archive/captures/tracking-parameters.ts";
 import { derivedRanges, isDerivedKey } from "../../../archive/catalog/derived-keys.ts";
 import { ruleSetOf } from "../../../archive/catalog/rule-set.ts";
 import { variantRanges } from "../../../archive/catalog/tracked-keys.ts";
-import type { HiddenCaptures } from "../../../archive/withdrawals/hidden-captures.ts";
-import { addressProblem, firstMoment, hasInvalidDate, lastMoment } from "../../../contract/address-in-time.ts";
+import { type HiddenCaptures, hiddenCaptures } from "../../../archive/withdrawals/hidden-captures.ts";
+import type { WithdrawnPage } from "../../../archive/withdrawals/withdrawn-pages.ts";
+import {
+  type AddressInTime,
+  addressProblem,
+  firstMoment,
+  hasInvalidDate,
+  lastMoment,
+} from "../../../contract/address-in-time.ts";
 import type { CollectionChange } from "../../../protocol/collection-feed.ts";
 
 export type VariantServices = Pick<ArchiveServices, "collectionList" | "withdrawnPages">;
@@ -41,9 +49,48 @@ export async function variantEntries(
   const entry = collectionList.withTrashed().find(({ name }) => name === collection);
   const rules = entry && ruleSetOf(entry.embargoSeconds > 0 ? { ...entry, embargoSeconds: 0 } : entry, new Date());
   const told = [...published].flatMap((one) => (one.type === "page-withdrawal" ? one.address : []));
+  const entriesFor = entryFinder(withdrawnPages, collection, told, signal);
+  return [
+    ...(await entriesFor(rules?.ranges() ?? [], rules?.isMoving ? MONTH_DIGITS : 14)),
+    ...(await entriesFor(withdrawnPages.hiddenIn(collection)?.ranges() ?? [], 14)),
+  ];
+}
+
+/**
+ * For a holder: the ids of those of these withdrawals that only accompany another one of them. The feed does not mark them, and
+ * a holder would not believe it, so its own catalog decides.
+ */
+export async function accompanyingAmong(
+  withdrawnPages: VariantServices["withdrawnPages"],
+  collection: string,
+  pages: readonly WithdrawnPage[],
+  signal: AbortSignal,
+): Promise<ReadonlySet<string>> {
+  const { possible = [], main = [] } = Object.groupBy(pages, (page) => (mayAccompany(page) ? "possible" : "main"));
+  if (possible.length === 0) return new Set();
+  const told = possible.map(({ address }) => address);
+  const ranges = main.flatMap((page) => hiddenCaptures(page));
+  const entries = await entryFinder(withdrawnPages, collection, told, signal)(ranges, 14);
+  const nameOf = ({ address, from, to }: AddressInTime) => JSON.stringify([address, from, to]);
+  const names = new Set(entries.flatMap((one) => (one.type === "page-withdrawal" ? nameOf(one) : [])));
+  return new Set(possible.filter((page) => names.has(nameOf(page))).map(({ id }) => id));
+}
+
+function mayAccompany({ address, from, to }: AddressInTime): boolean {
+  const key = surt(address);
+  return (from?.length === 14 && from === to) || isDerivedKey(address) || withoutTracking(key) !== key;
+}
+
+/** @param told - addresses to consider besides those in the catalog */
+function entryFinder(
+  withdrawnPages: VariantServices["withdrawnPages"],
+  collection: string,
+  told: readonly string[],
+  signal: AbortSignal,
+): (ranges: readonly HiddenCaptures[], digits: number) => Promise<readonly CollectionChange[]> {
   const known = told.filter((address) => /\?.*[^*]$/.test(address)).map((address) => surt(address));
   const derived = told.filter(isDerivedKey);
-  const entriesFor = async (ranges: readonly HiddenCaptures[], digits: number) => {
+  return async (ranges: readonly HiddenCaptures[], digits: number) => {
     const stored = await withdrawnPages.variantsOf({ collection, ranges, withFormer: true, withDerived: true }, signal);
     const attached = await withdrawnPages.attachedRanges({ collection, ranges }, signal);
     const all = [...stored, ...variantRanges(ranges, known), ...derivedRanges(ranges, derived)];
@@ -59,10 +106,6 @@ export async function variantEntries(
     // The period of an attached record is never widened, because the records of other pages have the same address.
     return [...all.flatMap((range) => entryFor(range, digits)), ...attached.flatMap((range) => entryFor(range, 14))];
   };
-  return [
-    ...(await entriesFor(rules?.ranges() ?? [], rules?.isMoving ? MONTH_DIGITS : 14)),
-    ...(await entriesFor(withdrawnPages.hiddenIn(collection)?.ranges() ?? [], 14)),
-  ];
 }
 
 /**
