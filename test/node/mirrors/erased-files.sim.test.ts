@@ -137,6 +137,21 @@ test("the warning returns when the replacement is withdrawn too", SLOW, async ()
   await expect(holder.consent(collection, change)).rejects.toThrow();
 });
 
+test("the record of two erased pages keeps the holder's report when one is lifted", SLOW, async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder } = await mirrored(stack, { consent: { deletions: true } });
+  const { id } = await untilErasure(owner, await erase(owner, ANN, { collection }), "complete");
+  const ticked = await erase(owner, BOB, { collection, partOf: `${collection}/${id}` });
+  await untilErasure(owner, ticked, "complete");
+  await owner.place.ask("withdrawn-page-restore", { collection, id });
+  await holder.untilPending(collection, { kind: "opening" });
+  await world.pass("1m");
+  expect(await owner.place.ask("takedown-record", { collection, id })).toMatchObject({
+    items: [{ state: "lifted" }, { state: "erased" }],
+    holders: [{ state: "reportedly-erased" }],
+  });
+});
+
 test("a changed record keeps the warning, and gets no earlier date", SLOW, async () => {
   await using stack = new AsyncDisposableStack();
   const { owner, holder, original, first, upload, since, pages } = await mirrored(stack);

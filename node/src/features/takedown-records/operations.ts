@@ -133,14 +133,11 @@ async function hasUntoldRecords({ pageFiles }: FeatureOptions, items: readonly T
   return false;
 }
 
-async function holdersOf(
-  needs: FeatureOptions,
-  collection: string,
-  items: readonly TakedownItem[],
-  signal: AbortSignal,
-) {
+async function holdersOf(needs: FeatureOptions, collection: string, all: readonly TakedownItem[], signal: AbortSignal) {
   const { collectionHolders } = needs;
-  const isFollowed = !collectionHolders.isCutOff(collection) && items.every(({ state }) => state !== "lifted");
+  // Holders have nothing to confirm about a lifted page.
+  const items = all.filter(({ state }) => state !== "lifted");
+  const isFollowed = !collectionHolders.isCutOff(collection) && items.length > 0;
   // A file whose page was erased on arrival is taken down later. Until then, its crawler has not been asked to erase it.
   const isErasedHere = items.every(
     ({ state, erasure }) => state === "erased" && (erasure?.files ?? []).every(({ takenDownAt }) => takenDownAt),

@@ -38,12 +38,18 @@ test("the record begins with a summary and the waits, and ends with each file on
   expect(sections.map((section) => section.match(/[0-9a-f]{64}/g)?.length ?? 0)).toEqual([0, 0, 0, 0, 0, 0, 0, 40]);
 });
 
+test("a lifted takedown calls no holder unknown", () => {
+  const text = sectionsOf([itemOf("/ann", "lifted", { state: "ended" })], "unknown").join();
+  expect(text).toContain("Holders: Takedown lifted");
+  expect(text).not.toContain("Unknown");
+});
+
 test.each([
   ["erased", { state: "complete" }, "hidden", /Museum has not reported.*backups/s],
   ["hidden", { state: "working" }, "hidden", /still searching/],
   ["hidden", { obstacles: FILES.map(({ hash }) => ({ kind: "index", hash }) as const) }, "hidden", /19 more files/],
   ["hidden", undefined, "hidden", /\n {2}Nothing/],
-  ["lifted", { state: "ended" }, "unknown", /\n {2}Nothing/],
+  ["lifted", { state: "ended" }, "unknown", /\n {2}Nothing. The takedown was lifted/],
 ] as const)("the waits of a page that is %s (%#)", (state, status, holder, expected) => {
   expect(sectionsOf([itemOf("/ann", state, status)], holder)[1]).toMatch(expected);
 });

@@ -5,6 +5,7 @@ import type { Language } from "../../web/ui/language.ts";
 import { ERASURE_TEXTS } from "../erasures/obstacle-items.ts";
 import {
   factsOf,
+  holderText,
   RECORD_TEXTS,
   type RecordSection,
   rewrittenFiles,
@@ -28,7 +29,7 @@ export function recordSections(record: TakedownRecord, language: Language): read
     ...items.map((item) => itemSection(item, language)),
     {
       heading: t.holders.heading,
-      facts: holders.map(({ name, collection, state }) => [`${name} (${collection})`, t.holders[state]] as const),
+      facts: holders.map((one) => [`${one.name} (${one.collection})`, holderText(one, items, language)] as const),
       notes: [holders.length === 0 ? t.holders.none : t.holders.hint],
     },
     {

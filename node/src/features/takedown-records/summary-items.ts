@@ -26,6 +26,18 @@ export function rewrittenFiles(items: readonly TakedownItem[]): ErasureStatus["f
   return [...new Map(named).values()];
 }
 
+const isLifted = (items: readonly TakedownItem[]): boolean => items.every(({ state }) => state === "lifted");
+
+/** What a holder has reported no longer matters once the takedown is lifted in its collection. */
+export function holderText(
+  { collection, state }: TakedownRecord["holders"][number],
+  items: readonly TakedownItem[],
+  language: Language,
+): string {
+  const own = items.filter((item) => item.collection === collection);
+  return RECORD_TEXTS[language].holders[isLifted(own) ? "lifted" : state];
+}
+
 export function summarySection({ items, holders, backups }: TakedownRecord, language: Language): RecordSection {
   const t = RECORD_TEXTS[language];
   const files = rewrittenFiles(items);
@@ -40,7 +52,7 @@ export function summarySection({ items, holders, backups }: TakedownRecord, lang
     [t.labels.state, counted(items.map(({ state }) => t.states[state]))],
     [t.files, files.length === 0 ? undefined : t.summary.files(files.length, erased)],
     [t.labels.stillIn, [...new Set(items.flatMap(({ stillIn }) => stillIn))].join(", ")],
-    [t.holders.heading, counted(holders.map(({ state }) => t.holders[state])) || t.holders.none],
+    [t.holders.heading, counted(holders.map((one) => holderText(one, items, language))) || t.holders.none],
     [t.backups.heading, t.backups[backups.state]],
   ]);
   return { heading: t.summary.heading, facts, notes: [] };
@@ -48,6 +60,7 @@ export function summarySection({ items, holders, backups }: TakedownRecord, lang
 
 export function waitsSection({ items, holders, backups }: TakedownRecord, language: Language): RecordSection {
   const { waits: t } = RECORD_TEXTS[language];
+  if (isLifted(items)) return { heading: t.heading, facts: [], notes: [t.lifted] };
   const standing = items.filter(({ state }) => state !== "lifted");
   const ofHolder = ({ name, collection, state }: TakedownRecord["holders"][number]) => {
     const own = standing.filter((item) => item.collection === collection);

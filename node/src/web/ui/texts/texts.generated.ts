@@ -4432,6 +4432,7 @@ export interface Texts {
       readonly confirmation: (name: string) => string;
       readonly consent: (name: string) => string;
       readonly backups: string;
+      readonly lifted: string;
       readonly nothing: string;
     };
     readonly labels: {
@@ -4458,6 +4459,7 @@ export interface Texts {
       readonly heading: string;
       readonly hidden: string;
       readonly "reportedly-erased": string;
+      readonly lifted: string;
       readonly unknown: string;
       readonly none: string;
       readonly hint: string;
