@@ -43,6 +43,7 @@ const NoteSchema = Type.Object({
     "bytes-remain",
     "attached-erased",
     "files-rewritten",
+    "files-replaced",
     "dates-restart",
     "future-erased",
     "crawls-skip",

@@ -176,7 +176,7 @@ test("erasing a page keeps the dates of the other captures, as the preview says"
   const preview = await runCommandInProcess(
     ...["erase-page", erased, "--collection", "news", "--reason", "order", "--dry-run", "--data", owner.place.dataDir],
   );
-  expect(preview.stdout).toContain("keep their attested dates");
+  expect(preview.stdout).toContain("The captures of other pages keep their attested dates");
   await untilErasure(owner, await erase(owner, erased, { collection: "news" }), "complete");
   await world.pass("1m");
   expect(await attestedDay(owner, holder)).toBe(first);

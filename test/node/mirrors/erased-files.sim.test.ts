@@ -65,7 +65,12 @@ test("two erasures are summed up without a warning, and the dates survive a rest
     `erases ${BOB}`,
   );
   const shown = await pages();
-  for (const text of ["1 capture stays unchanged", "2 captures of withdrawn pages go", ANN])
+  for (const text of [
+    "1 capture stays unchanged",
+    "2 captures of withdrawn pages go:<ul>",
+    ANN,
+    "The withdrawn files are hidden",
+  ])
     expect(shown).toContain(text);
   expect(shown).not.toContain(WARNING);
 
@@ -128,10 +133,12 @@ test("the warning returns when the replacement is withdrawn too", SLOW, async ()
   const preview = async ({ id }: typeof change) =>
     (await runCommandInProcess("mirror", "consent", collection, id, "--dry-run", "--data", holder.place.dataDir))
       .stdout;
+  expect(await preview(change)).toContain("stores a verified replacement: 1.");
   expect(await preview(change)).not.toMatch(/\blast\b/i);
   await owner.place.ask("withdraw", { collection, hash: files[0]?.copy ?? "" });
   const both = await holder.untilPending(collection, { kind: "deletions", files: 2 });
   expect(both).not.toHaveProperty("replacement");
+  expect(await preview(both)).not.toContain("replacement");
   expect(await preview(both)).toMatch(/\blast\b/i);
   expect(await pages()).toContain(WARNING);
   await expect(holder.consent(collection, change)).rejects.toThrow();

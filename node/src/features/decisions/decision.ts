@@ -16,6 +16,17 @@ export interface Choice {
   readonly isDestructive?: boolean;
 }
 
+/** A line, or one that introduces a list. */
+export type Detail = Part | Listing;
+
+interface Listing {
+  readonly line: Part;
+  readonly items: readonly Part[];
+}
+
+export const listingOf = (detail: Detail): Listing =>
+  typeof detail === "object" && detail !== null && "items" in detail ? detail : { line: detail, items: [] };
+
 export interface Decision {
   /** Never renamed. */
   readonly kind: string;
@@ -28,7 +39,7 @@ export interface Decision {
   /** What the choices do, or what applies until one is made. */
   readonly follows: Part;
   /** Exactly what would change, line by line. */
-  readonly details?: readonly Part[];
+  readonly details?: readonly Detail[];
   /** The usual one first. */
   readonly choices: readonly Choice[];
   /** What the user agrees to, if the inputs do not determine it. The decision gets another id when it changes. */

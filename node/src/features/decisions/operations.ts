@@ -1,8 +1,10 @@
 /** The operation that lists what waits for a decision. Each choice names the operation that carries it out. */
+
 import Type from "typebox";
 import { text } from "../../contract/schema-fields.ts";
 import { html, type Part, plainText } from "../../web/ui/html.ts";
 import { operation } from "../declare.ts";
+import { listingOf } from "./decision.ts";
 import { readDecisions } from "./sources.ts";
 
 const ChoiceSchema = Type.Object({
@@ -41,7 +43,7 @@ export const DECISION_OPERATIONS = {
       return {
         decisions: decisions.map(({ id, kind, subject, path, happened, follows, details = [], note, choices }) => ({
           ...{ id, kind, subject, path, happened: textOf(happened), follows: textOf(follows) },
-          details: details.map(textOf),
+          details: details.map(listingOf).flatMap(({ line, items }) => [line, ...items].map(textOf)),
           takesNote: note !== undefined,
           choices: choices.map(({ name, label, operation, input }) => ({ name, label, operation, input })),
         })),

@@ -5,7 +5,7 @@ import { type Html, html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { REVIEW } from "../previews/pages.ts";
-import type { Choice, Decision, ListedDecision } from "./decision.ts";
+import { type Choice, type Decision, type ListedDecision, listingOf } from "./decision.ts";
 import type { DecisionList } from "./decision-list.ts";
 
 export const DECISION_TEXTS = catalog("decisions");
@@ -69,7 +69,10 @@ export function decisionItems(
 }
 
 export function decisionText({ happened, follows, details = [] }: Decision): Html {
-  const lines = details.map((line) => html`<li>${line}</li>`);
+  const lines = details.map(listingOf).map(({ line, items }) => {
+    const list = items.length === 0 ? undefined : html`<ul>${items.map((item) => html`<li>${item}</li>`)}</ul>`;
+    return html`<li>${line}${list}</li>`;
+  });
   return html`<div><p>${happened}</p>${lines.length === 0 ? undefined : html`<ul class="facts">${lines}</ul>`}<p class="facts">${follows}</p></div>`;
 }
 

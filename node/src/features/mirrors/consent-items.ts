@@ -8,7 +8,7 @@ import { html, type Part } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { mirrorPath } from "../../web/ui/paths.ts";
 import { TEXTS as COLLECTION_TEXTS } from "../collection-settings/pages.ts";
-import type { Decision } from "../decisions/decision.ts";
+import type { Decision, Detail } from "../decisions/decision.ts";
 import { type MirrorNames, partiesOf } from "./finding-items.ts";
 import { MIRROR_TEXTS } from "./forms.ts";
 
@@ -57,14 +57,16 @@ function eventOf(change: PendingConsent): PendingConsent["kind"] | "fromTrash" |
   return areClosed(change.from) ? "reopening" : "opening";
 }
 
-function detailsOf(change: PendingConsent, { peerName }: MirrorNames, language: Language): readonly Part[] {
+function detailsOf(change: PendingConsent, { peerName }: MirrorNames, language: Language): readonly Detail[] {
   const { consent: t, size } = MIRROR_TEXTS[language];
   const archive = (nodeId: string) => html`<bdi>${peerName(nodeId)}</bdi>: ${urlText(nodeId)}`;
   switch (change.kind) {
     case "deletions":
       return [
-        size(change.files, change.bytes),
-        ...(mayDeleteLastCopy(change) ? change.examples.map(urlText) : []),
+        {
+          line: size(change.files, change.bytes),
+          items: mayDeleteLastCopy(change) ? change.examples.map(urlText) : [],
+        },
         ...replacementDetails(change, language),
       ];
     case "fewerCopies":
@@ -92,15 +94,16 @@ function detailsOf(change: PendingConsent, { peerName }: MirrorNames, language: 
 function replacementDetails(
   { files, replacement }: Extract<PendingConsent, { kind: "deletions" }>,
   language: Language,
-): readonly Part[] {
+): readonly Detail[] {
   if (replacement === undefined) return [];
   const { consent: t } = MIRROR_TEXTS[language];
   return [
     replacement.files === files ? t.allReplaced(files) : t.someReplaced(replacement.files),
     t.keptCaptures(replacement.keptCaptures),
-    t.erasedCaptures(replacement.erasedCaptures),
-    ...replacement.addresses.map(urlText),
-    ...(replacement.hasMoreAddresses ? [t.moreAddresses] : []),
+    {
+      line: t.erasedCaptures(replacement.erasedCaptures),
+      items: [...replacement.addresses.map(urlText), ...(replacement.hasMoreAddresses ? [t.moreAddresses] : [])],
+    },
   ];
 }
 

@@ -107,7 +107,9 @@ export async function consentEffects(
   }
   if (change.kind !== "deletions") return { canUndo: false };
   const partners = atOthers(needs, status, "loses-copy");
-  return { files: change.files, bytes: change.bytes, partners, notes: [erasedNote(needs)], canUndo: false };
+  const { files, bytes, replacement } = change;
+  const replaced = replacement ? [{ code: "files-replaced", subject: String(replacement.files) } as const] : [];
+  return { files, bytes, partners, notes: [...replaced, erasedNote(needs)], canUndo: false };
 }
 
 /** A consent in advance also accepts the deletions that are waiting. */

@@ -3332,6 +3332,7 @@ export interface Texts {
       readonly "erased-from-trash": () => string;
       readonly "attached-erased": (records: string) => string;
       readonly "files-rewritten": (count: string) => string;
+      readonly "files-replaced": (count: string) => string;
       readonly "dates-restart": () => string;
       readonly "future-erased": () => string;
       readonly "crawls-skip": () => string;
