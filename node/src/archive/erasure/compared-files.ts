@@ -12,12 +12,14 @@ import type { SeenCapture } from "../catalog/access.ts";
 import type { CatalogBlob } from "../catalog/blob-row.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import { type Arrival, COMPARED_FILE, type FileAge } from "../catalog/file-copies.ts";
+import type { CaptureName } from "../catalog/same-captures.ts";
 import type { EditService } from "../edits/edits.ts";
 import type { FileName, Shelf } from "../history/file-state.ts";
 import type { ArchiveParser } from "../ingest/archive-parser.ts";
 import type { ArrivingFile } from "../ingest/arrivals.ts";
 import type { IngestService } from "../ingest/ingest-service.ts";
 import type { StoredFiles } from "../services/stored-files.ts";
+import type { CaptureRow } from "../warc/index.ts";
 import { fileKey } from "./erasure-store.ts";
 import { type Difference, DifferenceSchema } from "./file-difference.ts";
 
@@ -54,6 +56,12 @@ interface ComparedParts {
 const PAGE = 1_000;
 /** How many captures of a file are looked for in other files. */
 const SAMPLE = 3;
+
+function firstCaptures(file: ArrivingFile): readonly CaptureRow[] {
+  const rows: CaptureRow[] = [];
+  for (const row of file.captures()) if (rows.push(row) === PAGE) break;
+  return rows;
+}
 
 export class ComparedFiles {
   readonly #parts: ComparedParts;
@@ -138,9 +146,9 @@ export class ComparedFiles {
   ): Promise<readonly string[]> {
     const { index } = this.#parts;
     const { collection, hash, filename } = file;
-    const first =
+    const first: readonly (SeenCapture & CaptureName)[] =
       "content" in file
-        ? Iterator.from(file.captures()).take(PAGE).toArray()
+        ? firstCaptures(file)
         : await index.read("blobCaptures", { sequence: file.sequence, skip: 0, limit: PAGE }, signal);
     const captures = first.filter(isKept).slice(0, SAMPLE);
     return index.read("similarFiles", { collection, onShelf: shelf, hash, filename, captures }, signal);
