@@ -40,6 +40,7 @@ export interface MirrorEditorParts
 
 const MAX_MIRRORS = 256;
 const ASK_OWNER_MS = 10_000;
+const ASK_HOLDERS_MS = 5_000;
 const ASK_AGAIN_MS = 1_000;
 
 export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" | "consent" | "decline" | "adopt"> {
@@ -151,6 +152,8 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
   readonly adopt: Mirrors["adopt"] = async (name, author, signal) => {
     const { keeper, records, nodeId, presentId } = this.#parts;
     const contact = await this.#askOwner(this.#adoptable(name), signal);
+    // The key of a blocked owner may have been stolen.
+    if (contact === "silent") await this.#askHolders(refOf(this.#adoptable(name)), signal);
     await keeper.update(name, signal);
     using _turn = await keeper.turn(name, signal);
     const state = this.#adoptable(name);
@@ -356,6 +359,20 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     }
     signal.throwIfAborted();
     return "silent";
+  }
+
+  /** This archive may have missed the owner's last restrictions, and gets no record after the adoption. */
+  async #askHolders(ref: CollectionRef, signal: AbortSignal): Promise<void> {
+    const { client, calls, records, presentId, nodeId } = this.#parts;
+    using timeout = timeoutWithoutPauses(ASK_HOLDERS_MS);
+    const limit = anySignal([signal, timeout.signal]);
+    const holders = records.get(ref)?.record.mirrors.map(({ node_id }) => presentId(node_id)) ?? [];
+    const ask = (holder: string) => {
+      calls.resetBackoff(holder);
+      return client.pull(holder, ref, { signal: limit });
+    };
+    await Promise.allSettled(holders.filter((id) => id !== nodeId()).map(ask));
+    signal.throwIfAborted();
   }
 
   /** Whoever had the owner's key may have withdrawn these files. The new owner decides about them. */
