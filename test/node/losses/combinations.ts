@@ -13,7 +13,10 @@ const VALUES = {
   first: ["owner", "holder"],
 } as const;
 
-export type Combination = { readonly [K in keyof typeof VALUES]: (typeof VALUES)[K][number] };
+export type Combination = { readonly [K in keyof typeof VALUES]: (typeof VALUES)[K][number] } & {
+  /** The rebuilt owner makes another restriction and goes down, so the informed holder gets that record from the other one. */
+  readonly isRelayed?: true;
+};
 
 export const isOwnerLost = ({ owner }: Combination): boolean => owner === "rebuilt" || owner === "adopted";
 
@@ -29,9 +32,14 @@ export const ALL: readonly Combination[] = Object.entries(VALUES)
   .map((one) => one as Combination)
   .filter(isDistinct);
 
+export const RELAYED: readonly Combination[] = VALUES.restriction.map((restriction) => ({
+  ...({ restriction, owner: "rebuilt", holder: "intact", holders: 2, first: "owner" } as const),
+  isRelayed: true,
+}));
+
 /** Without characters that have a meaning in `-t`. */
-export const nameOf = ({ restriction, owner, holder, holders, first }: Combination): string =>
-  `${restriction}, owner ${owner}, holder ${holder}, ${holders === 1 ? "one holder" : "two holders"}, ${first} first`;
+export const nameOf = ({ restriction, owner, holder, holders, first, isRelayed }: Combination): string =>
+  `${restriction}, owner ${owner}, holder ${holder}, ${holders === 1 ? "one holder" : "two holders"}, ${first} first${isRelayed ? ", relayed" : ""}`;
 
 /** @throws {Error} a name is not that of a combination */
 export function named(...names: readonly string[]): readonly Combination[] {

@@ -1,9 +1,9 @@
 /**
- * Every pair of values of the combinations of losses.
+ * Every pair of values of the combinations of losses, and each restriction with a later record that another holder passes on.
  *
  * @module-tag system
  */
-import { everyPair } from "./combinations.ts";
+import { everyPair, RELAYED } from "./combinations.ts";
 import { testCombinations } from "./scenario.ts";
 
-testCombinations(everyPair());
+testCombinations([...everyPair(), ...RELAYED]);

@@ -9,16 +9,20 @@ export const KEPT = sampleFile({ name: "bob", pages: 1 });
 export const [PAGE = ""] = RESTRICTED.urls;
 export const [KEPT_PAGE = ""] = KEPT.urls;
 
-/** Replay, CDX and the download of the file. */
+const SEARCH = `/api/v1/search?q=${RESTRICTED.word}&scope=local&collapse=none&timeout_ms=10000`;
+
+/** Replay, CDX, the download of the file, and the search. */
 export const pathsToPage = (collection: string): readonly string[] => [
   `/${collection}/2030id_/${PAGE}`,
   `/${collection}/cdx?url=${PAGE}`,
   `/api/v1/collections/${collection}/warcs/${RESTRICTED.sha256}/content`,
+  SEARCH,
 ];
 
 /** A redirect to the time of a capture counts, and an empty list does not. */
 export async function isServed({ node }: MirrorArchive, path: string): Promise<boolean> {
   const { status, body } = await getFrom(node, path);
+  if (path === SEARCH) return body.includes(PAGE);
   return status === 200 ? body !== "" : status < 400;
 }
 

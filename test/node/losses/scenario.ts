@@ -13,6 +13,7 @@ import { type Combination, isOwnerLost, nameOf } from "./combinations.ts";
 import { isServed, KEPT_PAGE, servedPaths } from "./readers.ts";
 import { COLLECTION, Stage } from "./stage.ts";
 
+const MEANWHILE = sampleFile({ name: "meanwhile", pages: 2 });
 const NEXT = sampleFile({ name: "next", pages: 1 });
 
 /** Declares one test for each combination. An exempt one may show the content, but must still become usable. */
@@ -74,10 +75,30 @@ class Scenario {
     if (second !== undefined) await this.#start(owner, early);
     else for (const archive of first === "owner" ? [owner, holder] : [holder, owner]) await this.#start(archive);
     if (loss === "rebuilt") await this.#rebuild(early);
-    if (second === undefined || late === undefined) return;
+    if (second !== undefined && late !== undefined) await this.#startLate(early, late);
+  }
+
+  async #startLate(early: MirrorArchive, late: MirrorArchive): Promise<void> {
     // Meanwhile the owner signs a new version, which the early holder takes.
     await world.pass("5s");
+    if (!this.#combination.isRelayed) return this.#start(late);
+    const { owner, copy } = this.#stage;
+    const [address = "", other] = MEANWHILE.urls;
+    await owner.upload(COLLECTION, MEANWHILE);
+    await early.untilShown(copy, address);
+    await owner.place.ask("withdraw-page", { collection: COLLECTION, address, reason: "asked" });
+    await early.untilShown(copy, address, false);
+    await owner.stop();
     await this.#start(late);
+    await world.pass("30s");
+    if (!["private", "trash"].includes(this.#combination.restriction)) await late.untilShown(copy, other);
+    expect(await late.shows(copy, address), "the new restriction").toBe(false);
+    expect(await this.#leaksAt(late), "with the relayed record").toEqual([]);
+    await late.restart();
+    await owner.start();
+    await world.pass("20s");
+    for (const at of this.#running)
+      expect(await isServed(at, `/${this.#stage.nameAt(at)}/2030id_/${address}`)).toBe(false);
   }
 
   /** A witness must hide the content from its first moment, without the help of others. */

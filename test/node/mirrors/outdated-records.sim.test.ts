@@ -81,20 +81,28 @@ test("a consent in advance does not erase a file whose withdrawal a rebuilt owne
   await lose();
   await stale.start();
   await owner.untilShown("news", second.urls[0]);
-  // Without a new restriction, the other holder could not pass this record on.
-  await owner.place.ask("withdraw-page", { collection: "news", address: "https://example.org/new", reason: "asked" });
   await owner.upload("news", third);
   await stale.untilShown("news", third.urls[0]);
+  await stale.place.ask("mirror-set", mirror);
+  await owner.api.withdraw(second.sha256, "news");
+  await stale.until("an intended withdrawal to be erased", async () => !(await stale.stores(second)));
+  await stale.consent("news", await stale.untilPending("news", { kind: "deletions", files: 1 }));
+  expect(await stale.stores(first)).toBe(false);
   await owner.stop();
 
   await current.start();
   await current.untilShown("news", third.urls[0]);
   expect([await current.shows("news", first.urls[0]), await current.stores(first)]).toEqual([false, true]);
   await owner.start();
-  await owner.api.withdraw(second.sha256, "news");
-  await current.until("an intended withdrawal to be erased", async () => !(await current.stores(second)));
-  await current.consent("news", await current.untilPending("news", { kind: "deletions", files: 1 }));
-  expect(await current.stores(first)).toBe(false);
+  // The holder has kept the record that brought the file back, so a person decides.
+  await owner.until("the dispute", async () =>
+    (await owner.place.ask("collection-restores", {})).some(({ problem }) => problem?.includes("were brought back")),
+  );
+  await owner.place.ask("collection-recover", { name: "news", files: [first.sha256] });
+  await owner.until("the file", () => owner.stores(first));
+  await owner.place.ask("collection-reopen", { name: "news" });
+  await owner.untilShown("news", first.urls[0]);
+  expect([await owner.shows("news", second.urls[0]), await current.stores(first)]).toEqual([false, true]);
 });
 
 test.each([true, false])("a recovery hides what was withdrawn elsewhere meanwhile (trash: %s)", async (trash) => {

@@ -148,6 +148,8 @@ function acceptedInAdvance(
   const accepted = new Set(CONSENT_KINDS.filter((kind) => setting?.consent?.[kind] === true));
   // They were given to the owner, and a former one only passes on what another has decided.
   if (stored?.record.offer?.signed !== undefined || state?.needsReview === true) accepted.clear();
+  // The owner may have lost a restriction instead of lifting it.
+  if (stored?.displaced?.length) for (const kind of ["opening", "custodians"] as const) accepted.delete(kind);
   if (placed !== undefined) accepted.add("custodians");
   return accepted;
 }

@@ -3,7 +3,12 @@
 import type { CollectionImage } from "../../../archive/collections/collection-images.ts";
 import type { CollectionChange } from "../../../protocol/collection-feed.ts";
 import type { CollectionOffer, HistoryPart, HolderReport } from "../../../protocol/collection-messages.ts";
-import type { CollectionRecord, CollectionRef, SignedNotice } from "../../../protocol/collection-record.ts";
+import type {
+  CollectionRecord,
+  CollectionRef,
+  SignedCollectionRecord,
+  SignedNotice,
+} from "../../../protocol/collection-record.ts";
 import type { Pulled } from "../../documents/document-follower.ts";
 import type { FeedState } from "./feed-state.ts";
 
@@ -18,6 +23,8 @@ export interface StoredRecord {
    * of a record from another holder, until the owner responds.
    */
   readonly unconfirmed?: HistoryPart | undefined;
+  /** See `displacedBy`. The owner may have lost their restrictions, so a consent in advance opens nothing until it has responded. */
+  readonly displaced?: readonly SignedCollectionRecord[] | undefined;
 }
 
 type FileLookup = (ref: CollectionRef, hashes: readonly string[], signal: AbortSignal) => Promise<ReadonlySet<string>>;

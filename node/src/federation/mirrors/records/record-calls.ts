@@ -59,13 +59,19 @@ export class RecordCalls {
   /** The signatures are verified, but not whose they are. @returns `undefined` if the peer does not offer it */
   async record(peer: string, query: RecordQuery, signal: AbortSignal): Promise<RecordResponse | undefined> {
     const response = await this.#get(peer, RECORD, query, signal);
-    const { signed, notice } = response ?? {};
-    const flaw = (signed && recordFlaw(signed, Date.now())) ?? (notice && noticeFlaw(notice, Date.now()));
+    const { signed, notice, displaced = [] } = response ?? {};
+    const records = [signed ?? [], displaced].flat();
+    const flaws = [...records.map((one) => recordFlaw(one, Date.now())), notice && noticeFlaw(notice, Date.now())];
+    const flaw = flaws.find((one) => one !== undefined);
     if (flaw !== undefined) throw invalid(flaw);
-    if ([signed?.record, notice?.notice].some((one) => one !== undefined && one.collection !== query.collection))
+    if (
+      [...records.map(({ record }) => record), notice?.notice].some(
+        (one) => one !== undefined && one.collection !== query.collection,
+      )
+    )
       throw invalid("it is of another collection");
     // A contributor could otherwise replace the record of a holder, or of a restored owner, with its excerpt.
-    if (signed?.record.excerpt === true && peer !== signed.record.owner)
+    if (records.some(({ record }) => record.excerpt === true && peer !== record.owner))
       throw invalid("only its owner gives an excerpt");
     return response;
   }

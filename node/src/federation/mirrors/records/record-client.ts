@@ -6,19 +6,22 @@ import {
   COLLECTION_RECORDS,
   type HistoryPart,
   historyUpTo,
+  type RecordQuery,
   type RecordResponse,
 } from "../../../protocol/collection-messages.ts";
 import {
   type CollectionRecord,
   type CollectionRef,
   closesCopyOf,
-  rulesVersionOf,
+  isDeletion,
   type SignedNotice,
 } from "../../../protocol/collection-record.ts";
 import type { Pulled } from "../../documents/document-follower.ts";
 import { type Cursor, cursorOf } from "../../documents/peer-watches.ts";
 import type { PeerCalls } from "../../peers/peer-calls.ts";
 import type { PeerLinks } from "../../peers/peer-links.ts";
+import { isInTrash } from "../follow/trash-undo.ts";
+import { displacedBy, versionsOf } from "./displaced-records.ts";
 import type { CollectionClient, PullOptions } from "./interfaces.ts";
 import { fetchNotice, invalid, RecordCalls } from "./record-calls.ts";
 import type { HeldRecord } from "./record-edits.ts";
@@ -51,14 +54,12 @@ export class RecordClient implements CollectionClient {
     const owner = current(ref.owner);
     const reportNow = () => (peer === owner ? options.report?.() : undefined);
     try {
-      const known = store.get(ref)?.record;
       const report = reportNow();
-      // An owner asks for a version that it has lost, and an excerpt cannot restore it.
-      const after = known?.owner === owner && known.excerpt !== true ? known.version : undefined;
-      const query = { owner, collection: ref.collection, after, id: known?.id, local, ...report };
+      const query = { owner, collection: ref.collection, ...heldFor(peer, owner, store.get(ref)), local, ...report };
       const response = await this.#calls.record(peer, query, signal);
       if (response === undefined) return { state: "not-offered" };
       const result = await this.#take(peer, ref, response, signal);
+      if ("local" in result) await this.#release(ref, query, signal);
       const held = store.get(ref);
       return { ...result, isOutdated: () => held !== store.get(ref) || !isDeepStrictEqual(report, reportNow()) };
     } catch (error) {
@@ -90,11 +91,10 @@ export class RecordClient implements CollectionClient {
     if (notice !== undefined) return this.#revoke(ref, notice, signal);
     if (local === undefined) return { state: "not-offered" };
     const closure = this.#parts.store.get(ref)?.revokedBy?.notice;
-    if (closure?.only !== undefined) {
-      // Other holders need not know of it, and the owner can end it without a new version.
-      if (peer !== owner) return { state: "revoked" };
-      if (response.version === closure.version) await this.#readmit(ref, signal);
-    }
+    // Other holders need not know of the notice, and the owner may have lost it. A closed copy misses no restriction.
+    if (peer !== owner && (closure?.owner === owner || closure?.only !== undefined)) return { state: "revoked" };
+    // The owner can end such a notice without a new version.
+    if (closure?.only !== undefined && response.version === closure.version) await this.#readmit(ref, signal);
     const found = { local, cursor: cursorOf(response, COLLECTION_RECORDS.waitPath) };
     if (await this.#store(peer, ref, response, signal)) return { state: "stored", ...found };
     if (peer === owner) await this.#confirm(ref, response, signal);
@@ -118,9 +118,12 @@ export class RecordClient implements CollectionClient {
       {
         using _held = await this.#locks.acquire(`${ref.owner}/${ref.collection}`, signal);
         const held = store.get(ref);
-        if (!isNewer(record, held) || (peer !== owner && lacksRulesOf(record, held))) return false;
+        if (!isNewer(record, held) || relaysUndo(peer, record, held)) return false;
         const { sig = "" } = held?.signed ?? {};
-        if (sig === fetchedBeside) return await store.save(ref, { signed, unconfirmed }, signal).then(() => true);
+        if (sig === fetchedBeside) {
+          const displaced = await displacedBy({ record, peer }, held, store, signal);
+          return await store.save(ref, { signed, unconfirmed, displaced }, signal).then(() => true);
+        }
         fetchedBeside = sig;
       }
       // Without the lock, so that a slow holder cannot delay the owner's record.
@@ -135,6 +138,18 @@ export class RecordClient implements CollectionClient {
     const [held, unconfirmed] = [store.get(ref), unconfirmedIn(response)];
     if (held?.record.version === response.version && !isDeepStrictEqual(held.unconfirmed, unconfirmed))
       await store.save(ref, { ...held, unconfirmed }, signal);
+  }
+
+  /** The owner responds only when it knows the displaced versions of the query, or has given up fetching them. */
+  async #release(ref: CollectionRef, query: RecordQuery, signal: AbortSignal): Promise<void> {
+    const { store } = this.#parts;
+    const versions = query.displaced?.split(",").map(Number);
+    if (versions === undefined) return;
+    using _held = await this.#locks.acquire(`${ref.owner}/${ref.collection}`, signal);
+    const held = store.get(ref);
+    if (held === undefined) return;
+    const displaced = held.displaced.filter(({ record }) => !versions.includes(record.version));
+    await store.save(ref, { ...held, displaced }, signal);
   }
 
   async #revoke(ref: CollectionRef, revokedBy: SignedNotice, signal: AbortSignal): Promise<Pulled> {
@@ -157,6 +172,14 @@ export class RecordClient implements CollectionClient {
   }
 }
 
+/** What a query says about the stored records. */
+function heldFor(peer: string, owner: string, held?: HeldRecord): Pick<RecordQuery, "after" | "displaced" | "id"> {
+  // An owner asks for a version that it has lost, and an excerpt cannot restore it.
+  if (held?.record.owner !== owner || held.record.excerpt === true) return { id: held?.record.id };
+  const displaced = peer === owner && held.displaced.length > 0 ? versionsOf(held.displaced).join() : undefined;
+  return { after: held.record.version, displaced, id: held.record.id };
+}
+
 /** Without other members, which would be stored. */
 const unconfirmedIn = ({ unconfirmed }: RecordResponse): HistoryPart | undefined =>
   unconfirmed && { version: unconfirmed.version, blocks: unconfirmed.blocks };
@@ -170,12 +193,9 @@ function isNewer(statement: Pick<CollectionRecord, "owner" | "version" | "excerp
   return endsNotice && held?.isRevoked === true && statement.version === last.version;
 }
 
-/**
- * Whether the owner has signed a record after it had lost the rules or withdrawals of the held one. The held record may be their
- * only proof, so only the owner replaces it, which first asks for it. The newer record has no later restriction to miss.
- */
-function lacksRulesOf(record: CollectionRecord, held: HeldRecord | undefined): boolean {
-  return record.owner === held?.record.owner && rulesVersionOf(record) < rulesVersionOf(held.record);
+/** A return from the trash needs no consent, so it counts only from the owner, which may have lost the move instead of undoing it. */
+function relaysUndo(peer: string, record: CollectionRecord, held: HeldRecord | undefined): boolean {
+  return peer !== record.owner && record.owner === held?.record.owner && isInTrash(held) && !isDeletion(record);
 }
 
 function compared(held: HeldRecord | undefined, version: number, found: { local: string; cursor: Cursor }): Pulled {

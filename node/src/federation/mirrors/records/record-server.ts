@@ -25,6 +25,7 @@ import {
   type SignedNotice,
 } from "../../../protocol/collection-record.ts";
 import { DocumentTags } from "../../documents/document-tags.ts";
+import { versionsOf } from "./displaced-records.ts";
 import type { HeldRecord } from "./record-edits.ts";
 import { ownRef, type RecordStore } from "./record-store.ts";
 
@@ -87,7 +88,7 @@ export class RecordServer {
       const served = this.#served(caller, held);
       const isOffered =
         served?.isAdmitted && (this.#isOwner(caller, held) || access.isMirrorable(caller, served.local));
-      return served !== undefined && isOffered === true ? this.#offerOfMirror(served, totals) : [];
+      return served !== undefined && isOffered === true ? this.#offerOfMirror(caller, served, totals) : [];
     });
     // Those that the caller owns come first, because it may need them all to be rebuilt.
     const [owned, others] = [true, false].map((is) => mirrored.filter(({ owner }) => (owner === caller.nodeId) === is));
@@ -136,7 +137,7 @@ export class RecordServer {
     if (isAdmitted) {
       const response = { ...cursor(), local, version, ...signed, ...(held.revokedBy && { notice: held.revokedBy }) };
       const unconfirmed = isOwn(held) && (await this.#parts.unconfirmedOf(local));
-      return { ...response, ...(unconfirmed && { unconfirmed }), ...this.#appliedFor(caller, served) };
+      return { ...response, ...(unconfirmed && { unconfirmed }), ...this.#forOwner(caller, served) };
     }
     if (this.#getsExcerpt(caller, held))
       return { ...cursor(), local, version, signed: await this.#parts.excerptOf(held) };
@@ -145,12 +146,16 @@ export class RecordServer {
   }
 
   /**
-   * A holder that an earlier release has restored can enforce later restrictions without having their signed record. It tells
-   * the owner their version, so that an owner that has lost the record too keeps the collection closed.
+   * What else the owner may have lost: the displaced records, and the version of restrictions whose record this holder lacks
+   * because an earlier release has restored it. An owner that does not know that version keeps the collection closed.
    */
-  #appliedFor(caller: PeerCaller, { held, local }: Served): Pick<RecordResponse, "applied"> {
+  #forOwner(caller: PeerCaller, { held, local }: Served): Pick<RecordResponse, "applied" | "displaced"> {
+    if (!this.#isOwner(caller, held)) return {};
     const applied = this.#parts.services.mirrorStates.all.get(local)?.version ?? 0;
-    return applied > held.record.version && this.#isOwner(caller, held) ? { applied } : {};
+    return {
+      ...(applied > held.record.version && { applied }),
+      ...(held.displaced.length > 0 && { displaced: [...held.displaced] }),
+    };
   }
 
   #noticeResponse(caller: PeerCaller, held: HeldRecord, notice: SignedNotice): RecordResponse {
@@ -343,7 +348,11 @@ export class RecordServer {
     return { ...named, description, access, files, bytes, dark: needsCustody(entry) };
   }
 
-  #offerOfMirror({ held, local }: Served, totals: ReadonlyMap<string, CollectionTotals>): CollectionOffer {
+  #offerOfMirror(
+    caller: PeerCaller,
+    { held, local }: Served,
+    totals: ReadonlyMap<string, CollectionTotals>,
+  ): CollectionOffer {
     const { collection, version, description } = held.record;
     const { files = 0, bytes = 0 } = totals.get(local) ?? {};
     return {
@@ -351,6 +360,7 @@ export class RecordServer {
       description: { ...description, text: shortened(description.text) },
       access: recordRules(held.record)?.access ?? "Private",
       dark: termsOf(held.record).isDark,
+      ...(held.displaced.length > 0 && this.#isOwner(caller, held) && { displaced: versionsOf(held.displaced) }),
     };
   }
 }

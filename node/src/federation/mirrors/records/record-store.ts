@@ -8,7 +8,7 @@ import { checkImage, IMAGE_LIMITS } from "../../../contract/raster-image.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { type CollectionChange, type FeedBlock, FeedBlockSchema, filesIn } from "../../../protocol/collection-feed.ts";
-import type { CollectionRecord, CollectionRef } from "../../../protocol/collection-record.ts";
+import type { CollectionRecord, CollectionRef, SignedCollectionRecord } from "../../../protocol/collection-record.ts";
 import { CachedDocuments, DocumentParts, SELF } from "../../documents/document-store.ts";
 import { RecordError } from "./errors.ts";
 import { FeedState } from "./feed-state.ts";
@@ -126,7 +126,7 @@ export class RecordStore implements CollectionRecords {
   }
 
   /**
-   * Replaces the record, and deletes the blocks and the image that only the previous one needed.
+   * Replaces the record, and deletes the blocks and the image that only the previous records needed.
    *
    * @param kept - its blocks and its image are stored
    * @param others - are stored in the same write
@@ -134,15 +134,25 @@ export class RecordStore implements CollectionRecords {
   async save(ref: CollectionRef, kept: KeptRecord, signal: AbortSignal, ...others: readonly NewEdit[]): Promise<void> {
     using _held = await this.#feedLocks.acquire(keyOf(ref), signal);
     const before = await this.#advanced(ref, signal).catch(() => new FeedState());
-    const image = this.get(ref)?.record.image;
+    const { record: { image } = {}, displaced = [] } = this.get(ref) ?? {};
     const access = ref.owner === SELF ? await this.#accessEdits(kept.signed.record, signal) : [];
     await this.#edits.write(...others, ...access, ...this.#records.editsOf(keyOf(ref), kept));
     const after = await this.#advanced(ref, signal);
+    const released = displaced.filter(({ sig }) => !kept.displaced?.some((one) => one.sig === sig));
+    const former = [...(after === before ? [] : before.chain), ...(await this.#blocksOf(ref, released, signal))];
+    const needed = new Set(former.length === 0 ? [] : await this.#blocksOf(ref, kept.displaced ?? [], signal));
     const unused = [
-      ...(after === before ? [] : before.chain.filter((hash) => after.positionOf(hash) === undefined)),
+      ...new Set(former.filter((hash) => after.positionOf(hash) === undefined && !needed.has(hash))),
       ...(image === undefined || image === kept.signed.record.image || ref.owner === SELF ? [] : imageParts(image)),
     ];
     await this.#parts.delete(keyOf(ref), unused);
+  }
+
+  async #blocksOf(ref: CollectionRef, records: readonly SignedCollectionRecord[], signal: AbortSignal) {
+    const chains: (readonly string[])[] = [];
+    for (const { record } of records)
+      chains.push((await this.readFeed(ref, record, signal).catch(() => new FeedState())).chain);
+    return chains.flat();
   }
 
   async *listedFiles(

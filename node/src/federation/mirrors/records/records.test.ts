@@ -4,6 +4,7 @@ import { createPublicKey, generateKeyPairSync, hash } from "node:crypto";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { AccessPolicy } from "../../../archive/access.ts";
 import type { ArchiveServices } from "../../../archive/archive.ts";
+import type { PeerCaller } from "../../../archive/caller.ts";
 import { CollectionList } from "../../../archive/collections/collection-list.ts";
 import { type Edit, Edits } from "../../../archive/edits/edits.ts";
 import { Tags } from "../../../archive/edits/tags.ts";
@@ -325,20 +326,31 @@ test("an older record of a holder replaces nothing", async () => {
   expect(await holder.pull(owner, behind)).toBe("behind");
 });
 
-test("only the owner replaces a record by a newer one that it has signed after losing a restriction", async () => {
+test("a holder keeps a record whose restriction a relayed one lacks, with its feed, until the owner has responded", async () => {
   const [owner, stale, holder] = [new Archive(), new Archive(), new Archive()];
   await owner.own({});
-  await stale.pull(owner, owner);
-  const earlier = owner.store.get(ownRef("news")) ?? expect.unreachable();
-  await owner.own({ exclude: ["https://example.org/ann"], custodians: [literalId(holder.id)] });
   await holder.pull(owner, owner);
-  await owner.own({});
+  const earlier = owner.store.get(ownRef("news")) ?? expect.unreachable();
+  owner.files.push(fileOf(1));
+  await stale.pull(owner, owner);
+  await holder.pull(owner, stale);
+  const lost = holder.store.get(owner.ref) ?? expect.unreachable();
+  expect(lost.displaced, "nothing is missing from the later record").toEqual([]);
+
+  (await owner.publisher.suspend("news"))[Symbol.dispose]();
   await owner.store.save(ownRef("news"), earlier, NEVER);
-  await expect.poll(() => Date.now()).toBeGreaterThan(holder.store.get(owner.ref)?.record.version ?? 0);
-  await owner.publisher.publish("news", { isForced: true });
-  expect(await stale.pull(owner, owner)).toBe("stored");
-  expect(await holder.pull(owner, stale)).toBe("behind");
-  expect(await holder.pull(owner, owner)).toBe("stored");
+  owner.files[0] = fileOf(2);
+  await expect.poll(() => Date.now()).toBeGreaterThan(lost.record.version + 5);
+  await stale.pull(owner, owner);
+  expect(await holder.pull(owner, stale)).toBe("stored");
+  const lostBlock = () => holder.store.block(owner.ref, lost.record.feed?.head ?? "", NEVER);
+  const shownTo = async ({ id }: Archive) =>
+    (await holder.server.record({ nodeId: id, isTrusted: true } as PeerCaller, owner.ref))?.displaced;
+  expect([await shownTo(owner), await shownTo(stale)]).toEqual([[lost.signed], undefined]);
+  expect(await lostBlock()).toBeDefined();
+
+  await holder.pull(owner, owner);
+  expect([await shownTo(owner), await lostBlock()]).toEqual([undefined, undefined]);
 });
 
 test.each([

@@ -10,6 +10,7 @@ import { typedAddress } from "../../../contract/federation-url.ts";
 import { isAmong } from "../../../contract/present-id.ts";
 import { checkImage } from "../../../contract/raster-image.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
+import type { RecordResponse } from "../../../protocol/collection-messages.ts";
 import {
   beforeDeletion,
   type CollectionRecord,
@@ -23,8 +24,9 @@ import {
 import { ASFP_LIMITS } from "../../../protocol/limits.ts";
 import type { PeerEditor } from "../../settings/peer-editor.ts";
 import { WITHOUT_WAITING } from "../follow/stored-files.ts";
-import { isKnownVersion, restoredEdit, unconfirmedEdit } from "../owner/known-versions.ts";
+import { decisiveVersion, isKnownVersion, restoredEdit, unconfirmedEdit } from "../owner/known-versions.ts";
 import type { Publisher } from "../owner/publisher.ts";
+import { versionsOf } from "../records/displaced-records.ts";
 import { RecordError } from "../records/errors.ts";
 import type { FeedState } from "../records/feed-state.ts";
 import type { RecordCalls } from "../records/record-calls.ts";
@@ -71,6 +73,8 @@ export interface Found {
   readonly signed: SignedCollectionRecord;
   /** Whether this archive knows the version of that record, so that it has lost nothing of it. */
   readonly isKnown: boolean;
+  /** The peer has a later record, and no longer the image of this one. */
+  readonly isDisplaced: boolean;
   /** The newest version of which the peer knows, even if it no longer got that record. */
   readonly noticed: number;
   /** Whether that version deletes the collection. */
@@ -78,6 +82,8 @@ export interface Found {
   /** See `RecordResponse`. */
   readonly applied: number | undefined;
 }
+
+type Shown = RecordResponse & Pick<Found, "isDisplaced">;
 
 /** How long the other mirrors have to respond. A later record that one of them has is restored when it calls. */
 const ASK_MS = 10_000;
@@ -208,9 +214,8 @@ export class CollectionRestorer {
 
   /** Closes the collection if the holder knows of a version or a handover that is unknown here. @returns its record's version */
   async checkHolder({ collection, peer }: RestoreRequest, signal: AbortSignal): Promise<number | undefined> {
-    const { calls, ownIds, lostHandovers } = this.#parts;
-    const [owner = ""] = ownIds();
-    const { signed, notice, handover, applied } = (await calls.record(peer, { owner, collection }, signal)) ?? {};
+    const { ownIds, lostHandovers } = this.#parts;
+    const { signed, notice, handover, applied } = (await this.#ask(peer, collection, signal)) ?? {};
     if (handover?.handover.collection === collection) await lostHandovers.repeat(handover);
     for (const found of [signed?.record, notice?.notice]) {
       if (found !== undefined && ownIds().includes(found.owner)) await this.#awaitRecord(collection, found.version);
@@ -270,12 +275,25 @@ export class CollectionRestorer {
       await this.#awaitRecord(collection, applied);
   }
 
+  /** The holder's response. If this archive knows its record but not one that it has displaced, `signed` is that one. */
+  async #ask(peer: string, collection: string, signal: AbortSignal): Promise<Shown | undefined> {
+    const { calls, ownIds, services } = this.#parts;
+    const [owner = ""] = ownIds();
+    const response = await calls.record(peer, { owner, collection }, signal);
+    if (response?.signed === undefined) return response && { ...response, isDisplaced: false };
+    const displaced = response.displaced?.filter(({ record }) => record.owner === owner && !record.excerpt) ?? [];
+    const held = response.signed.record.version;
+    const version = await decisiveVersion(services.edits, collection, held, versionsOf(displaced));
+    const lost = version === held ? undefined : displaced.find(({ record }) => record.version === version);
+    return { ...response, signed: lost ?? response.signed, isDisplaced: lost !== undefined };
+  }
+
   /** @returns `undefined` if the peer has no record that this archive has signed */
   async fetch(peer: string, request: RestoreRequest, signal: AbortSignal): Promise<Found | undefined> {
-    const { calls, ownIds, store, isTrusted } = this.#parts;
+    const { ownIds, store, isTrusted } = this.#parts;
     const { collection, author } = request;
     const [owner = "", ...former] = ownIds();
-    const { signed, local, notice, applied } = (await calls.record(peer, { owner, collection }, signal)) ?? {};
+    const { signed, local, notice, applied, isDisplaced = false } = (await this.#ask(peer, collection, signal)) ?? {};
     // A former key may have been stolen, and the peer may have lost its approval since the request.
     const takesFormer = isTrusted(request.peer) && (author !== undefined || store.own(collection) === undefined);
     const signers = takesFormer ? [owner, ...former] : [owner];
@@ -283,7 +301,16 @@ export class CollectionRestorer {
     const noticed = notice !== undefined && signers.includes(notice.notice.owner) ? notice.notice.version : 0;
     const latest = notice !== undefined && noticed > signed.record.version ? notice.notice : signed.record;
     const isKnown = await isKnownVersion(this.#parts.services.edits, collection, signed.record.version);
-    return { peer, local, signed, isKnown, noticed: latest.version, isDeleted: isDeletion(latest), applied };
+    return {
+      peer,
+      local,
+      signed,
+      isKnown,
+      isDisplaced,
+      noticed: latest.version,
+      isDeleted: isDeletion(latest),
+      applied,
+    };
   }
 
   /** Follows the lists of mirrors as long as they lead to later records. @returns them `byPrecedence` */
@@ -378,14 +405,14 @@ export class CollectionRestorer {
       await (record.deleted === true ? store.save(ref, { signed }, signal, ...edits) : services.edits.write(...edits));
       return deletedIn;
     }
-    const image = record.image === undefined ? undefined : await calls.image(peer, record, signal);
+    const image = await this.#imageOf(found[0], signal);
     const feed = await store.readFeed(ref, record, signal);
     await applyRecord(this.#parts, { record, rules }, feed, signal);
     if (deletedIn !== undefined) await this.#withdrawAbsent(collection, feed, signal);
     const { disputed } = await mergedFiles(services, collection, fileChanges(feed, false), signal);
     // No record has this version, so an administrator decides.
     if (disputed.length > 0) await services.collectionList.overrides.marks.awaitRecord(collection, version + 1);
-    await this.restoreImage(collection, image);
+    if (!found[0].isDisplaced) await this.restoreImage(collection, image);
     const placement = placementEdit(collection, record.placement);
     const received = originEdits(record);
     await store.save(
@@ -401,6 +428,10 @@ export class CollectionRestorer {
     const subject = `${collection} from its mirrors, as of ${new Date(version).toISOString()}`;
     await changes.record(request.author ?? "", { action: "restore", collection, subject });
     return version;
+  }
+
+  async #imageOf({ peer, signed: { record }, isDisplaced }: Found, signal: AbortSignal): Promise<Buffer | undefined> {
+    return record.image === undefined || isDisplaced ? undefined : this.#parts.calls.image(peer, record, signal);
   }
 
   /** The collection here is an older state or a namesake. Its next record must not offer the deleted files again. */

@@ -17,7 +17,7 @@ import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/recon
 import type { CollectionOffer, RecordQuery } from "../../../protocol/collection-messages.ts";
 import { isDeletion, knownHolders, trustedMirrors } from "../../../protocol/collection-record.ts";
 import { ASFP_LIMITS } from "../../../protocol/limits.ts";
-import { isKnownVersion, versionEdit } from "../owner/known-versions.ts";
+import { decisiveVersion, isKnownVersion, versionEdit } from "../owner/known-versions.ts";
 import type { PublishOptions } from "../owner/publisher.ts";
 import { RecordError } from "../records/errors.ts";
 import { ownRef } from "../records/record-store.ts";
@@ -148,8 +148,13 @@ export class Recovery implements Component {
   };
 
   /** See `RecordServerParts`. */
-  readonly prepare = async (caller: PeerCaller, query: RecordQuery, mayHave: () => boolean): Promise<void> => {
+  readonly prepare = async (caller: PeerCaller, asked: RecordQuery, mayHave: () => boolean): Promise<void> => {
     const { publisher, services } = this.#parts;
+    const displaced = asked.displaced?.split(",").map(Number);
+    const query = {
+      ...asked,
+      after: asked.after && (await decisiveVersion(services.edits, asked.collection, asked.after, displaced)),
+    };
     const { collection, after = 0 } = query;
     const notReady = () => new RecordError("RECORD_NOT_READY", { collection });
     await this.#checkUndecided(caller, query);
@@ -548,8 +553,10 @@ export class Recovery implements Component {
     const signal = anySignal([this.#queue.lifetime, AbortSignal.timeout(SURVEY_MS)]);
     const ask = async (peer: string) => {
       const offers = await this.#ownOffers(peer, signal);
-      for (const { collection, version } of offers) {
-        if (version !== undefined) await this.#compare(collection, peer, version);
+      const { edits } = this.#parts.services;
+      for (const { collection, version, displaced } of offers) {
+        if (version !== undefined)
+          await this.#compare(collection, peer, await decisiveVersion(edits, collection, version, displaced));
       }
       for (const { collection } of offers) if (!signal.aborted) await this.#checkNotice(collection, peer);
     };

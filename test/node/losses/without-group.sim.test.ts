@@ -1,0 +1,77 @@
+/**
+ * Losses of an owner without backups whose holders have added their mirrors by hand.
+ *
+ * @module-tag system
+ */
+import { expect, test } from "vitest";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { world } from "../../testkit/simulation/world.ts";
+import { mirrored, sample, untilStored } from "../mirrors/recovery-steps.ts";
+import { KEPT, KEPT_PAGE, PAGE, RESTRICTED, servedPaths } from "./readers.ts";
+
+const takeDown = (owner: MirrorArchive, address: string) =>
+  owner.place.ask("withdraw-page", { collection: "town", address, reason: "asked" });
+
+/** `other` is down while `holder` gets the takedown. Then both are. @returns rolls the owner back to before it */
+async function takenDown(stack: AsyncDisposableStack) {
+  const { owner, holder, other } = await MirrorArchive.startAll(stack, "owner", "holder", "other");
+  await mirrored(owner, holder, "town", RESTRICTED, KEPT);
+  await other.addMirror("town", owner);
+  await other.untilShown("town", PAGE);
+  await holder.place.ask("mirror-set", {
+    name: "town",
+    peer: owner.id,
+    collection: "town",
+    consent: { opening: true },
+  });
+  await world.pass("5s");
+  const rollBack = await owner.snapshot();
+  await other.stop();
+  await takeDown(owner, PAGE);
+  await holder.untilShown("town", PAGE, false);
+  await holder.stop();
+  return { owner, holder, other, rollBack };
+}
+
+test.each(["the owner", "another holder"])("a takedown survives several later records from %s", async (source) => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder, other, rollBack } = await takenDown(stack);
+  await rollBack();
+  await other.start();
+  await owner.place.ask("collection-reopen", { name: "town" });
+  const later = [sample("one"), sample("two"), sample("three")];
+  for (const file of later) {
+    await owner.upload("town", file);
+    await takeDown(owner, file.urls[0] ?? "");
+    await world.pass("5s");
+  }
+  const last = sample("last");
+  await owner.upload("town", last);
+  await untilStored(other, last);
+  await (source === "the owner" ? other : owner).stop();
+  await holder.start();
+  await holder.untilShown("town", last.urls[0]);
+  expect(await holder.shows("town", PAGE), "despite its consent in advance").toBe(false);
+
+  await (source === "the owner" ? other : owner).start();
+  await world.pass("30s");
+  for (const archive of [owner, holder, other]) {
+    for (const page of [KEPT_PAGE, last.urls[0]]) await archive.untilShown("town", page);
+    for (const page of [PAGE, ...later.map(({ urls }) => urls[0])])
+      expect(await archive.shows("town", page)).toBe(false);
+  }
+  expect((await owner.place.ask("collection-restores", {})).filter(({ isClosed }) => isClosed)).toEqual([]);
+});
+
+test("an adopter that was away gets the takedown from another holder", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder, other } = await takenDown(stack);
+  await owner.stop();
+  await other.start();
+  // By then it asks the other holder only rarely.
+  await world.pass("10m");
+  await holder.start();
+  await other.place.ask("mirror-adopt", { name: "town" });
+  await other.untilShown("town", KEPT_PAGE);
+  expect(await servedPaths(other, "town")).toEqual([]);
+});
