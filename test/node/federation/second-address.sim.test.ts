@@ -10,6 +10,7 @@ import { nodeWithPeers } from "../../testkit/federation/node-with-peers.ts";
 import { scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
 import { throttlingProxy } from "../../testkit/networks/throttling-proxy.ts";
 import { onePageResponse } from "../../testkit/search/one-page-archives.ts";
+import { world } from "../../testkit/simulation/world.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const FAST = 100_000_000;
@@ -44,6 +45,8 @@ test("a peer that is slow at one address responds at the other", { timeout: 3 * 
   // After some responses the peer's usual latency is known, and a session is opened at its other address.
   const isReady = async () => (await ask()).peers[0]?.status === "ok" && other.carried() > 0;
   await waitUntil("a session at the other address", isReady, { deadlineMs: MEET_MS });
+  // Its first bytes show only that the handshake has begun.
+  await world.pass("1s");
   // Data in flight still arrives, so only the query after the next one sees the slow route.
   usual.pace(SLOW);
   await ask();
