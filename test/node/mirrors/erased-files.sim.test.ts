@@ -104,7 +104,7 @@ test.for([
   await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
   await holder.untilShown(collection, ANN, false);
   for (const run of runs) await owner.api.upload(gzipEach([run]), collection);
-  for (let files = 0; files < 4; await world.pass("100ms")) {
+  for (let files = 0; files < 4; await world.pass("0.1s")) {
     files = (await holder.api.hashes(collection)).length;
     expect(await holder.api.cdx(EVE, collection)).toHaveLength(2);
   }
