@@ -17,6 +17,3 @@ export type Adoption = Static<typeof AdoptionSchema>;
 
 /** Oldest first. */
 export const AdoptionsSchema = Type.Array(AdoptionSchema, { maxItems: MAX_ADOPTIONS });
-
-/** Of `gathered_displaced` in a record. */
-export const MAX_GATHERED_DISPLACED = 64;

@@ -92,7 +92,6 @@ export const RecordQuerySchema = Type.Object({
       description: "The earlier versions that it keeps for the owner, separated by commas",
     }),
   ),
-  adopts: Type.Optional(Type.Boolean({ description: "The caller adopts the collection, and wants `displaced`" })),
   id: Type.Optional(Type.String({ maxLength: 32, description: "The `id` of that record" })),
   local: Type.Optional(Type.String({ ...NAME, description: "The caller's name for the collection, if it mirrors it" })),
 });
@@ -100,7 +99,6 @@ export type RecordQuery = Pick<Static<typeof RecordQuerySchema>, "owner" | "coll
   HolderReport & {
     readonly after?: number | undefined;
     readonly displaced?: string | undefined;
-    readonly adopts?: boolean | undefined;
     readonly id?: string | undefined;
     readonly local?: string | undefined;
   };
@@ -127,7 +125,7 @@ export const RecordResponseSchema = Type.Object({
   handover: Type.Optional(SignedHandoverSchema),
   /** Only for the owner: the version whose restrictions are in force at a restored holder, if it is later than its record. */
   applied: Type.Optional(Count),
-  /** Only for the owner or an adopter: earlier records with restrictions that `signed` lacks, which came from another holder. */
+  /** Only for the owner: earlier records with restrictions that `signed` lacks, which came from another holder. */
   displaced: Type.Optional(Type.Array(SignedCollectionRecordSchema, { maxItems: COLLECTION_RECORDS.maxDisplaced })),
   /** Only from the owner: what it has from a backup or a holder. It may have undone those removals in a lost state. */
   unconfirmed: Type.Optional(HistoryPartSchema),

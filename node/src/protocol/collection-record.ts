@@ -20,7 +20,7 @@ import { NAME } from "../contract/settings/fields.ts";
 import { Sha256Hex } from "../contract/sha256.ts";
 import { signValue } from "../contract/signature.ts";
 import { rulesProblem } from "../contract/visibility-rule.ts";
-import { AdoptionsSchema, MAX_GATHERED_DISPLACED } from "./collection-adoption.ts";
+import { AdoptionsSchema } from "./collection-adoption.ts";
 import { FEED_LIMITS } from "./collection-feed.ts";
 import { HandoversSchema, OfferSchema } from "./collection-handover.ts";
 import { ASFP_LIMITS } from "./limits.ts";
@@ -109,8 +109,6 @@ const PresentRecordSchema = Type.Object({
   adoptions: Type.Optional(AdoptionsSchema),
   /** While it takes records of the last of these owners from holders: the newest version that it has had. */
   gathered: Type.Optional(Type.Integer({ minimum: 0 })),
-  /** With `gathered`: the versions of the displaced records that it has had. */
-  gathered_displaced: Type.Optional(Type.Array(Type.Integer({ minimum: 0 }), { maxItems: MAX_GATHERED_DISPLACED })),
   /** The trusted and the placed archives that mirror it, as far as the owner knows. */
   mirrors: Type.Array(KnownMirrorSchema, { maxItems: MAX_HOLDERS }),
   /** The newest block of the feed, and the number of blocks. Absent while there are none. */
@@ -288,7 +286,6 @@ export function excerptOf(record: CollectionRecord, hasWithdrawals: boolean): Co
     handovers: _handovers,
     adoptions: _adoptions,
     gathered: _gathered,
-    gathered_displaced: _gatheredDisplaced,
     former: _former,
     ...rest
   } = record;

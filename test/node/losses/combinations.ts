@@ -16,8 +16,6 @@ const VALUES = {
 export type Combination = { readonly [K in keyof typeof VALUES]: (typeof VALUES)[K][number] } & {
   /** The rebuilt owner makes another restriction and goes down, so the informed holder gets that record from the other one. */
   readonly isRelayed?: true;
-  /** Then the owner is lost again before the informed holder reaches it. `from` is the source of the rebuild, or the adopter. */
-  readonly again?: { readonly owner: "rebuilt" | "adopted"; readonly from: "holder" | "second" };
 };
 
 export const isOwnerLost = ({ owner }: Combination): boolean => owner === "rebuilt" || owner === "adopted";
@@ -39,18 +37,9 @@ export const RELAYED: readonly Combination[] = VALUES.restriction.map((restricti
   isRelayed: true,
 }));
 
-/** Two restrictions that are in the feed, and two that are in the rules. */
-export const LOST_AGAIN: readonly Combination[] = RELAYED.filter(({ restriction }) =>
-  ["page", "file", "exclusion", "private"].includes(restriction),
-).flatMap((one) =>
-  (["rebuilt", "adopted"] as const).flatMap((owner) =>
-    (["holder", "second"] as const).map((from) => ({ ...one, again: { owner, from } })),
-  ),
-);
-
 /** Without characters that have a meaning in `-t`. */
-export const nameOf = ({ restriction, owner, holder, holders, first, isRelayed, again }: Combination): string =>
-  `${restriction}, owner ${owner}, holder ${holder}, ${holders === 1 ? "one holder" : "two holders"}, ${first} first${isRelayed ? ", relayed" : ""}${again ? `, then ${again.owner} with ${again.from}` : ""}`;
+export const nameOf = ({ restriction, owner, holder, holders, first, isRelayed }: Combination): string =>
+  `${restriction}, owner ${owner}, holder ${holder}, ${holders === 1 ? "one holder" : "two holders"}, ${first} first${isRelayed ? ", relayed" : ""}`;
 
 /** @throws {Error} a name is not that of a combination */
 export function named(...names: readonly string[]): readonly Combination[] {
@@ -61,7 +50,7 @@ export function named(...names: readonly string[]): readonly Combination[] {
   });
 }
 
-export function pairsIn({ again: _again, ...combination }: Combination): readonly string[] {
+export function pairsIn(combination: Combination): readonly string[] {
   const values = Object.entries(combination).map((entry) => entry.join(" "));
   return values.flatMap((one, at) => values.slice(at + 1).map((other) => `${one}, ${other}`));
 }

@@ -3,7 +3,7 @@
  *
  * @module-tag system
  */
-import { everyPair, LOST_AGAIN, RELAYED } from "./combinations.ts";
+import { everyPair, RELAYED } from "./combinations.ts";
 import { testCombinations } from "./scenario.ts";
 
-testCombinations([...everyPair(), ...RELAYED, ...LOST_AGAIN]);
+testCombinations([...everyPair(), ...RELAYED]);

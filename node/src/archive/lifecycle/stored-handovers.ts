@@ -26,8 +26,6 @@ const HandoverStateSchema = Type.Object({
       version: Type.Integer(),
       /** Of its newest record that holders have given, whether or not that was usable. */
       seen: Type.Optional(Type.Integer()),
-      /** The same for all of its displaced records. */
-      displaced: Type.Optional(Type.Array(Type.Integer())),
       /** How many files of the applied record have not arrived. */
       missing: Type.Optional(Type.Integer()),
       /** When no member was left that could have them. */

@@ -11,10 +11,11 @@ import { type HandoverState, handoverEdit } from "../../../archive/lifecycle/sto
 import { areAsStrict, CLOSED_RULES, tightened } from "../../../contract/collection-rules.ts";
 import { placedMembers } from "../../../contract/placement.ts";
 import { literalId, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
+import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { background } from "../../../platform/scheduling/background.ts";
 import type { Task } from "../../../platform/scheduling/reconcile-queue.ts";
-import { type Adoption, MAX_GATHERED_DISPLACED } from "../../../protocol/collection-adoption.ts";
+import type { Adoption } from "../../../protocol/collection-adoption.ts";
 import {
   type CollectionRecord,
   type CollectionRef,
@@ -26,7 +27,6 @@ import { MirrorError } from "../../mirrors/follow/errors.ts";
 import type { CollectionLoop } from "../../mirrors/loop/collection-loop.ts";
 import type { CollectionClient } from "../../mirrors/records/interfaces.ts";
 import type { RecordStore } from "../../mirrors/records/record-store.ts";
-import { applyDisplaced, restrict } from "../../mirrors/recovery/apply-displaced.ts";
 import { type ApplyParts, applyContent } from "../../mirrors/recovery/apply-record.ts";
 import type { FileSource, MirrorFiles, MirrorPlan, MirrorSource } from "../../sync/mirrors/mirror-source.ts";
 import { isUsableIn, successionOf } from "../handover/succession.ts";
@@ -35,7 +35,7 @@ import { countMissing } from "./missing-files.ts";
 
 export interface GatheringParts extends Omit<ApplyParts, "current"> {
   readonly services: ApplyParts["services"] & Pick<ArchiveServices, "inheritedRules" | "mirrorStates">;
-  readonly records: Pick<RecordStore, "get" | "feed" | "readFeed" | "listedFiles" | "signedFiles" | "remove">;
+  readonly records: Pick<RecordStore, "get" | "feed" | "listedFiles" | "signedFiles" | "remove">;
   readonly recordClient: Pick<CollectionClient, "pull">;
   readonly statuses: MemberStatuses;
   readonly mirrorFiles: (name: string) => Promise<MirrorFiles | undefined>;
@@ -81,9 +81,7 @@ export class Gathering implements MirrorSource {
   async ask(group: HeldGroup, ref: CollectionRef, signal: AbortSignal): Promise<readonly FileSource[]> {
     const limit = anySignal([signal, AbortSignal.timeout(ASK_MS)]);
     const asked = this.#holdersOf(group, ref).map(async (peer) => {
-      const pulled = await this.#parts.recordClient
-        .pull(peer, ref, { adopts: true, signal: limit })
-        .catch(() => undefined);
+      const pulled = await this.#parts.recordClient.pull(peer, ref, { signal: limit }).catch(() => undefined);
       return pulled !== undefined && "local" in pulled ? [{ peer, collection: pulled.local }] : [];
     });
     const sources = (await Promise.all(asked)).flat();
@@ -179,7 +177,6 @@ export class Gathering implements MirrorSource {
     const record = this.#usableRecord(name, former);
     const seen = Math.max(this.#stateOf(name)?.seen ?? 0, this.#parts.records.get(ref)?.record.version ?? 0);
     if (record !== undefined) await this.#apply(group, name, record, signal);
-    await this.#takeDisplaced(name, former, signal);
     const isCopied = record === undefined || (await this.#copy(name, record, sources, signal));
     const counted = record && { missing: await countMissing(this.#parts, name, ref, signal) };
     // The watch of the former mirror removes the record when it ends.
@@ -196,16 +193,13 @@ export class Gathering implements MirrorSource {
     return isPending === true && isRestored === true && this.#holdersOf(group, ref).some((id) => placed.includes(id));
   }
 
+  /** Afterwards, an owner that has returned or is blocked decides nothing. */
   #usableRecord(name: string, former: Adoption): CollectionRecord | undefined {
-    const record = this.#parts.records.get(refOf(former))?.record;
-    if (record === undefined || record.version <= (this.#stateOf(name)?.version ?? 0)) return record;
-    return this.#decides(name, former, record) ? record : undefined;
-  }
-
-  /** Once the adoption is complete, an owner that has returned or is blocked decides nothing. */
-  #decides(name: string, former: Adoption, { version }: CollectionRecord): boolean {
-    if (this.#stateOf(name)?.isPending === true) return true;
-    return version < former.version && !this.#parts.isBlocked(former.owner);
+    const { records, isBlocked } = this.#parts;
+    const record = records.get(refOf(former))?.record;
+    const { version = 0, isPending = false } = this.#stateOf(name) ?? {};
+    if (record === undefined || record.version <= version || isPending) return record;
+    return record.version < former.version && !isBlocked(former.owner) ? record : undefined;
   }
 
   /** Only hides more. @throws {MirrorError} if the collection is declared with other custodians or holders */
@@ -222,7 +216,7 @@ export class Gathering implements MirrorSource {
     const own = collectionList.asWritten(entry);
     const rules = { ...(recordRules(record) ?? CLOSED_RULES), networks: own.networks ?? [] };
     const stricter = tightened(own, { ...rules, ...ownerCustody(record), group: group.setting.name }, presentId);
-    if (stricter !== undefined) await restrict(services, { name, ...stricter });
+    if (stricter !== undefined) await this.#restrict({ name, ...stricter });
     await applyContent(parts, { ...record, collection: name }, feed, editedAt, signal);
     // Only rules are inherited on their own.
     if (stricter !== undefined && collectionList.isDeclared(name) && areAsStrict(own, stricter)) {
@@ -241,19 +235,11 @@ export class Gathering implements MirrorSource {
     return { members: [...members, ...added], ...(awaited.length > 0 && { awaited: [...awaited, ...added] }) };
   }
 
-  /** Each applies once, so that the adopter can lift its restrictions. Holders keep theirs until the record names them. */
-  async #takeDisplaced(name: string, former: Adoption, signal: AbortSignal): Promise<void> {
-    const { records, presentId } = this.#parts;
-    const ref = refOf(former);
-    for (const { record } of records.get(ref)?.displaced ?? []) {
-      const { displaced = [] } = this.#stateOf(name) ?? {};
-      if (displaced.includes(record.version)) continue;
-      if (this.#decides(name, former, record)) {
-        const feed = await records.readFeed(ref, record, signal);
-        await applyDisplaced({ ...this.#parts, current: presentId }, name, { record, feed }, signal);
-      }
-      await this.#update(name, { displaced: [...displaced, record.version].slice(-MAX_GATHERED_DISPLACED) }, signal);
-    }
+  async #restrict(required: CollectionConfig): Promise<void> {
+    const { collectionList, inheritedRules } = this.#parts.services;
+    const { name, ...stricter } = required;
+    if (collectionList.isDeclared(name)) await inheritedRules.keep(name, [required]);
+    else await collectionList.save(name, stricter, "", stricter);
   }
 
   /** @returns whether it has all files that the sources can give */

@@ -19,7 +19,6 @@ import type { CollectionRecord, CollectionRef } from "../../../protocol/collecti
 import type { PeerLinks } from "../../peers/peer-links.ts";
 import { checkUserEntry } from "../../settings/entry-owner.ts";
 import { PeerSettingsError } from "../../settings/errors.ts";
-import { applyDisplaced, type DisplacedParts } from "../recovery/apply-displaced.ts";
 import { adoptionRefusal, contactAfter, type OwnerContact } from "./adoption.ts";
 import { applyContent, refOf, updateState } from "./apply-record.ts";
 import { follows } from "./binding.ts";
@@ -33,7 +32,6 @@ import { createWithdrawnCollection } from "./withdrawn-collection.ts";
 export interface MirrorEditorParts
   extends ReportParts,
     Pick<KeeperParts, "withdraw" | "withdrawals" | "reopenings" | "replaced" | "guarded" | "federation"> {
-  readonly services: ReportParts["services"] & DisplacedParts["services"];
   readonly changes: Pick<AuditLogService, "record">;
   readonly calls: Pick<PeerLinks, "resetBackoff">;
   /** It was added, or has been heard of. */
@@ -167,7 +165,6 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
       ...(copies && { copies }),
     });
     await this.#own(name, state, { as: name, custody, edits: [handoverEdit(name, {})] }, author);
-    await this.#takeDisplaced(name, refOf(state));
     await this.#recordAdoption(author, name, state, contact);
     await records.remove(refOf(state));
   };
@@ -191,7 +188,6 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     if (how.as !== name) await this.#copy(name, how.as, state, stored.record, signal);
     if (stored !== records.get(refOf(state))) return false;
     await this.#own(name, state, how, author);
-    if (how.contact !== undefined) await this.#takeDisplaced(how.as, refOf(state));
     const subject = `${how.as}: taken over from ${this.#origin(state.owner, state.collection)}`;
     if (how.contact === undefined) await this.#record(author, "hand-over-collection", how.as, subject);
     else await this.#recordAdoption(author, name, state, how.contact);
@@ -373,19 +369,10 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     const holders = records.get(ref)?.record.mirrors.map(({ node_id }) => presentId(node_id)) ?? [];
     const ask = (holder: string) => {
       calls.resetBackoff(holder);
-      return client.pull(holder, ref, { adopts: true, signal: limit });
+      return client.pull(holder, ref, { signal: limit });
     };
     await Promise.allSettled(holders.filter((id) => id !== nodeId()).map(ask));
     signal.throwIfAborted();
-  }
-
-  /** The mirror is adopted already, so the end of the request must not interrupt this. */
-  async #takeDisplaced(name: string, ref: CollectionRef): Promise<void> {
-    const { services, changes, records, presentId, follower } = this.#parts;
-    for (const { record } of records.get(ref)?.displaced ?? []) {
-      const feed = await records.readFeed(ref, record, follower.lifetime);
-      await applyDisplaced({ services, changes, current: presentId }, name, { record, feed }, follower.lifetime);
-    }
   }
 
   /** Whoever had the owner's key may have withdrawn these files. The new owner decides about them. */

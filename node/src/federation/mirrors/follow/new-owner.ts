@@ -55,7 +55,7 @@ export function adopterOf(parts: ApplyParts, name: string): CollectionRef | unde
   if (stored === undefined || found?.stored.isRevoked !== false) return undefined;
   // The record can arrive before the status that withdraws the claim.
   if (!isInGroupOf(found.stored.record, stored.record)) return undefined;
-  return isAwaited(parts, stored, found.stored.record) ? undefined : found.ref;
+  return isAwaited(parts, stored.record, found.stored.record) ? undefined : found.ref;
 }
 
 const isInGroupOf = (adopted: CollectionRecord, held: CollectionRecord): boolean =>
@@ -64,15 +64,13 @@ const isInGroupOf = (adopted: CollectionRecord, held: CollectionRecord): boolean
 /** Following removes the lost owner's record, which may be the only one with its last restrictions. */
 function isAwaited(
   { presentId }: ApplyParts,
-  { record: held, displaced = [] }: StoredRecord,
-  { adoptions, gathered, gathered_displaced: taken }: CollectionRecord,
+  held: CollectionRecord,
+  { adoptions, gathered }: CollectionRecord,
 ): boolean {
   const last = adoptions?.at(-1);
   if (last === undefined || gathered === undefined) return false;
   const isAdopted = follows({ peer: last.owner, collection: last.collection }, held, presentId);
-  // An earlier release takes no displaced records.
-  const lacksDisplaced = taken !== undefined && displaced.some(({ record }) => !taken.includes(record.version));
-  return isAdopted && (gathered < rulesVersionOf(held) || lacksDisplaced) && held.version < last.version;
+  return isAdopted && gathered < rulesVersionOf(held) && held.version < last.version;
 }
 
 /** Whether the new owner hides something that the record of the former one does not. */

@@ -8,7 +8,7 @@ import { type HistoryPart, HistoryPartSchema, historyUpTo } from "../../../proto
 import type { CollectionRecord } from "../../../protocol/collection-record.ts";
 
 const KIND = "collection-record-version";
-/** Holds the newest version that was restored. It includes all earlier ones, but see `assumedVersions`. */
+/** Holds the newest version that was restored. It includes all earlier ones. */
 const RESTORED = "restored";
 const UNCONFIRMED = "unconfirmed";
 const isHistoryPart = lazyValidator(HistoryPartSchema);
@@ -56,19 +56,6 @@ export async function isKnownVersion(
   const restored = (await edits.get(KIND, `${collection}/${RESTORED}`))?.value;
   if (typeof restored === "number" && version <= restored) return true;
   return (await edits.get(KIND, `${collection}/${version}`)) !== undefined;
-}
-
-/** Those that count as known only because a later one was restored, which may have been signed after their loss. */
-export async function assumedVersions(
-  edits: Pick<EditService, "get">,
-  collection: string,
-  versions: readonly number[],
-): Promise<readonly number[]> {
-  const restored = (await edits.get(KIND, `${collection}/${RESTORED}`))?.value;
-  const assumed: number[] = [];
-  for (const version of versions.filter((one) => typeof restored === "number" && one < restored))
-    if ((await edits.get(KIND, `${collection}/${version}`)) === undefined) assumed.push(version);
-  return assumed;
 }
 
 /** Of the version that a holder has and those that it has displaced, the newest unknown one. Without any, the first. */

@@ -103,14 +103,11 @@ export function relayedEntry(mirror: CollectionConfig, last: CollectionRecord): 
 
 export function wireHandovers(
   state: HandoverState,
-): Pick<RecordContent, "offer" | "handovers" | "adoptions" | "gathered" | "gathered_displaced"> {
+): Pick<RecordContent, "offer" | "handovers" | "adoptions" | "gathered"> {
   const { offer, received, gathering } = state;
   // Holders would follow it, and could then no longer give the lost owner's record.
   const adoptions = gathering?.isPending !== true && state.adoptions;
-  const gathered = gathering && {
-    gathered: Math.max(gathering.version, gathering.seen ?? 0),
-    gathered_displaced: gathering.displaced ?? [],
-  };
+  const gathered = gathering && { gathered: Math.max(gathering.version, gathering.seen ?? 0) };
   return {
     ...(offer && { offer }),
     ...(received && { handovers: received }),

@@ -25,12 +25,7 @@ export async function displacedBy(
   if (held?.record.owner !== next.owner || held.record.excerpt === true) return [];
   if (peer === next.owner) return held.displaced;
   if (keepsRules(next, held.record) && (await continuesFeed(next, held, store, signal))) return held.displaced;
-  return withDisplaced(held, held.signed);
-}
-
-export function withDisplaced(held: HeldRecord, added: SignedCollectionRecord): readonly SignedCollectionRecord[] {
-  if (versionsOf(held.displaced).includes(added.record.version)) return held.displaced;
-  const all = [...held.displaced, added];
+  const all = [...held.displaced, held.signed];
   // They must fit into one response. The first ones stay, so that a stolen key cannot push them out.
   const fits = all.length <= COLLECTION_RECORDS.maxDisplaced && Buffer.byteLength(JSON.stringify(all)) < RECORD_BYTES;
   return fits ? all : held.displaced;

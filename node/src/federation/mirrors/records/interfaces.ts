@@ -66,8 +66,6 @@ export interface CollectionRecords {
   readonly feed: (ref: CollectionRef, signal: AbortSignal) => Promise<Pick<FeedState, "replacements" | "fileSum">>;
   /** The image of the stored record, accepted by `checkImage`. */
   readonly image: (ref: CollectionRef, signal: AbortSignal) => Promise<CollectionImage | undefined>;
-  /** Also of a displaced record. */
-  readonly readFeed: (ref: CollectionRef, record: CollectionRecord, signal: AbortSignal) => Promise<FeedState>;
   /** Deletes the record with its feed and image. */
   readonly remove: (ref: CollectionRef) => Promise<void>;
 }
@@ -77,8 +75,6 @@ export interface PullOptions {
   readonly local?: string;
   /** For the owner. The result is outdated when it changes. */
   readonly report?: () => HolderReport;
-  /** Also stores the peer's displaced records, whose restrictions an adopter takes. */
-  readonly adopts?: true;
   readonly signal: AbortSignal;
 }
 

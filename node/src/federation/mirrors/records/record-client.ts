@@ -21,7 +21,7 @@ import { type Cursor, cursorOf } from "../../documents/peer-watches.ts";
 import type { PeerCalls } from "../../peers/peer-calls.ts";
 import type { PeerLinks } from "../../peers/peer-links.ts";
 import { isInTrash } from "../follow/trash-undo.ts";
-import { displacedBy, versionsOf, withDisplaced } from "./displaced-records.ts";
+import { displacedBy, versionsOf } from "./displaced-records.ts";
 import type { CollectionClient, PullOptions } from "./interfaces.ts";
 import { fetchNotice, invalid, RecordCalls } from "./record-calls.ts";
 import type { HeldRecord } from "./record-edits.ts";
@@ -50,24 +50,16 @@ export class RecordClient implements CollectionClient {
 
   readonly pull = async (peer: string, ref: CollectionRef, options: PullOptions): Promise<Pulled> => {
     const { store, current } = this.#parts;
-    const { local, adopts, signal } = options;
+    const { local, signal } = options;
     const owner = current(ref.owner);
     const reportNow = () => (peer === owner ? options.report?.() : undefined);
     try {
       const report = reportNow();
-      const query = {
-        owner,
-        collection: ref.collection,
-        ...heldFor(peer, owner, store.get(ref)),
-        local,
-        adopts,
-        ...report,
-      };
+      const query = { owner, collection: ref.collection, ...heldFor(peer, owner, store.get(ref)), local, ...report };
       const response = await this.#calls.record(peer, query, signal);
       if (response === undefined) return { state: "not-offered" };
       const result = await this.#take(peer, ref, response, signal);
       if ("local" in result) await this.#release(ref, query, signal);
-      if ("local" in result && adopts) await this.#takeDisplaced(peer, ref, response, signal);
       const held = store.get(ref);
       return { ...result, isOutdated: () => held !== store.get(ref) || !isDeepStrictEqual(report, reportNow()) };
     } catch (error) {
@@ -146,20 +138,6 @@ export class RecordClient implements CollectionClient {
     const [held, unconfirmed] = [store.get(ref), unconfirmedIn(response)];
     if (held?.record.version === response.version && !isDeepStrictEqual(held.unconfirmed, unconfirmed))
       await store.save(ref, { ...held, unconfirmed }, signal);
-  }
-
-  async #takeDisplaced(peer: string, ref: CollectionRef, response: RecordResponse, signal: AbortSignal): Promise<void> {
-    const { store, current } = this.#parts;
-    // A former identity can sign nothing new.
-    for (const signed of response.displaced?.filter(({ record }) => record.owner === current(ref.owner)) ?? []) {
-      await this.#calls.fetchBlocks(peer, ref, signed.record, signal);
-      using _held = await this.#locks.acquire(`${ref.owner}/${ref.collection}`, signal);
-      const held = store.get(ref);
-      if (held === undefined || held.record.version <= signed.record.version) continue;
-      // Throws if a record that was stored during the fetch has deleted some of the blocks.
-      await store.readFeed(ref, signed.record, signal);
-      await store.save(ref, { ...held, displaced: withDisplaced(held, signed) }, signal);
-    }
   }
 
   /** The owner responds only when it knows the displaced versions of the query, or has given up fetching them. */

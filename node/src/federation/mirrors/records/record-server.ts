@@ -137,7 +137,7 @@ export class RecordServer {
     if (isAdmitted) {
       const response = { ...cursor(), local, version, ...signed, ...(held.revokedBy && { notice: held.revokedBy }) };
       const unconfirmed = isOwn(held) && (await this.#parts.unconfirmedOf(local));
-      return { ...response, ...(unconfirmed && { unconfirmed }), ...this.#forOwner(caller, served, query) };
+      return { ...response, ...(unconfirmed && { unconfirmed }), ...this.#forOwner(caller, served) };
     }
     if (this.#getsExcerpt(caller, held))
       return { ...cursor(), local, version, signed: await this.#parts.excerptOf(held) };
@@ -148,19 +148,13 @@ export class RecordServer {
   /**
    * What else the owner may have lost: the displaced records, and the version of restrictions whose record this holder lacks
    * because an earlier release has restored it. An owner that does not know that version keeps the collection closed.
-   * An adopter gets the displaced records too.
    */
-  #forOwner(
-    caller: PeerCaller,
-    { held, local }: Served,
-    { adopts }: RecordQuery,
-  ): Pick<RecordResponse, "applied" | "displaced"> {
-    const displaced = held.displaced.length > 0 ? { displaced: [...held.displaced] } : {};
-    if (!this.#isOwner(caller, held)) return adopts === true && caller.isTrusted ? displaced : {};
+  #forOwner(caller: PeerCaller, { held, local }: Served): Pick<RecordResponse, "applied" | "displaced"> {
+    if (!this.#isOwner(caller, held)) return {};
     const applied = this.#parts.services.mirrorStates.all.get(local)?.version ?? 0;
     return {
       ...(applied > held.record.version && { applied }),
-      ...displaced,
+      ...(held.displaced.length > 0 && { displaced: [...held.displaced] }),
     };
   }
 

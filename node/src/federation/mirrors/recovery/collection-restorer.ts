@@ -24,29 +24,21 @@ import {
 import { ASFP_LIMITS } from "../../../protocol/limits.ts";
 import type { PeerEditor } from "../../settings/peer-editor.ts";
 import { WITHOUT_WAITING } from "../follow/stored-files.ts";
-import {
-  assumedVersions,
-  decisiveVersion,
-  isKnownVersion,
-  restoredEdit,
-  unconfirmedEdit,
-  versionEdit,
-} from "../owner/known-versions.ts";
+import { decisiveVersion, isKnownVersion, restoredEdit, unconfirmedEdit } from "../owner/known-versions.ts";
 import type { Publisher } from "../owner/publisher.ts";
 import { versionsOf } from "../records/displaced-records.ts";
 import { RecordError } from "../records/errors.ts";
 import type { FeedState } from "../records/feed-state.ts";
 import type { RecordCalls } from "../records/record-calls.ts";
 import { ownRef, type RecordStore } from "../records/record-store.ts";
-import { applyDisplaced, type DisplacedParts } from "./apply-displaced.ts";
-import { applyRecord, applyWithdrawals, FROM_RECORD } from "./apply-record.ts";
+import { type ApplyParts, applyRecord, applyWithdrawals, FROM_RECORD } from "./apply-record.ts";
 import { absentFiles, fileChanges, mergedFiles } from "./feed-files.ts";
 import type { LostHandovers } from "./lost-handovers.ts";
 import type { Rebuilt, RejoinGroups } from "./rebuilt.ts";
 import { type Returning, type ReturningFiles, returningEdit } from "./returning-files.ts";
 
-export interface RestorerParts extends DisplacedParts {
-  readonly services: DisplacedParts["services"] & Pick<ArchiveServices, "peerMarks" | "holdings" | "trash">;
+export interface RestorerParts extends ApplyParts {
+  readonly services: ApplyParts["services"] & Pick<ArchiveServices, "peerMarks" | "holdings" | "trash">;
   readonly store: RecordStore;
   readonly calls: RecordCalls;
   readonly returning: ReturningFiles;
@@ -83,8 +75,6 @@ export interface Found {
   readonly isKnown: boolean;
   /** The peer has a later record, and no longer the image of this one. */
   readonly isDisplaced: boolean;
-  /** The versions of all displaced records that the peer keeps. */
-  readonly displaced: readonly number[];
   /** The newest version of which the peer knows, even if it no longer got that record. */
   readonly noticed: number;
   /** Whether that version deletes the collection. */
@@ -191,7 +181,6 @@ export class CollectionRestorer {
       // The next record would ask holders to erase the last copies. No record has this version, so an administrator decides.
       if (exists && deletedIn !== undefined) await this.#awaitRecord(collection, deletedIn + 1);
       const restored = this.#isDeleted(collection) ? 0 : await this.#apply(found, deletedIn, request, signal);
-      await this.#takeDisplacedOf(found, collection, signal);
       // Once it is open, it would be placed in a group that a manifest has founded anew.
       if (before === undefined) await this.rejoinGroups(first.peer, undefined, signal);
       await services.collectionList.overrides.marks.settle(collection, restored);
@@ -201,30 +190,6 @@ export class CollectionRestorer {
     const isBehind = (store.own(collection)?.version ?? 0) < (before?.version ?? 0);
     await publisher.publish(collection, { isForced: isBehind });
     return deletedIn !== undefined;
-  }
-
-  /** A holder that fails now is asked again when it calls. */
-  async #takeDisplacedOf(found: readonly Found[], collection: string, signal: AbortSignal): Promise<void> {
-    for (const { peer, displaced } of found)
-      await this.takeDisplaced({ collection, peer }, displaced, signal).catch(() => undefined);
-  }
-
-  /** Takes the restrictions of those displaced records of a trusted holder that are older than the restored record. */
-  async takeDisplaced(request: RestoreRequest, versions: readonly number[], signal: AbortSignal): Promise<void> {
-    const { calls, ownIds, store, services, isTrusted } = this.#parts;
-    const { collection, peer } = request;
-    const assumed = () => assumedVersions(services.edits, collection, versions);
-    if (!isTrusted(peer) || this.#isDeleted(collection) || (await assumed()).length === 0) return;
-    const [[owner = ""], ref] = [ownIds(), ownRef(collection)];
-    const limit = anySignal([signal, AbortSignal.timeout(ASK_MS)]);
-    const { displaced = [] } = (await calls.record(peer, { owner, collection }, limit)) ?? {};
-    for (const { record } of displaced) {
-      if (record.owner !== owner || !(await assumed()).includes(record.version)) continue;
-      await calls.fetchBlocks(peer, ref, record, limit);
-      const feed = await store.readFeed(ref, record, signal);
-      await applyDisplaced(this.#parts, collection, { record, feed }, signal);
-      await services.edits.write(versionEdit(collection, record.version));
-    }
   }
 
   /**
@@ -328,8 +293,7 @@ export class CollectionRestorer {
     const { ownIds, store, isTrusted } = this.#parts;
     const { collection, author } = request;
     const [owner = "", ...former] = ownIds();
-    const shown = await this.#ask(peer, collection, signal);
-    const { signed, local, notice, applied, displaced = [], isDisplaced = false } = shown ?? {};
+    const { signed, local, notice, applied, isDisplaced = false } = (await this.#ask(peer, collection, signal)) ?? {};
     // A former key may have been stolen, and the peer may have lost its approval since the request.
     const takesFormer = isTrusted(request.peer) && (author !== undefined || store.own(collection) === undefined);
     const signers = takesFormer ? [owner, ...former] : [owner];
@@ -343,7 +307,6 @@ export class CollectionRestorer {
       signed,
       isKnown,
       isDisplaced,
-      displaced: versionsOf(displaced),
       noticed: latest.version,
       isDeleted: isDeletion(latest),
       applied,

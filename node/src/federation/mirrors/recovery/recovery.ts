@@ -162,7 +162,6 @@ export class Recovery implements Component {
     // The holder may already have a record of the successor.
     if (!this.#parts.fence.mayWrite()) throw notReady();
     await this.#catchUp(caller, query, mayHave);
-    if (displaced !== undefined && (await this.#awaitsDisplaced(caller, collection, displaced))) throw notReady();
     const isAhead = await this.#isAhead(caller, query);
     // A peer that claims a version, and is slow to show it, must not keep restrictions from the other mirrors.
     const isKnown = this.#pending.has(collection) && (await isKnownVersion(services.edits, collection, after));
@@ -341,22 +340,6 @@ export class Recovery implements Component {
     const { store, current } = this.#parts;
     const record = store.own(collection);
     return record === undefined ? [] : trustedMirrors(record).map(({ node_id }) => current(node_id));
-  }
-
-  /** The holder drops its displaced records when it gets a response. */
-  async #awaitsDisplaced({ nodeId: peer }: PeerCaller, collection: string, versions: readonly number[]) {
-    const key = `${collection} ${peer} displaced`;
-    const untilMs = this.#heldBackUntilMs.get(key) ?? performance.now() + FETCH_RECORD_MS;
-    this.#parts.resetBackoff(peer);
-    try {
-      await this.#restorer.takeDisplaced({ collection, peer }, versions, this.#queue.lifetime);
-      this.#heldBackUntilMs.delete(key);
-      return false;
-    } catch (err) {
-      this.#parts.logger.warn({ err, collection, peer }, "cannot take the restrictions of a displaced record");
-      this.#heldBackUntilMs.set(key, untilMs);
-      return performance.now() < untilMs;
-    }
   }
 
   async #isAhead({ nodeId, isTrusted }: PeerCaller, { collection, after }: RecordQuery): Promise<boolean> {
