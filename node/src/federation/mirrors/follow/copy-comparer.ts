@@ -4,7 +4,7 @@
  * believe it. So in each mirror with withdrawn pages, this compares new and withdrawn files with similar ones.
  *
  * A new file is compared with the listed ones before it is listed itself, so that readers never see a capture twice. All else
- * happens in the background, which also makes up for a comparison that has failed.
+ * happens in the background, which also makes up for a comparison that has failed or took too long.
  */
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { isVisible, type SeenCapture } from "../../../archive/catalog/access.ts";
@@ -14,7 +14,9 @@ import { fileKey } from "../../../archive/erasure/erasure-store.ts";
 import { scopeWithout } from "../../../archive/erasure/page-scope.ts";
 import type { FileName } from "../../../archive/history/file-state.ts";
 import type { ArrivingFile } from "../../../archive/ingest/arrivals.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
+import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { Scheduler } from "../../../platform/scheduling/scheduler.ts";
@@ -39,6 +41,11 @@ const RETRY_MS = 60_000;
 const RECENT_FILES = 200;
 /** Limits the reading that one file can cause. */
 const MAX_SIMILAR = 3;
+/**
+ * How long arriving files may wait for comparisons in each period, all together. The owner chooses their sizes and number, and a stop
+ * or a change of the mirrors waits for running transfers.
+ */
+const ARRIVALS = { waitMs: 10_000, periodMs: 60_000 };
 
 export class CopyComparer implements Component {
   readonly name = "comparison of copies";
@@ -57,6 +64,7 @@ export class CopyComparer implements Component {
   readonly #due = new Map<string, Set<string>>();
   /** The sequence of the last file whose original was looked for. */
   #sequence: number | undefined;
+  #arrivals = { sinceMs: Number.NEGATIVE_INFINITY, leftMs: 0 };
 
   constructor(parts: ComparerParts) {
     this.#parts = parts;
@@ -164,10 +172,16 @@ export class CopyComparer implements Component {
   /** Never rejects, because the file must be stored anyway. */
   async #beforeListing(file: ArrivingFile): Promise<void> {
     if (!this.#hasWithdrawnPages(file.collection)) return;
-    const { signal } = this.#stopped;
-    await this.#findListedOriginals(file, signal).catch((err: unknown) => {
+    const startMs = performance.now();
+    if (startMs - this.#arrivals.sinceMs >= ARRIVALS.periodMs)
+      this.#arrivals = { sinceMs: startMs, leftMs: ARRIVALS.waitMs };
+    const period = this.#arrivals;
+    if (period.leftMs <= 0) return;
+    const signal = anySignal([this.#stopped.signal, AbortSignal.timeout(Math.ceil(period.leftMs))]);
+    await untilAborted(this.#findListedOriginals(file, signal), signal).catch((err: unknown) => {
       if (!signal.aborted) this.#parts.logger.warn({ err, file: fileKey(file) }, "cannot compare an arriving file");
     });
+    period.leftMs -= performance.now() - startMs;
   }
 
   async #findListedOriginals(copy: CatalogBlob | ArrivingFile, signal: AbortSignal): Promise<void> {
@@ -219,7 +233,9 @@ export class CopyComparer implements Component {
   /** An original has one copy. Another file takes its place only if it loses fewer records, or if that copy is gone. */
   async #compare(original: CatalogBlob, copy: CatalogBlob | ArrivingFile, signal: AbortSignal): Promise<void> {
     const { comparedFiles, pageFiles, withdrawnPages } = this.#parts.services;
-    const before = await comparedFiles.copyOf(original);
+    const saved = await comparedFiles.copyOf(original);
+    // A comparison applies to one arrival of the copy. If that was not stored, the copy comes again with another time.
+    const before = saved?.hash === copy.hash && saved.receivedAt !== copy.receivedAt ? undefined : saved;
     const best = before && (await pageFiles.held({ ...original, hash: before.hash }, signal)) ? before : undefined;
     // The same pair is compared again, because the withdrawal of a page can arrive after the copy that lacks it.
     if (best?.lostRecords === 0) return;
