@@ -1,4 +1,5 @@
 /** What a decision is, and how a feature declares one. Its form, its entry in the API and its command derive from that. */
+import type { Detail } from "../../web/ui/details.ts";
 import type { Part } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import type { Review } from "../previews/pages.ts";
@@ -15,17 +16,6 @@ export interface Choice {
   readonly question?: Review["question"] | undefined;
   readonly isDestructive?: boolean;
 }
-
-/** A line, or one that introduces a list. */
-export type Detail = Part | Listing;
-
-interface Listing {
-  readonly line: Part;
-  readonly items: readonly Part[];
-}
-
-export const listingOf = (detail: Detail): Listing =>
-  typeof detail === "object" && detail !== null && "items" in detail ? detail : { line: detail, items: [] };
 
 export interface Decision {
   /** Never renamed. */

@@ -2,9 +2,9 @@
 
 import Type from "typebox";
 import { text } from "../../contract/schema-fields.ts";
+import { listingOf } from "../../web/ui/details.ts";
 import { html, type Part, plainText } from "../../web/ui/html.ts";
 import { operation } from "../declare.ts";
-import { listingOf } from "./decision.ts";
 import { readDecisions } from "./sources.ts";
 
 const ChoiceSchema = Type.Object({

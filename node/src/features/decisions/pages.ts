@@ -1,11 +1,12 @@
 /** The list of decisions: all on their own page, and a part on the overview or the page of their subject. Pure. */
 import { catalog } from "../../web/ui/catalog.ts";
+import { listingOf } from "../../web/ui/details.ts";
 import { errorNotice, formTokenField, joined, successNotice } from "../../web/ui/elements.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { REVIEW } from "../previews/pages.ts";
-import { type Choice, type Decision, type ListedDecision, listingOf } from "./decision.ts";
+import type { Choice, Decision, ListedDecision } from "./decision.ts";
 import type { DecisionList } from "./decision-list.ts";
 
 export const DECISION_TEXTS = catalog("decisions");

@@ -3,12 +3,13 @@
 import { areClosed, type CollectionRules } from "../../contract/collection-rules.ts";
 import { type MirrorStatus, mayDeleteLastCopy, type PendingConsent } from "../../contract/mirror-status.ts";
 import { DAY_SECONDS } from "../../contract/time-units.ts";
+import type { Detail } from "../../web/ui/details.ts";
 import { urlText } from "../../web/ui/elements.ts";
 import { html, type Part } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { mirrorPath } from "../../web/ui/paths.ts";
 import { TEXTS as COLLECTION_TEXTS } from "../collection-settings/pages.ts";
-import type { Decision, Detail } from "../decisions/decision.ts";
+import type { Decision } from "../decisions/decision.ts";
 import { type MirrorNames, partiesOf } from "./finding-items.ts";
 import { MIRROR_TEXTS } from "./forms.ts";
 
