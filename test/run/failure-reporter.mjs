@@ -11,6 +11,8 @@ import { stripVTControlCharacters } from "node:util";
 
 const END_OF_TESTS = "--- All test files have ended.";
 const LINES_AFTER_CRASH = 200;
+/** The error of a command has its cause below the first line, and no log keeps it after a successful retry. */
+const REASON_LINES = 5;
 
 /**
  * @param {string} log the output of a failed run with this reporter
@@ -31,7 +33,9 @@ function record(outcome, name, error) {
   const failure = {
     outcome,
     name,
-    reason: String(error?.message ?? "").split("\n")[0],
+    reason: String(error?.message ?? "")
+      .split("\n", REASON_LINES)
+      .join("\n  "),
     place: at === undefined ? undefined : `${fromHere(at.file)}:${at.line}`,
   };
   appendFileSync(file, `${JSON.stringify(failure)}\n`);

@@ -52,13 +52,13 @@ test("failed tests and errors outside of tests are reported", async () => {
   const { hasPassed, failures, printed } = await run(`console.log("seed", 6 * 7);
     test("fails", () => expect(1).toBe(2));
     test("leaves an error behind", async () => {
-      Promise.reject(new Error("left behind"));
+      Promise.reject(new Error("left behind\\nby a command"));
       await new Promise((resolve) => setImmediate(resolve));
     });`);
   expect(hasPassed).toBe(false);
   expect(failures).toMatchObject([
     { outcome: "failed", name: "some.test.ts: fails" },
-    { outcome: "uncaught error", name: "some.test.ts", reason: "left behind" },
+    { outcome: "uncaught error", name: "some.test.ts", reason: "left behind\n  by a command" },
   ]);
   expect(printed).toMatch(/^Console output of some.test.ts:\nseed 42\n.*- 2\n\+ 1\n.*some.test.ts:4:.*left behind/s);
 });
