@@ -46,6 +46,9 @@ const PendingConsentSchema = Type.Union([
     fromTrash: Type.Optional(
       Type.Boolean({ description: "The owner restored the collection from its trash. `from` applied before that." }),
     ),
+    mayBeLost: Type.Optional(
+      Type.Boolean({ description: "The owner did not know all restrictions in force here, so it may not want this." }),
+    ),
     pages: Count,
     files: Count,
     restrictedFiles: Type.Optional(

@@ -13,6 +13,7 @@ import {
   SignedNoticeSchema,
 } from "./collection-record.ts";
 import { CursorSchema } from "./document-messages.ts";
+import { MarkSchema } from "./record-lineage.ts";
 
 export const COLLECTION_RECORDS = {
   offersPath: "/mirrors/offers",
@@ -23,7 +24,7 @@ export const COLLECTION_RECORDS = {
   noticePath: "/mirrors/notice",
   noticeBytes: 64 * 1024,
   maxOffers: 1_000,
-  /** How many records a holder keeps for their owner after later ones from other holders have replaced them. */
+  /** How many records a holder keeps that its newest one does not know. */
   maxDisplaced: 16,
   /** Of the text in an offer. */
   offerChars: 1_000,
@@ -41,8 +42,6 @@ const OfferSchema = Type.Object({
   local: Name,
   /** Of the record, if the responding archive is a holder. */
   version: Type.Optional(Count),
-  /** Only for the owner: the versions in `displaced` of the record's response. */
-  displaced: Type.Optional(Type.Array(Count, { maxItems: COLLECTION_RECORDS.maxDisplaced })),
   description: RecordDescriptionSchema,
   access: Type.String({ maxLength: 32 }),
   /** What the responding archive holds. */
@@ -86,10 +85,10 @@ export const RecordQuerySchema = Type.Object({
   ...HolderReportSchema.properties,
   ...CollectionQuerySchema.properties,
   after: Type.Optional(Type.Integer({ ...Count, description: "The version that the caller has" })),
-  displaced: Type.Optional(
+  marks: Type.Optional(
     Type.String({
-      pattern: `^\\d{1,16}(,\\d{1,16}){0,${COLLECTION_RECORDS.maxDisplaced - 1}}$`,
-      description: "The earlier versions that it keeps for the owner, separated by commas",
+      pattern: `^\\d{1,16}-\\d{1,16}(,\\d{1,16}-\\d{1,16}){0,${COLLECTION_RECORDS.maxDisplaced}}$`,
+      description: "The marks of the records that it keeps, each as `RUN-VERSION`, separated by commas",
     }),
   ),
   id: Type.Optional(Type.String({ maxLength: 32, description: "The `id` of that record" })),
@@ -98,7 +97,7 @@ export const RecordQuerySchema = Type.Object({
 export type RecordQuery = Pick<Static<typeof RecordQuerySchema>, "owner" | "collection"> &
   HolderReport & {
     readonly after?: number | undefined;
-    readonly displaced?: string | undefined;
+    readonly marks?: string | undefined;
     readonly id?: string | undefined;
     readonly local?: string | undefined;
   };
@@ -125,7 +124,9 @@ export const RecordResponseSchema = Type.Object({
   handover: Type.Optional(SignedHandoverSchema),
   /** Only for the owner: the version whose restrictions are in force at a restored holder, if it is later than its record. */
   applied: Type.Optional(Count),
-  /** Only for the owner: earlier records with restrictions that `signed` lacks, which came from another holder. */
+  /** From a holder: the marks of all records that it keeps. */
+  marks: Type.Optional(Type.Array(MarkSchema, { maxItems: COLLECTION_RECORDS.maxDisplaced + 1 })),
+  /** From a holder, for a query without `after`: the earlier records that `signed` does not know. */
   displaced: Type.Optional(Type.Array(SignedCollectionRecordSchema, { maxItems: COLLECTION_RECORDS.maxDisplaced })),
   /** Only from the owner: what it has from a backup or a holder. It may have undone those removals in a lost state. */
   unconfirmed: Type.Optional(HistoryPartSchema),

@@ -25,6 +25,7 @@ import { FEED_LIMITS } from "./collection-feed.ts";
 import { HandoversSchema, OfferSchema } from "./collection-handover.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 import { ownerStatementFlaw } from "./owner-statement.ts";
+import { LineageSchema } from "./record-lineage.ts";
 import { RecordSitesSchema } from "./record-sites.ts";
 
 /** The longest lists of exclusions and visibility rules fit. */
@@ -51,6 +52,8 @@ const STATEMENT = {
   version: Time,
   /** Names the service key that signs. */
   delegation: DelegationSchema,
+  /** The changes of restrictions that the signer knew. The last one is the mark of this version, and a notice has only that. */
+  lineage: Type.Optional(LineageSchema),
 };
 
 const KnownMirrorSchema = Type.Object({
@@ -287,6 +290,7 @@ export function excerptOf(record: CollectionRecord, hasWithdrawals: boolean): Co
     adoptions: _adoptions,
     gathered: _gathered,
     former: _former,
+    lineage: _lineage,
     ...rest
   } = record;
   const rules = hasWithdrawals ? { ...record.rules, access: "Private" } : record.rules;
@@ -330,6 +334,7 @@ function signNotice(
     collection,
     version,
     delegation,
+    ...(record.lineage && { lineage: record.lineage.slice(-1) }),
     admitted: tagsOf(admitted),
     ...(only && { only: tagsOf(only) }),
     ...(isDeletion(record) && { deleted: true }),

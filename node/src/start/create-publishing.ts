@@ -81,6 +81,7 @@ export function createPublishing(parts: PublishingParts) {
     current,
     canEnforce,
     isTrusted,
+    isBlocked: ofOwner.isBlocked,
     calls: new RecordCalls(peers.links, store),
     ownIds,
     nameOf: peers.names.of,
@@ -103,6 +104,7 @@ export function createPublishing(parts: PublishingParts) {
       const unnoted = (err: unknown) => logger.warn({ err, peer: caller.nodeId }, "cannot store what a holder reports");
       if (record !== undefined) await confirmations.note(caller, query, record).catch(unnoted);
     },
+    noteOther: recovery.compareMarks,
     unconfirmedOf: (collection) => unconfirmedPart(services.edits, collection),
     closureFor: (record, holder) => closureFor(identity.keys, record, holder),
     isInvited: (id, collection) => contributorsOf(services.settings, collection, ofOwner).map(current).includes(id),

@@ -16,6 +16,8 @@ const VALUES = {
 export type Combination = { readonly [K in keyof typeof VALUES]: (typeof VALUES)[K][number] } & {
   /** The rebuilt owner makes another restriction and goes down, so the informed holder gets that record from the other one. */
   readonly isRelayed?: true;
+  /** Then the owner is lost again before the informed holder reaches it. `from` is the source of the rebuild, or the adopter. */
+  readonly again?: { readonly owner: "rebuilt" | "adopted"; readonly from: "holder" | "second" };
 };
 
 export const isOwnerLost = ({ owner }: Combination): boolean => owner === "rebuilt" || owner === "adopted";
@@ -37,9 +39,17 @@ export const RELAYED: readonly Combination[] = VALUES.restriction.map((restricti
   isRelayed: true,
 }));
 
+/** The trash is left out, because an archive that knows of it cannot rebuild or adopt the collection. */
+export const LOST_AGAIN: readonly Combination[] = RELAYED.filter(({ restriction }) => restriction !== "trash").flatMap(
+  (one) =>
+    (["rebuilt", "adopted"] as const).flatMap((owner) =>
+      (["holder", "second"] as const).map((from) => ({ ...one, again: { owner, from } })),
+    ),
+);
+
 /** Without characters that have a meaning in `-t`. */
-export const nameOf = ({ restriction, owner, holder, holders, first, isRelayed }: Combination): string =>
-  `${restriction}, owner ${owner}, holder ${holder}, ${holders === 1 ? "one holder" : "two holders"}, ${first} first${isRelayed ? ", relayed" : ""}`;
+export const nameOf = ({ restriction, owner, holder, holders, first, isRelayed, again }: Combination): string =>
+  `${restriction}, owner ${owner}, holder ${holder}, ${holders === 1 ? "one holder" : "two holders"}, ${first} first${isRelayed ? ", relayed" : ""}${again ? `, then ${again.owner} with ${again.from}` : ""}`;
 
 /** @throws {Error} a name is not that of a combination */
 export function named(...names: readonly string[]): readonly Combination[] {
@@ -50,7 +60,7 @@ export function named(...names: readonly string[]): readonly Combination[] {
   });
 }
 
-export function pairsIn(combination: Combination): readonly string[] {
+export function pairsIn({ again: _again, ...combination }: Combination): readonly string[] {
   const values = Object.entries(combination).map((entry) => entry.join(" "));
   return values.flatMap((one, at) => values.slice(at + 1).map((other) => `${one}, ${other}`));
 }

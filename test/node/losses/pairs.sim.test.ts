@@ -3,7 +3,7 @@
  *
  * @module-tag system
  */
-import { everyPair, RELAYED } from "./combinations.ts";
+import { everyPair, LOST_AGAIN, RELAYED } from "./combinations.ts";
 import { testCombinations } from "./scenario.ts";
 
-testCombinations([...everyPair(), ...RELAYED]);
+testCombinations([...everyPair(), ...RELAYED, ...LOST_AGAIN]);

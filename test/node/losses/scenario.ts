@@ -95,10 +95,26 @@ class Scenario {
     expect(await late.shows(copy, address), "the new restriction").toBe(false);
     expect(await this.#leaksAt(late), "with the relayed record").toEqual([]);
     await late.restart();
-    await owner.start();
+    const { again } = this.#combination;
+    if (again === undefined) await owner.start();
+    else await this.#comeBackAgain(again.owner, again.from === "holder" ? [late, early] : [early, late]);
     await world.pass("20s");
     for (const at of this.#running)
       expect(await isServed(at, `/${this.#stage.nameAt(at)}/2030id_/${address}`)).toBe(false);
+  }
+
+  /** The other holder is away until the collection has an owner again. */
+  async #comeBackAgain(loss: "rebuilt" | "adopted", [from, other]: [MirrorArchive, MirrorArchive]): Promise<void> {
+    const { owner } = this.#stage;
+    await Promise.all([from.stop(), other.stop()]);
+    this.#running.length = 0;
+    await this.#stage.loseOwnerAgain();
+    if (loss === "adopted") return this.#adopt(from, other);
+    await this.#start(owner, from);
+    await this.#rebuild(from);
+    if (this.#witnesses.includes(from)) expect(await this.#leaksAt(owner), "after the second rebuild").toEqual([]);
+    await world.pass("5s");
+    await this.#start(other);
   }
 
   /** A witness must hide the content from its first moment, without the help of others. */

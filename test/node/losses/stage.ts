@@ -112,6 +112,11 @@ export class Stage {
     for (const [at, member] of this.#members.entries()) await lose(member, losses[at] ?? "intact", after);
   }
 
+  /** The stopped owner keeps only its keys. */
+  async loseOwnerAgain(): Promise<void> {
+    for (const member of this.#members.slice(0, 1)) await lose(member, "rebuilt", BEFORE);
+  }
+
   async stop(): Promise<void> {
     await Promise.all(this.#members.map(({ archive }) => archive.stop()));
   }

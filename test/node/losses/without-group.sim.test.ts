@@ -75,3 +75,53 @@ test("an adopter that was away gets the takedown from another holder", async () 
   await other.untilShown("town", KEPT_PAGE);
   expect(await servedPaths(other, "town")).toEqual([]);
 });
+
+test("an adopter gets the takedown from a holder that was unreachable during the adoption", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder, other } = await takenDown(stack);
+  await owner.stop();
+  await other.start();
+  await other.place.ask("mirror-adopt", { name: "town" });
+  await other.untilShown("town", PAGE);
+  await holder.start();
+  await other.untilShown("town", PAGE, false);
+  expect(await servedPaths(other, "town")).toEqual([]);
+  await other.untilShown("town", KEPT_PAGE);
+
+  const [{ id } = expect.unreachable()] = await other.place.ask("withdrawn-page-list", { collection: "town" });
+  await other.place.ask("withdrawn-page-restore", { collection: "town", id });
+  for (const archive of [other, holder]) await archive.restart();
+  await world.pass("15m");
+  expect(await other.shows("town", PAGE), "after a person has lifted it").toBe(true);
+});
+
+test("holders keep each other's takedowns while the owner that has lost one stays away", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder, other, rollBack } = await takenDown(stack);
+  await rollBack();
+  await other.start();
+  await owner.place.ask("collection-reopen", { name: "town" });
+  const later = sample("later");
+  await owner.upload("town", later);
+  await untilStored(other, later);
+  await owner.stop();
+  await holder.start();
+  await other.untilShown("town", PAGE, false);
+  await holder.untilShown("town", later.urls[0]);
+  for (const archive of [holder, other]) {
+    await archive.restart();
+    await world.pass("10s");
+    expect(await servedPaths(archive, "town")).toEqual([]);
+    const [{ status } = expect.unreachable()] = await archive.place.ask("mirror-list", {});
+    expect(status.pending).toMatchObject([{ kind: "opening", mayBeLost: true, pages: 1 }]);
+  }
+
+  await owner.start();
+  await owner.untilShown("town", PAGE, false);
+  for (const archive of [holder, other]) await archive.untilMirror("town", { state: "Following", pending: [] });
+  const [{ id } = expect.unreachable()] = await owner.place.ask("withdrawn-page-list", { collection: "town" });
+  await owner.place.ask("withdrawn-page-restore", { collection: "town", id });
+  // This one has consented in advance, and the owner now knows what it ends.
+  await holder.untilShown("town", PAGE);
+  await other.untilMirror("town", { pending: [expect.not.objectContaining({ mayBeLost: true })] });
+});

@@ -2,6 +2,7 @@
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import { defineState, type EditState } from "../../platform/state/define-state.ts";
 import {
+  bothLineages,
   closedInvitation,
   firstMoveWins,
   firstWins,
@@ -417,6 +418,13 @@ export const EDIT_STATES: readonly EditState[] = [
     merge: latestWins,
     liveRestore: "skipped",
     contents: "the versions that this archive has signed",
+  }),
+  defineState({
+    kind: "collection-lineage",
+    merge: bothLineages,
+    liveRestore: "skipped",
+    waitsForBackup: true,
+    contents: "the changes of restrictions that each of its collections knows",
   }),
   defineState({
     kind: "collection-enforcers",

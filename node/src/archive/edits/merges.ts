@@ -11,6 +11,7 @@ import { membersOf } from "../../contract/settings/accept-entries.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import type { Members } from "../../contract/settings/entry-kind.ts";
 import type { Merge } from "../../platform/state/define-state.ts";
+import { LineageSchema, union } from "../../protocol/record-lineage.ts";
 import { mergeEntries } from "../lifecycle/stored-entry.ts";
 
 type Restrict = (preferred: unknown, other: unknown, later: unknown) => unknown;
@@ -39,6 +40,15 @@ export const permanenceWins: Merge = { description: "permanent withdrawals", res
 export const longestWins: Merge = {
   description: "the latest end",
   restrict: (preferred, other) => (Number(other) > Number(preferred) ? other : preferred),
+};
+
+/** The merged history has the restrictions of both. */
+export const bothLineages: Merge = {
+  description: "the marks of both",
+  restrict: (preferred, other) =>
+    Value.Check(LineageSchema, preferred) && Value.Check(LineageSchema, other)
+      ? union([...preferred, ...other])
+      : (preferred ?? other),
 };
 
 /** Whoever steals a key later must not be able to replace what its owner has declared. */
@@ -184,6 +194,8 @@ export const stricterMirrorState: Merge = {
     const merges: MemberMerges = {
       // Without it, all the owner's withdrawals are applied again, also to the files of the other history.
       feedHead: (own, others) => (own === others ? own : undefined),
+      // The restrictions of both apply.
+      marks: (own, others) => (isDeepStrictEqual(own, others) ? own : [own ?? [], others ?? []].flat()),
       localRules: stricterLocalRules,
       // Without them `rules` apply, which hide at least as much.
       layers: (own, others) => (isDeepStrictEqual(own, others) ? own : undefined),

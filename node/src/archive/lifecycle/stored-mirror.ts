@@ -4,6 +4,7 @@ import { CLOSED_RULES, type CollectionRules, CollectionRulesSchema } from "../..
 import { MirrorStatusSchema } from "../../contract/mirror-status.ts";
 import type { RecordedId } from "../../contract/present-id.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
+import { MarkSchema } from "../../protocol/record-lineage.ts";
 import type { ClosingReason } from "./closing-reasons.ts";
 
 const NodeId = Type.Unsafe<RecordedId<"state">>(Type.String());
@@ -21,6 +22,11 @@ const MirrorStateSchema = Type.Object({
    * state, and with it the signed record, to the newest backup.
    */
   rulesVersion: Type.Optional(Type.Integer()),
+  /**
+   * The marks of the records whose restrictions are in force here. While the owner's record does not know one of them, it may
+   * have lost restrictions instead of ending them, so nothing opens without a person's consent.
+   */
+  marks: Type.Optional(Type.Array(MarkSchema)),
   feedHead: Type.Optional(Type.String()),
   /**
    * A checksum of the set of files that the collection has according to the owner's applied record (see `sumWith`). Comparing

@@ -173,7 +173,7 @@ export const COMMANDS: Commands = {
   }),
   "mirror adopt": archiveCommand({
     description:
-      "Makes a mirror whose owner is lost a collection of this archive, with its rules and description. Takedowns that only an unreachable holder knows do not apply. An index-only mirror cannot be adopted.",
+      "Makes a mirror whose owner is lost a collection of this archive, with its rules and description. Takedowns that only an unreachable holder knows apply only once it is back and is a partner. An index-only mirror cannot be adopted.",
     operands: ["NAME"],
     run: async ({ name }, { call, say }) => {
       await call("mirror-adopt", { name });

@@ -52,8 +52,9 @@ export function consentDecision(
   };
 }
 
-function eventOf(change: PendingConsent): PendingConsent["kind"] | "fromTrash" | "reopening" {
+function eventOf(change: PendingConsent): PendingConsent["kind"] | "fromTrash" | "mayBeLost" | "reopening" {
   if (change.kind !== "opening") return change.kind;
+  if (change.mayBeLost === true) return "mayBeLost";
   if (change.fromTrash === true) return "fromTrash";
   return areClosed(change.from) ? "reopening" : "opening";
 }

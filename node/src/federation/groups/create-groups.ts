@@ -31,7 +31,10 @@ export interface GroupsParts
   readonly mirrorFiles: KeepingParts["filesOf"];
   readonly copyMap: { readonly service: KeepingParts["copyMap"] & PlacerParts["copyMap"] };
   readonly loop: HandoverParts["loop"];
-  readonly publishing: { readonly holders: PlacerParts["holders"] } & Pick<HandoverParts, "lostHandovers">;
+  readonly publishing: {
+    readonly holders: PlacerParts["holders"];
+    readonly recovery: Pick<AdoptionParts, "compareMarks">;
+  } & Pick<HandoverParts, "lostHandovers">;
 }
 
 export type Groups = ReturnType<typeof createGroups>;
@@ -94,6 +97,8 @@ export function createGroups(parts: GroupsParts) {
     ...ownership,
     presentId,
     isBlocked: membership.isBlocked,
+    isTrusted: (nodeId) => parts.peers.trust.isNamed(nodeId),
+    compareMarks: parts.publishing.recovery.compareMarks,
     report: parts.state.reporter("handover-failed"),
   });
   parts.sync.mirrors.add(adoptions.gathering);

@@ -2,6 +2,7 @@
  * Brings the lost owner's newest record and its missing files from the holders into an adopted collection: before the
  * adoption is completed, and again when a holder returns that was away.
  */
+
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { placementEdit } from "../../../archive/collections/collection-overrides.ts";
@@ -11,7 +12,6 @@ import { type HandoverState, handoverEdit } from "../../../archive/lifecycle/sto
 import { areAsStrict, CLOSED_RULES, tightened } from "../../../contract/collection-rules.ts";
 import { placedMembers } from "../../../contract/placement.ts";
 import { literalId, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
-import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { background } from "../../../platform/scheduling/background.ts";
 import type { Task } from "../../../platform/scheduling/reconcile-queue.ts";
@@ -22,12 +22,16 @@ import {
   ownerCustody,
   recordRules,
 } from "../../../protocol/collection-record.ts";
+import { marksText } from "../../../protocol/record-lineage.ts";
 import { refOf } from "../../mirrors/follow/apply-record.ts";
 import { MirrorError } from "../../mirrors/follow/errors.ts";
 import type { CollectionLoop } from "../../mirrors/loop/collection-loop.ts";
+import { marksKept } from "../../mirrors/records/displaced-records.ts";
 import type { CollectionClient } from "../../mirrors/records/interfaces.ts";
 import type { RecordStore } from "../../mirrors/records/record-store.ts";
 import { type ApplyParts, applyContent } from "../../mirrors/recovery/apply-record.ts";
+import type { LostRecords } from "../../mirrors/recovery/lost-records.ts";
+import { restrict } from "../../mirrors/recovery/take-restrictions.ts";
 import type { FileSource, MirrorFiles, MirrorPlan, MirrorSource } from "../../sync/mirrors/mirror-source.ts";
 import { isUsableIn, successionOf } from "../handover/succession.ts";
 import type { HeldGroup, MemberStatuses } from "../interfaces.ts";
@@ -35,10 +39,12 @@ import { countMissing } from "./missing-files.ts";
 
 export interface GatheringParts extends Omit<ApplyParts, "current"> {
   readonly services: ApplyParts["services"] & Pick<ArchiveServices, "inheritedRules" | "mirrorStates">;
-  readonly records: Pick<RecordStore, "get" | "feed" | "listedFiles" | "signedFiles" | "remove">;
+  readonly records: Pick<RecordStore, "get" | "lineages" | "feed" | "listedFiles" | "signedFiles" | "remove">;
   readonly recordClient: Pick<CollectionClient, "pull">;
   readonly statuses: MemberStatuses;
   readonly mirrorFiles: (name: string) => Promise<MirrorFiles | undefined>;
+  readonly compareMarks: LostRecords["compare"];
+  readonly isTrusted: (nodeId: string) => boolean;
   readonly isBlocked: (nodeId: string) => boolean;
   readonly loop: CollectionLoop;
   readonly nodeId: () => PresentNodeId;
@@ -177,12 +183,15 @@ export class Gathering implements MirrorSource {
     const record = this.#usableRecord(name, former);
     const seen = Math.max(this.#stateOf(name)?.seen ?? 0, this.#parts.records.get(ref)?.record.version ?? 0);
     if (record !== undefined) await this.#apply(group, name, record, signal);
+    await this.#merge(former, sources);
     const isCopied = record === undefined || (await this.#copy(name, record, sources, signal));
     const counted = record && { missing: await countMissing(this.#parts, name, ref, signal) };
     // The watch of the former mirror removes the record when it ends.
     if ((sources.length > 0 || record !== undefined) && this.#parts.records.get(ref) === undefined) return false;
     const awaited = this.#possibleHolders(group, name, ref).filter((id) => !sources.some(({ peer }) => peer === id));
     await this.#update(name, { isPending: false, seen, awaited, ...counted }, signal);
+    // A newest record that decides nothing counts as known from now on.
+    if (record === undefined) await this.#merge(former, sources);
     return isCopied && sources.length === this.#holdersOf(group, ref).length;
   }
 
@@ -202,6 +211,15 @@ export class Gathering implements MirrorSource {
     return record.version < former.version && !isBlocked(former.owner) ? record : undefined;
   }
 
+  /** Holders follow only an adopter that knows their marks, also those of records that are not the newest. */
+  async #merge(former: Adoption, sources: readonly FileSource[]): Promise<void> {
+    const { records, compareMarks, isTrusted } = this.#parts;
+    const stored = records.get(refOf(former));
+    if (stored === undefined) return;
+    const query = { ...refOf(former), marks: marksText(marksKept(stored)) || undefined };
+    await Promise.all(sources.map(({ peer }) => compareMarks({ nodeId: peer, isTrusted: isTrusted(peer) }, query)));
+  }
+
   /** Only hides more. @throws {MirrorError} if the collection is declared with other custodians or holders */
   async #apply(group: HeldGroup, name: string, record: CollectionRecord, signal: AbortSignal): Promise<void> {
     const { services, records, presentId } = this.#parts;
@@ -216,7 +234,7 @@ export class Gathering implements MirrorSource {
     const own = collectionList.asWritten(entry);
     const rules = { ...(recordRules(record) ?? CLOSED_RULES), networks: own.networks ?? [] };
     const stricter = tightened(own, { ...rules, ...ownerCustody(record), group: group.setting.name }, presentId);
-    if (stricter !== undefined) await this.#restrict({ name, ...stricter });
+    if (stricter !== undefined) await restrict(services, { name, ...stricter });
     await applyContent(parts, { ...record, collection: name }, feed, editedAt, signal);
     // Only rules are inherited on their own.
     if (stricter !== undefined && collectionList.isDeclared(name) && areAsStrict(own, stricter)) {
@@ -225,7 +243,11 @@ export class Gathering implements MirrorSource {
     }
     const { placement } = successionOf(this.#parts, { group, record, consented: [], staying: [] });
     const edits = before.isPending && isUsableIn(group.id, record) ? [placementEdit(name, placement)] : [];
-    await this.#update(name, { version: record.version, ...this.#withMembersOf(name, record) }, signal, edits);
+    const marks = records.lineages.editsFor(name, record);
+    await this.#update(name, { version: record.version, ...this.#withMembersOf(name, record) }, signal, [
+      ...edits,
+      ...marks,
+    ]);
   }
 
   /** A later record may name further holders. */
@@ -233,13 +255,6 @@ export class Gathering implements MirrorSource {
     const { members = [], awaited = [] } = this.#stateOf(name) ?? {};
     const added = [...new Set(placedMembers(placement))].filter((id) => !members.includes(id));
     return { members: [...members, ...added], ...(awaited.length > 0 && { awaited: [...awaited, ...added] }) };
-  }
-
-  async #restrict(required: CollectionConfig): Promise<void> {
-    const { collectionList, inheritedRules } = this.#parts.services;
-    const { name, ...stricter } = required;
-    if (collectionList.isDeclared(name)) await inheritedRules.keep(name, [required]);
-    else await collectionList.save(name, stricter, "", stricter);
   }
 
   /** @returns whether it has all files that the sources can give */

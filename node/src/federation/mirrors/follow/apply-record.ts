@@ -16,8 +16,9 @@ import {
   recordDescription,
   rulesVersionOf,
 } from "../../../protocol/collection-record.ts";
+import { isUnknownTo, type Mark, marksOf } from "../../../protocol/record-lineage.ts";
 import type { CollectionRecords, StoredRecord } from "../records/interfaces.ts";
-import { opens, type Terms, termsInForce, termsOf } from "./consent.ts";
+import { opens, type Terms, termsInForce, termsOf, unknownMarks } from "./consent.ts";
 import { followSiteNotes } from "./follow-site-notes.ts";
 import type { GuardedFiles } from "./guarded-files.ts";
 import type { OwnerWithdrawals } from "./owner-withdrawals.ts";
@@ -88,16 +89,19 @@ export async function applyRecord(
   signal: AbortSignal,
 ): Promise<boolean> {
   const { services, nodeId } = parts;
+  const hasDisplaced = await applyDisplaced(parts, name, stored, signal);
   const before = services.mirrorStates.all.get(name);
   if (before === undefined) return false;
   const { record } = stored;
+  const unknown = unknownMarks(before, stored);
+  const noted = notedMarks([...unknown, ...marksOf([record])]);
   const wanted = wantedTerms(parts, name, stored);
   const beforeTrash = nextBeforeTrash(before, stored, parts.presentId, Date.now());
   if (before.version !== undefined)
-    await updateState(services, name, { ...termsInForce(before, wanted, NO_CONSENT, nodeId()), beforeTrash });
+    await updateState(services, name, { ...termsInForce(before, wanted, NO_CONSENT, nodeId()), beforeTrash, ...noted });
   // A restore can bring back the state of a newer record than the stored one.
   if (isOutdated(record, before, parts.presentId)) return false;
-  const hasWithdrawals = await applyChanges(parts, name, before, record, signal);
+  const hasWithdrawals = await applyChanges(parts, name, before, record, signal, isFollowing(before, unknown));
   await recallSkips(parts, name, before, record, signal);
   const hasDropped = await endDroppedWithdrawals(parts, name, before, record, signal);
   if (ownersDeletion(before) === "deleted" && record.deleted !== true)
@@ -108,10 +112,12 @@ export async function applyRecord(
   if (!isDescribed(before, record)) await describe(parts, name, refOf(before), record, signal);
   // Also for a known version: an earlier release may have applied it without its prefixes.
   await followSiteNotes(services.settings, name, record);
-  const base = await undoTrash(parts, name, { ...before, beforeTrash }, stored, signal);
+  // A return from the trash needs no consent, unless the owner has only lost the move.
+  const base = await undoTrash(parts, name, { ...before, beforeTrash }, stored, unknown.length === 0, signal);
   const terms = termsInForce(base, wanted, accepted, nodeId());
   await updateState(services, name, {
     ...terms,
+    ...noted,
     beforeTrash: isInTrash(stored) || opens(terms.rules, wanted.rules) ? base.beforeTrash : undefined,
     version: record.version,
     rulesVersion: rulesVersionOf(record),
@@ -123,7 +129,47 @@ export async function applyRecord(
     isHiding: undefined,
     transition: undefined,
   });
-  return hasWithdrawals || hasDropped || hasReplaced || hasOwnFiles;
+  return hasDisplaced || hasWithdrawals || hasDropped || hasReplaced || hasOwnFiles;
+}
+
+/** Whether the end of a withdrawal is a decision of an owner that the mirror already follows, and that knew the withdrawal. */
+const isFollowing = ({ feedHead }: MirrorState, unknown: readonly Mark[]): boolean =>
+  feedHead !== undefined && unknown.length === 0;
+
+const notedMarks = (marks: Mark[]): StateChange => ({ marks: marks.length === 0 ? undefined : marks });
+
+/**
+ * Applies the restrictions of each displaced record once, as if it had come before the newest one. So they then wait for consent,
+ * like those of a record that the newest has replaced here.
+ *
+ * @returns whether there was one
+ */
+async function applyDisplaced(
+  parts: ApplyParts,
+  name: string,
+  stored: StoredRecord,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { services, records, withdrawals, presentId, nodeId } = parts;
+  let hasAny = false;
+  for (const { record } of stored.displaced ?? []) {
+    const state = services.mirrorStates.all.get(name);
+    if (state === undefined || !isUnknownTo(state.marks, record)) continue;
+    const terms = termsOf({ record, isRevoked: false }, presentId);
+    const { rules, layers, custodians } = termsInForce(state, terms, NO_CONSENT, nodeId());
+    await updateState(services, name, { rules, layers, custodians });
+    const changes = (await records.readFeed(refOf(state), record, signal)).changes();
+    const pages = changes.filter((change) => change.type === "page-withdrawal");
+    await withdrawals.applyPages(
+      name,
+      pages.filter(({ withdrawn }) => withdrawn),
+    );
+    for (const change of changes)
+      if (change.type === "file-withdrawal" && change.withdrawn) await withdrawals.applyFile(name, change, signal);
+    await updateState(services, name, { marks: [...(state.marks ?? []), ...marksOf([record])], feedHead: undefined });
+    hasAny = true;
+  }
+  return hasAny;
 }
 
 /** A closed mirror may have copied files that another collection restricts. Only a person can publish those. */
@@ -132,11 +178,12 @@ async function undoTrash(
   name: string,
   { beforeTrash, ...rest }: Omit<MirrorState, "beforeTrash"> & Pick<StateChange, "beforeTrash">,
   stored: StoredRecord,
+  mayUndo: boolean,
   signal: AbortSignal,
 ): Promise<MirrorState> {
   if (beforeTrash === undefined) return rest;
   const state = { ...rest, beforeTrash };
-  const undone = afterUndo(state, stored, Date.now());
+  const undone = mayUndo ? afterUndo(state, stored, Date.now()) : state;
   return undone === state || (await guarded.count(name, signal)).files > 0 ? state : undone;
 }
 
@@ -241,6 +288,7 @@ async function applyChanges(
   state: MirrorState,
   record: CollectionRecord,
   signal: AbortSignal,
+  isUndo = false,
 ): Promise<boolean> {
   const { services, records, withdrawals } = parts;
   if (record.feed === undefined || record.feed.head === state.feedHead) return false;
@@ -257,7 +305,7 @@ async function applyChanges(
       total.bytes += (await services.blobs.blob(name, change.file, signal))?.size ?? 0;
       const isSlow = total.files > WHILE_OPEN.files || total.bytes > WHILE_OPEN.bytes;
       if (isSlow && change.withdrawn) await updateState(services, name, { isHiding: true });
-      await withdrawals.applyFile(name, change, signal, state.feedHead !== undefined);
+      await withdrawals.applyFile(name, change, signal, isUndo);
       await withdrawals.noteReturn(name, change, continuesFeed);
     }
     const replaced = changes.filter((change) => change.type === "file-replacement");

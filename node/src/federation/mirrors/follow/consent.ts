@@ -19,6 +19,8 @@ import {
   recordCustody,
   recordRules,
 } from "../../../protocol/collection-record.ts";
+import { knows, type Mark, union } from "../../../protocol/record-lineage.ts";
+import { marksKept } from "../records/displaced-records.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
 
 type Copies = NonNullable<MirrorState["copies"]>;
@@ -49,6 +51,7 @@ export interface Backlogs {
 }
 
 const EXAMPLES = 10;
+const LOST = ", although the owner may have lost these restrictions instead of ending them";
 
 /** Adds up a backlog. */
 export class Tally {
@@ -95,6 +98,11 @@ const PRIVATE: CollectionRules = { access: "Private", embargoSeconds: 0, exclude
 const DEFAULT_COPIES = copyCountsOf({});
 const COUNTS = ["minCopies", "targetCopies", "maxCopies"] as const;
 
+/** The marks of restrictions in force that the record's signer did not know. What the record lacks of these, nobody has ended. */
+export function unknownMarks({ marks = [] }: MirrorState, stored: StoredRecord): readonly Mark[] {
+  return union([...marks, ...marksKept(stored)]).filter((mark) => !knows(stored.record.lineage, mark));
+}
+
 /** What the owner asks for. @param presentId - follows changes of identity */
 export function termsOf({ record, isRevoked }: StoredRecord, presentId: PresentId): Terms {
   const { custodians = [], holders, copies } = recordCustody(record);
@@ -138,12 +146,16 @@ export function termsInForce(
   };
 }
 
-/** @param state - to which `wanted` has been applied */
+/**
+ * @param state - to which `wanted` has been applied
+ * @param mayBeLost - see `unknownMarks`
+ */
 export function pendingConsents(
   name: string,
   state: MirrorState,
   wanted: Terms,
   { deletions, reopenings }: Backlogs,
+  mayBeLost = false,
 ): PendingConsent[] {
   const pending: PendingConsent[] = [];
   const idOf = (...change: readonly unknown[]) => changeId(name, ...change);
@@ -157,7 +169,9 @@ export function pendingConsents(
     const summary = `lower the minimum, target and maximum number of copies from ${listed(from)} to ${listed(to)}`;
     pending.push({ kind: "fewerCopies", id: idOf("fewerCopies", from, to), summary, from, to });
   }
-  pending.push(...openingConsent(name, state, wanted.rules, reopenings));
+  const { beforeTrash: _notRestored, ...withoutTrash } = state;
+  const openings = openingConsent(name, mayBeLost ? withoutTrash : state, wanted.rules, reopenings);
+  pending.push(...openings.map((one) => (mayBeLost ? { ...one, summary: one.summary + LOST, mayBeLost } : one)));
   const added = wanted.custodians.filter((id) => state.custodians?.includes(id) === false).toSorted();
   if (added.length > 0) {
     const summary = `let ${counted(added.length, "new custodian")} copy restricted files from this archive`;
@@ -171,7 +185,7 @@ function openingConsent(
   state: MirrorState,
   to: CollectionRules,
   reopenings: Backlogs["reopenings"],
-): readonly PendingConsent[] {
+): readonly Extract<PendingConsent, { kind: "opening" }>[] {
   const lifted = validLayers({ ...state, rules: state.rules ?? to })?.slice(0, -1);
   // The merged lists may hide more than the layers, so they are shown only if there are several.
   const inForce = (lifted?.length === 1 ? lifted[0] : state.rules) ?? to;
@@ -180,9 +194,8 @@ function openingConsent(
   const { files, pages, examples, digest, restrictedFiles } = reopenings;
   if (!opens(inForce, to) && files + pages === 0) return [];
   const restored = beforeTrash ? ["show the collection again, which its owner restored from its trash"] : [];
-  const summary = [...restored, ...(opens(from, to) ? [rulesChange(from, to)] : []), ...reopened(reopenings)].join(
-    ", and ",
-  );
+  const changes = [...restored, ...(opens(from, to) ? [rulesChange(from, to)] : []), ...reopened(reopenings)];
+  const summary = changes.join(", and ");
   const details = {
     ...(beforeTrash && { fromTrash: true }),
     files,

@@ -234,8 +234,11 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
 
   /** Under another name, the mirror is deleted in the same write. */
   async #own(name: string, state: MirrorState, { as, custody, edits }: Omit<Inheritance, "version">, author: string) {
-    const { services, reopenings, follower } = this.#parts;
+    const { services, reopenings, follower, keeper, records } = this.#parts;
     const rules = this.#rulesAsOwner(name, state, as);
+    // Displaced records stay unknown, so that their holders send them again, together with their files.
+    const applied = keeper.appliedTo(name);
+    const marks = applied === undefined ? [] : records.lineages.editsFor(as, applied.record);
     await this.#releaseQuarantine(name, as, author);
     await reopenings.clear(name, follower.lifetime);
     const deletion = as === name ? [] : await this.#deletionOf(name, state, author);
@@ -243,6 +246,7 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
       name,
       as === name ? { ...refOf(state), transition: { type: "adopted" } } : null,
       ...edits,
+      ...marks,
       editOf("collections", as, { name: as, ...rules, ...custody }, author),
       ...deletion,
       editOf("mirrors", name, null, author),

@@ -13,10 +13,11 @@ import type { HolderReport } from "../../../protocol/collection-messages.ts";
 import { type CollectionRef, rulesVersionOf } from "../../../protocol/collection-record.ts";
 import type { Trust } from "../../peers/trust.ts";
 import type { CollectionLoop } from "../loop/collection-loop.ts";
+import { marksKept } from "../records/displaced-records.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
 import { type ApplyParts, applyRecord, refOf, updateState, wantedTerms } from "./apply-record.ts";
 import { type Binding, bindingOf, follows } from "./binding.ts";
-import { type Backlogs, handoverConsent, opens, pendingConsents, withGuarded } from "./consent.ts";
+import { type Backlogs, handoverConsent, opens, pendingConsents, unknownMarks, withGuarded } from "./consent.ts";
 import type { CopyComparer } from "./copy-comparer.ts";
 import { MirrorError } from "./errors.ts";
 import { isDeletedByOwner } from "./mirror-condition.ts";
@@ -307,10 +308,10 @@ export class MirrorKeeper {
     const { services } = this.#parts;
     const state = services.mirrorStates.all.get(name);
     const guarded = await this.#guardedFiles(name, stored, backlogs.reopenings.pages, signal);
+    const wanted = wantedTerms(this.#parts, name, stored);
+    const mayBeLost = state !== undefined && unknownMarks(state, stored).length > 0;
     const pending =
-      state === undefined
-        ? []
-        : pendingConsents(name, state, wantedTerms(this.#parts, name, stored), withGuarded(backlogs, guarded));
+      state === undefined ? [] : pendingConsents(name, state, wanted, withGuarded(backlogs, guarded), mayBeLost);
     const newOwner = newOwnerOf(this.#parts, name, stored);
     if (newOwner?.stored.isRevoked === false && newOwner.isAdopter !== true)
       pending.push(handoverConsent(name, newOwner.ref));
@@ -324,6 +325,9 @@ export class MirrorKeeper {
     });
     const declined = state?.declined && this.declinedOf(name).map(({ id }) => id);
     const needsReview = pending.length > 0 ? state?.needsReview : undefined;
-    await updateState(services, name, { declined, needsReview, isOvertaken: isOvertaken || undefined });
+    // Once nothing waits, the record has all restrictions in force, whether or not its signer knew them.
+    const waits = pending.some(({ kind }) => kind === "opening" || kind === "custodians");
+    const marks = mayBeLost && !waits ? marksKept(stored) : state?.marks;
+    await updateState(services, name, { declined, needsReview, marks, isOvertaken: isOvertaken || undefined });
   }
 }

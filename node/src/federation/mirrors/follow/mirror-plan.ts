@@ -12,6 +12,7 @@ import type { CollectionRef } from "../../../protocol/collection-record.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
 import { refOf, type StateChange } from "./apply-record.ts";
 import { type Binding, follows } from "./binding.ts";
+import { unknownMarks } from "./consent.ts";
 import { MirrorError } from "./errors.ts";
 
 export interface ObservedMirror {
@@ -148,8 +149,8 @@ function acceptedInAdvance(
   const accepted = new Set(CONSENT_KINDS.filter((kind) => setting?.consent?.[kind] === true));
   // They were given to the owner, and a former one only passes on what another has decided.
   if (stored?.record.offer?.signed !== undefined || state?.needsReview === true) accepted.clear();
-  // The owner may have lost a restriction instead of lifting it.
-  if (stored?.displaced?.length) for (const kind of ["opening", "custodians"] as const) accepted.delete(kind);
+  if (state !== undefined && stored !== undefined && unknownMarks(state, stored).length > 0)
+    for (const kind of ["opening", "custodians"] as const) accepted.delete(kind);
   if (placed !== undefined) accepted.add("custodians");
   return accepted;
 }

@@ -7,6 +7,8 @@ import { literalId } from "../../../contract/present-id.ts";
 import { subjectOf } from "../../../protocol/collection-feed.ts";
 import { handoverBetween, isStanding } from "../../../protocol/collection-handover.ts";
 import { type CollectionRecord, type CollectionRef, rulesVersionOf } from "../../../protocol/collection-record.ts";
+import { knows } from "../../../protocol/record-lineage.ts";
+import { marksKept } from "../records/displaced-records.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
 import { type ApplyParts, refOf, updateState } from "./apply-record.ts";
 import { follows } from "./binding.ts";
@@ -55,7 +57,7 @@ export function adopterOf(parts: ApplyParts, name: string): CollectionRef | unde
   if (stored === undefined || found?.stored.isRevoked !== false) return undefined;
   // The record can arrive before the status that withdraws the claim.
   if (!isInGroupOf(found.stored.record, stored.record)) return undefined;
-  return isAwaited(parts, stored.record, found.stored.record) ? undefined : found.ref;
+  return isAwaited(parts, stored, found.stored.record) ? undefined : found.ref;
 }
 
 const isInGroupOf = (adopted: CollectionRecord, held: CollectionRecord): boolean =>
@@ -64,13 +66,15 @@ const isInGroupOf = (adopted: CollectionRecord, held: CollectionRecord): boolean
 /** Following removes the lost owner's record, which may be the only one with its last restrictions. */
 function isAwaited(
   { presentId }: ApplyParts,
-  held: CollectionRecord,
-  { adoptions, gathered }: CollectionRecord,
+  stored: StoredRecord,
+  { adoptions, gathered, lineage }: CollectionRecord,
 ): boolean {
+  const held = stored.record;
   const last = adoptions?.at(-1);
   if (last === undefined || gathered === undefined) return false;
   const isAdopted = follows({ peer: last.owner, collection: last.collection }, held, presentId);
-  return isAdopted && gathered < rulesVersionOf(held) && held.version < last.version;
+  const lacksMark = lineage !== undefined && marksKept(stored).some((mark) => !knows(lineage, mark));
+  return isAdopted && (gathered < rulesVersionOf(held) || lacksMark) && held.version < last.version;
 }
 
 /** Whether the new owner hides something that the record of the former one does not. */

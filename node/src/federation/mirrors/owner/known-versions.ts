@@ -58,19 +58,6 @@ export async function isKnownVersion(
   return (await edits.get(KIND, `${collection}/${version}`)) !== undefined;
 }
 
-/** Of the version that a holder has and those that it has displaced, the newest unknown one. Without any, the first. */
-export async function decisiveVersion(
-  edits: Pick<EditService, "get">,
-  collection: string,
-  held: number,
-  displaced: readonly number[] = [],
-): Promise<number> {
-  const earlier = displaced.filter((version) => version < held).sort((one, other) => other - one);
-  for (const version of earlier.length === 0 ? [] : [held, ...earlier])
-    if (!(await isKnownVersion(edits, collection, version))) return version;
-  return held;
-}
-
 /** The known versions that exceed this one, as after a clock was set back. */
 export async function versionsAbove(
   edits: Pick<EditService, "list">,

@@ -7,8 +7,10 @@ const AHEAD = NOW + 10 * DAY_MS;
 const validUntil = (ms: number) => ({ delegation: { not_after: ms } }) as RecordFacts["delegation"];
 const delegation = validUntil(2 * NOW);
 const draft = { collection: "news", rules: { access: "Public" } } as unknown as RecordFacts["draft"];
-const before = { ...draft, version: NOW - 5, rules_version: 7, delegation };
-const FACTS = { before, draft, delegation, earlier: [NOW - 5], hasWithdrawals: false, isForced: false, nowMs: NOW };
+const lineage = [{ run: 3, version: 7 }];
+const before = { ...draft, version: NOW - 5, rules_version: 7, delegation, lineage };
+const UNCHANGED = { hasWithdrawals: false, isForced: false, known: lineage, run: 3 };
+const FACTS = { before, draft, delegation, earlier: [NOW - 5], nowMs: NOW, ...UNCHANGED };
 const extended = { ...draft, feed: { head: "a", blocks: 1 } };
 
 test.each<[string, Partial<RecordFacts>, version: number | undefined, rulesVersion: number | undefined]>([
@@ -26,6 +28,27 @@ test.each<[string, Partial<RecordFacts>, version: number | undefined, rulesVersi
 ])("the versions of the next record if %s", (_case, facts, version, rulesVersion) => {
   const record = nextRecord({ ...FACTS, ...facts });
   expect([record?.version, record?.rules_version]).toEqual([version, rulesVersion]);
+});
+
+const LOST = { run: 5, version: 6 };
+
+test.each<[string, Partial<RecordFacts>, unknown]>([
+  ["files were added", { draft: extended }, lineage],
+  ["a page was withdrawn", { hasWithdrawals: true, draft: extended }, [{ run: 3, version: NOW }]],
+  ["the custodians have changed", { draft: { ...draft, custodians: [] } }, [{ run: 3, version: NOW }]],
+  [
+    "the process is new",
+    { hasWithdrawals: true, draft: extended, run: undefined },
+    [...lineage, { run: NOW, version: NOW }],
+  ],
+  ["only a lost record was merged", { known: [...lineage, LOST] }, [LOST, { run: 3, version: NOW }]],
+  [
+    "an earlier release signed the last",
+    { before: { ...draft, version: 9, delegation }, known: [] },
+    [{ run: NOW, version: NOW }],
+  ],
+])("the lineage of the next record if %s", (_case, facts, expected) => {
+  expect(nextRecord({ ...FACTS, ...facts })?.lineage).toEqual(expected);
 });
 
 test("a restored record that is ahead of the clock is followed by a version above those that may be lost", () => {

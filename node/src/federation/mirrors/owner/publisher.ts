@@ -16,7 +16,13 @@ import type { Component } from "../../../platform/lifecycle/component.ts";
 import { FenceError } from "../../../platform/lifecycle/write-fence.ts";
 import type { Permit } from "../../../platform/limits/semaphore.ts";
 import { defaultResyncMs, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
-import { blocksOf, type FeedBlock, type FeedEntry, mergedEntries } from "../../../protocol/collection-feed.ts";
+import {
+  blocksOf,
+  type FeedBlock,
+  type FeedEntry,
+  fileLists,
+  mergedEntries,
+} from "../../../protocol/collection-feed.ts";
 import {
   beforeDeletion,
   type CollectionRecord,
@@ -24,6 +30,7 @@ import {
   needsCustody,
   signCollectionRecord,
 } from "../../../protocol/collection-record.ts";
+import { markOf } from "../../../protocol/record-lineage.ts";
 import { isAhead } from "../../../protocol/signed-versions.ts";
 import type { NodeKeys } from "../../identity/key-files.ts";
 import { onFileChange } from "../loop/collection-events.ts";
@@ -70,6 +77,8 @@ export interface PublishOptions {
   readonly follower?: { readonly nodeId: string; readonly enforces: boolean } | undefined;
   /** A peer that an administrator admits, even if the collection is restricted. */
   readonly admitted?: string;
+  /** Files of a lost record to list, although they are not back yet. */
+  readonly files?: readonly string[];
   /** Signs even if nothing has changed. */
   readonly isForced?: boolean;
 }
@@ -111,6 +120,8 @@ export class Publisher implements Component {
   readonly #active = new Map<string, Published | undefined>();
   /** By collection: the versions that a lower one has replaced. Holders may have them. */
   readonly #replaced = new Map<string, readonly number[]>();
+  /** By collection: the run of this process. */
+  readonly #runs = new Map<string, number | undefined>();
   #endRole: (() => Promise<void>) | undefined;
 
   constructor(parts: PublisherParts) {
@@ -131,6 +142,9 @@ export class Publisher implements Component {
     }
     for (const kind of [DESCRIPTION, COLLECTION_IMAGE]) edits.cached(kind).onChange(changed);
     parts.services.collectionList.handovers.onChange(changed);
+    parts.store.lineages.onChange((name) => {
+      if (this.#active.has(name)) this.#add(name);
+    });
     for (const kind of ["collections", "policies", "crawls", "sites"] as const) settings.onChange(kind, changed);
   }
 
@@ -228,7 +242,9 @@ export class Publisher implements Component {
       const before = store.own(name);
       const earlier = await this.#earlierVersions(before);
       const isRestored = await this.#isRestoredAhead(before);
-      const { feed, hasWithdrawals } = await this.#extendFeed(name, signal);
+      // Read before the withdrawals and rules, so that the record has those of all these marks.
+      const known = store.lineages.of(name);
+      const { feed, hasWithdrawals } = await this.#extendFeed(name, options.files ?? [], signal);
       // Read after the files, so that no file is published under rules that are older than it.
       const content = this.#contentOf(name, options);
       if (content === undefined) throw new Error("the collection was removed or closed");
@@ -242,6 +258,8 @@ export class Publisher implements Component {
         draft,
         hasWithdrawals,
         earlier,
+        known,
+        run: this.#runs.get(name),
         delegation,
         isForced,
         nowMs: Date.now(),
@@ -253,8 +271,12 @@ export class Publisher implements Component {
       await this.#keepFormerSigner(name, before);
       const replaced = earlier.filter((one) => one > version);
       // A restored version has no entry of its own yet.
-      const known = [...replaced.filter((one) => one === before?.version), version];
-      await store.save(ownRef(name), { signed }, signal, ...known.map((one) => versionEdit(name, one)), ...holders);
+      const versions = [...replaced.filter((one) => one === before?.version), version].map((one) =>
+        versionEdit(name, one),
+      );
+      await store.save(ownRef(name), { signed }, signal, ...versions, ...holders);
+      const mark = markOf(record);
+      if (mark?.version === version) this.#runs.set(name, mark.run);
       this.#replaced.set(name, replaced);
     } catch (error) {
       this.#active.set(name, undefined);
@@ -347,7 +369,7 @@ export class Publisher implements Component {
     return last.deleted === true && awaited > last.version ? undefined : deletedContent(last);
   }
 
-  async #extendFeed(name: string, signal: AbortSignal): Promise<ExtendedFeed> {
+  async #extendFeed(name: string, lostFiles: readonly string[], signal: AbortSignal): Promise<ExtendedFeed> {
     const { store, services } = this.#parts;
     const before = store.own(name)?.feed;
     // Deleting a collection withdraws its files here. The mirrors must not be asked to delete theirs.
@@ -366,6 +388,7 @@ export class Publisher implements Component {
       hasWithdrawals ||= entries.some((entry) => "withdrawn" in entry);
       head = await this.#append(name, head, entries);
     }
+    head = await this.#append(name, head, fileLists(lostFiles));
     const blocks = head?.blocks ?? 0;
     if (isMerging || blocks > feed.chain.length + 1) published.tailStart = blocks;
     return { feed: isDeleted() ? before : head, hasWithdrawals };

@@ -23,7 +23,7 @@ import { wireSites } from "../../../protocol/record-sites.ts";
 
 export type RecordContent = Omit<
   CollectionRecord,
-  "owner" | "collection" | "version" | "delegation" | "id" | "feed" | "rules_version"
+  "owner" | "collection" | "version" | "delegation" | "id" | "feed" | "rules_version" | "lineage"
 >;
 
 export interface OwnerPeers extends GroupMembers {

@@ -11,6 +11,7 @@ import type {
 } from "../../../protocol/collection-record.ts";
 import type { Pulled } from "../../documents/document-follower.ts";
 import type { FeedState } from "./feed-state.ts";
+import type { KnownLineages } from "./known-lineages.ts";
 
 export interface StoredRecord {
   /** Verified. Its feed and its image are stored too. */
@@ -23,7 +24,7 @@ export interface StoredRecord {
    * of a record from another holder, until the owner responds.
    */
   readonly unconfirmed?: HistoryPart | undefined;
-  /** See `displacedBy`. The owner may have lost their restrictions, so a consent in advance opens nothing until it has responded. */
+  /** See `displacedBy`. */
   readonly displaced?: readonly SignedCollectionRecord[] | undefined;
 }
 
@@ -35,6 +36,7 @@ export interface CollectionRecords {
   readonly get: (ref: CollectionRef) => StoredRecord | undefined;
   /** The last record that this archive signed for a collection of its own. There is none before a peer asks for it. */
   readonly own: (collection: string) => CollectionRecord | undefined;
+  readonly lineages: KnownLineages;
   /** Called synchronously after any record has changed, and when the archive has started. @returns unsubscribes */
   readonly onChange: (listener: () => void) => () => void;
   /**
@@ -64,6 +66,8 @@ export interface CollectionRecords {
   readonly isUnconfirmed: (ref: CollectionRef, file: string, signal: AbortSignal) => Promise<boolean>;
   /** Of the stored record. The object may advance to later ones. */
   readonly feed: (ref: CollectionRef, signal: AbortSignal) => Promise<Pick<FeedState, "replacements" | "fileSum">>;
+  /** The feed of a record whose blocks are stored, such as a displaced one. @throws {RecordError} */
+  readonly readFeed: (ref: CollectionRef, record: CollectionRecord, signal: AbortSignal) => Promise<FeedState>;
   /** The image of the stored record, accepted by `checkImage`. */
   readonly image: (ref: CollectionRef, signal: AbortSignal) => Promise<CollectionImage | undefined>;
   /** Deletes the record with its feed and image. */

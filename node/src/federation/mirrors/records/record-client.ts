@@ -1,4 +1,5 @@
 /** Fetches the records of mirrored collections from their owners and holders, and stores those that are newer. */
+
 import { isDeepStrictEqual } from "node:util";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { isPeerError } from "../../../platform/outgoing/errors.ts";
@@ -16,12 +17,13 @@ import {
   isDeletion,
   type SignedNotice,
 } from "../../../protocol/collection-record.ts";
+import { knows, marksText } from "../../../protocol/record-lineage.ts";
 import type { Pulled } from "../../documents/document-follower.ts";
 import { type Cursor, cursorOf } from "../../documents/peer-watches.ts";
 import type { PeerCalls } from "../../peers/peer-calls.ts";
 import type { PeerLinks } from "../../peers/peer-links.ts";
 import { isInTrash } from "../follow/trash-undo.ts";
-import { displacedBy, versionsOf } from "./displaced-records.ts";
+import { displacedBy, marksKept, recordsOf } from "./displaced-records.ts";
 import type { CollectionClient, PullOptions } from "./interfaces.ts";
 import { fetchNotice, invalid, RecordCalls } from "./record-calls.ts";
 import type { HeldRecord } from "./record-edits.ts";
@@ -55,13 +57,17 @@ export class RecordClient implements CollectionClient {
     const reportNow = () => (peer === owner ? options.report?.() : undefined);
     try {
       const report = reportNow();
-      const query = { owner, collection: ref.collection, ...heldFor(peer, owner, store.get(ref)), local, ...report };
+      const query = { owner, collection: ref.collection, ...heldFor(owner, store.get(ref)), local, ...report };
       const response = await this.#calls.record(peer, query, signal);
       if (response === undefined) return { state: "not-offered" };
       const result = await this.#take(peer, ref, response, signal);
-      if ("local" in result) await this.#release(ref, query, signal);
+      const isSettled =
+        !("local" in result) || peer === owner || (await this.#takeDisplaced(peer, ref, response, signal));
       const held = store.get(ref);
-      return { ...result, isOutdated: () => held !== store.get(ref) || !isDeepStrictEqual(report, reportNow()) };
+      return {
+        ...result,
+        isOutdated: () => !isSettled || held !== store.get(ref) || !isDeepStrictEqual(report, reportNow()),
+      };
     } catch (error) {
       // Once one of the two has left their group, neither admits the other. A copy that readers see must still close.
       const isShown = store.get(ref)?.record.rules["access"] === "Public";
@@ -121,7 +127,7 @@ export class RecordClient implements CollectionClient {
         if (!isNewer(record, held) || relaysUndo(peer, record, held)) return false;
         const { sig = "" } = held?.signed ?? {};
         if (sig === fetchedBeside) {
-          const displaced = await displacedBy({ record, peer }, held, store, signal);
+          const displaced = displacedBy(record, signedIn(held));
           return await store.save(ref, { signed, unconfirmed, displaced }, signal).then(() => true);
         }
         fetchedBeside = sig;
@@ -140,16 +146,31 @@ export class RecordClient implements CollectionClient {
       await store.save(ref, { ...held, unconfirmed }, signal);
   }
 
-  /** The owner responds only when it knows the displaced versions of the query, or has given up fetching them. */
-  async #release(ref: CollectionRef, query: RecordQuery, signal: AbortSignal): Promise<void> {
+  /**
+   * Another holder can have restrictions that the newest record lacks, and the owner may never return to merge them.
+   *
+   * @returns `false` if the stored record has changed meanwhile, so that the holder must be asked again
+   */
+  async #takeDisplaced(
+    peer: string,
+    ref: CollectionRef,
+    { marks = [] }: RecordResponse,
+    signal: AbortSignal,
+  ): Promise<boolean> {
     const { store } = this.#parts;
-    const versions = query.displaced?.split(",").map(Number);
-    if (versions === undefined) return;
+    const before = store.get(ref);
+    if (before?.record.lineage === undefined) return true;
+    if (marks.every((mark) => recordsOf(before).some(({ lineage }) => knows(lineage, mark)))) return true;
+    const { owner, collection } = before.record;
+    const { signed, displaced: others = [] } = (await this.#calls.record(peer, { owner, collection }, signal)) ?? {};
+    const offered = [signed ?? [], others].flat().filter(({ record }) => record.version < before.record.version);
+    const displaced = displacedBy(before.record, [...before.displaced, ...offered]);
+    const added = displaced.filter((one) => !before.displaced.includes(one));
+    for (const { record } of added) await this.#calls.fetchBlocks(peer, ref, record, signal);
     using _held = await this.#locks.acquire(`${ref.owner}/${ref.collection}`, signal);
-    const held = store.get(ref);
-    if (held === undefined) return;
-    const displaced = held.displaced.filter(({ record }) => !versions.includes(record.version));
-    await store.save(ref, { ...held, displaced }, signal);
+    if (store.get(ref) !== before) return false;
+    if (added.length > 0) await store.save(ref, { ...before, displaced }, signal);
+    return true;
   }
 
   async #revoke(ref: CollectionRef, revokedBy: SignedNotice, signal: AbortSignal): Promise<Pulled> {
@@ -172,12 +193,13 @@ export class RecordClient implements CollectionClient {
   }
 }
 
+const signedIn = (held: HeldRecord | undefined) => (held === undefined ? [] : [...held.displaced, held.signed]);
+
 /** What a query says about the stored records. */
-function heldFor(peer: string, owner: string, held?: HeldRecord): Pick<RecordQuery, "after" | "displaced" | "id"> {
+function heldFor(owner: string, held?: HeldRecord): Pick<RecordQuery, "after" | "marks" | "id"> {
   // An owner asks for a version that it has lost, and an excerpt cannot restore it.
   if (held?.record.owner !== owner || held.record.excerpt === true) return { id: held?.record.id };
-  const displaced = peer === owner && held.displaced.length > 0 ? versionsOf(held.displaced).join() : undefined;
-  return { after: held.record.version, displaced, id: held.record.id };
+  return { after: held.record.version, marks: marksText(marksKept(held)) || undefined, id: held.record.id };
 }
 
 /** Without other members, which would be stored. */

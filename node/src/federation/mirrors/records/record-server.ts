@@ -25,7 +25,7 @@ import {
   type SignedNotice,
 } from "../../../protocol/collection-record.ts";
 import { DocumentTags } from "../../documents/document-tags.ts";
-import { versionsOf } from "./displaced-records.ts";
+import { marksKept } from "./displaced-records.ts";
 import type { HeldRecord } from "./record-edits.ts";
 import { ownRef, type RecordStore } from "./record-store.ts";
 
@@ -42,6 +42,8 @@ export interface RecordServerParts {
    * @throws {RecordError} `RECORD_NOT_READY`
    */
   readonly prepare: (caller: PeerCaller, query: RecordQuery, mayHave: () => boolean) => Promise<void>;
+  /** Gets the queries about other owners' collections, one of which this archive may have adopted or taken over. */
+  readonly noteOther: (caller: PeerCaller, query: RecordQuery) => Promise<void>;
   /** See `RecordResponse`. */
   readonly unconfirmedOf: (collection: string) => Promise<HistoryPart | undefined>;
   /** Whether a campaign invites the peer to write to this collection of this archive. */
@@ -88,7 +90,7 @@ export class RecordServer {
       const served = this.#served(caller, held);
       const isOffered =
         served?.isAdmitted && (this.#isOwner(caller, held) || access.isMirrorable(caller, served.local));
-      return served !== undefined && isOffered === true ? this.#offerOfMirror(caller, served, totals) : [];
+      return served !== undefined && isOffered === true ? this.#offerOfMirror(served, totals) : [];
     });
     // Those that the caller owns come first, because it may need them all to be rebuilt.
     const [owned, others] = [true, false].map((is) => mirrored.filter(({ owner }) => (owner === caller.nodeId) === is));
@@ -99,6 +101,7 @@ export class RecordServer {
   /** @returns `undefined` if there is no such collection, or the caller must not know of it */
   readonly record = async (caller: PeerCaller, query: RecordQuery): Promise<RecordResponse | undefined> => {
     if (query.owner === this.#parts.nodeId()) await this.#prepare(caller, query);
+    else await this.#parts.noteOther(caller, query);
     const [response, handover] = [await this.#recordFor(caller, query), this.#handoverBy(caller, query)];
     if (handover === undefined) return response;
     return {
@@ -137,7 +140,12 @@ export class RecordServer {
     if (isAdmitted) {
       const response = { ...cursor(), local, version, ...signed, ...(held.revokedBy && { notice: held.revokedBy }) };
       const unconfirmed = isOwn(held) && (await this.#parts.unconfirmedOf(local));
-      return { ...response, ...(unconfirmed && { unconfirmed }), ...this.#forOwner(caller, served) };
+      return {
+        ...response,
+        ...(unconfirmed && { unconfirmed }),
+        ...this.#forOwner(caller, served),
+        ...keptIn(held, query),
+      };
     }
     if (this.#getsExcerpt(caller, held))
       return { ...cursor(), local, version, signed: await this.#parts.excerptOf(held) };
@@ -146,16 +154,13 @@ export class RecordServer {
   }
 
   /**
-   * What else the owner may have lost: the displaced records, and the version of restrictions whose record this holder lacks
+   * What else the owner may have lost: the version of restrictions whose record this holder lacks
    * because an earlier release has restored it. An owner that does not know that version keeps the collection closed.
    */
-  #forOwner(caller: PeerCaller, { held, local }: Served): Pick<RecordResponse, "applied" | "displaced"> {
+  #forOwner(caller: PeerCaller, { held, local }: Served): Pick<RecordResponse, "applied"> {
     if (!this.#isOwner(caller, held)) return {};
     const applied = this.#parts.services.mirrorStates.all.get(local)?.version ?? 0;
-    return {
-      ...(applied > held.record.version && { applied }),
-      ...(held.displaced.length > 0 && { displaced: [...held.displaced] }),
-    };
+    return applied > held.record.version ? { applied } : {};
   }
 
   #noticeResponse(caller: PeerCaller, held: HeldRecord, notice: SignedNotice): RecordResponse {
@@ -348,11 +353,7 @@ export class RecordServer {
     return { ...named, description, access, files, bytes, dark: needsCustody(entry) };
   }
 
-  #offerOfMirror(
-    caller: PeerCaller,
-    { held, local }: Served,
-    totals: ReadonlyMap<string, CollectionTotals>,
-  ): CollectionOffer {
+  #offerOfMirror({ held, local }: Served, totals: ReadonlyMap<string, CollectionTotals>): CollectionOffer {
     const { collection, version, description } = held.record;
     const { files = 0, bytes = 0 } = totals.get(local) ?? {};
     return {
@@ -360,16 +361,24 @@ export class RecordServer {
       description: { ...description, text: shortened(description.text) },
       access: recordRules(held.record)?.access ?? "Private",
       dark: termsOf(held.record).isDark,
-      ...(held.displaced.length > 0 && this.#isOwner(caller, held) && { displaced: versionsOf(held.displaced) }),
     };
   }
 }
 
 const isOwn = ({ ref }: HeldRecord): boolean => ref.owner === ownRef(ref.collection).owner;
 
+function keptIn(held: HeldRecord, { after }: RecordQuery): Pick<RecordResponse, "marks" | "displaced"> {
+  const marks = isOwn(held) ? [] : marksKept(held);
+  const displaced = after === undefined ? held.displaced : [];
+  return { ...(marks.length > 0 && { marks }), ...(displaced.length > 0 && { displaced: [...displaced] }) };
+}
+
 /** A holder that becomes trusted asks again, and is then listed in the record. */
-const versionOf = ({ signed, revokedBy }: HeldRecord, { isTrusted }: PeerCaller, isAdmitted: boolean): string =>
-  `${signed.sig} ${revokedBy?.sig} ${isTrusted} ${isAdmitted}`;
+const versionOf = (
+  { signed, revokedBy, displaced }: HeldRecord,
+  { isTrusted }: PeerCaller,
+  isAdmitted: boolean,
+): string => `${signed.sig} ${revokedBy?.sig} ${isTrusted} ${isAdmitted} ${displaced.map(({ sig }) => sig).join()}`;
 
 function indexOf(entries: readonly CollectionConfig[]): EntryIndex {
   const known = indexes.get(entries) ?? {

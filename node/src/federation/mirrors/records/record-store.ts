@@ -13,6 +13,7 @@ import { CachedDocuments, DocumentParts, SELF } from "../../documents/document-s
 import { RecordError } from "./errors.ts";
 import { FeedState } from "./feed-state.ts";
 import type { CollectionRecords } from "./interfaces.ts";
+import { KnownLineages } from "./known-lineages.ts";
 import { type HeldRecord, type KeptRecord, RECORD_FORMAT } from "./record-edits.ts";
 
 /** Blocks and chunks of images, which are not kept in memory. */
@@ -25,6 +26,7 @@ const isBlock = lazyValidator(FeedBlockSchema);
 export const ownRef = (collection: string): CollectionRef => ({ owner: SELF, collection });
 
 export class RecordStore implements CollectionRecords {
+  readonly lineages: KnownLineages;
   readonly #edits: Pick<EditService, "write" | "get" | "list">;
   readonly #records: CachedDocuments<KeptRecord, HeldRecord>;
   readonly #parts: DocumentParts;
@@ -36,6 +38,7 @@ export class RecordStore implements CollectionRecords {
   constructor(edits: Pick<EditService, "write" | "get" | "list" | "cached">) {
     this.#edits = edits;
     this.#records = new CachedDocuments(edits, RECORD_FORMAT);
+    this.lineages = new KnownLineages(edits, (collection) => this.own(collection));
     this.#parts = new DocumentParts(edits, PART);
   }
 
@@ -135,8 +138,8 @@ export class RecordStore implements CollectionRecords {
     using _held = await this.#feedLocks.acquire(keyOf(ref), signal);
     const before = await this.#advanced(ref, signal).catch(() => new FeedState());
     const { record: { image } = {}, displaced = [] } = this.get(ref) ?? {};
-    const access = ref.owner === SELF ? await this.#accessEdits(kept.signed.record, signal) : [];
-    await this.#edits.write(...others, ...access, ...this.#records.editsOf(keyOf(ref), kept));
+    const own = ref.owner === SELF ? await this.#editsOfOwn(kept.signed.record, signal) : [];
+    await this.#edits.write(...others, ...own, ...this.#records.editsOf(keyOf(ref), kept));
     const after = await this.#advanced(ref, signal);
     const released = displaced.filter(({ sig }) => !kept.displaced?.some((one) => one.sig === sig));
     const former = [...(after === before ? [] : before.chain), ...(await this.#blocksOf(ref, released, signal))];
@@ -161,7 +164,16 @@ export class RecordStore implements CollectionRecords {
     signal: AbortSignal,
   ): AsyncGenerator<readonly string[]> {
     const feed = await this.feed(ref, signal);
-    for (const hash of feed.chain.slice((feed.positionOf(since ?? "") ?? -1) + 1)) {
+    yield* this.filesIn(ref, feed.chain.slice((feed.positionOf(since ?? "") ?? -1) + 1), signal);
+  }
+
+  /** The files that these blocks list. */
+  async *filesIn(
+    ref: CollectionRef,
+    blocks: readonly string[],
+    signal: AbortSignal,
+  ): AsyncGenerator<readonly string[]> {
+    for (const hash of blocks) {
       const block = await this.block(ref, hash, signal);
       if (block === undefined) throw new RecordError("RECORD_INVALID", { reason: "a block of its feed is not stored" });
       yield filesIn(block);
@@ -177,11 +189,13 @@ export class RecordStore implements CollectionRecords {
     for (let at = 0; at < changes.length; at += PAGE) yield changes.slice(at, at + PAGE);
   }
 
-  /** The access policy reads the enforcers from an edit of their own. */
-  async #accessEdits({ collection, enforcers }: CollectionRecord, signal: AbortSignal): Promise<readonly NewEdit[]> {
+  /** The access policy reads the enforcers from an edit of their own, and the lineage outlasts the record. */
+  async #editsOfOwn(record: CollectionRecord, signal: AbortSignal): Promise<readonly NewEdit[]> {
+    const { collection, enforcers } = record;
     const wanted = enforcersEdit(collection, enforcers);
     const stored = await this.#edits.get(wanted.kind, wanted.key, signal);
-    return isDeepStrictEqual(stored?.value ?? null, wanted.value) ? [] : [wanted];
+    const access = isDeepStrictEqual(stored?.value ?? null, wanted.value) ? [] : [wanted];
+    return [...access, ...this.lineages.editsFor(collection, record)];
   }
 
   async #advanced(ref: CollectionRef, signal: AbortSignal): Promise<FeedState> {

@@ -1,10 +1,9 @@
 /** Publisher, server, client and store together, with the journal in memory and calls that go straight to a server. */
 
-import { createPublicKey, generateKeyPairSync, hash } from "node:crypto";
+import { createPublicKey, generateKeyPairSync, hash, type KeyObject } from "node:crypto";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { AccessPolicy } from "../../../archive/access.ts";
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import type { PeerCaller } from "../../../archive/caller.ts";
 import { CollectionList } from "../../../archive/collections/collection-list.ts";
 import { type Edit, Edits } from "../../../archive/edits/edits.ts";
 import { Tags } from "../../../archive/edits/tags.ts";
@@ -56,12 +55,14 @@ class Archive {
   readonly pages = new WithdrawnPages(this.edits);
   readonly store = new RecordStore(this.edits);
   readonly id: string;
+  readonly identity: KeyObject;
   readonly publisher: Publisher;
   readonly server: RecordServer;
   readonly client: RecordClient;
 
-  constructor() {
-    const [identity, service] = [generateKeyPairSync("ed25519").privateKey, generateKeyPairSync("ed25519")];
+  constructor(identity = generateKeyPairSync("ed25519").privateKey) {
+    const service = generateKeyPairSync("ed25519");
+    this.identity = identity;
     const period = { notBefore: Date.now(), notAfter: Date.now() + 86_400_000 };
     const delegation = signDelegation(identity, service.publicKey, period);
     const nodeId = nodeIdOf(createPublicKey(identity));
@@ -97,6 +98,7 @@ class Archive {
       access: new AccessPolicy(collectionList.all),
       nodeId: () => nodeId,
       isInvited: (id, collection) => contributorsOf(settings, collection, { approvedIn: () => [] }).includes(id),
+      noteOther: async () => {},
       unconfirmedOf: async () => undefined,
       closureFor: (record, holder) => closureFor(keys, record, holder),
       excerptOf: (held) => signedExcerpt({ store, keys }, held, NEVER),
@@ -326,31 +328,35 @@ test("an older record of a holder replaces nothing", async () => {
   expect(await holder.pull(owner, behind)).toBe("behind");
 });
 
-test("a holder keeps a record whose restriction a relayed one lacks, with its feed, until the owner has responded", async () => {
-  const [owner, stale, holder] = [new Archive(), new Archive(), new Archive()];
+test("holders keep a record that the newest does not know, with its feed, and pass it on until the owner knows it", async () => {
+  const [owner, stale, holder, behind] = [new Archive(), new Archive(), new Archive(), new Archive()];
   await owner.own({});
-  await holder.pull(owner, owner);
+  await behind.pull(owner, owner);
   const earlier = owner.store.get(ownRef("news")) ?? expect.unreachable();
+  await owner.own({ custodians: [behind.id] });
   owner.files.push(fileOf(1));
-  await stale.pull(owner, owner);
-  await holder.pull(owner, stale);
-  const lost = holder.store.get(owner.ref) ?? expect.unreachable();
-  expect(lost.displaced, "nothing is missing from the later record").toEqual([]);
-
-  (await owner.publisher.suspend("news"))[Symbol.dispose]();
-  await owner.store.save(ownRef("news"), earlier, NEVER);
-  owner.files[0] = fileOf(2);
-  await expect.poll(() => Date.now()).toBeGreaterThan(lost.record.version + 5);
-  await stale.pull(owner, owner);
-  expect(await holder.pull(owner, stale)).toBe("stored");
-  const lostBlock = () => holder.store.block(owner.ref, lost.record.feed?.head ?? "", NEVER);
-  const shownTo = async ({ id }: Archive) =>
-    (await holder.server.record({ nodeId: id, isTrusted: true } as PeerCaller, owner.ref))?.displaced;
-  expect([await shownTo(owner), await shownTo(stale)]).toEqual([[lost.signed], undefined]);
-  expect(await lostBlock()).toBeDefined();
-
   await holder.pull(owner, owner);
-  expect([await shownTo(owner), await lostBlock()]).toEqual([undefined, undefined]);
+  expect(await holder.pull(owner, behind), "an old record that is known").toBe("behind");
+  const lost = holder.store.get(owner.ref) ?? expect.unreachable();
+  expect(lost.displaced).toEqual([]);
+
+  const rebuilt = new Archive(owner.identity);
+  await rebuilt.store.save(ownRef("news"), earlier, NEVER);
+  await rebuilt.own({});
+  rebuilt.files.push(fileOf(2));
+  await expect.poll(() => Date.now()).toBeGreaterThan(lost.record.version + 5);
+  await stale.pull(rebuilt, rebuilt);
+  expect([await stale.pull(rebuilt, holder), await holder.pull(rebuilt, rebuilt)]).toEqual(["behind", "stored"]);
+  const keptBy = async ({ store }: Archive) => ({
+    records: store.get(owner.ref)?.displaced,
+    hasBlock: (await store.block(owner.ref, lost.record.feed?.head ?? "", NEVER)) !== undefined,
+  });
+  for (const one of [holder, stale]) expect(await keptBy(one)).toEqual({ records: [lost.signed], hasBlock: true });
+
+  await rebuilt.edits.write(...rebuilt.store.lineages.editsFor("news", lost.record));
+  await holder.pull(rebuilt, rebuilt);
+  await stale.pull(rebuilt, holder);
+  for (const one of [holder, stale]) expect(await keptBy(one)).toEqual({ records: [], hasBlock: false });
 });
 
 test.each([

@@ -24,9 +24,8 @@ import {
 import { ASFP_LIMITS } from "../../../protocol/limits.ts";
 import type { PeerEditor } from "../../settings/peer-editor.ts";
 import { WITHOUT_WAITING } from "../follow/stored-files.ts";
-import { decisiveVersion, isKnownVersion, restoredEdit, unconfirmedEdit } from "../owner/known-versions.ts";
+import { isKnownVersion, restoredEdit, unconfirmedEdit } from "../owner/known-versions.ts";
 import type { Publisher } from "../owner/publisher.ts";
-import { versionsOf } from "../records/displaced-records.ts";
 import { RecordError } from "../records/errors.ts";
 import type { FeedState } from "../records/feed-state.ts";
 import type { RecordCalls } from "../records/record-calls.ts";
@@ -34,6 +33,7 @@ import { ownRef, type RecordStore } from "../records/record-store.ts";
 import { type ApplyParts, applyRecord, applyWithdrawals, FROM_RECORD } from "./apply-record.ts";
 import { absentFiles, fileChanges, mergedFiles } from "./feed-files.ts";
 import type { LostHandovers } from "./lost-handovers.ts";
+import type { LostRecords } from "./lost-records.ts";
 import type { Rebuilt, RejoinGroups } from "./rebuilt.ts";
 import { type Returning, type ReturningFiles, returningEdit } from "./returning-files.ts";
 
@@ -73,8 +73,7 @@ export interface Found {
   readonly signed: SignedCollectionRecord;
   /** Whether this archive knows the version of that record, so that it has lost nothing of it. */
   readonly isKnown: boolean;
-  /** The peer has a later record, and no longer the image of this one. */
-  readonly isDisplaced: boolean;
+  readonly response: RecordResponse;
   /** The newest version of which the peer knows, even if it no longer got that record. */
   readonly noticed: number;
   /** Whether that version deletes the collection. */
@@ -82,8 +81,6 @@ export interface Found {
   /** See `RecordResponse`. */
   readonly applied: number | undefined;
 }
-
-type Shown = RecordResponse & Pick<Found, "isDisplaced">;
 
 /** How long the other mirrors have to respond. A later record that one of them has is restored when it calls. */
 const ASK_MS = 10_000;
@@ -116,8 +113,10 @@ export class CollectionRestorer {
   /** See `Rebuilt`. */
   readonly addedPeers = new Set<string>();
   readonly #rejoin: RejoinGroups;
+  readonly #lost: Pick<LostRecords, "hide" | "closeFor">;
 
-  constructor(parts: RestorerParts, rejoin: RejoinGroups) {
+  constructor(parts: RestorerParts, rejoin: RejoinGroups, lost: Pick<LostRecords, "hide" | "closeFor">) {
+    this.#lost = lost;
     this.#parts = parts;
     this.#rejoin = rejoin;
   }
@@ -181,6 +180,7 @@ export class CollectionRestorer {
       // The next record would ask holders to erase the last copies. No record has this version, so an administrator decides.
       if (exists && deletedIn !== undefined) await this.#awaitRecord(collection, deletedIn + 1);
       const restored = this.#isDeleted(collection) ? 0 : await this.#apply(found, deletedIn, request, signal);
+      await this.#hideLost(found, collection, signal);
       // Once it is open, it would be placed in a group that a manifest has founded anew.
       if (before === undefined) await this.rejoinGroups(first.peer, undefined, signal);
       await services.collectionList.overrides.marks.settle(collection, restored);
@@ -190,6 +190,14 @@ export class CollectionRestorer {
     const isBehind = (store.own(collection)?.version ?? 0) < (before?.version ?? 0);
     await publisher.publish(collection, { isForced: isBehind });
     return deletedIn !== undefined;
+  }
+
+  /** A holder that fails now must not keep the collection closed. It is asked again when it calls. */
+  async #hideLost(found: readonly Found[], collection: string, signal: AbortSignal): Promise<void> {
+    for (const { peer, response } of found) {
+      await this.#lost.closeFor(collection, response);
+      await this.#lost.hide(collection, peer, response, signal).catch(() => undefined);
+    }
   }
 
   /**
@@ -202,8 +210,11 @@ export class CollectionRestorer {
     const { collection, peer } = request;
     const [owner = ""] = ownIds();
     if (this.repeatsDeletion(collection) && this.#parts.isTrusted(peer)) await this.keepRestrictions(request, signal);
-    const notice = (await calls.record(peer, { owner, collection, after: beforeMs }, signal))?.notice?.notice;
-    if (notice?.owner === owner && notice.version <= beforeMs) await this.#awaitRecord(collection, notice.version);
+    const response = await calls.record(peer, { owner, collection, after: beforeMs }, signal);
+    const notice = response?.notice?.notice;
+    if (response === undefined || notice?.owner !== owner || notice.version > beforeMs) return;
+    await this.#awaitRecord(collection, notice.version);
+    await this.#lost.closeFor(collection, response);
   }
 
   /** Closes the collection if the peer knows of a lost version, and takes nothing else from it. See `checkNotice`. */
@@ -215,12 +226,17 @@ export class CollectionRestorer {
   /** Closes the collection if the holder knows of a version or a handover that is unknown here. @returns its record's version */
   async checkHolder({ collection, peer }: RestoreRequest, signal: AbortSignal): Promise<number | undefined> {
     const { ownIds, lostHandovers } = this.#parts;
-    const { signed, notice, handover, applied } = (await this.#ask(peer, collection, signal)) ?? {};
+    const response = await this.#ask(peer, collection, signal);
+    const { signed, notice, handover, applied } = response ?? {};
     if (handover?.handover.collection === collection) await lostHandovers.repeat(handover);
     for (const found of [signed?.record, notice?.notice]) {
       if (found !== undefined && ownIds().includes(found.owner)) await this.#awaitRecord(collection, found.version);
     }
     await this.#awaitApplied({ collection, peer }, applied);
+    await this.#lost.closeFor(collection, response ?? {});
+    // An unknown version is restored as a whole, and what it does not know is hidden then.
+    if (signed !== undefined && (await isKnownVersion(this.#parts.services.edits, collection, signed.record.version)))
+      await this.#lost.hide(collection, peer, response, signal);
     return signed?.record.version;
   }
 
@@ -275,17 +291,9 @@ export class CollectionRestorer {
       await this.#awaitRecord(collection, applied);
   }
 
-  /** The holder's response. If this archive knows its record but not one that it has displaced, `signed` is that one. */
-  async #ask(peer: string, collection: string, signal: AbortSignal): Promise<Shown | undefined> {
-    const { calls, ownIds, services } = this.#parts;
-    const [owner = ""] = ownIds();
-    const response = await calls.record(peer, { owner, collection }, signal);
-    if (response?.signed === undefined) return response && { ...response, isDisplaced: false };
-    const displaced = response.displaced?.filter(({ record }) => record.owner === owner && !record.excerpt) ?? [];
-    const held = response.signed.record.version;
-    const version = await decisiveVersion(services.edits, collection, held, versionsOf(displaced));
-    const lost = version === held ? undefined : displaced.find(({ record }) => record.version === version);
-    return { ...response, signed: lost ?? response.signed, isDisplaced: lost !== undefined };
+  #ask(peer: string, collection: string, signal: AbortSignal): Promise<RecordResponse | undefined> {
+    const [owner = ""] = this.#parts.ownIds();
+    return this.#parts.calls.record(peer, { owner, collection }, signal);
   }
 
   /** @returns `undefined` if the peer has no record that this archive has signed */
@@ -293,7 +301,9 @@ export class CollectionRestorer {
     const { ownIds, store, isTrusted } = this.#parts;
     const { collection, author } = request;
     const [owner = "", ...former] = ownIds();
-    const { signed, local, notice, applied, isDisplaced = false } = (await this.#ask(peer, collection, signal)) ?? {};
+    const response = await this.#ask(peer, collection, signal);
+    if (response === undefined) return undefined;
+    const { signed, local, notice, applied } = response;
     // A former key may have been stolen, and the peer may have lost its approval since the request.
     const takesFormer = isTrusted(request.peer) && (author !== undefined || store.own(collection) === undefined);
     const signers = takesFormer ? [owner, ...former] : [owner];
@@ -306,7 +316,7 @@ export class CollectionRestorer {
       local,
       signed,
       isKnown,
-      isDisplaced,
+      response,
       noticed: latest.version,
       isDeleted: isDeletion(latest),
       applied,
@@ -405,14 +415,14 @@ export class CollectionRestorer {
       await (record.deleted === true ? store.save(ref, { signed }, signal, ...edits) : services.edits.write(...edits));
       return deletedIn;
     }
-    const image = await this.#imageOf(found[0], signal);
+    const image = record.image === undefined ? undefined : await calls.image(peer, record, signal);
     const feed = await store.readFeed(ref, record, signal);
     await applyRecord(this.#parts, { record, rules }, feed, signal);
     if (deletedIn !== undefined) await this.#withdrawAbsent(collection, feed, signal);
     const { disputed } = await mergedFiles(services, collection, fileChanges(feed, false), signal);
     // No record has this version, so an administrator decides.
     if (disputed.length > 0) await services.collectionList.overrides.marks.awaitRecord(collection, version + 1);
-    if (!found[0].isDisplaced) await this.restoreImage(collection, image);
+    await this.restoreImage(collection, image);
     const placement = placementEdit(collection, record.placement);
     const received = originEdits(record);
     await store.save(
@@ -428,10 +438,6 @@ export class CollectionRestorer {
     const subject = `${collection} from its mirrors, as of ${new Date(version).toISOString()}`;
     await changes.record(request.author ?? "", { action: "restore", collection, subject });
     return version;
-  }
-
-  async #imageOf({ peer, signed: { record }, isDisplaced }: Found, signal: AbortSignal): Promise<Buffer | undefined> {
-    return record.image === undefined || isDisplaced ? undefined : this.#parts.calls.image(peer, record, signal);
   }
 
   /** The collection here is an older state or a namesake. Its next record must not offer the deleted files again. */

@@ -17,12 +17,13 @@ import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/recon
 import type { CollectionOffer, RecordQuery } from "../../../protocol/collection-messages.ts";
 import { isDeletion, knownHolders, trustedMirrors } from "../../../protocol/collection-record.ts";
 import { ASFP_LIMITS } from "../../../protocol/limits.ts";
-import { decisiveVersion, isKnownVersion, versionEdit } from "../owner/known-versions.ts";
+import { isKnownVersion, versionEdit } from "../owner/known-versions.ts";
 import type { PublishOptions } from "../owner/publisher.ts";
 import { RecordError } from "../records/errors.ts";
 import { ownRef } from "../records/record-store.ts";
 import { CollectionRestorer, type RecordSource, type RestoreRequest, refused } from "./collection-restorer.ts";
 import { DeletedContent } from "./deleted-content.ts";
+import { LostRecords, type LostRecordsParts } from "./lost-records.ts";
 import { namedPeerEdit, removeNamedPeers } from "./named-peers.ts";
 import { failuresOf, PendingRestore } from "./pending-restore.ts";
 import type { GroupChoices, RejoinGroups, UndecidedMembers } from "./rebuilt.ts";
@@ -31,7 +32,8 @@ import type { DeletedContentParts } from "./recovery-sources.ts";
 import { awaitsFiles } from "./returning-files.ts";
 import type { RollbackCheck } from "./rollback-check.ts";
 
-export interface RecoveryParts extends DeletedContentParts {
+export interface RecoveryParts extends DeletedContentParts, Pick<LostRecordsParts, "isBlocked"> {
+  readonly services: DeletedContentParts["services"] & LostRecordsParts["services"];
   readonly fence: WriteFence;
   readonly rollback: RollbackCheck;
   readonly resetBackoff: (nodeId: string) => void;
@@ -59,6 +61,7 @@ export class Recovery implements Component {
   readonly name = "restore from mirrors";
   readonly #parts: RecoveryParts;
   readonly #restorer: CollectionRestorer;
+  readonly #lost: LostRecords;
   readonly #deleted: DeletedContent;
   /** Its runs wait for peers, so they are not part of the loop that applies takedowns. */
   readonly #queue: ReconcileQueue;
@@ -82,7 +85,15 @@ export class Recovery implements Component {
   constructor(parts: RecoveryParts) {
     this.#parts = parts;
     this.#undecided = parts.undecidedMembers;
-    this.#restorer = new CollectionRestorer(parts, parts.rejoinGroups);
+    this.#lost = new LostRecords(parts, {
+      sign: (collection, options) => this.refresh(collection, options),
+      // While somebody else signs with the key, no record is taken for a lost one.
+      mayMerge: (collection) =>
+        !this.#pending.has(collection) && !this.#suspicious.has(collection) && parts.fence.mayWrite(),
+      isClosed: (collection) => this.#isClosed(collection),
+      startedMs: () => this.#startedMs,
+    });
+    this.#restorer = new CollectionRestorer(parts, parts.rejoinGroups, this.#lost);
     this.#deleted = new DeletedContent(parts, this.#restorer);
     this.#queue = new ReconcileQueue({
       keys: () => [...this.#pending.keys(), ...parts.rollback.waiting()],
@@ -105,6 +116,7 @@ export class Recovery implements Component {
       for (const collection of rollback.waiting()) this.#queue.add(collection);
     });
     this.#queue.start();
+    this.#lost.start();
     returning.start();
     this.#running = Promise.allSettled([this.#settleRestored(), this.#survey([...new Set(mirrors)])]).finally(
       this.#started.resolve,
@@ -112,7 +124,7 @@ export class Recovery implements Component {
   }
 
   async stop(): Promise<void> {
-    await Promise.all([this.#queue.stop(), this.#parts.returning.stop(), this.#running]);
+    await Promise.all([this.#queue.stop(), this.#lost.stop(), this.#parts.returning.stop(), this.#running]);
   }
 
   /** What needs the attention of an administrator. */
@@ -148,13 +160,8 @@ export class Recovery implements Component {
   };
 
   /** See `RecordServerParts`. */
-  readonly prepare = async (caller: PeerCaller, asked: RecordQuery, mayHave: () => boolean): Promise<void> => {
+  readonly prepare = async (caller: PeerCaller, query: RecordQuery, mayHave: () => boolean): Promise<void> => {
     const { publisher, services } = this.#parts;
-    const displaced = asked.displaced?.split(",").map(Number);
-    const query = {
-      ...asked,
-      after: asked.after && (await decisiveVersion(services.edits, asked.collection, asked.after, displaced)),
-    };
     const { collection, after = 0 } = query;
     const notReady = () => new RecordError("RECORD_NOT_READY", { collection });
     await this.#checkUndecided(caller, query);
@@ -163,6 +170,7 @@ export class Recovery implements Component {
     if (!this.#parts.fence.mayWrite()) throw notReady();
     await this.#catchUp(caller, query, mayHave);
     const isAhead = await this.#isAhead(caller, query);
+    if (caller.isTrusted || !isAhead) await this.#lost.compare(caller, query);
     // A peer that claims a version, and is slow to show it, must not keep restrictions from the other mirrors.
     const isKnown = this.#pending.has(collection) && (await isKnownVersion(services.edits, collection, after));
     const mayGoOn = isKnown && query.after !== undefined && !this.#hasFound(collection);
@@ -172,6 +180,9 @@ export class Recovery implements Component {
       throw this.#queue.lifetime.aborted || error instanceof FenceError ? notReady() : error;
     });
   };
+
+  /** See `LostRecords.compare`. */
+  readonly compareMarks: LostRecords["compare"] = (caller, query) => this.#lost.compare(caller, query);
 
   /** Signs what has changed without the request of a mirror. @returns `false` while nothing may be signed */
   readonly refresh = async (collection: string, options?: PublishOptions): Promise<boolean> => {
@@ -440,7 +451,7 @@ export class Recovery implements Component {
     await this.#started.promise;
     this.#absent.delete(caller.nodeId);
     const lostUpTo = this.#lostUpTo(collection, caller.nodeId);
-    await rollback.noteReport(caller, query, lostUpTo);
+    await rollback.noteReport(caller, query, lostUpTo, this.#lost.lacks(collection, query));
     // Earlier releases do not say whether they are closed. A notice is signed and only closes, so it needs no trust.
     const mayHaveNotice = closed !== undefined || (follows === undefined && caller.isTrusted);
     // A holder does not report the version of a former key's record.
@@ -553,11 +564,8 @@ export class Recovery implements Component {
     const signal = anySignal([this.#queue.lifetime, AbortSignal.timeout(SURVEY_MS)]);
     const ask = async (peer: string) => {
       const offers = await this.#ownOffers(peer, signal);
-      const { edits } = this.#parts.services;
-      for (const { collection, version, displaced } of offers) {
-        if (version !== undefined)
-          await this.#compare(collection, peer, await decisiveVersion(edits, collection, version, displaced));
-      }
+      for (const { collection, version } of offers)
+        if (version !== undefined) await this.#compare(collection, peer, version);
       for (const { collection } of offers) if (!signal.aborted) await this.#checkNotice(collection, peer);
     };
     await Promise.allSettled(peers.filter(this.#parts.isTrusted).map(ask));
@@ -620,7 +628,9 @@ export class Recovery implements Component {
     if (found?.signed?.record.owner !== owner || found.signed.record.version !== version) return;
     this.#suspicious.set(collection, version);
     logger.error({ peer, collection, version }, "a mirror has a record that this node did not sign");
-    await services.edits.write(versionEdit(collection, version));
+    // Its holders would otherwise keep it for a lost record.
+    const marks = this.#parts.store.lineages.editsFor(collection, found.signed.record);
+    await services.edits.write(versionEdit(collection, version), ...marks);
     await publisher.publish(collection, { isForced: true });
   }
 

@@ -127,9 +127,15 @@ export class RollbackCheck implements Component {
    * only if this archive may have lost one.
    *
    * @param lostUpTo - a later version cannot have been lost
+   * @param hasLostMark - it keeps a record that this archive must fetch, so its report is not enough
    * @throws {StorageError}
    */
-  async noteReport({ nodeId, isTrusted }: PeerCaller, query: RecordQuery, lostUpTo: number): Promise<void> {
+  async noteReport(
+    { nodeId, isTrusted }: PeerCaller,
+    query: RecordQuery,
+    lostUpTo: number,
+    hasLostMark: boolean,
+  ): Promise<void> {
     const { services, store } = this.#parts;
     const { collection, id, after, follows, closed, applied = 0 } = query;
     // A holder that an earlier release has restored keeps the restrictions of a later record than it has.
@@ -138,7 +144,7 @@ export class RollbackCheck implements Component {
     const areKnown = await Promise.all(versions.map((version) => isKnownVersion(services.edits, collection, version)));
     const unknown = versions.filter((_version, at) => areKnown[at] !== true);
     // Earlier releases do not say whether a later notice has closed them.
-    if (unknown.length === 0 && follows !== undefined) this.#noteResponse(collection, nodeId);
+    if (unknown.length === 0 && !hasLostMark && follows !== undefined) this.#noteResponse(collection, nodeId);
     const lost = unknown.filter((version) => version <= lostUpTo);
     if (lost.length > 0 && (await this.#mayHaveLostVersions(collection)))
       await services.collectionList.overrides.marks.awaitRecord(collection, Math.max(...lost));

@@ -2797,6 +2797,7 @@ export interface Texts {
         readonly fewerCopies: (owner: Part, title: Part) => Html;
         readonly opening: (owner: Part, title: Part) => Html;
         readonly fromTrash: (owner: Part, title: Part) => Html;
+        readonly mayBeLost: (owner: Part, title: Part) => Html;
         readonly reopening: (owner: Part, title: Part) => Html;
         readonly custodians: (owner: Part, title: Part) => Html;
         readonly handover: (owner: Part, title: Part) => Html;
