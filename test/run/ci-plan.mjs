@@ -1,6 +1,6 @@
 /** Which suites continuous integration runs after the gate, and what it reports in the end. Pure. */
 import { formatDuration } from "../../tools/scripts/steps.mjs";
-import { countsLine, failedLines, totalOf } from "./summary.mjs";
+import { counts, countsLine, failedLines, totalOf } from "./summary.mjs";
 
 /** A run is stopped after 90 minutes. The rest is a reserve for retries and wrong estimates. */
 const LAST_MS = 82 * 60_000;
@@ -33,6 +33,20 @@ export function inTurn(suites, commitCount) {
  * @returns {boolean}
  */
 export const anotherSuiteFits = (elapsedMs, npmTestMs) => elapsedMs + npmTestMs * SUITE_PER_NPM_TEST <= LAST_MS;
+
+/**
+ * A command has passed only if it exits with 0 and reports passed tests. Any other end counts as a failure, unless the report has one.
+ *
+ * @param {Run["parts"]} reported empty if the command wrote no report
+ * @param {{code: number | null, isStopped: boolean, durationMs: number}} end
+ * @returns {Run["parts"]}
+ */
+export function judgedParts(reported, { code, isStopped, durationMs }) {
+  const { passed, failed } = totalOf(reported, 0);
+  if (failed > 0 || (code === 0 && passed > 0)) return reported;
+  const cause = code === 0 ? "no passed test was reported" : `exit code ${code}`;
+  return [...reported, { name: isStopped ? "stopped at the deadline" : cause, ...counts({ failed: 1 }), durationMs }];
+}
 
 /**
  * @param {Run[]} runs

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { anotherSuiteFits, inTurn, lastLines } from "./ci-plan.mjs";
+import { anotherSuiteFits, inTurn, judgedParts, lastLines } from "./ci-plan.mjs";
 import { counts } from "./summary.mjs";
 
 const MINUTE = 60_000;
@@ -18,6 +18,20 @@ test.each([
   for (; anotherSuiteFits(minutes * MINUTE, npmTest * MINUTE); ran++) minutes += (npmTest * 8) / 5;
   expect(ran).toBe(expected);
   expect(minutes).toBeLessThanOrEqual(82);
+});
+
+test.each([
+  [0, false, [{ passed: 3 }], []],
+  [0, false, [], ["no passed test was reported"]],
+  [0, false, [{ skipped: 3 }], ["no passed test was reported"]],
+  [0, true, [], ["stopped at the deadline"]],
+  [1, true, [{ passed: 3 }], ["stopped at the deadline"]],
+  [2, false, [{ passed: 3 }], ["exit code 2"]],
+  [1, false, [{ failed: 1 }], ["node"]],
+])("exit code %d (stopped: %s) with the report %j has the failures %j", (code, isStopped, found, expected) => {
+  const reported = found.map((one) => ({ name: "node", ...counts(one), durationMs: MINUTE }));
+  const parts = judgedParts(reported, { code, isStopped, durationMs: MINUTE });
+  expect(parts.filter(({ failed }) => failed > 0).map(({ name }) => name)).toEqual(expected);
 });
 
 test("the last lines repeat failures, name what ran and what did not, and count all tests", () => {

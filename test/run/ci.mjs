@@ -11,10 +11,9 @@ import { output, shown } from "../../tools/scripts/command.mjs";
 import { installDependencies, ROOT } from "../../tools/scripts/dependencies.mjs";
 import { alone } from "../../tools/scripts/lock.mjs";
 import { runScript } from "../../tools/scripts/script.mjs";
-import { anotherSuiteFits, DEADLINE_MS, inTurn, lastLines, totalOfRuns } from "./ci-plan.mjs";
+import { anotherSuiteFits, DEADLINE_MS, inTurn, judgedParts, lastLines, totalOfRuns } from "./ci-plan.mjs";
 import { readLines, reportsOf } from "./reports.mjs";
 import { checkSuiteNames, GATE, SUITE_NAMES } from "./suites.mjs";
-import { counts } from "./summary.mjs";
 import { installSystemPackages } from "./system-packages.mjs";
 
 /** @typedef {import("./ci-plan.mjs").Run} Run */
@@ -33,12 +32,10 @@ async function runNpm(name, reports, args, signal) {
   rmSync(reports, { recursive: true, force: true });
   const code = await shown("npm", args, { cwd: ROOT, signal });
   const path = join(reports, "total.json");
-  const { parts, failed } = existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : { parts: [], failed: 0 };
-  if (code !== 0 && failed === 0) {
-    const cause = signal?.aborted ? "stopped at the deadline" : `exit code ${code}`;
-    parts.push({ name: cause, ...counts({ failed: 1 }), durationMs: performance.now() - start });
-  }
-  return { name, durationMs: performance.now() - start, parts, failures: readLines(join(reports, "failures.ndjson")) };
+  const reported = existsSync(path) ? JSON.parse(readFileSync(path, "utf8")).parts : [];
+  const durationMs = performance.now() - start;
+  const parts = judgedParts(reported, { code, isStopped: signal?.aborted === true, durationMs });
+  return { name, durationMs, parts, failures: readLines(join(reports, "failures.ndjson")) };
 }
 
 /**
