@@ -6,7 +6,7 @@
 
 import { hash as digestOf } from "node:crypto";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
-import { ArrivingFiles } from "../../../node/src/archive/erasure/arriving-files.ts";
+import { ErasingIntake } from "../../../node/src/archive/erasure/erasing-intake.ts";
 import { siteOf } from "../../../node/src/collect/crawl/scope/scope.ts";
 import type { HeldCampaign } from "../../../node/src/features/campaigns/definitions/interfaces.ts";
 import { SiteIndex } from "../../../node/src/features/campaigns/definitions/site-index.ts";
@@ -60,9 +60,9 @@ async function campaign() {
     definition,
   } as unknown as HeldCampaign;
   const state = { reported: [] as CampaignFile[], earlier: [] as CampaignFile[], problem: "" };
-  const arriving = new ArrivingFiles(archive.services);
+  const erasingIntake = new ErasingIntake(archive.services);
   const fetchFile = vi.fn<typeof sync.fetchReported>((file, within) =>
-    sync.fetchReported({ ...file, take: (...taken) => arriving.take(...taken) }, within),
+    sync.fetchReported({ ...file, take: (...taken) => erasingIntake.take(...taken) }, within),
   );
   const never = () => () => undefined;
   const contributions = createContributions({
@@ -76,7 +76,7 @@ async function campaign() {
     },
     mirrors: { get: () => undefined, onChange: never },
     records: { get: () => undefined },
-    arriving,
+    erasingIntake,
     fetchFile,
     hasStore: true,
     nodeId: () => OWNER,

@@ -16,8 +16,8 @@ import type { CaptureName } from "../catalog/same-captures.ts";
 import type { EditService } from "../edits/edits.ts";
 import type { FileName, Shelf } from "../history/file-state.ts";
 import type { ArchiveParser } from "../ingest/archive-parser.ts";
-import type { ArrivingFile } from "../ingest/arrivals.ts";
 import type { IngestService } from "../ingest/ingest-service.ts";
+import type { UnlistedFile } from "../ingest/listing-hooks.ts";
 import type { StoredFiles } from "../services/stored-files.ts";
 import type { CaptureRow } from "../warc/index.ts";
 import { fileKey } from "./erasure-store.ts";
@@ -48,7 +48,7 @@ const isCompared = lazyValidator(ComparedSchema);
 interface ComparedParts {
   readonly index: Pick<CaptureIndex, "read">;
   readonly edits: Pick<EditService, "get" | "list" | "write">;
-  readonly ingest: Pick<IngestService, "arrivals">;
+  readonly ingest: Pick<IngestService, "listingHooks">;
   readonly parser: Pick<ArchiveParser, "compare">;
   readonly stored: Pick<StoredFiles, "check">;
 }
@@ -57,7 +57,7 @@ const PAGE = 1_000;
 /** How many captures of a file are looked for in other files. */
 const SAMPLE = 3;
 
-function firstCaptures(file: ArrivingFile): readonly CaptureRow[] {
+function firstCaptures(file: UnlistedFile): readonly CaptureRow[] {
   const rows: CaptureRow[] = [];
   for (const row of file.captures()) if (rows.push(row) === PAGE) break;
   return rows;
@@ -72,8 +72,8 @@ export class ComparedFiles {
   }
 
   /** A comparison that the listener saves applies from the moment at which the file's captures are listed. */
-  onArrival(listener: (file: ArrivingFile) => Promise<void>, until: AbortSignal): void {
-    this.#parts.ingest.arrivals.listen(listener, until);
+  onArrival(listener: (file: UnlistedFile) => Promise<void>, until: AbortSignal): void {
+    this.#parts.ingest.listingHooks.listen(listener, until);
   }
 
   async ages(collection: string, hashes: readonly string[], signal?: AbortSignal): Promise<Map<string, FileAge>> {
@@ -121,7 +121,7 @@ export class ComparedFiles {
    */
   async compare(
     original: CatalogBlob,
-    copy: CatalogBlob | ArrivingFile,
+    copy: CatalogBlob | UnlistedFile,
     pages: readonly AddressInTime[],
     signal: AbortSignal,
   ): Promise<Difference | undefined> {
@@ -139,7 +139,7 @@ export class ComparedFiles {
    * @param shelf - looks there instead of in the file's collection
    */
   async similarTo(
-    file: CatalogBlob | ArrivingFile,
+    file: CatalogBlob | UnlistedFile,
     isKept: (capture: SeenCapture) => boolean,
     signal: AbortSignal,
     shelf?: Shelf,

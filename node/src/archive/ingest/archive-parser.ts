@@ -19,7 +19,7 @@ import type { LocationSettings } from "../locations/file-locations.ts";
 import type { Place } from "../locations/in-place/place.ts";
 import { StorageError } from "../storage/errors.ts";
 import type { CaptureRow } from "../warc/index.ts";
-import type { UnstoredContent } from "./arrivals.ts";
+import type { UnstoredContent } from "./listing-hooks.ts";
 import type { FileHashes } from "./start-hashes.ts";
 
 /** Heap limit of a thread, MiB. The parser needs far less; the limit guards against pathological files. */

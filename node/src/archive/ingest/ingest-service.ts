@@ -19,11 +19,11 @@ import type { OffloadMark } from "../locations/offload-mark.ts";
 import type { BlobStore, ReceivedBlob } from "../storage/blob-store.ts";
 import type { CaptureRow, DamagedRange } from "../warc/index.ts";
 import type { ArchiveParser, ParseOutcome } from "./archive-parser.ts";
-import { Arrivals } from "./arrivals.ts";
 import { checkAnnounced, checkSound, checkWithdrawn } from "./checks.ts";
 import { IngestError } from "./errors.ts";
 import type { ReadProgress } from "./hashing-source.ts";
 import { ingestSmallFiles, type SmallFile, type SmallFilesRequest, type SmallOutcome } from "./ingest-small-files.ts";
+import { ListingHooks } from "./listing-hooks.ts";
 import type { IngestMetrics } from "./metrics.ts";
 import type { FileCopy, NewFile } from "./new-file.ts";
 import { addInPlaceOf, type Content, longestStart, type OutgrownDeps, possibleStarts } from "./outgrown.ts";
@@ -76,7 +76,7 @@ export interface IngestDeps extends WithdrawalDeps, Pick<OutgrownDeps, "noteLong
   readonly spoolFolder: string;
   /** Awaited before a new entry is written to the journal. If it fails, the file is not added. */
   readonly beforeCommit: (collection: string) => Promise<void>;
-  readonly arrivals: Pick<Arrivals, "announce">;
+  readonly listingHooks: Pick<ListingHooks, "announce">;
   /** Called after each commit. */
   readonly committed: (sequence: number) => void;
   /** Called when a stored file was indexed although its content was unavailable. */
@@ -120,7 +120,7 @@ interface Arrival extends Omit<ReceivedBlob, "path"> {
 }
 
 export interface IngestService {
-  readonly arrivals: Pick<Arrivals, "listen">;
+  readonly listingHooks: Pick<ListingHooks, "listen">;
   /**
    * Stores and indexes a file. Durable when it returns; nothing is left behind when it throws.
    *
@@ -202,8 +202,8 @@ export interface IngestService {
   readAgain(file: CatalogBlob, signal: AbortSignal): Promise<boolean>;
 }
 
-export function createIngestService(given: Omit<IngestDeps, "arrivals">): IngestService {
-  const deps = { ...given, arrivals: new Arrivals() };
+export function createIngestService(given: Omit<IngestDeps, "listingHooks">): IngestService {
+  const deps = { ...given, listingHooks: new ListingHooks() };
   const locks = new Semaphore();
   const withdrawnFiles = new WithdrawnFiles(deps.index);
   const withdraw: IngestService["withdraw"] = async (file, line) => {
@@ -217,7 +217,7 @@ export function createIngestService(given: Omit<IngestDeps, "arrivals">): Ingest
     versionLocks.acquire(`${collection}/${hash}`);
   const ofSources = { ...deps, withdrawnFiles, withdraw, lockVersion };
   return {
-    arrivals: deps.arrivals,
+    listingHooks: deps.listingHooks,
     ingest: (body, request, signal) => withMetrics(deps, () => ingest(deps, locks, body, request, signal)),
     take: (file, request) => withMetrics(deps, () => take(ofSources, locks, file, request)),
     link: (file, request) => withMetrics(deps, () => link(ofSources, locks, file, request)),
@@ -538,8 +538,8 @@ async function store(
   });
 }
 
-async function announce({ arrivals }: IngestDeps, commit: Commit, { path }: Arrival): Promise<void> {
-  if (!commit.isReadAgain && path !== undefined) await arrivals.announce(commit, { path });
+async function announce({ listingHooks }: IngestDeps, commit: Commit, { path }: Arrival): Promise<void> {
+  if (!commit.isReadAgain && path !== undefined) await listingHooks.announce(commit, { path });
 }
 
 function checkReading(reading: ParseOutcome["reading"], { onlySound, onlyWhole }: IngestRequest): void {

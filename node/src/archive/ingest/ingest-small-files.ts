@@ -10,9 +10,9 @@ import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { FileIntegrity } from "../integrity/file-integrity.ts";
 import type { BlobStore } from "../storage/blob-store.ts";
 import type { ArchiveParser, SmallParseResult } from "./archive-parser.ts";
-import type { Arrivals } from "./arrivals.ts";
 import { checkSound, checkWithdrawn } from "./checks.ts";
 import { IngestError } from "./errors.ts";
+import type { ListingHooks } from "./listing-hooks.ts";
 import type { IngestMetrics } from "./metrics.ts";
 import type { Room } from "./room.ts";
 
@@ -37,7 +37,7 @@ export interface TakeSmallDeps {
   readonly parser: Pick<ArchiveParser, "parseSmall">;
   readonly index: Pick<CaptureIndex, "read" | "commit">;
   readonly integrity: Pick<FileIntegrity, "damaged">;
-  readonly arrivals: Pick<Arrivals, "announce">;
+  readonly listingHooks: Pick<ListingHooks, "announce">;
   readonly beforeCommit: (collection: string) => Promise<void>;
   /** Called after each commit. */
   readonly committed: (sequence: number) => void;
@@ -104,8 +104,8 @@ async function knownFiles(
   return outcomes;
 }
 
-async function announce({ arrivals }: TakeSmallDeps, ready: readonly ReadyFile[]): Promise<void> {
-  for (const { file, commit } of ready) await arrivals.announce(commit, { bytes: file.bytes });
+async function announce({ listingHooks }: TakeSmallDeps, ready: readonly ReadyFile[]): Promise<void> {
+  for (const { file, commit } of ready) await listingHooks.announce(commit, { bytes: file.bytes });
 }
 
 async function store(deps: TakeSmallDeps, ready: readonly ReadyFile[], outcomes: Outcomes): Promise<void> {

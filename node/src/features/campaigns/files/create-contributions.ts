@@ -65,7 +65,7 @@ export function createContributions(parts: ContributionParts): Contributions & C
 
 /** A file that the owner has withdrawn, or stored without its erased pages, needs no copy, so its site is done. */
 async function heldOf(
-  { services: { holdings }, arriving }: ContributionParts,
+  { services: { holdings }, erasingIntake }: ContributionParts,
   local: ParticipantMirrors,
   campaign: HeldCampaign | undefined,
   hashes: readonly string[],
@@ -75,7 +75,7 @@ async function heldOf(
   if (campaign === undefined || collection === undefined) return new Set();
   const held = await holdings.heldOf(collection, hashes, signal);
   if (campaign.role !== "owner") return held;
-  const replaced = await arriving.replacedOf(collection, hashes, signal);
+  const replaced = await erasingIntake.replacedOf(collection, hashes, signal);
   return new Set([...held, ...replaced, ...(await holdings.withdrawnOf(collection, hashes, signal))]);
 }
 

@@ -21,7 +21,7 @@ function keeper(participation: Partial<Participation>, approved = 1) {
   const parts = {
     services: { holdings: { heldOf: async () => new Set(fetched), withdrawnOf: none } },
     reports: { files: () => reported, live: () => ["a", "b", "self"] },
-    arriving: { replacedOf: none },
+    erasingIntake: { replacedOf: none },
     local: { possibleHolders: () => ["self"] },
     fetchFile: async ({ hash }: CampaignFile) => fetched.push(hash) && { kind: "stored" },
     ...{ nodeId: () => "self", monotonicMs: () => 0, fetched: () => undefined, wake: () => undefined },

@@ -138,7 +138,7 @@ export class FileCollector {
     for (let at = 0; at < files.length; at += HASHES_PER_CALL) {
       const hashes = files.slice(at, at + HASHES_PER_CALL).map(({ hash }) => hash);
       const query = [this.#collection, hashes, this.#lifetime.signal] as const;
-      const replaced = await this.#parts.arriving.replacedOf(...query);
+      const replaced = await this.#parts.erasingIntake.replacedOf(...query);
       const settled = [...(await holdings.heldOf(...query)), ...replaced, ...(await holdings.withdrawnOf(...query))];
       for (const hash of hashes) this.#settled.delete(hash);
       for (const hash of settled) this.#settled.add(hash);

@@ -1,7 +1,7 @@
 /** What the files of campaigns need from the rest of the node. */
 
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import type { ArrivingFiles } from "../../../archive/erasure/arriving-files.ts";
+import type { ErasingIntake } from "../../../archive/erasure/erasing-intake.ts";
 import type { PresentId, PresentNodeId } from "../../../contract/present-id.ts";
 import type { FollowedMirrors } from "../../../federation/mirrors/follow/mirrors.ts";
 import type { CollectionRecords } from "../../../federation/mirrors/records/interfaces.ts";
@@ -20,7 +20,7 @@ export interface ContributionParts {
   readonly mirrors: Pick<FollowedMirrors, "get" | "onChange">;
   readonly records: Pick<CollectionRecords, "get">;
   readonly fetchFile: Sync["fetchReported"];
-  readonly arriving: Pick<ArrivingFiles, "replacedOf">;
+  readonly erasingIntake: Pick<ErasingIntake, "replacedOf">;
   /** Without the capability `store`, an archive neither serves nor copies files. */
   readonly hasStore: boolean;
   readonly nodeId: () => PresentNodeId;

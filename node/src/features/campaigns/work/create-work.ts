@@ -1,6 +1,6 @@
 /** Connects the progress of campaigns, their files and this archive's share of the work. */
 
-import { ArrivingFiles } from "../../../archive/erasure/arriving-files.ts";
+import { ErasingIntake } from "../../../archive/erasure/erasing-intake.ts";
 import type { FileName } from "../../../archive/history/file-state.ts";
 import type { Core } from "../../feature.ts";
 import type { HeldCampaigns } from "../definitions/held-campaigns.ts";
@@ -33,17 +33,17 @@ export function createWork(
   const common = { definitions, reports, nodeId, nowMs: () => Date.now() };
   const presentId = (id: string) => peers.successions.current(id);
   const merged = new MergedCampaigns({ ...common, presentId });
-  const arriving = new ArrivingFiles(services);
+  const erasingIntake = new ErasingIntake(services);
   const contributions = createContributions({
     ...{ services, definitions, records, nodeId, presentId, logger },
     reports: merged,
     mirrors: mirrors.followed,
-    arriving,
+    erasingIntake,
     // Not every participant can be told to skip erased pages.
     fetchFile: async (file, signal) =>
-      (await arriving.replacedOf(file.collection, [file.hash], signal)).length > 0
+      (await erasingIntake.replacedOf(file.collection, [file.hash], signal)).length > 0
         ? { kind: "withdrawn" }
-        : sync.fetchReported({ ...file, take: (...taken) => arriving.take(...taken) }, signal),
+        : sync.fetchReported({ ...file, take: (...taken) => erasingIntake.take(...taken) }, signal),
     hasStore: config.capabilities.includes("store"),
     peerName: peers.names.of,
     note: state.reporter("campaign-files-missing"),

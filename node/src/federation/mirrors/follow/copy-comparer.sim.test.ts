@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { world } from "../../../../../test/testkit/simulation/world.ts";
-import type { ArrivingFile } from "../../../archive/ingest/arrivals.ts";
+import type { UnlistedFile } from "../../../archive/ingest/listing-hooks.ts";
 import { type ComparerParts, CopyComparer } from "./copy-comparer.ts";
 
 const ORIGINAL = { collection: "news", hash: "original", records: 3 };
@@ -8,7 +8,7 @@ const COPY = { collection: "news", hash: "copy", records: 2, receivedAt: "2027-0
 
 /** A holder in whose mirror every arriving file resembles the original. */
 async function startHolder(files: object) {
-  let arrive = async (_file: ArrivingFile): Promise<void> => {};
+  let arrive = async (_file: UnlistedFile): Promise<void> => {};
   const services = {
     comparedFiles: {
       onArrival: (listener: typeof arrive) => (arrive = listener),
@@ -25,7 +25,7 @@ async function startHolder(files: object) {
   };
   const comparer = new CopyComparer({ services, logger: console } as unknown as ComparerParts);
   await comparer.start(new AbortController().signal);
-  return { arrive: () => arrive(COPY as ArrivingFile), [Symbol.asyncDispose]: () => comparer.stop() };
+  return { arrive: () => arrive(COPY as UnlistedFile), [Symbol.asyncDispose]: () => comparer.stop() };
 }
 
 test("files wait for slow comparisons at most ten seconds a minute", async () => {

@@ -13,7 +13,7 @@ import { isMirror } from "../../../archive/collections/mirror-states.ts";
 import { fileKey } from "../../../archive/erasure/erasure-store.ts";
 import { scopeWithout } from "../../../archive/erasure/page-scope.ts";
 import type { FileName } from "../../../archive/history/file-state.ts";
-import type { ArrivingFile } from "../../../archive/ingest/arrivals.ts";
+import type { UnlistedFile } from "../../../archive/ingest/listing-hooks.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
@@ -170,7 +170,7 @@ export class CopyComparer implements Component {
   }
 
   /** Never rejects, because the file must be stored anyway. */
-  async #beforeListing(file: ArrivingFile): Promise<void> {
+  async #beforeListing(file: UnlistedFile): Promise<void> {
     if (!this.#hasWithdrawnPages(file.collection)) return;
     const startMs = performance.now();
     if (startMs - this.#arrivals.sinceMs >= ARRIVALS.periodMs)
@@ -184,7 +184,7 @@ export class CopyComparer implements Component {
     period.leftMs -= performance.now() - startMs;
   }
 
-  async #findListedOriginals(copy: CatalogBlob | ArrivingFile, signal: AbortSignal): Promise<void> {
+  async #findListedOriginals(copy: CatalogBlob | UnlistedFile, signal: AbortSignal): Promise<void> {
     const { comparedFiles, pageFiles, withdrawnPages } = this.#parts.services;
     const { collection } = copy;
     const held = await comparedFiles.similarTo(copy, this.#keptTest(collection), signal);
@@ -231,7 +231,7 @@ export class CopyComparer implements Component {
   }
 
   /** An original has one copy. Another file takes its place only if it loses fewer records, or if that copy is gone. */
-  async #compare(original: CatalogBlob, copy: CatalogBlob | ArrivingFile, signal: AbortSignal): Promise<void> {
+  async #compare(original: CatalogBlob, copy: CatalogBlob | UnlistedFile, signal: AbortSignal): Promise<void> {
     const { comparedFiles, pageFiles, withdrawnPages } = this.#parts.services;
     const saved = await comparedFiles.copyOf(original);
     // A comparison applies to one arrival of the copy. If that was not stored, the copy comes again with another time.

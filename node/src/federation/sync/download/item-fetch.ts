@@ -3,7 +3,7 @@
  * has it: otherwise a peer could expose a private file in another collection just by listing its hash.
  */
 import type { HoldingQueries, IntakeService } from "../../../archive/archive.ts";
-import type { ArrivingFiles } from "../../../archive/erasure/arriving-files.ts";
+import type { ErasingIntake } from "../../../archive/erasure/erasing-intake.ts";
 import type { PolicyEntry } from "../../../contract/documents.ts";
 import { type MissingReason, shortageIn } from "../../../contract/federation-reports.ts";
 import type { FileOrigin } from "../../../contract/file-origin.ts";
@@ -53,7 +53,7 @@ export interface ItemRequest extends Pick<PlannedTarget, "peer" | "collection" |
   /** Checked before a file is stored, because the collection may have changed during the transfer. */
   readonly mayStore: () => boolean;
   /** Stores the verified file in place of `intake.take`, for a caller that must change it first. */
-  readonly take?: ArrivingFiles["take"] | undefined;
+  readonly take?: ErasingIntake["take"] | undefined;
   /** Rate limit shared by all transfers of the policy. */
   readonly throttle: Pick<Throttle, "pass"> | undefined;
   /** Called with the number of bytes downloaded so far. */

@@ -10,7 +10,7 @@ import type { Rewritten } from "./rewrite-file.ts";
 
 type Services = Pick<ArchiveServices, "erasureStore" | "pageFiles" | "history">;
 
-export class ArrivingFiles {
+export class ErasingIntake {
   readonly #services: Services;
 
   constructor(services: Services) {

@@ -6,16 +6,16 @@ import type { CaptureRow } from "../warc/index.ts";
 export type UnstoredContent = { readonly path: string } | { readonly bytes: Uint8Array };
 
 /** A file that is hashed and parsed, but not in the catalog yet. It may still be refused. */
-export type ArrivingFile = Commit["entry"] & {
+export type UnlistedFile = Commit["entry"] & {
   readonly records: number;
   readonly content: UnstoredContent;
   readonly captures: () => Iterable<CaptureRow>;
 };
 
 /** The file waits for it, and is refused if it rejects. */
-type Listener = (file: ArrivingFile) => Promise<void>;
+type Listener = (file: UnlistedFile) => Promise<void>;
 
-export class Arrivals {
+export class ListingHooks {
   readonly #listeners = new Set<Listener>();
 
   listen(listener: Listener, until: AbortSignal): void {
