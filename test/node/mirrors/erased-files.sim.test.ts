@@ -7,7 +7,8 @@
 import { randomBytes } from "node:crypto";
 import { cp, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
+import { ComparedFiles } from "../../../node/src/archive/erasure/compared-files.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { logIn } from "../../testkit/clients/logged-in.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
@@ -172,6 +173,35 @@ test("a changed record keeps the warning, and gets no earlier date", SLOW, async
   expect(await holder.untilPending(collection, { kind: "deletions" })).not.toHaveProperty("replacement");
   expect(await pages()).toContain(WARNING);
   expect([await since(BOB), await since(EVE)]).toEqual([today(), first]);
+});
+
+test("files that differ are compared once, and a start searches only after a change", SLOW, async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder, original, upload } = await mirrored(stack);
+  using compare = vi.spyOn(ComparedFiles.prototype, "compare");
+  using search = vi.spyOn(ComparedFiles.prototype, "similarTo");
+  const restart = async (meanwhile?: () => Promise<void>) => {
+    await world.pass("30s");
+    search.mockClear();
+    await holder.restart(meanwhile);
+    await world.pass("30s");
+  };
+  await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+  await holder.untilShown(collection, ANN, false);
+  const copy = await upload(info, eve);
+  await holder.until("the file", async () => (await holder.api.hashes(collection)).includes(copy));
+  await owner.place.ask("withdraw", { collection, hash: original });
+  await holder.untilPending(collection, { kind: "deletions" });
+  await restart(() => rm(dataFiles(holder.place.dataDir).comparisonProgress));
+  expect(search).toHaveBeenCalled();
+  await restart();
+  expect(search).not.toHaveBeenCalled();
+  expect(compare).toHaveBeenCalledOnce();
+
+  await owner.place.ask("withdraw-page", { collection, address: BOB, reason: "asked" });
+  await restart();
+  await holder.untilPending(collection, { kind: "deletions", replacement: { files: 1, addresses: [ANN, BOB] } });
+  expect(compare).toHaveBeenCalledTimes(2);
 });
 
 test("a copy that arrives before the withdrawal of its page still replaces the original", SLOW, async () => {

@@ -37,10 +37,16 @@ const CopySchema = Type.Object({
 });
 export type ComparedCopy = Static<typeof CopySchema>;
 
+/** A file that lacks records of the original, apart from those of the withdrawn pages with this digest. */
+const MismatchSchema = Type.Object({ hash: Sha256Hex, pages: Type.String(), lostRecords: Type.Integer() });
+type Mismatch = Static<typeof MismatchSchema>;
+
 const ComparedSchema = Type.Object({
   /** The same, noted before the original went into the quarantine, whose entries have the time of that move. */
   arrival: Type.Optional(ArrivalSchema),
   copy: Type.Optional(CopySchema),
+  /** Newest first. */
+  mismatches: Type.Optional(Type.Array(MismatchSchema)),
 });
 type Compared = Static<typeof ComparedSchema>;
 const isCompared = lazyValidator(ComparedSchema);
@@ -56,6 +62,7 @@ interface ComparedParts {
 const PAGE = 1_000;
 /** How many captures of a file are looked for in other files. */
 const SAMPLE = 3;
+const MAX_MISMATCHES = 8;
 
 function firstCaptures(file: UnlistedFile): readonly CaptureRow[] {
   const rows: CaptureRow[] = [];
@@ -98,6 +105,16 @@ export class ComparedFiles {
       after = page[PAGE - 1]?.key;
     } while (after !== undefined);
     return copies;
+  }
+
+  async mismatchesOf(original: FileName): Promise<readonly Mismatch[]> {
+    return (await this.#get(original)).mismatches ?? [];
+  }
+
+  /** Spares a later comparison of the same files. */
+  async noteMismatch(original: FileName, mismatch: Mismatch): Promise<void> {
+    const others = (await this.mismatchesOf(original)).filter(({ hash }) => hash !== mismatch.hash);
+    await this.#update(original, { mismatches: [mismatch, ...others].slice(0, MAX_MISMATCHES) });
   }
 
   /** Call it before a file goes into the quarantine, so that a copy which arrives later can still get its date. */

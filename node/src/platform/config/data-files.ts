@@ -174,6 +174,11 @@ export const FILE_STATES = {
     keep: "cache",
     contents: "MD5 and SHA-1 of [listed files](../read/export.md#wasapi)",
   }),
+  comparisonProgress: defineState({
+    file: "compared-files.json",
+    keep: "cache",
+    contents: "how far the files of mirrors were [compared with their copies](mirrors.md#erased-pages)",
+  }),
   lists: defineState({
     file: "lists/",
     keep: "cache",

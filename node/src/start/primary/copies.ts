@@ -103,6 +103,7 @@ export function addCopies(node: WithGroups) {
       recordConsentedDeletion({ sync, changes, logger }, name, hashes),
     watches: node.documents.watches,
     calls: peers.links,
+    dataDir: config.dataDir,
     spoolFolder: dataFiles(config.dataDir).incoming,
     maxBytes: config.limits.uploadBytes,
     federation: peerSettings,

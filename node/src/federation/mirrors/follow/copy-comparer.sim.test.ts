@@ -1,5 +1,6 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { world } from "../../../../../test/testkit/simulation/world.ts";
+import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import type { UnlistedFile } from "../../../archive/ingest/listing-hooks.ts";
 import { type ComparerParts, CopyComparer } from "./copy-comparer.ts";
 
@@ -14,6 +15,7 @@ async function startHolder(files: object) {
       onArrival: (listener: typeof arrive) => (arrive = listener),
       similarTo: async () => [ORIGINAL.hash],
       copyOf: async () => undefined,
+      mismatchesOf: async () => [],
       filesAfter: async () => [],
       ...files,
     },
@@ -23,9 +25,17 @@ async function startHolder(files: object) {
     pageFiles: { held: async () => ORIGINAL },
     withdrawnPages: { hiddenIn: () => ({}), of: () => [], withHiddenCaptures: async () => new Set([ORIGINAL.hash]) },
   };
-  const comparer = new CopyComparer({ services, logger: console } as unknown as ComparerParts);
+  const [logger, folder] = [{ warn: vi.fn() }, await tempDir("comparer")];
+  const comparer = new CopyComparer({ services, logger, dataDir: folder.path } as unknown as ComparerParts);
   await comparer.start(new AbortController().signal);
-  return { arrive: () => arrive(COPY as UnlistedFile), [Symbol.asyncDispose]: () => comparer.stop() };
+  return {
+    logger,
+    arrive: () => arrive(COPY as UnlistedFile),
+    [Symbol.asyncDispose]: async () => {
+      await comparer.stop();
+      await folder[Symbol.asyncDispose]();
+    },
+  };
 }
 
 test("files wait for slow comparisons at most ten seconds a minute", async () => {
@@ -35,6 +45,7 @@ test("files wait for slow comparisons at most ten seconds a minute", async () =>
   for (let file = 0; file < 50; file++) await holder.arrive();
   expect(Date.now() - startMs).toBeLessThan(11_000);
   expect(started).toBe(1);
+  expect(holder.logger.warn.mock.calls).toEqual([[{ file: "news/copy" }, expect.stringContaining("listed twice")]]);
   await world.pass("1m");
   await holder.arrive();
   expect(started).toBe(2);

@@ -3,9 +3,11 @@
  * file without the page, and withdrawing the originals. It does not say which files belong together, and a holder would not
  * believe it. So in each mirror with withdrawn pages, this compares new and withdrawn files with similar ones.
  *
- * A new file is compared with the listed ones before it is listed itself, so that readers never see a capture twice. All else
- * happens in the background, which also makes up for a comparison that has failed or took too long.
+ * A new file is compared with the listed ones before it is listed itself, so that readers do not see its captures twice. That wait
+ * is limited by `ARRIVALS`. Beyond the limit, the file is listed at once, and its captures appear twice until the background has
+ * compared it. The background also does all other comparisons, and makes up for those that have failed.
  */
+import { createHash } from "node:crypto";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { isVisible, type SeenCapture } from "../../../archive/catalog/access.ts";
 import type { CatalogBlob } from "../../../archive/catalog/blob-row.ts";
@@ -18,10 +20,12 @@ import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
+import { WaitBudget } from "../../../platform/limits/wait-budget.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { Scheduler } from "../../../platform/scheduling/scheduler.ts";
 import { onFileChange } from "../loop/collection-events.ts";
 import type { CollectionLoop } from "../loop/collection-loop.ts";
+import { type Progress, readProgress, saveProgress } from "./comparison-progress.ts";
 import type { Reopenings } from "./reopenings.ts";
 import { type Replaced, replacedAmong } from "./replacement.ts";
 
@@ -30,6 +34,7 @@ export interface ComparerParts {
     ArchiveServices,
     "comparedFiles" | "history" | "holdings" | "mirrorStates" | "pageFiles" | "stored" | "withdrawnPages"
   >;
+  readonly dataDir: string;
   readonly reopenings: Pick<Reopenings, "has">;
   readonly loop: CollectionLoop;
   readonly logger: Pick<Logger, "warn">;
@@ -37,7 +42,8 @@ export interface ComparerParts {
 
 const GATHER_MS = 250;
 const RETRY_MS = 60_000;
-/** After a start, this many of the newest files are looked at again, because the stop may have come before their turn. */
+const SAVE_MS = 60_000;
+/** Without saved progress, this many of the newest files are looked at again, because the stop may have come before their turn. */
 const RECENT_FILES = 200;
 /** Limits the reading that one file can cause. */
 const MAX_SIMILAR = 3;
@@ -62,27 +68,38 @@ export class CopyComparer implements Component {
   });
   /** By mirror: the hashes of the withdrawn files whose copy has yet to be looked for. */
   readonly #due = new Map<string, Set<string>>();
-  /** The sequence of the last file whose original was looked for. */
-  #sequence: number | undefined;
-  #arrivals = { sinceMs: Number.NEGATIVE_INFINITY, leftMs: 0 };
+  /** The last file whose original was looked for. */
+  #last: Progress["last"] | undefined;
+  /** By mirror: the digest of its withdrawn pages at the start, when its quarantine became due. */
+  readonly #searched = new Map<string, string>();
+  #runningTakedowns = 0;
+  #savedMs = Number.NEGATIVE_INFINITY;
+  readonly #budget = new WaitBudget(ARRIVALS);
+  #warnedMs = Number.NEGATIVE_INFINITY;
 
   constructor(parts: ComparerParts) {
     this.#parts = parts;
   }
 
   async start(signal: AbortSignal): Promise<void> {
-    const { comparedFiles, history, holdings } = this.#parts.services;
+    const { comparedFiles, holdings } = this.#parts.services;
     comparedFiles.onArrival((file) => this.#beforeListing(file), this.#stopped.signal);
-    for (const name of this.#mirrors())
-      for await (const page of history.keptFiles(name, "quarantine", signal)) for (const file of page) this.#add(file);
+    const progress = await readProgress(this.#parts.dataDir, comparedFiles, signal);
+    for (const name of this.#mirrors()) {
+      const pages = this.#pagesDigest(name);
+      await this.#addQuarantine(name, progress?.searched[name] === pages ? progress.last.sequence : 0, signal);
+      this.#searched.set(name, pages);
+    }
+    this.#last = progress?.last;
     onFileChange(holdings, () => this.#wake());
     this.#scheduler.start();
     this.#wake();
   }
 
-  stop(): Promise<void> {
+  async stop(): Promise<void> {
     this.#stopped.abort();
-    return this.#scheduler.stop();
+    await this.#scheduler.stop();
+    await this.#saveProgress();
   }
 
   /** Wraps the takedown of a file, which moves it into the quarantine. */
@@ -93,8 +110,13 @@ export class CopyComparer implements Component {
       await this.#parts.services.comparedFiles.noteAge(file).catch((err: unknown) => {
         this.#parts.logger.warn({ err, file: fileKey(file) }, "cannot note since when a withdrawn file was stored");
       });
-    await takeDown();
-    if (mayHaveCopy) this.#add(file);
+    this.#runningTakedowns += 1;
+    try {
+      await takeDown();
+      if (mayHaveCopy) this.#add(file);
+    } finally {
+      this.#runningTakedowns -= 1;
+    }
   }
 
   /** Whether deleting the mirror's withdrawn files now could cost their copies the dates. Its loop runs when that ends. */
@@ -130,6 +152,31 @@ export class CopyComparer implements Component {
     return [...this.#parts.services.mirrorStates.all.keys()].filter((name) => this.#hasWithdrawnPages(name));
   }
 
+  #pagesDigest(name: string): string {
+    const ids = this.#parts.services.withdrawnPages.of(name).map(({ id }) => id);
+    return createHash("sha256").update(ids.sort().join()).digest("base64url");
+  }
+
+  /** @param after - a sequence */
+  async #addQuarantine(name: string, after: number, signal: AbortSignal): Promise<void> {
+    for await (const newestFirst of this.#parts.services.history.keptFiles(name, "quarantine", signal))
+      for (const file of newestFirst) {
+        if (file.sequence <= after) return;
+        this.#add(file);
+      }
+  }
+
+  /** Never rejects, because older progress only causes more work. */
+  async #saveProgress(): Promise<void> {
+    // The file of a running takedown can be in the quarantine before it is due.
+    if (this.#last === undefined || this.#runningTakedowns > 0) return;
+    this.#savedMs = performance.now();
+    const searched = Object.fromEntries([...this.#searched].filter(([name]) => !this.#due.has(name)));
+    await saveProgress(this.#parts.dataDir, { last: this.#last, searched }).catch((err: unknown) => {
+      this.#parts.logger.warn({ err }, "cannot save how far the files of mirrors were compared");
+    });
+  }
+
   #add({ collection, hash }: FileName): void {
     this.#due.set(collection, (this.#due.get(collection) ?? new Set<string>()).add(hash));
     this.#wake();
@@ -150,21 +197,22 @@ export class CopyComparer implements Component {
       this.#due.delete(collection);
       this.#parts.loop.queue.add(collection);
     }
+    if (performance.now() - this.#savedMs >= SAVE_MS) await this.#saveProgress();
   }
 
   async #readNewFiles(signal: AbortSignal): Promise<void> {
     const { comparedFiles, holdings } = this.#parts.services;
     if (this.#mirrors().length === 0) {
-      this.#sequence = undefined;
+      this.#last = undefined;
       return;
     }
-    this.#sequence ??= (await holdings.lastSequence(signal)) - RECENT_FILES;
+    const first = this.#last?.sequence ?? (await holdings.lastSequence(signal)) - RECENT_FILES;
     for (;;) {
-      const files = await comparedFiles.filesAfter(this.#sequence, signal);
+      const files = await comparedFiles.filesAfter(this.#last?.sequence ?? first, signal);
       if (files.length === 0) return;
       for (const file of files) {
         if (this.#hasWithdrawnPages(file.collection)) await this.#findOriginals(file, signal);
-        this.#sequence = file.sequence;
+        this.#last = { sequence: file.sequence, hash: file.hash, receivedAt: file.receivedAt };
       }
     }
   }
@@ -172,16 +220,20 @@ export class CopyComparer implements Component {
   /** Never rejects, because the file must be stored anyway. */
   async #beforeListing(file: UnlistedFile): Promise<void> {
     if (!this.#hasWithdrawnPages(file.collection)) return;
-    const startMs = performance.now();
-    if (startMs - this.#arrivals.sinceMs >= ARRIVALS.periodMs)
-      this.#arrivals = { sinceMs: startMs, leftMs: ARRIVALS.waitMs };
-    const period = this.#arrivals;
-    if (period.leftMs <= 0) return;
-    const signal = anySignal([this.#stopped.signal, AbortSignal.timeout(Math.ceil(period.leftMs))]);
-    await untilAborted(this.#findListedOriginals(file, signal), signal).catch((err: unknown) => {
-      if (!signal.aborted) this.#parts.logger.warn({ err, file: fileKey(file) }, "cannot compare an arriving file");
-    });
-    period.leftMs -= performance.now() - startMs;
+    using wait = this.#budget.begin();
+    if (wait !== undefined) {
+      const signal = anySignal([this.#stopped.signal, wait.signal]);
+      await untilAborted(this.#findListedOriginals(file, signal), signal).catch((err: unknown) => {
+        if (!signal.aborted) this.#parts.logger.warn({ err, file: fileKey(file) }, "cannot compare an arriving file");
+      });
+      if (!wait.signal.aborted) return;
+    }
+    if (performance.now() - this.#warnedMs < ARRIVALS.periodMs) return;
+    this.#warnedMs = performance.now();
+    this.#parts.logger.warn(
+      { file: fileKey(file) },
+      "arriving files no longer wait for their comparison; captures can be listed twice until it ends",
+    );
   }
 
   async #findListedOriginals(copy: CatalogBlob | UnlistedFile, signal: AbortSignal): Promise<void> {
@@ -237,9 +289,13 @@ export class CopyComparer implements Component {
     // A comparison applies to one arrival of the copy. If that was not stored, the copy comes again with another time.
     const before = saved?.hash === copy.hash && saved.receivedAt !== copy.receivedAt ? undefined : saved;
     const best = before && (await pageFiles.held({ ...original, hash: before.hash }, signal)) ? before : undefined;
-    // The same pair is compared again, because the withdrawal of a page can arrive after the copy that lacks it.
-    if (best?.lostRecords === 0) return;
-    const pages = withdrawnPages.of(original.collection);
+    const fewestLost = best?.lostRecords ?? Number.POSITIVE_INFINITY;
+    if (fewestLost === 0) return;
+    const mismatches = await comparedFiles.mismatchesOf(original);
+    const [pages, digest] = [withdrawnPages.of(original.collection), this.#pagesDigest(original.collection)];
+    // With other pages, the pair is compared again, because the withdrawal of a page can arrive after the copy that lacks it.
+    if (mismatches.some((one) => one.hash === copy.hash && one.pages === digest && one.lostRecords >= fewestLost))
+      return;
     const difference = await comparedFiles.compare(original, copy, pages, signal).catch((err: unknown) => {
       signal.throwIfAborted();
       this.#parts.logger.warn(
@@ -248,7 +304,10 @@ export class CopyComparer implements Component {
       );
       return undefined;
     });
-    if (difference === undefined || difference.lostRecords >= (best?.lostRecords ?? Number.POSITIVE_INFINITY)) return;
-    await comparedFiles.save(original, { hash: copy.hash, receivedAt: copy.receivedAt, ...difference });
+    if (difference === undefined) return;
+    const { lostRecords } = difference;
+    if (lostRecords < fewestLost)
+      await comparedFiles.save(original, { hash: copy.hash, receivedAt: copy.receivedAt, ...difference });
+    if (lostRecords > 0) await comparedFiles.noteMismatch(original, { hash: copy.hash, pages: digest, lostRecords });
   }
 }
