@@ -28,7 +28,7 @@ test("the record begins with a summary and the waits, and ends with each file on
     [itemOf("/ann", "hidden", { obstacles }), itemOf("/cv", "hidden", { obstacles })],
     "unknown",
   );
-  expect(sections[0]).toMatch(/^Summary\n.*\/ann and 1 more address.*20 files.*0 of them/s);
+  expect(sections[0]).toMatch(/^Summary\n.*\/ann and 1 more address.*20 files.*Erased here: 0\./s);
   expect(sections[1]?.split("\n  ")).toEqual([
     "What it waits for",
     "Museum has not copied the new files yet.",
@@ -41,6 +41,8 @@ test("the record begins with a summary and the waits, and ends with each file on
 test("a lifted takedown calls no holder unknown", () => {
   const text = sectionsOf([itemOf("/ann", "lifted", { state: "ended" })], "unknown").join();
   expect(text).toContain("Holders: Takedown lifted");
+  expect(text).toContain("only with its consent");
+  expect(text).not.toContain("last reports");
   expect(text).not.toContain("Unknown");
 });
 

@@ -6,6 +6,7 @@ import { ERASURE_TEXTS } from "../erasures/obstacle-items.ts";
 import {
   factsOf,
   holderText,
+  isLifted,
   RECORD_TEXTS,
   type RecordSection,
   rewrittenFiles,
@@ -30,7 +31,7 @@ export function recordSections(record: TakedownRecord, language: Language): read
     {
       heading: t.holders.heading,
       facts: holders.map((one) => [`${one.name} (${one.collection})`, holderText(one, items, language)] as const),
-      notes: [holders.length === 0 ? t.holders.none : t.holders.hint],
+      notes: [holders.length === 0 ? t.holders.none : isLifted(items) ? t.holders.liftedHint : t.holders.hint],
     },
     {
       heading: t.backups.heading,

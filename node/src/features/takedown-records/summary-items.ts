@@ -26,7 +26,7 @@ export function rewrittenFiles(items: readonly TakedownItem[]): ErasureStatus["f
   return [...new Map(named).values()];
 }
 
-const isLifted = (items: readonly TakedownItem[]): boolean => items.every(({ state }) => state === "lifted");
+export const isLifted = (items: readonly TakedownItem[]): boolean => items.every(({ state }) => state === "lifted");
 
 /** What a holder has reported no longer matters once the takedown is lifted in its collection. */
 export function holderText(

@@ -4464,6 +4464,7 @@ export interface Texts {
       readonly lifted: string;
       readonly unknown: string;
       readonly none: string;
+      readonly liftedHint: string;
       readonly hint: string;
     };
     readonly backups: {
