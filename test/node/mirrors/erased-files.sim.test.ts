@@ -204,6 +204,20 @@ test("files that differ are compared once, and a start searches only after a cha
   expect(compare).toHaveBeenCalledTimes(2);
 });
 
+test("a comparison that has failed is made again after a start", SLOW, async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder } = await mirrored(stack);
+  await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+  await holder.untilShown(collection, ANN, false);
+  await holder.restart();
+  using compare = vi.spyOn(ComparedFiles.prototype, "compare").mockResolvedValue(undefined);
+  await untilErasure(owner, await erase(owner, ANN, { collection }), "complete");
+  await world.pass("30s");
+  expect(await holder.untilPending(collection, { kind: "deletions" })).not.toHaveProperty("replacement");
+  await holder.restart(async () => compare.mockRestore());
+  await holder.untilPending(collection, { kind: "deletions", replacement: { files: 1 } });
+});
+
 test("a copy that arrives before the withdrawal of its page still replaces the original", SLOW, async () => {
   await using stack = new AsyncDisposableStack();
   const { owner, holder, original, upload } = await mirrored(stack);

@@ -304,7 +304,11 @@ export class CopyComparer implements Component {
       );
       return undefined;
     });
-    if (difference === undefined) return;
+    if (difference === undefined) {
+      // A damaged file can be repaired, so the next start searches the whole quarantine.
+      this.#searched.delete(original.collection);
+      return;
+    }
     const { lostRecords } = difference;
     if (lostRecords < fewestLost)
       await comparedFiles.save(original, { hash: copy.hash, receivedAt: copy.receivedAt, ...difference });
