@@ -41,6 +41,7 @@ const ObstacleSchema = Type.Object({
     "copy-missing",
     "failed",
     "unconfirmed",
+    "unattributed",
   ]),
   collection: optionalText("The collection that has the file. Absent unless the caller manages it"),
   hash: optionalText("The file that it concerns"),

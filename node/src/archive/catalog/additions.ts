@@ -8,6 +8,7 @@
 import type { DatabaseSync } from "node:sqlite";
 import { ATTACHMENTS } from "./attachments.ts";
 import { FILE_COPIES } from "./file-copies.ts";
+import { RECORD_IDS } from "./record-ids.ts";
 
 const addToTotals = (row: "new" | "old", sign: "+" | "-"): string =>
   `INSERT INTO collection_totals
@@ -42,6 +43,7 @@ const ADDITIONS = {
     CREATE INDEX replaced_by_successor ON former_files (successor) WHERE successor IS NOT NULL`,
   file_copies: FILE_COPIES,
   attachments: ATTACHMENTS,
+  record_ids: RECORD_IDS,
 };
 
 /** Call it in a transaction, after `indexNotes` and `followJournal`. */

@@ -14,6 +14,7 @@ import { type HiddenCaptures, type Hiding, hidingOf } from "../withdrawals/hidde
 import type { SeenCapture } from "./access.ts";
 import { onlyKey } from "./key-ranges.ts";
 import { pagesOfOrphans } from "./orphans.ts";
+import { ADD_CAPTURES, storeOrphans } from "./record-ids.ts";
 import { trackingPositions } from "./tracked-keys.ts";
 
 /**
@@ -35,9 +36,6 @@ export interface FileAttachments {
 
 const INSERT = `INSERT OR IGNORE INTO attachments (blob, offset, skip, page_key, page_time, collection, hash)
   SELECT sequence, :offset, :skip, :urlkey, :time, collection, hash FROM blobs WHERE sequence = :sequence`;
-const ADD_CAPTURES = `UPDATE attachments AS a SET (urlkey, timestamp, digest) = (t.urlkey, t.timestamp, t.digest)
-  FROM blobs b CROSS JOIN captures t ON t.id BETWEEN b.first_id AND b.last_id
-  WHERE b.sequence = :sequence AND a.blob = :sequence AND a.offset = t.offset AND a.skip = t.skip`;
 
 /** Call it in a transaction, after the file's captures are stored. */
 export function storeAttachments(database: DatabaseSync, { sequence, records }: FileAttachments): void {
@@ -46,6 +44,7 @@ export function storeAttachments(database: DatabaseSync, { sequence, records }: 
     for (const { urlkey, timestamp } of pages.length === 0 ? erased : pages)
       prepared(database, INSERT).run({ sequence, offset, skip, urlkey, time: Number(timestamp) });
   if (records.length > 0) prepared(database, ADD_CAPTURES).run({ sequence });
+  storeOrphans(database, sequence, records);
   const counted = { sequence, count: records.length };
   prepared(database, "UPDATE blobs SET attached = :count WHERE sequence = :sequence").run(counted);
 }
@@ -102,6 +101,7 @@ export interface AttachedInput {
 
 export interface Attachment extends Pick<AttachedRecord, "offset" | "skip"> {
   readonly hash: string;
+  readonly page: PageCapture;
   /** False if the collection no longer has the file. */
   readonly isHeld: boolean;
   /** Absent if the record is no capture. */
@@ -128,6 +128,7 @@ export function attachmentsOf(database: DatabaseSync, { collection, ranges }: At
         hash: String(hash),
         offset: Number(offset),
         skip: Number(skip),
+        page,
         isHeld: isHeld === 1,
         ...(urlkey !== null && { capture: { urlkey: String(urlkey), timestamp: timestampText(Number(timestamp)) } }),
       });

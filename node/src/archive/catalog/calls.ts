@@ -18,6 +18,7 @@ import type { CatalogInventory, InventoryInput } from "./inventory.ts";
 import type { Edit, JournalEntry, JournalLine, Withdrawal } from "./journal.ts";
 import type { JournalPage, JournalPosition } from "./journal-page.ts";
 import type { OriginalFilesInput } from "./original-files.ts";
+import type { FoundIds, RecordIdReads } from "./record-ids.ts";
 import type { RevisitCursor, RevisitsInput } from "./revisits.ts";
 import type { CaptureName, SameCaptureReads } from "./same-captures.ts";
 import type { CaptureRange, StoredCapture } from "./stored-capture.ts";
@@ -173,6 +174,7 @@ export type CatalogWrites = {
   readonly replaceReading: (input: NewReading) => number | undefined;
   /** For files that an earlier release has indexed. */
   readonly attach: (files: readonly FileAttachments[]) => void;
+  readonly identify: (found: FoundIds) => void;
   /** Stores all of these values or none. */
   readonly edit: (input: WriteEdits) => void;
   /** Journal lines that are not in the catalog yet, at most `limit`, and fewer if they are long. */
@@ -343,6 +345,9 @@ export type CatalogReads = JournalReads &
       readonly captures: readonly CaptureName[];
     }) => readonly string[];
     readonly fileAges: FileCopyReads["fileAges"];
+    readonly hasOrphans: RecordIdReads["hasOrphans"];
+    readonly unidentified: RecordIdReads["unidentified"];
+    readonly filesWithOrphans: RecordIdReads["filesWithOrphans"];
     readonly attachmentsOf: AttachmentReads["attachmentsOf"];
     readonly attachedRanges: AttachmentReads["attachedRanges"];
     readonly hasUntoldAttachments: AttachmentReads["hasUntoldAttachments"];

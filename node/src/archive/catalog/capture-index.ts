@@ -28,6 +28,7 @@ import type {
 } from "./calls.ts";
 import { GroupCommit } from "./group-commit.ts";
 import { RecentLookups } from "./recent-lookups.ts";
+import type { FoundIds } from "./record-ids.ts";
 import type { CaptureRange, CaptureReader, StoredCapture } from "./stored-capture.ts";
 
 /** Rows per call. The first batch is small so that the response starts quickly; later ones are larger to save calls. */
@@ -148,6 +149,11 @@ export class CaptureIndex implements CaptureReader {
   /** See `CatalogWrites`. @throws as `commit` */
   attach(files: readonly FileAttachments[]): Promise<void> {
     return this.#write((limit) => this.#checked(this.#writer).call("attach", files, limit));
+  }
+
+  /** @throws as `edit` */
+  identify(found: FoundIds): Promise<void> {
+    return this.#writeEvenIfFull((limit) => this.#checked(this.#writer).call("identify", found, limit));
   }
 
   /** See `CatalogWrites`. @throws as `edit` */

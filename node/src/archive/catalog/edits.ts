@@ -5,6 +5,7 @@ import { textOf } from "./blob-row.ts";
 import type { EditsInput } from "./calls.ts";
 import type { Edit, Journal } from "./journal.ts";
 import { journalBytes } from "./journal-bytes.ts";
+import { ERASED_IDS, storeErasedIds } from "./record-ids.ts";
 
 const COLUMNS = "kind, key, value, collection, author, edited_at";
 
@@ -19,6 +20,7 @@ export function storeEdit(database: DatabaseSync, edit: Edit): void {
     database,
     `INSERT OR REPLACE INTO edits (${COLUMNS}) VALUES (:kind, :key, :value, :collection, :author, :editedAt)`,
   ).run({ kind, key, value: JSON.stringify(value), collection: collection ?? null, author, editedAt });
+  if (kind === ERASED_IDS && collection !== undefined) storeErasedIds(database, collection, value);
 }
 
 /**

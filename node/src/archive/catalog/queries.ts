@@ -26,6 +26,7 @@ import { filesOnVolume } from "./files-on-volume.ts";
 import { filesEverWith, filesThatMayHave, filesWithCaptures } from "./files-with-captures.ts";
 import { inventoryOf } from "./inventory.ts";
 import { originalFiles } from "./original-files.ts";
+import { recordIdReads } from "./record-ids.ts";
 import { revisitIds } from "./revisits.ts";
 import { sameCaptureReads } from "./same-captures.ts";
 import type { StoredCapture } from "./stored-capture.ts";
@@ -428,6 +429,7 @@ export function catalogQueries(
     },
     ...fileCopyReads(database),
     ...attachmentReads(database),
+    ...recordIdReads(database),
     filesEverWith: (input) => filesEverWith(database, input),
     storedVariants: (input) => storedVariants(database, input),
     filesThatMayHave: (input) => filesThatMayHave(database, input),

@@ -23,6 +23,7 @@ import { type Edit, Journal, type JournalEntry, type Withdrawal } from "./journa
 import { journalBytes } from "./journal-bytes.ts";
 import { editKey } from "./journal-state.ts";
 import { countNotes, indexNotes } from "./notes.ts";
+import { storeRecordIds } from "./record-ids.ts";
 import { namedEntries, rename } from "./same-name.ts";
 import { MIGRATIONS, UPDATE_TIMES } from "./schema.ts";
 import { keyOf, type SupersededLines, supersededLines } from "./superseded-lines.ts";
@@ -260,6 +261,10 @@ export const main = await threadMain((files: CatalogFiles) => {
       inTransaction(database, () => {
         for (const file of found) storeAttachments(database, file);
       });
+    },
+    identify: (found) => {
+      const { database } = open();
+      inTransaction(database, () => storeRecordIds(database, found));
     },
     withdraw,
     edit: ({ edits, journalEnd }) => {

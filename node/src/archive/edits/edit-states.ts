@@ -111,6 +111,12 @@ export const EDIT_STATES: readonly EditState[] = [
     liveRestore: "content",
     contents: "the copies that these erasures have made of files",
   }),
+  defineState({
+    kind: "erased-record-ids",
+    merge: latestPresenceWins,
+    liveRestore: "content",
+    contents: "the ids of erased records, which records in other files may name",
+  }),
   // A restore into a running archive adds files anew, and another archive's observations are not this one's.
   defineState({
     kind: "compared-file",

@@ -15,11 +15,13 @@ import { type Arrival, COMPARED_FILE, type FileAge } from "../catalog/file-copie
 import type { CaptureName } from "../catalog/same-captures.ts";
 import type { EditService } from "../edits/edits.ts";
 import type { FileName, Shelf } from "../history/file-state.ts";
+import { collectionOf } from "../history/listed-names.ts";
 import type { ArchiveParser } from "../ingest/archive-parser.ts";
 import type { IngestService } from "../ingest/ingest-service.ts";
 import type { UnlistedFile } from "../ingest/listing-hooks.ts";
 import type { StoredFiles } from "../services/stored-files.ts";
 import type { CaptureRow } from "../warc/index.ts";
+import type { RecordIds } from "../withdrawals/record-ids.ts";
 import { fileKey } from "./erasure-store.ts";
 import { type Difference, DifferenceSchema } from "./file-difference.ts";
 
@@ -56,6 +58,7 @@ interface ComparedParts {
   readonly edits: Pick<EditService, "get" | "list" | "write">;
   readonly ingest: Pick<IngestService, "listingHooks">;
   readonly parser: Pick<ArchiveParser, "compare">;
+  readonly recordIds: Pick<RecordIds, "noteErased" | "learn">;
   readonly stored: Pick<StoredFiles, "check">;
 }
 
@@ -142,11 +145,15 @@ export class ComparedFiles {
     pages: readonly AddressInTime[],
     signal: AbortSignal,
   ): Promise<Difference | undefined> {
-    const { stored, parser } = this.#parts;
+    const { stored, parser, recordIds } = this.#parts;
     const content = "content" in copy ? copy.content : { hash: copy.hash };
     for (const file of [original, content])
       if ("hash" in file && !(await stored.check(file.hash, signal, true))) return undefined;
-    return parser.compare({ original: original.hash, copy: content, pages }, original.size + copy.size, signal);
+    const { hash, size } = original;
+    const collection = collectionOf(original.collection);
+    await recordIds.learn(collection, signal);
+    const known = await recordIds.noteErased({ collection, hash, size }, pages, signal);
+    return parser.compare({ original: hash, copy: content, pages, known }, original.size + copy.size, signal);
   }
 
   /**

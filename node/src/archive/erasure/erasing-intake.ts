@@ -37,7 +37,12 @@ export class ErasingIntake {
       const found = await pageFiles.read({ path: file.path, size: file.size }, active, signal);
       if (found.length === 0) return await intake.take(file, options);
       const ids = found.map(({ id }) => id);
-      return await pageFiles.rewriteUnstored(file, found, (...rewritten) => store(ids, ...rewritten), signal);
+      return await pageFiles.rewriteUnstored(
+        { ...file, collection },
+        found,
+        (...rewritten) => store(ids, ...rewritten),
+        signal,
+      );
     } finally {
       await rm(file.path, { force: true });
     }

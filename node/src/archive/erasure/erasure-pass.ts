@@ -41,6 +41,8 @@ interface Found extends FileWithPages<Erasure> {
 
 /** How long a failed rewrite waits for its next attempt. The pause is long, because each attempt reads the whole file. */
 const RETRY_MS = 10 * 60_000;
+/** How many files with orphans an erasure names at a time. */
+const MAX_UNATTRIBUTED = 100;
 
 export class ErasurePass {
   readonly #parts: PassParts;
@@ -87,6 +89,7 @@ export class ErasurePass {
     );
     const findings = await this.#settle(signal);
     await this.#addFiles(findings, waiting, signal);
+    for (const one of active) await this.#addUnattributed(findings, one, signal);
     const finishing = active.filter((one) => one.completedAt === undefined && !findings.has(erasureKey(one)));
     if (finishing.length === 0) return findings;
     for (const one of await this.#inCrawls(finishing, signal)) note(findings, erasureKey(one), [{ kind: "crawl" }]);
@@ -103,13 +106,41 @@ export class ErasurePass {
     if (keys !== this.#searched.keys) {
       this.#searched = { keys: "", sequence: 0 };
       this.#found.clear();
-      for (const [name, own] of Map.groupBy(active, ({ collection }) => collection))
+      for (const [name, own] of Map.groupBy(active, ({ collection }) => collection)) {
+        await pageFiles.attachOrphans(name, signal);
         for (const file of await pageFiles.freed(name, own, signal)) this.#found.set(fileKey(file), file);
+      }
     }
     if (active.length === 0) return;
     const { files, sequence } = await pageFiles.search(active, { after: this.#searched.sequence }, signal);
     for (const file of files) this.#found.set(fileKey(file), await this.#withUnconfirmed(file, signal));
+    for (const [name, own] of Map.groupBy(active, ({ collection }) => collection)) {
+      await pageFiles.attachOrphans(name, signal);
+      for (const erasure of own) await this.#addAttached(erasure, signal);
+    }
     this.#searched = { keys, sequence };
+  }
+
+  async #addAttached(erasure: Erasure, signal: AbortSignal): Promise<void> {
+    const { pageFiles, history } = this.#parts.services;
+    for (const file of await pageFiles.withAttached(erasure, signal)) {
+      const found = this.#found.get(fileKey(file));
+      if (found?.pages.some((one) => erasureKey(one) === erasureKey(erasure))) continue;
+      if (!(await history.state(file, signal)).hasBytes) continue;
+      const filename = found?.filename ?? (await pageFiles.held(file, signal))?.filename;
+      const pages = [...(found?.pages ?? []), erasure];
+      this.#found.set(fileKey(file), await this.#withUnconfirmed({ ...file, filename, pages }, signal));
+    }
+  }
+
+  async #addUnattributed(findings: Findings, erasure: Erasure, signal: AbortSignal): Promise<void> {
+    const { pageFiles, erasureStore } = this.#parts.services;
+    const { collection, reviewed = [] } = erasure;
+    const rewrites = erasureStore.rewrites().filter((one) => one.collection === collection);
+    const obstacles = (await pageFiles.unattributed(erasure, rewrites, signal))
+      .filter(({ hash }) => !reviewed.includes(hash))
+      .map(({ hash, filename: subject }) => ({ kind: "unattributed", collection, hash, subject }) as const);
+    if (obstacles.length > 0) note(findings, erasureKey(erasure), obstacles.slice(0, MAX_UNATTRIBUTED));
   }
 
   async #withUnconfirmed(file: Found, signal: AbortSignal): Promise<Found> {

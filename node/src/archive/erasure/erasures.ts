@@ -23,7 +23,7 @@ const STALLED_MS = 3_600_000;
 /** The reasons for an incomplete erasure that go away by themselves. An erasure with only these has the state `waiting`. */
 const PASSING: ReadonlySet<ErasureObstacle["kind"]> = new Set([...ERASURE_WAITS, "index", "object-store"]);
 /** The reasons for an incomplete erasure that are reported as a problem at once. Most others are reported after `STALLED_MS`. */
-const URGENT: ReadonlySet<ErasureObstacle["kind"]> = new Set(["damaged", "failed", "unconfirmed"]);
+const URGENT: ReadonlySet<ErasureObstacle["kind"]> = new Set(["damaged", "failed", "unconfirmed", "unattributed"]);
 
 /**
  * The reasons for an incomplete erasure that never make it count as stalled, however long they last. `mirror`: a mirror has the
@@ -76,7 +76,15 @@ export class Erasures implements Component {
 
   /** Requests the erasure of a page that is already withdrawn. The request is on disk when the promise resolves. */
   async request(erasure: Omit<Erasure, "requestedAt">): Promise<ErasureStatus> {
-    await this.#store.request({ ...erasure, withAttached: true, requestedAt: new Date().toISOString() });
+    const named = this.#findings.get(erasureKey(erasure))?.filter(({ kind }) => kind === "unattributed") ?? [];
+    const before = this.#store.isActive(erasure) ? this.#store.get(erasure)?.reviewed : undefined;
+    const reviewed = [...new Set([...(before ?? []), ...named.flatMap(({ hash }) => hash ?? [])])];
+    await this.#store.request({
+      ...erasure,
+      ...(reviewed.length > 0 && { reviewed }),
+      withAttached: true,
+      requestedAt: new Date().toISOString(),
+    });
     this.#pass.retryFailures();
     return this.status(erasure);
   }
@@ -110,7 +118,7 @@ export class Erasures implements Component {
   status(name: ErasureName, rewrites = this.#store.rewrites()): ErasureStatus {
     const erasure = this.#store.get(name);
     if (erasure === undefined) throw new ErasureError("ERASURE_UNKNOWN", { collection: name.collection });
-    const { isEnded: _isEnded, withAttached: _withAttached, completedAt, ...request } = erasure;
+    const { isEnded: _isEnded, withAttached: _withAttached, reviewed: _reviewed, completedAt, ...request } = erasure;
     const key = erasureKey(name);
     const state = this.#stateOf(erasure);
     const obstacles = state === "ended" ? [] : (this.#findings.get(key) ?? []);

@@ -27,12 +27,15 @@ import { hasDictionary } from "../warc/index.ts";
 import { hiddenCaptures, hidingOf } from "../withdrawals/hidden-captures.ts";
 import type { Loss } from "../withdrawals/hidden-preview.ts";
 import { knownVersions } from "../withdrawals/known-versions.ts";
+import type { RecordIds } from "../withdrawals/record-ids.ts";
+import type { Erasure, Rewrite } from "./erasure-store.ts";
 import { ErasureError } from "./errors.ts";
 import { erasedCaptures, scopeWithout } from "./page-scope.ts";
 import type { Rewritten } from "./rewrite-file.ts";
 
 interface PageFileParts extends AttachmentParts {
   readonly parser: Pick<ArchiveParser, "findPages" | "findAttached" | "rewrite">;
+  readonly recordIds: Pick<RecordIds, "learn" | "noteErased" | "unattributed">;
   readonly blobs: Pick<BlobStore, "checkRoom">;
   readonly integrity: Pick<FileIntegrity, "openToCopy">;
   readonly ingest: Pick<IngestService, "withdrawnFiles">;
@@ -120,6 +123,26 @@ export class PageFiles {
     return found.filter(({ isHeld }) => isHeld);
   }
 
+  /**
+   * The present and former files with attached records of a page. Call it after a `search`, which passes each file once, whereas
+   * the page of an orphan can become known later.
+   */
+  async withAttached(page: Erasure, signal: AbortSignal): Promise<readonly FileName[]> {
+    const { collection } = page;
+    const found = await this.#parts.index.read("attachmentsOf", { collection, ranges: erasedCaptures(page) }, signal);
+    return Array.from(new Set(found.map(({ hash }) => hash)), (hash) => ({ collection, hash }));
+  }
+
+  /** See `RecordIds.learn`. */
+  attachOrphans(collection: string, signal: AbortSignal): Promise<boolean> {
+    return this.#parts.recordIds.learn(collection, signal);
+  }
+
+  /** See `RecordIds.unattributed`. */
+  unattributed(erasure: Erasure, rewrites: readonly Rewrite[], signal: AbortSignal) {
+    return this.#parts.recordIds.unattributed(erasure, rewrites, signal);
+  }
+
   /** Whether a holder that hides only addresses and periods may still show an attached record of the page. */
   hasUntoldAttachments(collection: string, page: AddressInTime, signal: AbortSignal): Promise<boolean> {
     return this.#parts.index.read("hasUntoldAttachments", { collection, ranges: hiddenCaptures(page) }, signal);
@@ -185,9 +208,7 @@ export class PageFiles {
       throw new ErasureError("REWRITE_FAILED", { reason: "it is damaged" });
     const hasVersions =
       origin?.kind === "source" || [...(await knownVersions(this.#parts, collection)).values()].includes(hash);
-    const ranges = pages.flatMap(erasedCaptures);
-    const attached = await this.#parts.index.read("attachmentsOf", { collection, ranges }, signal);
-    const known = attached.filter((one) => one.hash === hash);
+    const known = await this.#parts.recordIds.noteErased({ collection, hash, size }, pages, signal);
     const path = join(incoming, `${randomUUID()}.spool`);
     try {
       await store(await parser.rewrite({ hash, pages, path, hasVersions, known }, size, signal), path);
@@ -198,13 +219,14 @@ export class PageFiles {
 
   /** The same for a file that has arrived and is not stored. The caller has checked it against its hash. */
   async rewriteUnstored<T>(
-    { hash, size, path: source }: FinishedFile,
+    { collection, hash, size, path: source }: FinishedFile & FileName,
     pages: readonly AddressInTime[],
     store: (rewritten: Rewritten, path: string) => Promise<T>,
     signal: AbortSignal,
   ): Promise<T> {
     const { blobs, parser, incoming } = this.#parts;
     await blobs.checkRoom(size);
+    await this.#parts.recordIds.noteErased({ collection, hash, size, path: source }, pages, signal);
     const path = join(incoming, `${randomUUID()}.spool`);
     try {
       return await store(await parser.rewrite({ hash, source, pages, path, hasVersions: false }, size, signal), path);

@@ -10,9 +10,10 @@ import { isBeyondLimits, isFaultOfInput, isStall } from "../../platform/threads/
 import { ThreadPool } from "../../platform/threads/thread-pool.ts";
 import type { WorkLimits } from "../../platform/threads/work-limits.ts";
 import { THREAD_IDLE_MS } from "../../platform/threads/worker-calls.ts";
-import type { AttachedRecord } from "../captures/attached-records.ts";
+import type { AttachedRecord, IdentifiedRecord } from "../captures/attached-records.ts";
 import type { ParseResult } from "../catalog/calls.ts";
 import { countSpooled } from "../catalog/capture-spool.ts";
+import type { KnownRecord } from "../erasure/compare-files.ts";
 import type { Difference } from "../erasure/file-difference.ts";
 import type { Rewritten } from "../erasure/rewrite-file.ts";
 import type { LocationSettings } from "../locations/file-locations.ts";
@@ -68,7 +69,9 @@ export interface SmallParseResult {
   readonly rows: readonly CaptureRow[];
 }
 
-type PagesInput = ({ readonly hash: string } | { readonly path: string }) & {
+export type FileToRead = { readonly hash: string } | { readonly path: string };
+
+type PagesInput = FileToRead & {
   readonly pages: readonly AddressInTime[];
 };
 
@@ -88,6 +91,7 @@ interface CompareInput {
   readonly original: string;
   readonly copy: { readonly hash: string } | UnstoredContent;
   readonly pages: readonly AddressInTime[];
+  readonly known: readonly KnownRecord[];
 }
 
 /** Rewriting reads a file, or its copy, this many times. */
@@ -101,6 +105,7 @@ export type ParseCalls = {
   readonly hash: (input: PlaceInput) => Promise<FileHashes>;
   readonly findPages: (input: PagesInput) => Promise<readonly boolean[]>;
   readonly findAttached: (hash: string) => Promise<readonly AttachedRecord[]>;
+  readonly findIds: (file: FileToRead) => Promise<readonly IdentifiedRecord[]>;
   readonly rewrite: (input: RewriteInput) => Promise<Rewritten>;
   readonly compare: (input: CompareInput) => Promise<Difference>;
 };
@@ -171,6 +176,11 @@ export class ArchiveParser {
   /** It may read the stored file twice. */
   findAttached(hash: string, sizeBytes: number, stop: AbortSignal): Promise<readonly AttachedRecord[]> {
     return this.#stored.run("findAttached", hash, 2 * sizeBytes, stop);
+  }
+
+  /** It may read the file twice. */
+  findIds(file: FileToRead, sizeBytes: number, stop: AbortSignal): Promise<readonly IdentifiedRecord[]> {
+    return this.#stored.run("findIds", file, 2 * sizeBytes, stop);
   }
 
   /** See `rewriteFile`. */

@@ -4,7 +4,7 @@ import { epochSecondsOf } from "../../contract/timestamp.ts";
 import { threadMain } from "../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import type { ArchiveReport } from "../captures/archive-report.ts";
-import { type AttachedRecord, attachedRecordsOf } from "../captures/attached-records.ts";
+import { type AttachedRecord, attachedRecordsOf, identifiedRecordsOf } from "../captures/attached-records.ts";
 import { type CaptureVisitor, readCaptures } from "../captures/read-captures.ts";
 import type { ParseResult } from "../catalog/calls.ts";
 import { SpoolWriter } from "../catalog/capture-spool.ts";
@@ -107,16 +107,20 @@ export const main = await threadMain((options: LocationSettings) => {
       await using source = await files.open(hash);
       return await attachedRecordsOf(source);
     },
+    findIds: async (file) => {
+      await using source = await ("hash" in file ? files.open(file.hash) : openFileSource(file.path));
+      return await identifiedRecordsOf(source);
+    },
     rewrite: async ({ hash, source: unstored, pages, path, hasVersions, known }) => {
       await using source = await (unstored === undefined ? files.open(hash) : openFileSource(unstored));
       return await (await loadErasure()).rewriteFile(source, pages, path, hasVersions, known);
     },
-    compare: async ({ original: hash, copy: file, pages }) => {
+    compare: async ({ original: hash, copy: file, pages, known }) => {
       const { compareFiles } = await import("../erasure/compare-files.ts");
       await using original = await files.open(hash);
-      if ("bytes" in file) return await compareFiles(original, memorySource(file.bytes), pages);
+      if ("bytes" in file) return await compareFiles(original, memorySource(file.bytes), pages, known);
       await using copy = await ("hash" in file ? files.open(file.hash) : openFileSource(file.path));
-      return await compareFiles(original, copy, pages);
+      return await compareFiles(original, copy, pages, known);
     },
   };
 

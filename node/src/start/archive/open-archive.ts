@@ -45,6 +45,7 @@ import { createVolumeMetrics } from "../../archive/storage/metrics.ts";
 import { splitVolumeProblem } from "../../archive/storage/split-volume.ts";
 import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
 import { noteVersions } from "../../archive/withdrawals/known-versions.ts";
+import { RecordIds } from "../../archive/withdrawals/record-ids.ts";
 import { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-counts.ts";
 import { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
@@ -220,6 +221,8 @@ export function openArchive(parts: ArchiveParts): Archive {
     now: () => new Date(),
   });
   const withdrawnPages = new WithdrawnPages(edits, (collection) => withdrawalCounts.add(collection, "pages"));
+  const collections = () => collectionList.all();
+  const recordIds = new RecordIds({ index, parser, edits, withdrawnPages, collections, fileEvents, logger });
   for (const kind of LOGIN_KINDS) edits.cached(kind);
   const tags = new Tags(edits);
   const settings: Settings = new Settings({
@@ -279,6 +282,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   const stop = async (): Promise<void> => {
     volume.stop();
     await unfinished.stop();
+    await recordIds.stop();
     await watch.stop();
     await journalFixity.stop();
     await siteList.stop();
@@ -330,6 +334,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     journalFixity.start();
     siteList.start();
     unfinished.start();
+    recordIds.start();
   };
   return {
     name: "archive",
@@ -364,6 +369,7 @@ export function openArchive(parts: ArchiveParts): Archive {
       checksums,
       edits,
       withdrawnPages,
+      recordIds,
       withdrawalCounts,
       settings,
       peerMarks: new PeerMarks(edits),

@@ -52,6 +52,7 @@ import { type Hiding, hiddenCaptures, hidingOf } from "../../archive/withdrawals
 import { previewHidden, variantsOf } from "../../archive/withdrawals/hidden-preview.ts";
 import { type OtherCollections, otherCollections } from "../../archive/withdrawals/other-collections.ts";
 import { reportOtherFiles } from "../../archive/withdrawals/other-files.ts";
+import type { RecordIds } from "../../archive/withdrawals/record-ids.ts";
 import { latestVersions } from "../../archive/withdrawals/replacements.ts";
 import { reportRestored, stayingFiles, takeDown } from "../../archive/withdrawals/staying-files.ts";
 import type { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-counts.ts";
@@ -99,6 +100,7 @@ export interface Engines extends FileEngines {
   readonly siteHistories: ArchiveServices["siteHistories"];
   readonly siteList: ArchiveServices["siteList"];
   readonly withdrawnPages: WithdrawnPages;
+  readonly recordIds: RecordIds;
   readonly settings: Settings;
   readonly withdrawalCounts: WithdrawalCounts;
   readonly peerMarks: PeerMarks;

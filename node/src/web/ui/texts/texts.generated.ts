@@ -1965,6 +1965,7 @@ export interface Texts {
       readonly index: (name: string) => string;
       readonly trash: (name: string) => string;
       readonly unconfirmed: (name: string) => string;
+      readonly unattributed: (name: string) => string;
       readonly "shorter-version": (name: string) => string;
       readonly "other-collection": (name: string) => string;
       readonly mirror: (name: string) => string;

@@ -1,0 +1,175 @@
+/**
+ * Supplies the catalog with the ids of the records of withdrawn pages, so that an orphan which names one from another file is
+ * hidden and erased too (`../catalog/record-ids.ts`). In a collection with orphans, each file with a withdrawn page is read once.
+ * The ids of erased records go into the journal in every collection, because an orphan can arrive when their file is gone.
+ */
+import type { AddressInTime } from "../../contract/address-in-time.ts";
+import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import type { Logger } from "../../platform/observability/logging.ts";
+import { background } from "../../platform/scheduling/background.ts";
+import type { PageCapture } from "../captures/attached-records.ts";
+import { placeKey } from "../captures/record-place.ts";
+import { isVisible } from "../catalog/access.ts";
+import type { Attachment } from "../catalog/attachments.ts";
+import type { CaptureIndex } from "../catalog/capture-index.ts";
+import { ERASED_IDS, type RecordId, type RecordIdReads } from "../catalog/record-ids.ts";
+import type { EditService } from "../edits/edits.ts";
+import type { Erasure, Rewrite } from "../erasure/erasure-store.ts";
+import { erasedCaptures, scopeWithout } from "../erasure/page-scope.ts";
+import type { FileName } from "../history/file-state.ts";
+import type { ArchiveParser } from "../ingest/archive-parser.ts";
+import type { FileEvents } from "../storage/file-events.ts";
+import type { WithdrawnPages } from "./withdrawn-pages.ts";
+
+interface RecordIdParts {
+  readonly index: Pick<CaptureIndex, "read" | "identify">;
+  readonly parser: Pick<ArchiveParser, "findIds">;
+  readonly edits: Pick<EditService, "get" | "write">;
+  readonly withdrawnPages: Pick<WithdrawnPages, "hiddenIn">;
+  readonly collections: () => readonly { readonly name: string }[];
+  readonly fileEvents: Pick<FileEvents, "next" | "notify">;
+  readonly logger: Pick<Logger, "warn">;
+}
+
+const PAUSE_MS = 1_000;
+const RETRY_MS = 60_000;
+const IDS_PER_WRITE = 5_000;
+/** A line of the journal may have 256 KiB. */
+const EDIT_CHARS = 32_000;
+/** The beginning of a longer key still lies in the prefix that has hidden it. No withdrawal names so long an address. */
+const KEY_CHARS = 8_192;
+
+const recordId = (id: string, { urlkey, timestamp }: PageCapture): RecordId => [
+  id,
+  urlkey.slice(0, KEY_CHARS),
+  Number(timestamp),
+];
+const editKey = ({ collection, hash }: FileName, part: number): string => `${collection}/${hash}/${part}`;
+
+export class RecordIds {
+  readonly #parts: RecordIdParts;
+  readonly #lifetime = new AbortController();
+  /** When each file that could not be read is tried again, by its hash. */
+  readonly #retryAtMs = new Map<string, number>();
+  #running: Promise<void> | undefined;
+
+  constructor(parts: RecordIdParts) {
+    this.#parts = parts;
+  }
+
+  start(): void {
+    this.#running = this.#run(this.#lifetime.signal);
+  }
+
+  async stop(): Promise<void> {
+    this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
+    await this.#running;
+  }
+
+  async #run(signal: AbortSignal): Promise<void> {
+    const { collections, fileEvents, logger } = this.#parts;
+    while (!signal.aborted) {
+      const changed = fileEvents.next;
+      let isDone = true;
+      for (const { name: collection } of collections()) {
+        const isLearned = await this.learn(collection, signal).catch((err: unknown) => {
+          if (!signal.aborted)
+            logger.warn({ err, collection }, "cannot find the records of withdrawn pages; will retry");
+          return false;
+        });
+        isDone &&= isLearned;
+      }
+      const next = isDone ? changed : Promise.race([changed, background.pause(RETRY_MS, { signal, ref: false })]);
+      await untilAborted(next, signal)
+        .then(() => background.pause(PAUSE_MS, { signal, ref: false }))
+        .catch(() => undefined);
+    }
+  }
+
+  /** Attaches the collection's orphans to its withdrawn pages. @returns false if a file could not be read */
+  async learn(collection: string, signal: AbortSignal): Promise<boolean> {
+    const { index, withdrawnPages } = this.#parts;
+    const hiding = withdrawnPages.hiddenIn(collection);
+    if (hiding === undefined || !(await index.read("hasOrphans", collection, signal))) return true;
+    const hashes = await index.read("filesEverWith", { collection, ranges: hiding.ranges() }, signal);
+    let isDone = true;
+    for (const { hash, size } of await index.read("unidentified", { collection, hashes }, signal))
+      if (size !== undefined && !(await this.#identify({ collection, hash }, size, signal))) isDone = false;
+    return isDone;
+  }
+
+  async #identify({ collection, hash }: FileName, size: number, signal: AbortSignal): Promise<boolean> {
+    const { index, parser, fileEvents, logger } = this.#parts;
+    if (performance.now() < (this.#retryAtMs.get(hash) ?? 0)) return false;
+    const records = await parser.findIds({ hash }, size, signal).catch((err: unknown) => {
+      signal.throwIfAborted();
+      logger.warn({ err, collection, hash }, "cannot read the record ids of a file with a withdrawn page; will retry");
+      this.#retryAtMs.set(hash, performance.now() + 10 * RETRY_MS);
+    });
+    if (!records) return false;
+    const ids = records.flatMap(({ id, pages }) => pages.map((page) => recordId(id, page)));
+    for (let at = 0; at < ids.length; at += IDS_PER_WRITE)
+      await index.identify({ collection, ids: ids.slice(at, at + IDS_PER_WRITE) });
+    await index.identify({ collection, ids: [], completes: hash });
+    fileEvents.notify();
+    return true;
+  }
+
+  /**
+   * Writes the ids of the pages' records in a file to the journal. Call it before a copy replaces the file.
+   *
+   * @param file - with a `path` if it is not stored
+   * @returns the file's attached records of the pages, which include its orphans
+   */
+  async noteErased(
+    file: FileName & { readonly size: number; readonly path?: string },
+    pages: readonly AddressInTime[],
+    signal: AbortSignal,
+  ): Promise<readonly Attachment[]> {
+    const { index, parser, edits } = this.#parts;
+    const { collection, hash, size, path } = file;
+    const attached = await index.read("attachmentsOf", { collection, ranges: pages.flatMap(erasedCaptures) }, signal);
+    const known = new Map(attached.filter((one) => one.hash === hash).map((one) => [placeKey(one), one]));
+    const scope = scopeWithout(pages);
+    const parts: RecordId[][] = [[]];
+    let chars = 0;
+    for (const record of await parser.findIds(path === undefined ? { hash } : { path }, size, signal)) {
+      const page = known.get(placeKey(record))?.page ?? record.pages.find((one) => !isVisible(scope, one));
+      if (page === undefined) continue;
+      if (chars > EDIT_CHARS * parts.length) parts.push([]);
+      const id = recordId(record.id, page);
+      parts.at(-1)?.push(id);
+      chars += JSON.stringify(id).length;
+    }
+    for (const [part, value] of parts.entries()) {
+      const key = editKey(file, part);
+      const isStored = JSON.stringify((await edits.get(ERASED_IDS, key))?.value) === JSON.stringify(value);
+      if (!isStored) await edits.write({ kind: ERASED_IDS, key, value, collection, author: "" });
+    }
+    return [...known.values()];
+  }
+
+  /**
+   * The files with orphans that may belong to an erased page, because a file with the page has gone before its ids were read.
+   *
+   * @param rewrites - those of the erasure's collection
+   */
+  async unattributed(
+    erasure: Erasure,
+    rewrites: readonly Rewrite[],
+    signal: AbortSignal,
+  ): Promise<ReturnType<RecordIdReads["filesWithOrphans"]>> {
+    const { index, edits } = this.#parts;
+    const { collection, id } = erasure;
+    if (!(await index.read("hasOrphans", collection, signal))) return [];
+    const hashes = new Set(await index.read("filesEverWith", { collection, ranges: erasedCaptures(erasure) }, signal));
+    for (const rewrite of rewrites) {
+      // The copy that another erasure has made still has the page's records.
+      if (rewrite.erasures.includes(id) && !(await edits.get(ERASED_IDS, editKey(rewrite, 0))))
+        hashes.add(rewrite.hash);
+      else hashes.delete(rewrite.hash);
+    }
+    const unread = await index.read("unidentified", { collection, hashes: [...hashes] }, signal);
+    return unread.some(({ size }) => size === undefined) ? index.read("filesWithOrphans", collection, signal) : [];
+  }
+}

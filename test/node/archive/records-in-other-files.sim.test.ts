@@ -1,0 +1,172 @@
+/**
+ * A record that names its page only by the id of a record in another file is hidden and erased with the page.
+ *
+ * @module-tag system
+ */
+
+import { rmSync } from "node:fs";
+import { expect, test } from "vitest";
+import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { sha256Of } from "../../testkit/clients/uploads.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
+import { world } from "../../testkit/simulation/world.ts";
+import { filesWithWord } from "../../testkit/volumes/word-scan.ts";
+import { erase, untilErasure } from "./erasure-steps.ts";
+
+const [ANN, BOB] = ["https://example.org/ann", "https://example.org/bob"];
+const [collection, SECRET, KEPT, REVISIT] = ["town", "zqxjkvw", "wvkjxqz", "jxqzwvk"];
+const NOTE = { type: "metadata", contentType: "application/warc-fields" };
+
+const id = (name: string) => `<urn:test:${name}>`;
+const response = (uri: string, name: string) =>
+  warcRecord({ uri, block: httpResponse({ body: name }), fields: { "WARC-Record-ID": id(name) } });
+const pages = gzipEach([response(ANN, "ann"), response(BOB, "bob")]);
+
+const referring = (name: string, word: string) => [
+  warcRecord({
+    type: "resource",
+    uri: `file:///${name}.png`,
+    block: word,
+    fields: { "WARC-Record-ID": id(`${name}-shot`), "WARC-Concurrent-To": id(name) },
+  }),
+  warcRecord({ ...NOTE, block: `title: ${word}\r\n`, fields: { "WARC-Refers-To": id(name) } }),
+  warcRecord({
+    type: "conversion",
+    uri: `https://example.org/${name}.txt`,
+    block: word,
+    fields: { "WARC-Refers-To": id(name) },
+  }),
+];
+const revisit = warcRecord({
+  type: "revisit",
+  uri: `${BOB}/same`,
+  block: httpResponse({ body: REVISIT }),
+  fields: { "WARC-Refers-To": id("ann") },
+});
+const meta = gzipEach([...referring("ann", SECRET), ...referring("bob", KEPT), revisit]);
+/** Names a record that itself only names the page. */
+const chained = gzipEach([
+  warcRecord({ ...NOTE, block: `ocr: ${SECRET}\r\n`, fields: { "WARC-Refers-To": id("ann-shot") } }),
+]);
+
+const read = ({ node }: MirrorArchive, path: string) => fetch(`${node.webUrl}${path}`);
+const ADDRESSES = ["ann", "bob"].flatMap((name) => [`file:///${name}.png`, `https://example.org/${name}.txt`]);
+async function listed(archive: MirrorArchive): Promise<string> {
+  const lines = async (url: string) =>
+    (await read(archive, `/town/cdx?output=json&url=${encodeURIComponent(url)}`)).text();
+  const answers = await Promise.all(ADDRESSES.map(lines));
+  return answers.map((text) => Number(text.includes('"digest"'))).join("");
+}
+const [ALL, WITHOUT_ANN] = ["1111", "0011"];
+const untilListed = (archive: MirrorArchive, expected: string) =>
+  archive.until(`the records ${expected}`, async () => (await listed(archive)) === expected);
+const scan = (word: string, ...archives: MirrorArchive[]) =>
+  filesWithWord(
+    archives.map(({ place }) => place.dataDir),
+    word,
+  );
+
+async function start(stack: AsyncDisposableStack, ...files: Buffer[]): Promise<MirrorArchive> {
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  await owner.place.ask("collection-add", { name: collection, access: "Public" });
+  for (const file of files) await owner.api.upload(file, collection);
+  return owner;
+}
+
+const rebuild = (archive: MirrorArchive) =>
+  archive.restart(async () => {
+    for (const suffix of ["", "-wal", "-shm"])
+      rmSync(`${dataFiles(archive.place.dataDir).catalog}${suffix}`, { force: true });
+    await archive.place.command("rebuild");
+  });
+
+test("the owner and a holder hide such records, and the holder verifies the copies without them", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
+  await owner.place.ask("collection-add", { name: collection, access: "Public" });
+  for (const file of [chained, meta, pages]) await owner.api.upload(file, collection);
+  await holder.addMirror(collection, owner);
+  await untilListed(holder, ALL);
+  await holder.untilShown(collection, ANN);
+
+  await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+  for (const archive of [owner, holder]) {
+    await untilListed(archive, WITHOUT_ANN);
+    await world.pass("10s");
+    for (const file of [meta, chained])
+      expect((await read(archive, `/api/v1/collections/town/warcs/${sha256Of(file)}/content`)).status).toBe(401);
+  }
+
+  await untilErasure(owner, await erase(owner, ANN, { collection }), "complete");
+  await world.pass("2m");
+  const pending = await holder.untilPending(collection, { kind: "deletions" });
+  // The third file had no other record, and so has no copy.
+  const addresses = [`file:///ann.png (${ANN})`, ANN, `${ANN}.txt (${ANN})`];
+  expect(pending).toMatchObject({ files: 3, replacement: { files: 2, keptCaptures: 4, addresses } });
+  await holder.consent(collection, pending);
+  await world.pass("2m");
+  expect([await listed(owner), await listed(holder)]).toEqual([WITHOUT_ANN, WITHOUT_ANN]);
+  expect(scan(SECRET, owner, holder)).toEqual([]);
+  for (const word of [KEPT, REVISIT]) expect(scan(word, holder)).not.toEqual([]);
+});
+
+test("a withdrawal hides them in a later file and after a rebuild, until it is lifted", async () => {
+  await using stack = new AsyncDisposableStack();
+  const owner = await start(stack, pages);
+  const page = await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+  await owner.api.upload(meta, collection);
+  await untilListed(owner, WITHOUT_ANN);
+  await rebuild(owner);
+  await untilListed(owner, WITHOUT_ANN);
+  await owner.place.ask("withdrawn-page-restore", { collection, id: page?.id ?? "" });
+  expect(await listed(owner)).toBe(ALL);
+});
+
+test.for([
+  ["they arrive after the erasure", [pages], [meta, chained], false],
+  ["they arrive after the erasure and a rebuild", [pages], [meta, chained], true],
+  ["the page arrives after the erasure", [meta, chained], [pages], false],
+] as const)("they are erased if %s", async ([, before, after, isRebuilt]) => {
+  await using stack = new AsyncDisposableStack();
+  const owner = await start(stack, ...before);
+  const erasure = await untilErasure(owner, await erase(owner, ANN, { collection }), "complete");
+  if (isRebuilt) await rebuild(owner);
+  for (const file of after) await owner.api.upload(file, collection);
+  await world.pass("2m");
+  await untilErasure(owner, erasure, "complete");
+  expect(await listed(owner)).toBe(WITHOUT_ANN);
+  expect(scan(SECRET, owner)).toEqual([]);
+  expect(scan(KEPT, owner)).not.toEqual([]);
+});
+
+test("crawl metadata with the page's address is erased from the file after that of its response", async () => {
+  await using stack = new AsyncDisposableStack();
+  const note = warcRecord({
+    ...NOTE,
+    uri: ANN,
+    block: `outlink: ${SECRET}\r\n`,
+    fields: { "WARC-Concurrent-To": id("ann") },
+  });
+  const owner = await start(stack, pages, gzipEach([note, response(`${BOB}/next`, KEPT)]));
+  await untilErasure(owner, await erase(owner, ANN, { collection }), "complete");
+  expect(scan(SECRET, owner)).toEqual([]);
+  expect(scan(KEPT, owner)).not.toEqual([]);
+});
+
+test("an erasure names the files whose records it cannot attribute, until it is requested again", async () => {
+  await using stack = new AsyncDisposableStack();
+  const owner = await start(stack, pages, meta);
+  await owner.place.command("withdraw", sha256Of(pages), "--collection", collection);
+  const status = await untilErasure(owner, await erase(owner, ANN, { collection }), "incomplete", "unattributed");
+  expect(status.obstacles).toMatchObject([{ hash: sha256Of(meta) }]);
+  await untilErasure(owner, await erase(owner, ANN, { collection }), "complete");
+});
+
+test("an erasure waits for such records in the trash", async () => {
+  await using stack = new AsyncDisposableStack();
+  const owner = await start(stack, pages, meta);
+  await owner.place.command("withdraw", sha256Of(meta), "--collection", collection, "--trash");
+  const status = await untilErasure(owner, await erase(owner, ANN, { collection }), "incomplete", "trash");
+  expect(status.obstacles).toMatchObject([{ hash: sha256Of(meta) }]);
+});
