@@ -303,6 +303,9 @@ export const COMMANDS: Commands = {
       const rows = await call("collection-restores", {});
       const running = `${tableOf(rows, RESTORE_COLUMNS)}to follow the files, run archive-node collection restores`;
       warn("Withdrawn files stay withdrawn. To get one back, see archive-node collection recoverable.");
+      warn(
+        "A holder that is unreachable may know later takedowns, which apply only when it returns. Check that archive-node collection holders NAME lists all as confirmed.",
+      );
       await show(
         { found: names, restores: rows, groups },
         `found ${names.join(", ") || "no collections"}\n${groups.map((name) => `member of the group ${name}\n`).join("")}${rows.length > 0 ? running : ""}`,
