@@ -5,11 +5,12 @@
  */
 
 import { randomBytes } from "node:crypto";
-import { cp, rm } from "node:fs/promises";
+import { cp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { ComparedFiles } from "../../../node/src/archive/erasure/compared-files.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { readIfExists } from "../../../node/src/platform/files/durable-file.ts";
 import { logIn } from "../../testkit/clients/logged-in.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { sha256Of } from "../../testkit/clients/uploads.ts";
@@ -215,6 +216,30 @@ test("a comparison that has failed is made again after a start", SLOW, async () 
   await world.pass("30s");
   expect(await holder.untilPending(collection, { kind: "deletions" })).not.toHaveProperty("replacement");
   await holder.restart(async () => compare.mockRestore());
+  await holder.untilPending(collection, { kind: "deletions", replacement: { files: 1 } });
+});
+
+test("a trashed file that becomes a takedown is compared after a crash", SLOW, async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder, original, upload } = await mirrored(stack);
+  await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+  await owner.place.ask("withdraw", { collection, hash: original, trash: true });
+  await holder.untilShown(collection, EVE, false);
+  await upload(info, bob, eve);
+  await holder.untilShown(collection, EVE);
+  await holder.restart();
+  await world.pass("30s");
+  await holder.restart();
+  using search = vi.spyOn(ComparedFiles.prototype, "similarTo").mockRejectedValue(new Error("not yet"));
+  await owner.place.ask("withdraw", { collection, hash: original });
+  await holder.until("the takedown", async () => search.mock.calls.length > 0);
+  // A crash saves no progress.
+  const path = dataFiles(holder.place.dataDir).comparisonProgress;
+  const saved = await readIfExists(path);
+  await holder.restart(async () => {
+    search.mockRestore();
+    await (saved === undefined ? rm(path, { force: true }) : writeFile(path, saved));
+  });
   await holder.untilPending(collection, { kind: "deletions", replacement: { files: 1 } });
 });
 

@@ -73,6 +73,8 @@ export class CopyComparer implements Component {
   /** By mirror: the digest of its withdrawn pages at the start, when its quarantine became due. */
   readonly #searched = new Map<string, string>();
   #runningTakedowns = 0;
+  #saved: Progress | undefined;
+  #writing = Promise.resolve();
   #savedMs = Number.NEGATIVE_INFINITY;
   readonly #budget = new WaitBudget(ARRIVALS);
   #warnedMs = Number.NEGATIVE_INFINITY;
@@ -90,6 +92,7 @@ export class CopyComparer implements Component {
       await this.#addQuarantine(name, progress?.searched[name] === pages ? progress.last.sequence : 0, signal);
       this.#searched.set(name, pages);
     }
+    this.#saved = progress;
     this.#last = progress?.last;
     onFileChange(holdings, () => this.#wake());
     this.#scheduler.start();
@@ -112,6 +115,7 @@ export class CopyComparer implements Component {
       });
     this.#runningTakedowns += 1;
     try {
+      if (mayHaveCopy) await this.#dropProgress();
       await takeDown();
       if (mayHaveCopy) this.#add(file);
     } finally {
@@ -172,9 +176,23 @@ export class CopyComparer implements Component {
     if (this.#last === undefined || this.#runningTakedowns > 0) return;
     this.#savedMs = performance.now();
     const searched = Object.fromEntries([...this.#searched].filter(([name]) => !this.#due.has(name)));
-    await saveProgress(this.#parts.dataDir, { last: this.#last, searched }).catch((err: unknown) => {
-      this.#parts.logger.warn({ err }, "cannot save how far the files of mirrors were compared");
-    });
+    await this.#write({ last: this.#last, searched });
+  }
+
+  /** A file from the owner's trash keeps its place in the quarantine, which the saved progress may call searched. */
+  async #dropProgress(): Promise<void> {
+    if (this.#saved === undefined || Object.keys(this.#saved.searched).length === 0) await this.#writing;
+    else await this.#write({ ...this.#saved, searched: {} });
+  }
+
+  #write(progress: Progress): Promise<void> {
+    this.#saved = progress;
+    this.#writing = this.#writing
+      .then(() => saveProgress(this.#parts.dataDir, progress))
+      .catch((err: unknown) => {
+        this.#parts.logger.warn({ err }, "cannot save how far the files of mirrors were compared");
+      });
+    return this.#writing;
   }
 
   #add({ collection, hash }: FileName): void {
