@@ -5,7 +5,10 @@
  */
 
 import { rmSync } from "node:fs";
-import { expect, test } from "vitest";
+import { DatabaseSync } from "node:sqlite";
+import { expect, test, vi } from "vitest";
+import { ArchiveParser } from "../../../node/src/archive/ingest/archive-parser.ts";
+import type { ErasureStatus } from "../../../node/src/contract/page-erasure.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { sha256Of } from "../../testkit/clients/uploads.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
@@ -74,6 +77,13 @@ async function start(stack: AsyncDisposableStack, ...files: Buffer[]): Promise<M
   return owner;
 }
 
+/** Repeats the request, once it has named this many files. */
+async function confirm(owner: MirrorArchive, erasure: ErasureStatus, files: number) {
+  const kinds = Array.from({ length: files }, () => "unconfirmed");
+  await untilErasure(owner, erasure, "incomplete", ...kinds);
+  return erase(owner, ANN, { collection });
+}
+
 const rebuild = (archive: MirrorArchive) =>
   archive.restart(async () => {
     for (const suffix of ["", "-wal", "-shm"])
@@ -98,7 +108,7 @@ test("the owner and a holder hide such records, and the holder verifies the copi
       expect((await read(archive, `/api/v1/collections/town/warcs/${sha256Of(file)}/content`)).status).toBe(401);
   }
 
-  await untilErasure(owner, await erase(owner, ANN, { collection }), "complete");
+  await untilErasure(owner, await confirm(owner, await erase(owner, ANN, { collection }), 2), "complete");
   await world.pass("2m");
   const pending = await holder.untilPending(collection, { kind: "deletions" });
   // The third file had no other record, and so has no copy.
@@ -134,7 +144,8 @@ test.for([
   if (isRebuilt) await rebuild(owner);
   for (const file of after) await owner.api.upload(file, collection);
   await world.pass("2m");
-  await untilErasure(owner, erasure, "complete");
+  expect(await listed(owner)).toBe(WITHOUT_ANN);
+  await untilErasure(owner, await confirm(owner, erasure, 2), "complete");
   expect(await listed(owner)).toBe(WITHOUT_ANN);
   expect(scan(SECRET, owner)).toEqual([]);
   expect(scan(KEPT, owner)).not.toEqual([]);
@@ -154,10 +165,14 @@ test("crawl metadata with the page's address is erased from the file after that 
   expect(scan(KEPT, owner)).not.toEqual([]);
 });
 
-test("an erasure names the files whose records it cannot attribute, until it is requested again", async () => {
+test.for([
+  ["", false],
+  [", also after a rebuild", true],
+] as const)("an erasure names the files whose records it cannot attribute%s", async ([, isRebuilt]) => {
   await using stack = new AsyncDisposableStack();
   const owner = await start(stack, pages, meta);
   await owner.place.command("withdraw", sha256Of(pages), "--collection", collection);
+  if (isRebuilt) await rebuild(owner);
   const status = await untilErasure(owner, await erase(owner, ANN, { collection }), "incomplete", "unattributed");
   expect(status.obstacles).toMatchObject([{ hash: sha256Of(meta) }]);
   await untilErasure(owner, await erase(owner, ANN, { collection }), "complete");
@@ -170,3 +185,58 @@ test("an erasure waits for such records in the trash", async () => {
   const status = await untilErasure(owner, await erase(owner, ANN, { collection }), "incomplete", "trash");
   expect(status.obstacles).toMatchObject([{ hash: sha256Of(meta) }]);
 });
+
+test("they are hidden when the withdrawal is acknowledged, and the page's file is read once", async () => {
+  await using stack = new AsyncDisposableStack();
+  const owner = await start(stack, pages, meta);
+  const findIds = Reflect.get(ArchiveParser.prototype, "findIds");
+  using reads = vi.spyOn(ArchiveParser.prototype, "findIds").mockImplementation(async function (
+    this: unknown,
+    ...input
+  ) {
+    await new Promise((resolve) => setTimeout(resolve, 3_000));
+    return findIds.apply(this, input);
+  });
+  await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+  expect(await listed(owner)).toBe(WITHOUT_ANN);
+  expect(reads).toHaveBeenCalledOnce();
+});
+
+test("a withdrawal on a stopped archive hides them from its start", async () => {
+  await using stack = new AsyncDisposableStack();
+  const owner = await start(stack, pages, meta);
+  await owner.restart(async () => {
+    await owner.place.command("withdraw-page", ANN, "--collection", collection, "--reason", "asked");
+  });
+  expect(await listed(owner)).toBe(WITHOUT_ANN);
+});
+
+test("a rebuild finds those that are no captures in a file that an earlier release has indexed", async () => {
+  await using stack = new AsyncDisposableStack();
+  const note = warcRecord({ ...NOTE, block: `title: ${SECRET}\r\n`, fields: { "WARC-Refers-To": id("ann") } });
+  const owner = await start(stack, pages, gzipEach([note, response(`${BOB}/next`, KEPT)]));
+  await owner.restart(async () => {
+    using catalog = new DatabaseSync(dataFiles(owner.place.dataDir).catalog);
+    catalog.exec("DELETE FROM orphans; UPDATE blobs SET attached = NULL");
+  });
+  const erasure = await untilErasure(owner, await erase(owner, ANN, { collection }), "complete");
+  await rebuild(owner);
+  await untilErasure(owner, await confirm(owner, erasure, 1), "complete");
+  expect(scan(SECRET, owner)).toEqual([]);
+  expect(scan(KEPT, owner)).not.toEqual([]);
+});
+
+test.for([
+  ["the same file", [gzipEach([response(BOB, "bob"), response(ANN, "bob")]), meta]],
+  ["an earlier file", [gzipEach([response(ANN, "bob")]), gzipEach([response(BOB, "bob")]), meta]],
+  ["a later file", [gzipEach([response(BOB, "bob")]), meta, gzipEach([response(ANN, "bob")])]],
+] as const)(
+  "another page's records are not erased unasked if the erased page reuses its id in %s",
+  async ([, files]) => {
+    await using stack = new AsyncDisposableStack();
+    const owner = await start(stack, ...files);
+    await untilErasure(owner, await erase(owner, ANN, { collection }), "incomplete", "unconfirmed");
+    await world.pass("2m");
+    expect(scan(KEPT, owner)).not.toEqual([]);
+  },
+);

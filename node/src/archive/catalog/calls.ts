@@ -347,6 +347,8 @@ export type CatalogReads = JournalReads &
     readonly fileAges: FileCopyReads["fileAges"];
     readonly hasOrphans: RecordIdReads["hasOrphans"];
     readonly unidentified: RecordIdReads["unidentified"];
+    readonly forgottenFiles: RecordIdReads["forgottenFiles"];
+    readonly orphansIn: RecordIdReads["orphansIn"];
     readonly filesWithOrphans: RecordIdReads["filesWithOrphans"];
     readonly attachmentsOf: AttachmentReads["attachmentsOf"];
     readonly attachedRanges: AttachmentReads["attachedRanges"];

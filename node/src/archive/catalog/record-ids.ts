@@ -5,6 +5,7 @@
  */
 import type { DatabaseSync, SQLOutputValue } from "node:sqlite";
 import { type AttachedRecord, MAX_PAGES } from "../captures/attached-records.ts";
+import type { FileName } from "../history/file-state.ts";
 import { prepared } from "../storage/database.ts";
 
 /** The kind of the edits that list the ids of erased records. Their value is an array of `RecordId`. */
@@ -117,6 +118,9 @@ export interface RecordIdReads {
     readonly collection: string;
     readonly hashes: readonly string[];
   }) => readonly UnidentifiedFile[];
+  /** The former files of a collection whose captures are unknown, as they are after a restore or a rebuild. */
+  readonly forgottenFiles: (collection: string) => readonly string[];
+  readonly orphansIn: (file: FileName) => readonly Pick<AttachedRecord, "offset" | "skip">[];
   /** The files of a collection that have an orphan without a known page. */
   readonly filesWithOrphans: (collection: string) => readonly { readonly hash: string; readonly filename?: string }[];
 }
@@ -124,6 +128,8 @@ export interface RecordIdReads {
 const UNIDENTIFIED = `SELECT value AS hash, (SELECT size FROM blobs WHERE hash = value) AS size FROM json_each(:hashes)
   WHERE NOT EXISTS (SELECT 1 FROM identified_files WHERE collection = :collection AND hash = value)
     AND (size IS NOT NULL OR NOT EXISTS (SELECT 1 FROM former_files WHERE hash = value AND successor IS NOT NULL))`;
+const FORGOTTEN = `SELECT hash FROM withdrawn WHERE collection = (SELECT id FROM collections WHERE name = ?)
+  GROUP BY hash HAVING max(blob) = 0`;
 const WITH_ORPHANS = `SELECT hash, filename FROM blobs WHERE sequence IN (SELECT blob FROM orphans o WHERE collection = ?
   AND NOT EXISTS (SELECT 1 FROM attachments a WHERE a.blob = o.blob AND a.offset = o.offset AND a.skip = o.skip))`;
 
@@ -135,6 +141,14 @@ export function recordIdReads(database: DatabaseSync): RecordIdReads {
       prepared(database, UNIDENTIFIED)
         .all({ collection, hashes: JSON.stringify(hashes) })
         .map(({ hash, size }) => ({ hash: String(hash), ...(size !== null && { size: Number(size) }) })),
+    forgottenFiles: (collection) =>
+      prepared(database, FORGOTTEN)
+        .all(collection)
+        .map(({ hash }) => String(hash)),
+    orphansIn: ({ collection, hash }) =>
+      prepared(database, "SELECT DISTINCT offset, skip FROM orphans WHERE collection = ? AND hash = ?")
+        .all(collection, hash)
+        .map(({ offset, skip }) => ({ offset: Number(offset), skip: Number(skip) })),
     filesWithOrphans: (collection) =>
       prepared(database, WITH_ORPHANS)
         .all(collection)

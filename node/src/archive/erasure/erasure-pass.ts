@@ -193,6 +193,10 @@ export class ErasurePass {
     if ((await copyOf(this.#parts, file, signal)) !== undefined) return [];
     const kind = await this.#parts.services.pageFiles.refusalOf(file);
     if (kind !== undefined) return [{ kind, collection, hash, subject }];
+    // Any file can reuse the id of another page's record, and only reading the whole collection would show that.
+    for (const erasure of erasures.filter(({ confirmed }) => !confirmed?.includes(hash)))
+      if (await this.#parts.services.pageFiles.hasOrphansOf(file, erasure, signal))
+        return [{ kind: "unconfirmed", collection, hash, subject }];
     const failure = this.#failures.get(fileKey(file));
     if (failure !== undefined && performance.now() < failure.untilMs) return [failure.obstacle];
     try {

@@ -31,6 +31,8 @@ const ErasureSchema = Type.Object({
   withAttached: Type.Optional(Type.Boolean()),
   /** The files that the erasure had named as `unattributed` when a person requested it again. */
   reviewed: Type.Optional(Type.Array(Sha256Hex)),
+  /** The same for `unconfirmed`. Only these lose records that name the page by an id in another file. */
+  confirmed: Type.Optional(Type.Array(Sha256Hex)),
   completedAt: Type.Optional(Type.String()),
   /**
    * True once the page's withdrawal was lifted, which cancels the erasure. A new withdrawal of the same page only hides the

@@ -76,12 +76,16 @@ export class Erasures implements Component {
 
   /** Requests the erasure of a page that is already withdrawn. The request is on disk when the promise resolves. */
   async request(erasure: Omit<Erasure, "requestedAt">): Promise<ErasureStatus> {
-    const named = this.#findings.get(erasureKey(erasure))?.filter(({ kind }) => kind === "unattributed") ?? [];
-    const before = this.#store.isActive(erasure) ? this.#store.get(erasure)?.reviewed : undefined;
-    const reviewed = [...new Set([...(before ?? []), ...named.flatMap(({ hash }) => hash ?? [])])];
+    const obstacles = this.#findings.get(erasureKey(erasure)) ?? [];
+    const before = this.#store.isActive(erasure) ? this.#store.get(erasure) : undefined;
+    const named = (kind: ErasureObstacle["kind"], earlier: readonly string[] = []) => [
+      ...new Set([...earlier, ...obstacles.filter((one) => one.kind === kind).flatMap(({ hash }) => hash ?? [])]),
+    ];
+    const [reviewed, confirmed] = [named("unattributed", before?.reviewed), named("unconfirmed", before?.confirmed)];
     await this.#store.request({
       ...erasure,
       ...(reviewed.length > 0 && { reviewed }),
+      ...(confirmed.length > 0 && { confirmed }),
       withAttached: true,
       requestedAt: new Date().toISOString(),
     });
@@ -118,7 +122,14 @@ export class Erasures implements Component {
   status(name: ErasureName, rewrites = this.#store.rewrites()): ErasureStatus {
     const erasure = this.#store.get(name);
     if (erasure === undefined) throw new ErasureError("ERASURE_UNKNOWN", { collection: name.collection });
-    const { isEnded: _isEnded, withAttached: _withAttached, reviewed: _reviewed, completedAt, ...request } = erasure;
+    const {
+      isEnded: _isEnded,
+      withAttached: _withAttached,
+      reviewed: _reviewed,
+      confirmed: _confirmed,
+      completedAt,
+      ...request
+    } = erasure;
     const key = erasureKey(name);
     const state = this.#stateOf(erasure);
     const obstacles = state === "ended" ? [] : (this.#findings.get(key) ?? []);

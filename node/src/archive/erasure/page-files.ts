@@ -9,6 +9,7 @@ import { join } from "node:path";
 import type { AddressInTime } from "../../contract/address-in-time.ts";
 import type { ErasureRefusal } from "../../contract/page-erasure.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
+import { placeKey } from "../captures/record-place.ts";
 import { surt } from "../captures/surt.ts";
 import { type AccessScope, isVisible } from "../catalog/access.ts";
 import type { Attachment } from "../catalog/attachments.ts";
@@ -131,6 +132,14 @@ export class PageFiles {
     const { collection } = page;
     const found = await this.#parts.index.read("attachmentsOf", { collection, ranges: erasedCaptures(page) }, signal);
     return Array.from(new Set(found.map(({ hash }) => hash)), (hash) => ({ collection, hash }));
+  }
+
+  /** Whether a record of the file belongs to the page only by an id in another file. */
+  async hasOrphansOf({ collection, hash }: FileName, page: AddressInTime, signal: AbortSignal): Promise<boolean> {
+    const orphans = new Set((await this.#parts.index.read("orphansIn", { collection, hash }, signal)).map(placeKey));
+    if (orphans.size === 0) return false;
+    const attached = await this.attachedTo(collection, page, signal);
+    return attached.some((one) => one.hash === hash && orphans.has(placeKey(one)));
   }
 
   /** See `RecordIds.learn`. */

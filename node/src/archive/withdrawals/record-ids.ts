@@ -4,7 +4,7 @@
  * The ids of erased records go into the journal in every collection, because an orphan can arrive when their file is gone.
  */
 import type { AddressInTime } from "../../contract/address-in-time.ts";
-import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { unlessAborted, untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import type { PageCapture } from "../captures/attached-records.ts";
@@ -14,7 +14,7 @@ import type { Attachment } from "../catalog/attachments.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import { ERASED_IDS, type RecordId, type RecordIdReads } from "../catalog/record-ids.ts";
 import type { EditService } from "../edits/edits.ts";
-import type { Erasure, Rewrite } from "../erasure/erasure-store.ts";
+import { type Erasure, fileKey, type Rewrite } from "../erasure/erasure-store.ts";
 import { erasedCaptures, scopeWithout } from "../erasure/page-scope.ts";
 import type { FileName } from "../history/file-state.ts";
 import type { ArchiveParser } from "../ingest/archive-parser.ts";
@@ -51,6 +51,8 @@ export class RecordIds {
   readonly #lifetime = new AbortController();
   /** When each file that could not be read is tried again, by its hash. */
   readonly #retryAtMs = new Map<string, number>();
+  /** The running reads, by `fileKey`, so that callers who need the same file share one. */
+  readonly #reading = new Map<string, Promise<boolean>>();
   #running: Promise<void> | undefined;
 
   constructor(parts: RecordIdParts) {
@@ -63,7 +65,7 @@ export class RecordIds {
 
   async stop(): Promise<void> {
     this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
-    await this.#running;
+    await Promise.allSettled([this.#running, ...this.#reading.values()]);
   }
 
   async #run(signal: AbortSignal): Promise<void> {
@@ -94,8 +96,18 @@ export class RecordIds {
     const hashes = await index.read("filesEverWith", { collection, ranges: hiding.ranges() }, signal);
     let isDone = true;
     for (const { hash, size } of await index.read("unidentified", { collection, hashes }, signal))
-      if (size !== undefined && !(await this.#identify({ collection, hash }, size, signal))) isDone = false;
+      if (size !== undefined && !(await unlessAborted(this.#identifyOnce({ collection, hash }, size), signal)))
+        isDone = false;
     return isDone;
+  }
+
+  #identifyOnce(file: FileName, size: number): Promise<boolean> {
+    const key = fileKey(file);
+    const reading =
+      this.#reading.get(key) ??
+      this.#identify(file, size, this.#lifetime.signal).finally(() => this.#reading.delete(key));
+    this.#reading.set(key, reading);
+    return reading;
   }
 
   async #identify({ collection, hash }: FileName, size: number, signal: AbortSignal): Promise<boolean> {
@@ -151,6 +163,7 @@ export class RecordIds {
 
   /**
    * The files with orphans that may belong to an erased page, because a file with the page has gone before its ids were read.
+   * A file whose captures are forgotten counts as having had the page.
    *
    * @param rewrites - those of the erasure's collection
    */
@@ -162,7 +175,10 @@ export class RecordIds {
     const { index, edits } = this.#parts;
     const { collection, id } = erasure;
     if (!(await index.read("hasOrphans", collection, signal))) return [];
-    const hashes = new Set(await index.read("filesEverWith", { collection, ranges: erasedCaptures(erasure) }, signal));
+    const hashes = new Set([
+      ...(await index.read("filesEverWith", { collection, ranges: erasedCaptures(erasure) }, signal)),
+      ...(await index.read("forgottenFiles", collection, signal)),
+    ]);
     for (const rewrite of rewrites) {
       // The copy that another erasure has made still has the page's records.
       if (rewrite.erasures.includes(id) && !(await edits.get(ERASED_IDS, editKey(rewrite, 0))))

@@ -25,6 +25,7 @@ export async function openStoppedWithdrawals(
   return {
     blobs,
     collectionOfPublicName: (name) => collectionList.publicNames.collectionOf(name),
+    pageFiles: archive.services.pageFiles,
     trash: archive.services.trash,
     withdrawnPages,
     // `withFiles` has the collections in the trash, too.

@@ -55,6 +55,7 @@ test("only an administrator of the whole archive asks its peers to withdraw a pa
       withHiddenAttachments: unasked,
       withHiddenCaptures: unasked,
     }),
+    pageFiles: { attachOrphans: async () => true },
     withdrawalRequests: { sent: { send: async (request) => asked.push(request) } },
     changes: { record: async () => {} },
     collectionList: { all: () => [], checkOwn: () => {} },

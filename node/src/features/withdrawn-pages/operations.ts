@@ -2,6 +2,7 @@
 
 import Type from "typebox";
 import { hasRole } from "../../archive/caller.ts";
+import type { PageFiles } from "../../archive/erasure/page-files.ts";
 import type { PageWithdrawalService, WithdrawnPage } from "../../archive/services/withdrawal-service.ts";
 import { type AddressInTime, addressProblem, hasInvalidDate } from "../../contract/address-in-time.ts";
 import {
@@ -12,6 +13,7 @@ import {
 } from "../../contract/page-withdrawal.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { adminOf, type Call, operationsWith } from "../../operations/operation.ts";
+import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import type { FeatureOptions } from "../options.ts";
 import { combined, pageEffects } from "../previews/content-effects.ts";
@@ -28,8 +30,15 @@ import {
 
 export interface PageWithdrawalNeeds extends ReachNeeds {
   readonly withdrawnPages: PageWithdrawalService;
+  readonly pageFiles: Pick<PageFiles, "attachOrphans">;
 }
 const operation = operationsWith<PageWithdrawalNeeds, FeatureOptions>();
+
+/**
+ * How long a withdrawal waits until the records that name its page by an id in another file are hidden too. The reading then goes
+ * on in the background, because a request that runs out of time would not start its erasure.
+ */
+const ORPHANS_MS = 10_000;
 
 export const WITHDRAWN_PAGES_API = "/api/v1/collections/:name/withdrawn-pages";
 const params = { name: "collection" };
@@ -139,6 +148,7 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
       await needs.changes.record(author, { action: "withdraw", collection, subject });
       const period = { ...(page.from && { since: page.from }), ...(page.to && { until: page.to }) };
       await peers?.send({ address: page.address, ...period, reason: page.reason }, author);
+      await untilAborted(needs.pageFiles.attachOrphans(collection, signal), AbortSignal.timeout(ORPHANS_MS));
       const { captures, isCut } = await withdrawnPages.covered(collection, page, signal);
       const stillIn = await withdrawnPages.stillShownIn(collection, page, collectionsFor(needs, call), signal);
       const lost = await lostRevisits(withdrawnPages.previewLoss(collection, { page, storedAs: page.id }, signal));
