@@ -1,6 +1,7 @@
 /** The steps of administrators around an adoption in a group. */
 import { expect } from "vitest";
 import type { SampleFile } from "../clients/uploads.ts";
+import { world } from "../simulation/world.ts";
 import { GROUP, untilGroup } from "./group-archives.ts";
 import type { MirrorArchive } from "./mirror-archives.ts";
 
@@ -36,6 +37,8 @@ export async function confirm(at: MirrorArchive, member: string, adopter: Mirror
 export const mirrorsAt = async (at: MirrorArchive) =>
   (await at.place.ask("mirror-list", {})).map(({ status: { name, peer } }) => `${name} ${peer}`).toSorted();
 
+/** A withdrawn claim travels in its member's status, which can arrive after the copies are counted. */
 export async function expectNothingOpen(...archives: readonly MirrorArchive[]): Promise<void> {
-  for (const at of archives) expect((await at.place.ask("group-show", { name: GROUP })).lostMembers ?? []).toEqual([]);
+  await world.pass("2s");
+  for (const at of archives) expect((await at.place.ask("group-show", { name: GROUP })).lostMembers).toEqual([]);
 }
