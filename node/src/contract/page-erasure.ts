@@ -42,10 +42,13 @@ const ObstacleSchema = Type.Object({
     "failed",
     "unconfirmed",
     "unattributed",
+    "unread",
   ]),
   collection: optionalText("The collection that has the file. Absent unless the caller manages it"),
   hash: optionalText("The file that it concerns"),
-  subject: optionalText("The name of the file, holder or replica, or the message of a failure"),
+  subject: optionalText(
+    "The name of the file, holder or replica, the message of a failure, or the number of `unread` files",
+  ),
 });
 export type ErasureObstacle = ValueOf<typeof ObstacleSchema>;
 

@@ -211,19 +211,72 @@ test("a withdrawal on a stopped archive hides them from its start", async () => 
   expect(await listed(owner)).toBe(WITHOUT_ANN);
 });
 
-test("a rebuild finds those that are no captures in a file that an earlier release has indexed", async () => {
-  await using stack = new AsyncDisposableStack();
-  const note = warcRecord({ ...NOTE, block: `title: ${SECRET}\r\n`, fields: { "WARC-Refers-To": id("ann") } });
-  const owner = await start(stack, pages, gzipEach([note, response(`${BOB}/next`, KEPT)]));
-  await owner.restart(async () => {
+/** Restarts the archive with a catalog like that of an earlier release. */
+const asUpgraded = (owner: MirrorArchive) =>
+  owner.restart(async () => {
     using catalog = new DatabaseSync(dataFiles(owner.place.dataDir).catalog);
-    catalog.exec("DELETE FROM orphans; UPDATE blobs SET attached = NULL");
+    catalog.exec("DELETE FROM orphans; DELETE FROM attachments; UPDATE blobs SET attached = NULL");
   });
-  const erasure = await untilErasure(owner, await erase(owner, ANN, { collection }), "complete");
-  await rebuild(owner);
+/** A file whose captures do not suggest that it has a record of the page. */
+const withNote = (fields: { readonly uri?: string } = {}) =>
+  gzipEach([
+    warcRecord({ ...NOTE, ...fields, block: `title: ${SECRET}\r\n`, fields: { "WARC-Refers-To": id("ann") } }),
+    response(`${BOB}/next`, KEPT),
+  ]);
+
+test("an erasure reads each file of its collection that an earlier release has indexed, and counts those left", async () => {
+  await using stack = new AsyncDisposableStack();
+  const files = [
+    pages,
+    ...["a", "b", "c", "d"].map((name) => gzipEach([response(`${BOB}/${name}`, name)])),
+    withNote(),
+  ];
+  const owner = await start(stack, ...files);
+  await owner.api.upload(gzipEach([response(BOB, "elsewhere")]));
+  const findAttached = Reflect.get(ArchiveParser.prototype, "findAttached");
+  const finished: string[] = [];
+  using _reads = vi.spyOn(ArchiveParser.prototype, "findAttached").mockImplementation(async function (
+    this: unknown,
+    ...input
+  ) {
+    await new Promise((resolve) => setTimeout(resolve, 6_000));
+    const records = await findAttached.apply(this, input);
+    finished.push(input[0]);
+    return records;
+  });
+  await asUpgraded(owner);
+  await owner.place.ask("withdraw-page", { collection, address: `${BOB}/a`, reason: "asked" });
+  await world.pass("2m");
+  expect(finished).toEqual([]);
+
+  const erasure = await untilErasure(owner, await erase(owner, ANN, { collection }), "waiting", "unread");
+  expect(erasure.obstacles).toMatchObject([{ subject: "4" }]);
+  await owner.restart();
   await untilErasure(owner, await confirm(owner, erasure, 1), "complete");
+  expect(finished).toEqual(files.map((file) => sha256Of(file)));
   expect(scan(SECRET, owner)).toEqual([]);
   expect(scan(KEPT, owner)).not.toEqual([]);
+});
+
+test.for([{}, { uri: ANN }])("an erasure waits for such a file that went into the trash unread: %o", async (fields) => {
+  await using stack = new AsyncDisposableStack();
+  const file = withNote(fields);
+  const owner = await start(stack, pages, file);
+  await asUpgraded(owner);
+  await owner.place.command("withdraw", sha256Of(file), "--collection", collection, "--trash");
+  await untilErasure(owner, await erase(owner, ANN, { collection }), "incomplete", "trash");
+});
+
+test("an erasure names such a file while it cannot be read", async () => {
+  await using stack = new AsyncDisposableStack();
+  const owner = await start(stack, pages);
+  await asUpgraded(owner);
+  using reads = vi.spyOn(ArchiveParser.prototype, "findAttached").mockRejectedValue(new Error("no answer"));
+  const erasure = await untilErasure(owner, await erase(owner, `${ANN}/cv`, { collection }), "incomplete", "failed");
+  expect(erasure.obstacles).toMatchObject([{ hash: sha256Of(pages) }]);
+  reads.mockRestore();
+  await world.pass("10m");
+  await untilErasure(owner, erasure, "complete");
 });
 
 test.for([

@@ -8,7 +8,7 @@ import { expect, test } from "vitest";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { type CampaignWebsite, DeclaredCampaign, startSites } from "../../testkit/federation/campaign-archives.ts";
 import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
-import { gzipEach, pageRecord } from "../../testkit/samples/warc-builder.ts";
+import { gzipEach, pageRecord, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { filesWithWord } from "../../testkit/volumes/word-scan.ts";
 import { erase, untilErasure } from "../archive/erasure-steps.ts";
 
@@ -92,4 +92,23 @@ test("crawls and campaigns skip a page that a release has erased, also at a part
     (await owner.place.ask("crawl-list", {})).some((one) => one.id === id && one.endedMs !== undefined),
   );
   expect(site.counts()).toEqual([3, 1, 3]);
+});
+
+test("an erasure that a release has completed finds the page's metadata in a file without its captures", {
+  timeout: 600_000,
+}, async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(cleanUp, killable("owner", await releasedProgram("8c160acfa")));
+  const note = warcRecord({ type: "metadata", uri: ANN, contentType: "application/warc-fields", block: "a: zqxjkvw" });
+  for (const records of [[pageRecord(ANN)], [note, pageRecord(BOB)]]) await owner.api.upload(gzipEach(records));
+  const erasure = await untilErasure(owner, await erase(owner, ANN), "complete");
+  const scan = () => filesWithWord([owner.place.dataDir], "zqxjkvw");
+  expect(scan()).not.toEqual([]);
+
+  owner.place.program = undefined;
+  await owner.restart();
+  await untilErasure(owner, erasure, "incomplete", "unconfirmed");
+  await untilErasure(owner, await erase(owner, ANN), "complete");
+  expect(scan()).toEqual([]);
+  expect(await owner.shows("default", BOB)).toBe(true);
 });

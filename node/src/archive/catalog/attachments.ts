@@ -3,12 +3,15 @@
  * database.
  *
  * `blobs.attached` counts a file's attached records. It is `NULL` if an earlier release has indexed the file. Until that file
- * is read again, each record that may be attached counts as belonging to every page.
+ * is read again, each record that may be attached counts as belonging to every page. It is -1 if such a file is assumed to have
+ * none, which is enough for hiding. With either value the file is unread, and an erasure in its collection reads it.
  */
 import type { DatabaseSync, SQLOutputValue } from "node:sqlite";
 import { timestampText } from "../../contract/timestamp.ts";
 import type { AttachedRecord, PageCapture } from "../captures/attached-records.ts";
 import { mayBeAttached } from "../captures/record-address.ts";
+import { collectionOf, isIndexed } from "../history/listed-names.ts";
+import { storedName } from "../history/stored-names.ts";
 import { prepared } from "../storage/database.ts";
 import { type HiddenCaptures, type Hiding, hidingOf } from "../withdrawals/hidden-captures.ts";
 import type { SeenCapture } from "./access.ts";
@@ -17,12 +20,15 @@ import { pagesOfOrphans } from "./orphans.ts";
 import { ADD_CAPTURES, storeOrphans } from "./record-ids.ts";
 import { trackingPositions } from "./tracked-keys.ts";
 
+const IS_UNREAD = "coalesce(attached, -1) < 0 AND reason IS NULL";
+
 /**
  * Rows stay when their file is withdrawn, because holders and backups may still have it. `urlkey`, `timestamp` and `digest`
  * are those of the record's own capture, and `NULL` if it is none.
  */
 export const ATTACHMENTS = `ALTER TABLE blobs ADD COLUMN attached INTEGER;
   CREATE INDEX blobs_unexamined ON blobs (sequence) WHERE attached IS NULL;
+  CREATE INDEX blobs_unread ON blobs (collection, sequence) WHERE ${IS_UNREAD};
   CREATE TABLE attachments (blob INTEGER NOT NULL, offset INTEGER NOT NULL, skip INTEGER NOT NULL, page_key TEXT NOT NULL,
     page_time INTEGER NOT NULL, collection INTEGER NOT NULL, hash TEXT NOT NULL, urlkey TEXT, timestamp INTEGER, digest TEXT,
     PRIMARY KEY (blob, offset, skip, page_key, page_time)) WITHOUT ROWID;
@@ -31,7 +37,7 @@ export const ATTACHMENTS = `ALTER TABLE blobs ADD COLUMN attached INTEGER;
 
 export interface FileAttachments {
   readonly sequence: number;
-  readonly records: readonly AttachedRecord[];
+  readonly records: readonly AttachedRecord[] | "assumed-none";
 }
 
 const INSERT = `INSERT OR IGNORE INTO attachments (blob, offset, skip, page_key, page_time, collection, hash)
@@ -39,6 +45,10 @@ const INSERT = `INSERT OR IGNORE INTO attachments (blob, offset, skip, page_key,
 
 /** Call it in a transaction, after the file's captures are stored. */
 export function storeAttachments(database: DatabaseSync, { sequence, records }: FileAttachments): void {
+  if (records === "assumed-none") {
+    prepared(database, "UPDATE blobs SET attached = -1 WHERE sequence = ? AND attached IS NULL").run(sequence);
+    return;
+  }
   const erased = records.some(({ pages }) => pages.length === 0) ? pagesOfOrphans(database, sequence) : [];
   for (const { offset, skip, pages } of records)
     for (const { urlkey, timestamp } of pages.length === 0 ? erased : pages)
@@ -49,8 +59,17 @@ export function storeAttachments(database: DatabaseSync, { sequence, records }: 
   prepared(database, "UPDATE blobs SET attached = :count WHERE sequence = :sequence").run(counted);
 }
 
+/** The same for a file that was just added under this name. Moving a file into the trash does not read it. */
+export function storeAttachmentsOfNew(database: DatabaseSync, name: string, file: FileAttachments): void {
+  const query = `SELECT 1 FROM blobs WHERE ${OF_COLLECTION} AND ${IS_UNREAD}
+    AND hash = (SELECT hash FROM blobs WHERE sequence = :sequence)`;
+  const { sequence } = file;
+  const isUnread = !isIndexed(name) && prepared(database, query).get({ collection: collectionOf(name), sequence });
+  storeAttachments(database, isUnread ? { sequence, records: "assumed-none" } : file);
+}
+
 /** The column `pages` of a capture `t` in a file `b`. */
-export const PAGES_COLUMN = `CASE WHEN b.attached = 0 THEN '[]' WHEN b.attached > 0 THEN
+export const PAGES_COLUMN = `CASE WHEN b.attached <= 0 THEN '[]' WHEN b.attached > 0 THEN
   (SELECT json_group_array(json_array(page_key, page_time)) FROM attachments a
     WHERE a.blob = t.blob AND a.offset = t.offset AND a.skip = t.skip) END AS pages`;
 
@@ -74,9 +93,9 @@ const OTHER_ADDRESSES = `SELECT url, type FROM captures NOT INDEXED
 const COPIES = "SELECT value ->> 'copy' AS copy FROM edits WHERE kind = 'rewritten-file'";
 
 /**
- * Tells whether a file that an earlier release has indexed must be read to learn its attached records. Reading every file would take
+ * Tells whether a file that an earlier release has indexed must be read before its pages can be hidden. Reading every file would take
  * days in a large archive. So records that are no captures are sought only where they would otherwise stay unnoticed: in files
- * without captures, and in the copies that erasures have made. Elsewhere, they are found with the capture that they accompany.
+ * without captures, and in the copies that erasures have made. Any other file is assumed to have none.
  */
 function unknownAttachmentsIn(database: DatabaseSync): (sequence: number) => boolean {
   let copies: ReadonlySet<unknown> | undefined;
@@ -219,8 +238,12 @@ export interface UnexaminedFile {
   readonly sequence: number;
   readonly hash: string;
   readonly size: number;
-  /** False if the catalog shows that it has no attached records. */
+  /** False if it can be assumed to have no attached records. */
   readonly mustRead: boolean;
+}
+
+export interface UnreadFile extends Omit<UnexaminedFile, "mustRead"> {
+  readonly filename?: string;
 }
 
 export interface AttachmentReads {
@@ -231,7 +254,15 @@ export interface AttachmentReads {
   readonly pagesOfCopies: (captures: readonly Copy[]) => readonly (readonly PageCapture[])[];
   /** The first files in a range of sequences whose attached records are not stored. */
   readonly unexamined: (range: { readonly after: number; readonly last: number }) => readonly UnexaminedFile[];
+  /** The first unread files of a collection and its trash after a sequence. */
+  readonly unread: (range: { readonly collection: string; readonly after: number }) => readonly UnreadFile[];
+  readonly countUnread: (collection: string) => number;
 }
+
+const UNREAD = `FROM blobs INDEXED BY blobs_unread
+  WHERE ${IS_UNREAD} AND collection IN (SELECT id FROM collections WHERE name IN (:collection, :trash))`;
+const NEXT_UNREAD = `SELECT sequence, hash, size, filename ${UNREAD} AND sequence > :after ORDER BY sequence LIMIT 50`;
+const withTrash = (collection: string) => ({ collection, trash: storedName(collection, "trash") });
 
 /** Few, because all captures of these files are passed. A file whose reading ended early would end early again. */
 const NEXT_UNEXAMINED = `SELECT sequence, hash, size FROM blobs INDEXED BY blobs_unexamined
@@ -244,6 +275,17 @@ export function attachmentReads(database: DatabaseSync): AttachmentReads {
     hasUntoldAttachments: (input) => hasUntoldAttachments(database, input),
     filesWithAttached: (input) => filesWithAttached(database, input),
     pagesOfCopies: (captures) => captures.map((capture) => pagesOfCopy(database, capture)),
+    unread: ({ collection, after }) =>
+      prepared(database, NEXT_UNREAD)
+        .all({ ...withTrash(collection), after })
+        .map(({ sequence, hash, size, filename }) => ({
+          sequence: Number(sequence),
+          hash: String(hash),
+          size: Number(size),
+          ...(filename !== null && { filename: String(filename) }),
+        })),
+    countUnread: (collection) =>
+      Number(prepared(database, `SELECT count(*) AS files ${UNREAD}`).get(withTrash(collection))?.["files"]),
     unexamined: (range) => {
       const isUnknown = unknownAttachmentsIn(database);
       return prepared(database, NEXT_UNEXAMINED)

@@ -356,6 +356,8 @@ export type CatalogReads = JournalReads &
     readonly filesWithAttached: AttachmentReads["filesWithAttached"];
     readonly pagesOfCopies: AttachmentReads["pagesOfCopies"];
     readonly unexamined: AttachmentReads["unexamined"];
+    readonly unread: AttachmentReads["unread"];
+    readonly countUnread: AttachmentReads["countUnread"];
     /** The revisits of a collection in the order of their ids. A page may be empty although more follow. */
     readonly revisits: (input: RevisitsInput) => {
       readonly captures: readonly StoredCapture[];

@@ -6,6 +6,7 @@
 import type { DatabaseSync, SQLOutputValue } from "node:sqlite";
 import { type AttachedRecord, MAX_PAGES } from "../captures/attached-records.ts";
 import type { FileName } from "../history/file-state.ts";
+import { collectionOf, isIndexed } from "../history/listed-names.ts";
 import { prepared } from "../storage/database.ts";
 
 /** The kind of the edits that list the ids of erased records. Their value is an array of `RecordId`. */
@@ -68,8 +69,10 @@ function passOn(database: DatabaseSync, collection: string, ids: Iterable<string
 export function storeOrphans(database: DatabaseSync, sequence: number, records: readonly AttachedRecord[]): void {
   const orphans = records.flatMap(({ offset, skip, ids }) => (ids ? { offset, skip, ...ids } : []));
   if (orphans.length === 0) return;
-  const { name: collection, hash = "" } = prepared(database, FILE).get(sequence) ?? {};
-  if (typeof collection !== "string") return;
+  const { name, hash = "" } = prepared(database, FILE).get(sequence) ?? {};
+  if (typeof name !== "string") return;
+  // The orphans in the trash name the records of their collection.
+  const collection = isIndexed(name) ? name : collectionOf(name);
   for (const { offset, skip, own = null, named } of orphans)
     for (const id of named) prepared(database, ADD_ORPHAN).run(collection, id, sequence, offset, skip, hash, own);
   passOn(

@@ -14,7 +14,7 @@ import { lostEndError, storageErrorOf } from "../storage/errors.ts";
 import { limitPageCache } from "../storage/page-caches.ts";
 import type { CaptureRow } from "../warc/index.ts";
 import { addLookups } from "./additions.ts";
-import { storeAttachments } from "./attachments.ts";
+import { storeAttachments, storeAttachmentsOfNew } from "./attachments.ts";
 import { BLOB_COLUMNS, damagedColumn, toBlob } from "./blob-row.ts";
 import type { CatalogFiles, CatalogWrites, Commit, Committed, NewReading, UnappliedLine, Withdraw } from "./calls.ts";
 import { readSpool } from "./capture-spool.ts";
@@ -104,7 +104,8 @@ function insertBlob(database: DatabaseSync, { entry, reading, spool, rows, captu
   if (rows !== undefined) insertCaptures(database, sequence, collection, rows);
   if (spool !== undefined) insertCaptures(database, sequence, collection, readSpool(spool));
   countNotes(database);
-  if (reading.reason === undefined) storeAttachments(database, { sequence, records: reading.attached ?? [] });
+  if (reading.reason === undefined)
+    storeAttachmentsOfNew(database, entry.collection, { sequence, records: reading.attached ?? [] });
   return sequence;
 }
 

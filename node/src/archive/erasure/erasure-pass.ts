@@ -74,10 +74,14 @@ export class ErasurePass {
 
   retryFailures(): void {
     this.#failures.clear();
+    this.#parts.services.pageFiles.unread.retryFailures();
   }
 
   async run(active: readonly Erasure[], signal: AbortSignal): Promise<Findings> {
     await this.#settle(signal);
+    const unread = new Map<string, readonly ErasureObstacle[]>();
+    for (const name of new Set(active.map(({ collection }) => collection)))
+      unread.set(name, await this.#parts.services.pageFiles.unread.readSome(name, signal));
     await this.#search(active, signal);
     // The copies without the erased pages are made for all files before any original is taken down, so that one backup can
     // contain all of the copies.
@@ -89,7 +93,11 @@ export class ErasurePass {
     );
     const findings = await this.#settle(signal);
     await this.#addFiles(findings, waiting, signal);
-    for (const one of active) await this.#addUnattributed(findings, one, signal);
+    for (const one of active) {
+      const left = unread.get(one.collection) ?? [];
+      if (left.length > 0) note(findings, erasureKey(one), left);
+      await this.#addUnattributed(findings, one, signal);
+    }
     const finishing = active.filter((one) => one.completedAt === undefined && !findings.has(erasureKey(one)));
     if (finishing.length === 0) return findings;
     for (const one of await this.#inCrawls(finishing, signal)) note(findings, erasureKey(one), [{ kind: "crawl" }]);

@@ -21,15 +21,16 @@ const MAX_POLL_MS = 60_000;
 const STALLED_MS = 3_600_000;
 
 /** The reasons for an incomplete erasure that go away by themselves. An erasure with only these has the state `waiting`. */
-const PASSING: ReadonlySet<ErasureObstacle["kind"]> = new Set([...ERASURE_WAITS, "index", "object-store"]);
+const PASSING: ReadonlySet<ErasureObstacle["kind"]> = new Set([...ERASURE_WAITS, "index", "object-store", "unread"]);
 /** The reasons for an incomplete erasure that are reported as a problem at once. Most others are reported after `STALLED_MS`. */
 const URGENT: ReadonlySet<ErasureObstacle["kind"]> = new Set(["damaged", "failed", "unconfirmed", "unattributed"]);
 
 /**
  * The reasons for an incomplete erasure that never make it count as stalled, however long they last. `mirror`: a mirror has the
  * page, and only its owner can change that. `copy-missing`: a rewritten file was lost, which is reported as a separate problem.
+ * `unread`: reading a large collection takes days.
  */
-const UNREPORTED: ReadonlySet<ErasureObstacle["kind"]> = new Set(["mirror", "copy-missing"]);
+const UNREPORTED: ReadonlySet<ErasureObstacle["kind"]> = new Set(["mirror", "copy-missing", "unread"]);
 
 export class Erasures implements Component {
   readonly name = "erasures";
@@ -200,7 +201,8 @@ export class Erasures implements Component {
         isComplete ? { ...open, skipsHolders: false, completedAt: new Date().toISOString() } : open,
       );
     }
-    this.#pollMs = Math.min(MAX_POLL_MS, this.#pollMs * 1.25);
+    const isReading = [...findings.values()].flat().some(({ kind }) => kind === "unread");
+    this.#pollMs = isReading ? GATHER_MS : Math.min(MAX_POLL_MS, this.#pollMs * 1.25);
     return findings.size === 0 ? undefined : this.#pollMs;
   }
 }

@@ -18,8 +18,9 @@ import type { EditService } from "../edits/edits.ts";
 import type { FileHistory } from "../history/file-history.ts";
 import type { FileName } from "../history/file-state.ts";
 import { collectionOf, isIndexed } from "../history/listed-names.ts";
+import { storedName } from "../history/stored-names.ts";
 import type { ArchiveParser } from "../ingest/archive-parser.ts";
-import { type AttachmentParts, findAttachments } from "../ingest/find-attachments.ts";
+import { findAttachments } from "../ingest/find-attachments.ts";
 import type { FinishedFile, IngestService } from "../ingest/ingest-service.ts";
 import type { FileIntegrity } from "../integrity/file-integrity.ts";
 import type { StoredFiles } from "../services/stored-files.ts";
@@ -33,8 +34,9 @@ import type { Erasure, Rewrite } from "./erasure-store.ts";
 import { ErasureError } from "./errors.ts";
 import { erasedCaptures, scopeWithout } from "./page-scope.ts";
 import type { Rewritten } from "./rewrite-file.ts";
+import { UnreadFiles, type UnreadParts } from "./unread-files.ts";
 
-interface PageFileParts extends AttachmentParts {
+interface PageFileParts extends UnreadParts {
   readonly parser: Pick<ArchiveParser, "findPages" | "findAttached" | "rewrite">;
   readonly recordIds: Pick<RecordIds, "learn" | "noteErased" | "unattributed">;
   readonly blobs: Pick<BlobStore, "checkRoom">;
@@ -62,10 +64,12 @@ const FILES_PER_CALL = 20;
 const BATCH = 1_000;
 
 export class PageFiles {
+  readonly unread: UnreadFiles;
   readonly #parts: PageFileParts;
 
   constructor(parts: PageFileParts) {
     this.#parts = parts;
+    this.unread = new UnreadFiles(parts);
   }
 
   /**
@@ -126,11 +130,13 @@ export class PageFiles {
 
   /**
    * The present and former files with attached records of a page. Call it after a `search`, which passes each file once, whereas
-   * the page of an orphan can become known later.
+   * the records of an unread file and the page of an orphan can become known later.
    */
   async withAttached(page: Erasure, signal: AbortSignal): Promise<readonly FileName[]> {
     const { collection } = page;
-    const found = await this.#parts.index.read("attachmentsOf", { collection, ranges: erasedCaptures(page) }, signal);
+    const under = (name: string) =>
+      this.#parts.index.read("attachmentsOf", { collection: name, ranges: erasedCaptures(page) }, signal);
+    const found = [...(await under(collection)), ...(await under(storedName(collection, "trash")))];
     return Array.from(new Set(found.map(({ hash }) => hash)), (hash) => ({ collection, hash }));
   }
 

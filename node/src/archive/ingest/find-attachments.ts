@@ -26,7 +26,7 @@ export async function findAttachments(
     const files = await index.read("unexamined", { after, last: range.last }, signal);
     if (files.length === 0) return { read, left };
     const plain = files.filter(({ mustRead }) => !mustRead);
-    if (plain.length > 0) await index.attach(plain.map(({ sequence }) => ({ sequence, records: [] })));
+    if (plain.length > 0) await index.attach(plain.map(({ sequence }) => ({ sequence, records: "assumed-none" })));
     for (const file of files.filter(({ mustRead }) => mustRead)) {
       if (await readFile(parts, file, signal)) read += 1;
       else left += 1;

@@ -73,14 +73,16 @@ export const erasureDecisions: DecisionSource<Needs> = ({ erasures }, { language
     });
   }
   for (const { collection, address, from, to, reason, obstacles } of stalled) {
-    if (!obstacles.some(({ kind }) => kind === "unconfirmed")) continue;
+    const files = obstacles.filter(({ kind }) => kind === "unconfirmed").map(({ subject, hash }) => subject ?? hash);
+    if (files.length === 0) continue;
+    const named = [...files.slice(0, MAX_NAMED), ...(files.length > MAX_NAMED ? ["…"] : [])].join(", ");
     const input = { collection, address, ...(from && { from }), ...(to && { to }), reason };
     decisions.push({
       kind: "erasure-attached",
       subject: address,
       path: pathOf(collection),
       happened: extend.happened(address),
-      follows: extend.follows,
+      follows: extend.follows(named),
       choices: [
         {
           name: "erase",

@@ -150,6 +150,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
       ...withHistory,
       ...{ stored, scopeOf, incoming: files.incoming },
       isDamaged: (hash) => engines.integrity.damaged.has(hash),
+      onAttached: () => engines.fileEvents.notify(),
       lossOf: (...change) => previewLoss({ captures: index, open: engines.integrity.open }, ...change),
     }),
     withdrawnPages: pageWithdrawalService(engines, others, erasureStore),

@@ -1944,7 +1944,7 @@ export interface Texts {
     };
     readonly extend: {
       readonly happened: (address: string) => string;
-      readonly follows: string;
+      readonly follows: (files: string) => string;
       readonly label: string;
     };
     readonly skip: {
@@ -1965,6 +1965,7 @@ export interface Texts {
       readonly index: (name: string) => string;
       readonly trash: (name: string) => string;
       readonly unconfirmed: (name: string) => string;
+      readonly unread: (count: string) => string;
       readonly unattributed: (name: string) => string;
       readonly "shorter-version": (name: string) => string;
       readonly "other-collection": (name: string) => string;
