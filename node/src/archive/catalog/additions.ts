@@ -6,7 +6,7 @@
  */
 
 import type { DatabaseSync } from "node:sqlite";
-import { ATTACHMENTS } from "./attachments.ts";
+import { ATTACHMENTS, UNREAD_FILES } from "./attachments.ts";
 import { FILE_COPIES } from "./file-copies.ts";
 import { RECORD_IDS } from "./record-ids.ts";
 
@@ -43,6 +43,7 @@ const ADDITIONS = {
     CREATE INDEX replaced_by_successor ON former_files (successor) WHERE successor IS NOT NULL`,
   file_copies: FILE_COPIES,
   attachments: ATTACHMENTS,
+  blobs_unread: UNREAD_FILES,
   record_ids: RECORD_IDS,
 };
 

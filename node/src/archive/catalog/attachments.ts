@@ -28,12 +28,13 @@ const IS_UNREAD = "coalesce(attached, -1) < 0 AND reason IS NULL";
  */
 export const ATTACHMENTS = `ALTER TABLE blobs ADD COLUMN attached INTEGER;
   CREATE INDEX blobs_unexamined ON blobs (sequence) WHERE attached IS NULL;
-  CREATE INDEX blobs_unread ON blobs (collection, sequence) WHERE ${IS_UNREAD};
   CREATE TABLE attachments (blob INTEGER NOT NULL, offset INTEGER NOT NULL, skip INTEGER NOT NULL, page_key TEXT NOT NULL,
     page_time INTEGER NOT NULL, collection INTEGER NOT NULL, hash TEXT NOT NULL, urlkey TEXT, timestamp INTEGER, digest TEXT,
     PRIMARY KEY (blob, offset, skip, page_key, page_time)) WITHOUT ROWID;
   CREATE INDEX attachments_by_page ON attachments (collection, page_key);
   CREATE INDEX attachments_by_key ON attachments (urlkey, timestamp)`;
+
+export const UNREAD_FILES = `CREATE INDEX blobs_unread ON blobs (collection, sequence) WHERE ${IS_UNREAD}`;
 
 export interface FileAttachments {
   readonly sequence: number;
