@@ -3,7 +3,9 @@
  *
  * @module-tag system
  */
+import { stat } from "node:fs/promises";
 import { expect, test } from "vitest";
+import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { world } from "../../testkit/simulation/world.ts";
 import { mirrored, sample, untilStored } from "../mirrors/recovery-steps.ts";
@@ -124,4 +126,67 @@ test("holders keep each other's takedowns while the owner that has lost one stay
   // This one has consented in advance, and the owner now knows what it ends.
   await holder.untilShown("town", PAGE);
   await other.untilMirror("town", { pending: [expect.not.objectContaining({ mayBeLost: true })] });
+});
+
+/** `other` adopts the collection without the takedown, and is down again while the owner returns and signs a change. */
+async function adoptedBeforeReturn(stack: AsyncDisposableStack, change: (owner: MirrorArchive) => Promise<unknown>) {
+  const { owner, holder, other } = await takenDown(stack);
+  const outdateHolder = await holder.start().then(() => holder.snapshot());
+  await Promise.all([owner.stop(), holder.stop()]);
+  await other.start();
+  await other.place.ask("mirror-adopt", { name: "town" });
+  await other.untilShown("town", PAGE);
+  await other.stop();
+  await Promise.all([owner.start(), holder.start()]);
+  await change(owner);
+  await world.pass("10s");
+  await owner.stop();
+  await other.start();
+  await holder.restart();
+  await world.pass("30s");
+  return { other, outdateHolder };
+}
+
+test("an adopter gets the takedown although the former owner has added a file since", async () => {
+  await using stack = new AsyncDisposableStack();
+  const later = sample("later");
+  const { other } = await adoptedBeforeReturn(stack, (owner) => owner.upload("town", later));
+  expect(await servedPaths(other, "town")).toEqual([]);
+  expect([await other.shows("town", KEPT_PAGE), await other.stores(later)]).toEqual([true, false]);
+});
+
+test("a later decision of the former owner neither applies at the adopter nor masks an earlier one", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { other, outdateHolder } = await adoptedBeforeReturn(stack, (owner) => takeDown(owner, KEPT_PAGE));
+  await outdateHolder();
+  await world.pass("30s");
+  expect(await servedPaths(other, "town")).toEqual([]);
+  expect(await other.shows("town", KEPT_PAGE)).toBe(true);
+});
+
+test("a holder with two lost records writes nothing while the owner stays away", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, ...named } = await MirrorArchive.startAll(stack, "owner", "first", "second", "third");
+  const { first, second, third } = named;
+  await mirrored(owner, first, "town", RESTRICTED, KEPT);
+  for (const holder of [second, third]) await holder.addMirror("town", owner);
+  await world.pass("10s");
+  for (const holder of [first, second, third]) await holder.stop();
+  // Each holder gets the same takedown from another history of the owner.
+  for (const holder of [first, second, third]) {
+    const rollBack = await owner.snapshot();
+    await holder.start();
+    await owner.place.ask("collection-reopen", { name: "town" }).catch(() => undefined);
+    await takeDown(owner, PAGE);
+    await holder.untilShown("town", PAGE, false);
+    await holder.stop();
+    await rollBack();
+  }
+  await owner.stop();
+  for (const holder of [third, second, first]) await holder.start().then(() => world.pass("1m"));
+  const journalBytes = async () => (await stat(dataFiles(third.place.dataDir).journal)).size;
+  const before = await journalBytes();
+  await third.restart();
+  await world.pass("10m");
+  expect(await journalBytes()).toBe(before);
 });

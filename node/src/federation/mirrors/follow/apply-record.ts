@@ -18,7 +18,7 @@ import {
 } from "../../../protocol/collection-record.ts";
 import { isUnknownTo, type Mark, marksOf } from "../../../protocol/record-lineage.ts";
 import type { CollectionRecords, StoredRecord } from "../records/interfaces.ts";
-import { opens, type Terms, termsInForce, termsOf, unknownMarks } from "./consent.ts";
+import { notedMarks, opens, type Terms, termsInForce, termsOf, unknownMarks } from "./consent.ts";
 import { followSiteNotes } from "./follow-site-notes.ts";
 import type { GuardedFiles } from "./guarded-files.ts";
 import type { OwnerWithdrawals } from "./owner-withdrawals.ts";
@@ -136,8 +136,6 @@ export async function applyRecord(
 const isFollowing = ({ feedHead }: MirrorState, unknown: readonly Mark[]): boolean =>
   feedHead !== undefined && unknown.length === 0;
 
-const notedMarks = (marks: Mark[]): StateChange => ({ marks: marks.length === 0 ? undefined : marks });
-
 /**
  * Applies the restrictions of each displaced record once, as if it had come before the newest one. So they then wait for consent,
  * like those of a record that the newest has replaced here.
@@ -166,7 +164,8 @@ async function applyDisplaced(
     );
     for (const change of changes)
       if (change.type === "file-withdrawal" && change.withdrawn) await withdrawals.applyFile(name, change, signal);
-    await updateState(services, name, { marks: [...(state.marks ?? []), ...marksOf([record])], feedHead: undefined });
+    const noted = notedMarks([...(state.marks ?? []), ...marksOf([record])]);
+    await updateState(services, name, { ...noted, feedHead: undefined });
     hasAny = true;
   }
   return hasAny;

@@ -19,7 +19,7 @@ import {
   recordCustody,
   recordRules,
 } from "../../../protocol/collection-record.ts";
-import { knows, type Mark, union } from "../../../protocol/record-lineage.ts";
+import { knows, type Mark, marksOf, union } from "../../../protocol/record-lineage.ts";
 import { marksKept } from "../records/displaced-records.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
 
@@ -98,10 +98,21 @@ const PRIVATE: CollectionRules = { access: "Private", embargoSeconds: 0, exclude
 const DEFAULT_COPIES = copyCountsOf({});
 const COUNTS = ["minCopies", "targetCopies", "maxCopies"] as const;
 
+/** Those of the records, and of the notice that closes the copy. */
+export const marksHeld = (stored: StoredRecord): readonly Mark[] => [
+  ...marksKept(stored),
+  ...marksOf(stored.revokedBy === undefined ? [] : [stored.revokedBy.notice]),
+];
+
 /** The marks of restrictions in force that the record's signer did not know. What the record lacks of these, nobody has ended. */
 export function unknownMarks({ marks = [] }: MirrorState, stored: StoredRecord): readonly Mark[] {
-  return union([...marks, ...marksKept(stored)]).filter((mark) => !knows(stored.record.lineage, mark));
+  return union([...marks, ...marksHeld(stored)]).filter((mark) => !knows(stored.record.lineage, mark));
 }
+
+/** The form in a mirror's state. Equal sets must be equal there, because each write of the state applies the record again. */
+export const notedMarks = (marks: readonly Mark[]): { readonly marks: Mark[] | undefined } => ({
+  marks: marks.length === 0 ? undefined : [...union(marks)],
+});
 
 /** What the owner asks for. @param presentId - follows changes of identity */
 export function termsOf({ record, isRevoked }: StoredRecord, presentId: PresentId): Terms {

@@ -13,11 +13,19 @@ import type { HolderReport } from "../../../protocol/collection-messages.ts";
 import { type CollectionRef, rulesVersionOf } from "../../../protocol/collection-record.ts";
 import type { Trust } from "../../peers/trust.ts";
 import type { CollectionLoop } from "../loop/collection-loop.ts";
-import { marksKept } from "../records/displaced-records.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
 import { type ApplyParts, applyRecord, refOf, updateState, wantedTerms } from "./apply-record.ts";
 import { type Binding, bindingOf, follows } from "./binding.ts";
-import { type Backlogs, handoverConsent, opens, pendingConsents, unknownMarks, withGuarded } from "./consent.ts";
+import {
+  type Backlogs,
+  handoverConsent,
+  marksHeld,
+  notedMarks,
+  opens,
+  pendingConsents,
+  unknownMarks,
+  withGuarded,
+} from "./consent.ts";
 import type { CopyComparer } from "./copy-comparer.ts";
 import { MirrorError } from "./errors.ts";
 import { isDeletedByOwner } from "./mirror-condition.ts";
@@ -97,7 +105,10 @@ export class MirrorKeeper {
   /** Tells the owner only what is completely applied. */
   reportOf(name: string, hasEntry: boolean): HolderReport {
     const state = this.#parts.services.mirrorStates.all.get(name);
-    const closed = this.appliedTo(name)?.revokedBy?.notice.version;
+    // After a start the state is in force before the record is applied again. Unless told, the owner would replace the notice.
+    const isShut = state?.holders?.length === 0 && state.rules?.access === "Private";
+    const inForce = this.appliedTo(name) ?? (isShut ? this.#parts.records.get(refOf(state)) : undefined);
+    const closed = inForce?.revokedBy?.notice.version;
     const kindsOf = (changes: readonly PendingConsent[]) => changes.map(({ kind }) => kind).join();
     const kind = state?.isIndexOnly === true ? "index" : "files";
     return {
@@ -327,7 +338,7 @@ export class MirrorKeeper {
     const needsReview = pending.length > 0 ? state?.needsReview : undefined;
     // Once nothing waits, the record has all restrictions in force, whether or not its signer knew them.
     const waits = pending.some(({ kind }) => kind === "opening" || kind === "custodians");
-    const marks = mayBeLost && !waits ? marksKept(stored) : state?.marks;
-    await updateState(services, name, { declined, needsReview, marks, isOvertaken: isOvertaken || undefined });
+    const noted = mayBeLost && !waits && notedMarks(marksHeld(stored));
+    await updateState(services, name, { declined, needsReview, ...noted, isOvertaken: isOvertaken || undefined });
   }
 }

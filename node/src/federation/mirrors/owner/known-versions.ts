@@ -55,6 +55,15 @@ export async function isKnownVersion(
 ): Promise<boolean> {
   const restored = (await edits.get(KIND, `${collection}/${RESTORED}`))?.value;
   if (typeof restored === "number" && version <= restored) return true;
+  return hasOwnEntry(edits, collection, version);
+}
+
+/** Whether this archive has signed or dealt with this very version. A restore makes all earlier ones known without that. */
+export async function hasOwnEntry(
+  edits: Pick<EditService, "get">,
+  collection: string,
+  version: number,
+): Promise<boolean> {
   return (await edits.get(KIND, `${collection}/${version}`)) !== undefined;
 }
 

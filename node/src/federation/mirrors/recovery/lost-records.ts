@@ -17,10 +17,11 @@ import {
   type Lineage,
   lineageOf,
   type Mark,
+  markOf,
   marksIn,
   union,
 } from "../../../protocol/record-lineage.ts";
-import { isKnownVersion, unconfirmedEdit, versionEdit } from "../owner/known-versions.ts";
+import { hasOwnEntry, isKnownVersion, unconfirmedEdit, versionEdit } from "../owner/known-versions.ts";
 import type { PublishOptions } from "../owner/publisher.ts";
 import type { FeedState } from "../records/feed-state.ts";
 import type { RecordCalls } from "../records/record-calls.ts";
@@ -52,7 +53,7 @@ interface Owner {
 /** A collection of this archive, under the owner and the name by which a holder knows it. */
 interface Origin extends CollectionRef {
   readonly name: string;
-  /** For a former owner: when it ceased to be that. Its later records decide nothing. */
+  /** For a former owner: when it ceased to be that. Its later changes decide nothing. */
   readonly untilMs?: number;
 }
 
@@ -134,7 +135,7 @@ export class LostRecords {
 
   /**
    * A holder that a lost record has closed has only its notice. After a rebuild all earlier versions count as known, so only
-   * the mark shows the loss.
+   * the mark shows the loss. Each notice closes the collection once, so that its holder cannot undo a reopening.
    */
   async closeFor(name: string, { notice }: Pick<RecordResponse, "notice">): Promise<void> {
     const { services, store, ownIds } = this.#parts;
@@ -142,9 +143,11 @@ export class LostRecords {
     if (notice === undefined || own === undefined || notice.notice.owner !== ownIds()[0]) return;
     const { version } = notice.notice;
     if (!isUnknownTo(store.lineages.of(name), notice.notice)) return;
+    const { edits, collectionList } = services;
+    if (!(await isKnownVersion(edits, name, version)) || (await hasOwnEntry(edits, name, version))) return;
     // No record has this version, so an administrator decides. The next one stands for a disputed deletion.
-    if (await isKnownVersion(services.edits, name, version))
-      await services.collectionList.overrides.marks.awaitRecord(name, own.version + 2);
+    await collectionList.overrides.marks.awaitRecord(name, own.version + 2);
+    await edits.write(versionEdit(name, version));
   }
 
   async #originOf({ owner, collection }: CollectionRef): Promise<Origin | undefined> {
@@ -200,10 +203,10 @@ export class LostRecords {
     signal: AbortSignal,
   ): Promise<boolean> {
     const { services, store, isBlocked, changes } = this.#parts;
-    const { name, owner, peer, untilMs } = claim;
-    // `Gathering` takes the records that are newer than those which the adopter has had.
-    if (untilMs !== undefined && record.version > (this.#gatheredIn(name) ?? record.version)) return true;
-    if (untilMs === undefined || (record.version < untilMs && !isBlocked(owner))) {
+    const { name, owner, peer } = claim;
+    if (this.#isLeftAlone(claim, record)) return true;
+    // The marks of a blocked former owner only become known, so that holders follow this archive.
+    if (claim.untilMs === undefined || !isBlocked(owner)) {
       const feed = await this.#restrict(claim, peer, record, signal);
       if (!(await this.#listFiles(claim, local, record, feed, signal))) return false;
       const subject = `${name}: took the restrictions of ${new Date(record.version).toISOString()} from a holder`;
@@ -213,6 +216,14 @@ export class LostRecords {
     const signed = store.own(name) !== undefined && (await this.#owner.sign(name)) ? store.own(name) : undefined;
     if (signed !== undefined) await services.edits.write(unconfirmedEdit(signed));
     return true;
+  }
+
+  /** The marks of such a record of a former owner stay unknown, because another holder may have an earlier one among them. */
+  #isLeftAlone({ name, owner, untilMs }: Origin, record: CollectionRecord): boolean {
+    if (untilMs === undefined) return false;
+    // `Gathering` takes the records that are newer than those which the adopter has had.
+    if (record.version > (this.#gatheredIn(name) ?? record.version)) return true;
+    return (markOf(record) ?? record).version >= untilMs && !this.#parts.isBlocked(owner);
   }
 
   /** If this archive has adopted the collection in a group: the version of the newest record that it has had. */
@@ -263,7 +274,7 @@ export class LostRecords {
     signal: AbortSignal,
   ): Promise<boolean> {
     const { services, store, returning } = this.#parts;
-    const wasLost = untilMs !== undefined || record.version <= this.#owner.startedMs() + ASFP_LIMITS.clockSlackMs;
+    const wasLost = record.version < (untilMs ?? this.#owner.startedMs() + ASFP_LIMITS.clockSlackMs);
     if (!takesFiles || !wasLost || local === undefined || record.deleted === true) return true;
     const own = await store.feed(ownRef(name), signal);
     const files: string[] = [];
