@@ -143,6 +143,8 @@ export class Publisher implements Component {
     for (const kind of [DESCRIPTION, COLLECTION_IMAGE]) edits.cached(kind).onChange(changed);
     parts.services.collectionList.handovers.onChange(changed);
     parts.store.lineages.onChange((name) => {
+      // A merged record can have a later version than the next one would get, and its holder would then take none.
+      this.#replaced.delete(name);
       if (this.#active.has(name)) this.#add(name);
     });
     for (const kind of ["collections", "policies", "crawls", "sites"] as const) settings.onChange(kind, changed);
@@ -277,7 +279,7 @@ export class Publisher implements Component {
       await store.save(ownRef(name), { signed }, signal, ...versions, ...holders);
       const mark = markOf(record);
       if (mark?.version === version) this.#runs.set(name, mark.run);
-      this.#replaced.set(name, replaced);
+      if (this.#replaced.has(name)) this.#replaced.set(name, replaced);
     } catch (error) {
       this.#active.set(name, undefined);
       throw error;
