@@ -17,7 +17,7 @@ import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/recon
 import type { CollectionOffer, RecordQuery } from "../../../protocol/collection-messages.ts";
 import { isDeletion, knownHolders, trustedMirrors } from "../../../protocol/collection-record.ts";
 import { ASFP_LIMITS } from "../../../protocol/limits.ts";
-import { isKnownVersion, versionEdit } from "../owner/known-versions.ts";
+import { hasOwnEntry, isKnownVersion, versionEdit } from "../owner/known-versions.ts";
 import type { PublishOptions } from "../owner/publisher.ts";
 import { RecordError } from "../records/errors.ts";
 import { ownRef } from "../records/record-store.ts";
@@ -74,6 +74,8 @@ export class Recovery implements Component {
   readonly #checked = new Set<string>();
   /** The same for those with an unknown version: until when they get no record, which would replace it. */
   readonly #heldBackUntilMs = new Map<string, number>();
+  /** The same for those with an unread notice. */
+  readonly #noticeUntilMs = new Map<string, number>();
   /** The holders in its records that were not trusted at the start, and have not called since. */
   #absent = new Set<string>();
   /** By collection: the version that somebody else has signed. */
@@ -169,7 +171,7 @@ export class Recovery implements Component {
     // The holder may already have a record of the successor.
     if (!this.#parts.fence.mayWrite()) throw notReady();
     await this.#catchUp(caller, query, mayHave);
-    const isAhead = await this.#isAhead(caller, query);
+    const isAhead = (await this.#isAhead(caller, query)) || (await this.#keepsNotice(caller, query));
     if (caller.isTrusted || !isAhead) await this.#lost.compare(caller, query);
     // A peer that claims a version, and is slow to show it, must not keep restrictions from the other mirrors.
     const isKnown = this.#pending.has(collection) && (await isKnownVersion(services.edits, collection, after));
@@ -359,6 +361,16 @@ export class Recovery implements Component {
     // Nothing is restored from a peer that is not trusted, but neither is it sent an older state.
     const { store, services } = this.#parts;
     return after > (store.own(collection)?.version ?? 0) && !(await isKnownVersion(services.edits, collection, after));
+  }
+
+  /** A record would replace the notice that this archive has not read yet, and which may be the only sign of a loss. */
+  async #keepsNotice({ nodeId }: PeerCaller, { collection, closed }: RecordQuery): Promise<boolean> {
+    const key = `${collection} ${nodeId}`;
+    if (closed === undefined || this.#checked.has(key) || this.#parts.store.own(collection) === undefined) return false;
+    if (await hasOwnEntry(this.#parts.services.edits, collection, closed)) return false;
+    const untilMs = this.#noticeUntilMs.get(key) ?? performance.now() + FETCH_RECORD_MS;
+    this.#noticeUntilMs.set(key, untilMs);
+    return performance.now() < untilMs;
   }
 
   #optionsFor({ nodeId }: PeerCaller, { local, follows }: RecordQuery): PublishOptions {
