@@ -45,11 +45,14 @@ export const longestWins: Merge = {
 /** The merged history has the restrictions of both. */
 export const bothLineages: Merge = {
   description: "the marks of both",
-  restrict: (preferred, other) =>
-    Value.Check(LineageSchema, preferred) && Value.Check(LineageSchema, other)
-      ? union([...preferred, ...other])
-      : (preferred ?? other),
+  restrict: lineageUnion,
 };
+
+function lineageUnion(one: unknown, other: unknown): unknown {
+  return Value.Check(LineageSchema, one) && Value.Check(LineageSchema, other)
+    ? union([...one, ...other])
+    : (one ?? other);
+}
 
 /** Whoever steals a key later must not be able to replace what its owner has declared. */
 export const firstWins: Merge = { description: "the first one", restrict: firstSet };
@@ -195,7 +198,7 @@ export const stricterMirrorState: Merge = {
       // Without it, all the owner's withdrawals are applied again, also to the files of the other history.
       feedHead: (own, others) => (own === others ? own : undefined),
       // The restrictions of both apply.
-      marks: (own, others) => (isDeepStrictEqual(own, others) ? own : [own ?? [], others ?? []].flat()),
+      marks: (own, others) => (isDeepStrictEqual(own, others) ? own : lineageUnion(own, others)),
       localRules: stricterLocalRules,
       // Without them `rules` apply, which hide at least as much.
       layers: (own, others) => (isDeepStrictEqual(own, others) ? own : undefined),

@@ -110,15 +110,19 @@ export async function handOver(parts: HandOverParts, start: number, signal: Abor
     ...disputed.map((file) => ({ ...reviewEdit(file), editedAt })),
   ];
   // First: they create collections for the files, and hide pages in them.
-  await sendEdits(parts, identitiesFirst([...edits, ...marks]), signal);
+  await sendEdits(parts, identitiesFirst([...edits.filter((edit) => !isOfRecords(edit)), ...marks]), signal);
   for (const removal of removals.filter(({ state }) => state !== "replaced"))
     await sendWithdrawal(parts, removal, signal);
+  // With these, the primary tells holders that it knows this member's withdrawals.
+  await sendEdits(parts, edits.filter(isOfRecords), signal);
   const skipped = await sendFiles(parts, files, { theirs, outcomes, edits }, signal);
   // Last, when the primary has the longer files.
   for (const removal of removals.filter(({ state }) => state === "replaced"))
     await sendWithdrawal(parts, removal, signal);
   return { files: files.length - skipped.length, skipped, withdrawals: removals.length, edits: edits.length };
 }
+
+const isOfRecords = ({ kind }: Edit): boolean => kind.startsWith("collection-record") || kind === "collection-lineage";
 
 async function* primaryJournal(
   { journal, primary }: HandOverParts,

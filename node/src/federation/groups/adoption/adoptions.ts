@@ -25,7 +25,7 @@ import { isRestrictedNow } from "../placement/gather-facts.ts";
 import { adoptKept, adoptRestored } from "./adopting.ts";
 import { type Claim, Claims, lastChangeOf } from "./claims.ts";
 import { Gathering, type GatheringParts } from "./gathering.ts";
-import { type Candidate, candidatesIn, laterHolderOf, ownLineage } from "./orphans.ts";
+import { type Candidate, candidatesIn, laterHolderOf, ownAncestry } from "./orphans.ts";
 import { giveWay, mayKnowTakedowns, requestTakedowns, type YieldingParts } from "./yielding.ts";
 
 export type AdoptionParts = HandoverParts &
@@ -240,7 +240,7 @@ export class GroupAdoptions implements Adoptions, Component {
     const contested = memberships.all().flatMap((group) => {
       const claims = new Claims(group, statuses, presentId);
       const own = claims.isEmpty ? [] : collectionList.own().filter((entry) => entry.group === group.setting.name);
-      const adoptersOf = (name: string) => claims.offered(ownLineage(this.#parts, name)).map(({ owner }) => owner);
+      const adoptersOf = (name: string) => claims.offered(ownAncestry(this.#parts, name)).map(({ owner }) => owner);
       return own.map(({ name }) => [name, adoptersOf(name)] as const);
     });
     this.#contested = new Map(contested.filter(([, adopters]) => adopters.length > 0));

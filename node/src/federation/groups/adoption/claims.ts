@@ -5,24 +5,24 @@ import type { HeldGroup, MemberStatuses } from "../interfaces.ts";
 import { keyOf } from "../keeping/new-owners.ts";
 
 /** A collection with its changes of owner. */
-export interface Lineage extends CollectionRef {
+export interface Ancestry extends CollectionRef {
   readonly adoptions?: CollectionRecord["adoptions"];
   readonly handovers?: CollectionRecord["handovers"];
 }
 
-export interface Claim extends Lineage {
+export interface Claim extends Ancestry {
   /** Its member is approved, listed, and not lost. */
   readonly isCredible: boolean;
 }
 
-const changesOf = ({ adoptions = [], handovers = [] }: Lineage) => [
+const changesOf = ({ adoptions = [], handovers = [] }: Ancestry) => [
   ...adoptions,
   ...handovers.map(({ handover }) => handover),
 ];
 
 /** The version of the last change of owner; 0 for the first owner. */
-export const lastChangeOf = (lineage: Lineage): number =>
-  Math.max(0, ...changesOf(lineage).map(({ version }) => version));
+export const lastChangeOf = (ancestry: Ancestry): number =>
+  Math.max(0, ...changesOf(ancestry).map(({ version }) => version));
 
 export class Claims {
   readonly #presentId: PresentId;
@@ -51,21 +51,23 @@ export class Claims {
   }
 
   /** The other collections that continue this one, or one that it continues. */
-  related(lineage: Lineage): readonly Claim[] {
-    const found = [lineage, ...(lineage.adoptions ?? [])].flatMap((ref) => this.#byFormer.get(this.#keyOf(ref)) ?? []);
-    return [...new Set(found)].filter((claim) => this.#keyOf(claim) !== this.#keyOf(lineage));
+  related(ancestry: Ancestry): readonly Claim[] {
+    const found = [ancestry, ...(ancestry.adoptions ?? [])].flatMap(
+      (ref) => this.#byFormer.get(this.#keyOf(ref)) ?? [],
+    );
+    return [...new Set(found)].filter((claim) => this.#keyOf(claim) !== this.#keyOf(ancestry));
   }
 
   /** Those that an administrator may confirm, one for each member. A handover has a consent of its own. */
-  offered(lineage: Lineage): readonly Claim[] {
-    const open = this.related(lineage).filter(
+  offered(ancestry: Ancestry): readonly Claim[] {
+    const open = this.related(ancestry).filter(
       (claim) =>
-        claim.isCredible && !this.#succeeds(lineage, claim) && !this.#succeeds({ ...claim, adoptions: [] }, lineage),
+        claim.isCredible && !this.#succeeds(ancestry, claim) && !this.#succeeds({ ...claim, adoptions: [] }, ancestry),
     );
     return [...new Map(open.map((claim) => [claim.owner, claim])).values()];
   }
 
-  #succeeds(later: Lineage, earlier: Lineage): boolean {
+  #succeeds(later: Ancestry, earlier: Ancestry): boolean {
     const [key, since] = [this.#keyOf(earlier), lastChangeOf(earlier)];
     return changesOf(later).some((change) => this.#keyOf(change) === key && change.version > since);
   }

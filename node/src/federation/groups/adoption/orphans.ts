@@ -8,7 +8,7 @@ import { formerSigner } from "../../mirrors/owner/record-content.ts";
 import type { CollectionRecords } from "../../mirrors/records/interfaces.ts";
 import { isUsableIn } from "../handover/succession.ts";
 import type { HeldGroup, MemberStatuses, Orphan } from "../interfaces.ts";
-import { type Claim, Claims, type Lineage } from "./claims.ts";
+import { type Ancestry, type Claim, Claims } from "./claims.ts";
 
 interface OwnParts {
   readonly services: Pick<ArchiveServices, "collectionList">;
@@ -30,7 +30,7 @@ export interface Candidate extends Omit<Orphan, "adopters"> {
   readonly isOrphan: boolean;
 }
 
-export function ownLineage({ services, nodeId }: Pick<OwnParts, "services" | "nodeId">, collection: string): Lineage {
+export function ownAncestry({ services, nodeId }: Pick<OwnParts, "services" | "nodeId">, collection: string): Ancestry {
   const { adoptions, received: handovers } = services.collectionList.handovers.of(collection);
   return { owner: nodeId(), collection, adoptions, handovers };
 }
@@ -110,9 +110,9 @@ function ownCandidate(parts: OrphanParts, group: HeldGroup, all: Claims, local: 
     const isRestored = gathering.isRestored === true;
     return { ...former, local, state: "adopting", claims: [], isRestored, isOrphan: true };
   }
-  const [former, lineage] = [restoredFrom(parts, local, group.id), ownLineage(parts, local)];
-  const [owner, isRestored] = [former ?? lineage.owner, former !== undefined];
-  const claims = all.offered({ ...lineage, owner });
+  const [former, ancestry] = [restoredFrom(parts, local, group.id), ownAncestry(parts, local)];
+  const [owner, isRestored] = [former ?? ancestry.owner, former !== undefined];
+  const claims = all.offered({ ...ancestry, owner });
   const isOrphan = isRestored || claims.length > 0;
   return { owner, collection: local, local, state: "open", claims, isRestored, isOrphan };
 }

@@ -1,8 +1,8 @@
 /** After an adoption, several members may ask for the same files. This finds the requests that must create no mirror. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { PresentId, PresentNodeId } from "../../../contract/present-id.ts";
-import { type Claims, type Lineage, lastChangeOf } from "../adoption/claims.ts";
-import { ownLineage } from "../adoption/orphans.ts";
+import { type Ancestry, type Claims, lastChangeOf } from "../adoption/claims.ts";
+import { ownAncestry } from "../adoption/orphans.ts";
 import { keyOf } from "./new-owners.ts";
 
 interface Parts {
@@ -17,11 +17,11 @@ interface Parts {
  *
  * @param kept - the records of the copies that this archive has for the group
  */
-export function duplicateTest(parts: Parts, claims: Claims, kept: readonly Lineage[]): (asked: Lineage) => boolean {
+export function duplicateTest(parts: Parts, claims: Claims, kept: readonly Ancestry[]): (asked: Ancestry) => boolean {
   const { collectionList, settings } = parts.services;
-  const keyIn = ({ owner, collection }: Lineage) => keyOf(parts.presentId(owner), collection);
-  const here = claims.isEmpty ? [] : [...kept, ...collectionList.own().map(({ name }) => ownLineage(parts, name))];
-  const claimed = new Set(here.flatMap((lineage) => claims.related(lineage).map(keyIn)));
+  const keyIn = ({ owner, collection }: Ancestry) => keyOf(parts.presentId(owner), collection);
+  const here = claims.isEmpty ? [] : [...kept, ...collectionList.own().map(({ name }) => ownAncestry(parts, name))];
+  const claimed = new Set(here.flatMap((ancestry) => claims.related(ancestry).map(keyIn)));
   const decided = collectionList.handovers.names().flatMap((name) => {
     const { adoptions = [], left = [] } = collectionList.handovers.of(name);
     return [...adoptions, ...left];

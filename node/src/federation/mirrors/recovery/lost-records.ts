@@ -59,6 +59,7 @@ interface Origin extends CollectionRef {
 
 interface Claim extends Origin {
   readonly peer: string;
+  readonly isTrusted: boolean;
   readonly marks: readonly Mark[];
   /** Whether files that only the lost records list come back too. */
   readonly takesFiles: boolean;
@@ -118,7 +119,7 @@ export class LostRecords {
     const isFirst = !this.#confirmed.has(`${name} ${peer}`);
     const takesFiles = isTrusted && (origin.untilMs === undefined ? isFirst : this.#gatheredIn(name) !== undefined);
     const claims = this.#claims.get(name) ?? new Map<string, Claim>();
-    this.#claims.set(name, claims.set(peer, { ...origin, peer, marks: marksIn(query.marks), takesFiles }));
+    this.#claims.set(name, claims.set(peer, { ...origin, peer, isTrusted, marks: marksIn(query.marks), takesFiles }));
     this.#parts.resetBackoff(peer);
     await this.#queue.run(name, AbortSignal.timeout(WAIT_MS)).catch(() => undefined);
   }
@@ -170,12 +171,14 @@ export class LostRecords {
   async #reconcile(name: string, signal: AbortSignal): Promise<Requeue> {
     const claims = this.#claims.get(name) ?? new Map<string, Claim>();
     const failures: unknown[] = [];
-    for (const claim of [...claims.values()]) {
-      try {
-        if ((await this.#merge(claim, signal)) && claims.get(claim.peer) === claim) claims.delete(claim.peer);
-      } catch (error) {
+    // Anybody can claim a mark. So a peer that is not trusted comes last, and gets one short attempt for each request.
+    for (const claim of [...claims.values()].sort((one, other) => Number(other.isTrusted) - Number(one.isTrusted))) {
+      const limit = claim.isTrusted ? signal : anySignal([signal, AbortSignal.timeout(WAIT_MS)]);
+      const isDone = await this.#merge(claim, limit).catch((error: unknown) => {
         failures.push(error);
-      }
+        return !claim.isTrusted;
+      });
+      if (isDone && claims.get(claim.peer) === claim) claims.delete(claim.peer);
     }
     if (claims.size === 0) this.#claims.delete(name);
     if (failures.length > 0) throw failures[0];
