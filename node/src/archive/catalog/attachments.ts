@@ -249,6 +249,7 @@ export interface UnreadFile extends Omit<UnexaminedFile, "mustRead"> {
 
 export interface AttachmentReads {
   readonly attachmentsOf: (input: AttachedInput) => readonly Attachment[];
+  readonly attachmentsWithTrash: (input: AttachedInput) => readonly Attachment[];
   readonly attachedRanges: (input: AttachedInput) => readonly HiddenCaptures[];
   readonly hasUntoldAttachments: (input: AttachedInput) => boolean;
   readonly filesWithAttached: (input: AttachedFilesInput) => readonly string[];
@@ -272,6 +273,8 @@ const NEXT_UNEXAMINED = `SELECT sequence, hash, size FROM blobs INDEXED BY blobs
 export function attachmentReads(database: DatabaseSync): AttachmentReads {
   return {
     attachmentsOf: (input) => attachmentsOf(database, input),
+    attachmentsWithTrash: ({ collection, ranges }) =>
+      Object.values(withTrash(collection)).flatMap((name) => attachmentsOf(database, { collection: name, ranges })),
     attachedRanges: (input) => attachedRanges(database, input),
     hasUntoldAttachments: (input) => hasUntoldAttachments(database, input),
     filesWithAttached: (input) => filesWithAttached(database, input),

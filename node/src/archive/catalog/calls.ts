@@ -351,6 +351,7 @@ export type CatalogReads = JournalReads &
     readonly orphansIn: RecordIdReads["orphansIn"];
     readonly filesWithOrphans: RecordIdReads["filesWithOrphans"];
     readonly attachmentsOf: AttachmentReads["attachmentsOf"];
+    readonly attachmentsWithTrash: AttachmentReads["attachmentsWithTrash"];
     readonly attachedRanges: AttachmentReads["attachedRanges"];
     readonly hasUntoldAttachments: AttachmentReads["hasUntoldAttachments"];
     readonly filesWithAttached: AttachmentReads["filesWithAttached"];

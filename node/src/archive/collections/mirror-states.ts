@@ -65,6 +65,11 @@ export class MirrorStates {
     return this.#states;
   }
 
+  /** When the state was last stored, in epoch milliseconds. */
+  savedAtMs(name: string): number {
+    return Date.parse(this.#stored.get(name)?.editedAt ?? "") || 0;
+  }
+
   /** @returns a function that unsubscribes */
   onChange(listener: (names: readonly string[]) => void): () => void {
     this.#listeners.add(listener);

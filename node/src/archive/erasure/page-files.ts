@@ -18,7 +18,6 @@ import type { EditService } from "../edits/edits.ts";
 import type { FileHistory } from "../history/file-history.ts";
 import type { FileName } from "../history/file-state.ts";
 import { collectionOf, isIndexed } from "../history/listed-names.ts";
-import { storedName } from "../history/stored-names.ts";
 import type { ArchiveParser } from "../ingest/archive-parser.ts";
 import { findAttachments } from "../ingest/find-attachments.ts";
 import type { FinishedFile, IngestService } from "../ingest/ingest-service.ts";
@@ -134,9 +133,11 @@ export class PageFiles {
    */
   async withAttached(page: Erasure, signal: AbortSignal): Promise<readonly FileName[]> {
     const { collection } = page;
-    const under = (name: string) =>
-      this.#parts.index.read("attachmentsOf", { collection: name, ranges: erasedCaptures(page) }, signal);
-    const found = [...(await under(collection)), ...(await under(storedName(collection, "trash")))];
+    const found = await this.#parts.index.read(
+      "attachmentsWithTrash",
+      { collection, ranges: erasedCaptures(page) },
+      signal,
+    );
     return Array.from(new Set(found.map(({ hash }) => hash)), (hash) => ({ collection, hash }));
   }
 

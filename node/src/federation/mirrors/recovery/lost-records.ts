@@ -4,7 +4,6 @@
  */
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { PeerCaller } from "../../../archive/caller.ts";
-import { MIRROR_STATE } from "../../../archive/lifecycle/stored-flags.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
@@ -111,7 +110,7 @@ export class LostRecords {
     { nodeId: peer, isTrusted }: Pick<PeerCaller, "nodeId" | "isTrusted">,
     query: RecordQuery,
   ): Promise<void> {
-    const origin = query.marks === undefined ? undefined : await this.#originOf(query);
+    const origin = query.marks === undefined ? undefined : this.#originOf(query);
     if (origin === undefined || (origin.untilMs !== undefined && !isTrusted)) return;
     const { name } = origin;
     if (!this.lacks(name, query)) return void this.#confirmed.add(`${name} ${peer}`);
@@ -151,7 +150,7 @@ export class LostRecords {
     await edits.write(versionEdit(name, version));
   }
 
-  async #originOf({ owner, collection }: CollectionRef): Promise<Origin | undefined> {
+  #originOf({ owner, collection }: CollectionRef): Origin | undefined {
     const { services, ownIds, current } = this.#parts;
     if (owner === ownIds()[0]) return { name: collection, owner, collection };
     const isAsked = (ref: CollectionRef) => ref.collection === collection && current(ref.owner) === current(owner);
@@ -164,8 +163,7 @@ export class LostRecords {
     // An adoption outside a group leaves only the state of the former mirror.
     const states = [...services.mirrorStates.all];
     const [name] = states.find(([, state]) => state.transition?.type === "adopted" && isAsked(state)) ?? [];
-    const adopted = name === undefined ? undefined : await services.edits.get(MIRROR_STATE, name);
-    return adopted && { name: adopted.key, owner, collection, untilMs: Date.parse(adopted.editedAt) };
+    return name === undefined ? undefined : { name, owner, collection, untilMs: services.mirrorStates.savedAtMs(name) };
   }
 
   async #reconcile(name: string, signal: AbortSignal): Promise<Requeue> {
