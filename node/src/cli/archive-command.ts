@@ -1,7 +1,7 @@
 /** Declares commands that call the operations of an archive, in a data folder or on a server. */
 
 import { resolve } from "node:path";
-import type { Client } from "../client/client.ts";
+import type { CallOptions, Client } from "../client/client.ts";
 import type { RemovedCopies } from "../client/effects.ts";
 import type { Call, OperationInput, OperationName, OperationResult, Operations } from "../features/operations.ts";
 import { commandVariables } from "../platform/config/env.ts";
@@ -22,6 +22,7 @@ import {
   type TARGET_OPTIONS,
 } from "./declaration.ts";
 import { DRY_RUN, dryRun } from "./dry-run.ts";
+import { namingLacking, warnOfLacking } from "./lacking-replicas.ts";
 import type { Server } from "./server-client.ts";
 import { type Columns, tableOf } from "./table.ts";
 
@@ -67,11 +68,23 @@ export function archiveCommand<const Operands extends readonly string[] = [], co
       const { data, server, tokenFile, caFile, allowHttp, json: _json, ...input } = all;
       const target = () => named ?? targetOf({ data, server, tokenFile, caFile, allowHttp });
       let removed: RemovedCopies | undefined;
-      const calls = callsTo(target, (copies) => {
-        removed = copies;
+      const lacking = new Set<string>();
+      const calls = callsTo(target, {
+        onRemovedCopies: (copies) => {
+          removed = copies;
+        },
+        onLackingReplicas: (replicas) => {
+          for (const replica of replicas) lacking.add(replica);
+        },
       });
-      const output = namingRemoved(io, () => removed);
-      const run = async (given: object, used = calls) => declared.run(given as never, { ...output, ...used, target });
+      const output = namingRemoved(namingLacking(io, lacking), () => removed);
+      const run = async (given: object, used = calls) => {
+        try {
+          return await declared.run(given as never, { ...output, ...used, target });
+        } finally {
+          warnOfLacking(lacking);
+        }
+      };
       const advise = (error: unknown): never => {
         throw withCollectionAdvice(error, omitsCollection(declared, input));
       };
@@ -149,25 +162,25 @@ function targetOf({ data, server, ...access }: TargetInput): Target {
   throw badUsage(`${both}give either --data or --server`);
 }
 
-function callsTo(
-  target: () => Target,
-  onRemovedCopies: (copies: RemovedCopies) => void,
-): Pick<ArchiveIo, "call" | "callIfRunning"> {
+function callsTo(target: () => Target, options: CallOptions): Pick<ArchiveIo, "call" | "callIfRunning"> {
   let client: Promise<Client<Operations>> | undefined;
   const call: Call = async <N extends OperationName>(
     name: N,
     input: OperationInput<N>,
   ): Promise<OperationResult<N>> => {
     const named = target();
-    if ("dataDir" in named) return commandOn(named.dataDir, name, input, onRemovedCopies);
+    if ("dataDir" in named) return commandOn(named.dataDir, name, input, options);
     client ??= import("./server-client.ts").then(({ clientFor }) => clientFor(named));
-    return (await client).call(name, input, { onRemovedCopies }) as Promise<OperationResult<N>>;
+    return (await client).call(name, input, options) as Promise<OperationResult<N>>;
   };
   return {
     call,
     callIfRunning: async (name, input) => {
       const named = target();
-      return "dataDir" in named ? callStrictly(named.dataDir, name, input) : { result: await call(name, input) };
+      if (!("dataDir" in named)) return { result: await call(name, input) };
+      const response = await callStrictly(named.dataDir, name, input);
+      if (response?.lackingReplicas !== undefined) options.onLackingReplicas?.(response.lackingReplicas);
+      return response;
     },
   };
 }

@@ -26,12 +26,13 @@ export function commandOn<C extends OperationName>(
   dataDir: string,
   name: C,
   params: OperationInput<C>,
-  onRemovedCopies?: CallOptions["onRemovedCopies"],
+  { onRemovedCopies, onLackingReplicas }: CallOptions = {},
 ): Promise<OperationResult<C>> {
   return onNodeOrLocally(
     async () => {
       const response = await callStrictly(dataDir, name, params);
       if (response?.removedCopies !== undefined) onRemovedCopies?.(response.removedCopies);
+      if (response?.lackingReplicas !== undefined) onLackingReplicas?.(response.lackingReplicas);
       return response;
     },
     async () => {

@@ -16,6 +16,11 @@ export interface CallOptions {
   readonly onEtag?: ((etag: string) => void) | undefined;
   /** Receives the promised and the last copies that the operation has removed, if there were any. */
   readonly onRemovedCopies?: ((copies: RemovedCopies) => void) | undefined;
+  /**
+   * Receives the read replicas that did not confirm a restriction within five seconds, if there were any. The change applies at
+   * the primary, but they may still serve what it hides, and a failover can lose it.
+   */
+  readonly onLackingReplicas?: ((replicas: readonly string[]) => void) | undefined;
 }
 
 export interface Client<Operations extends OperationTypes> {
@@ -39,7 +44,7 @@ export interface Client<Operations extends OperationTypes> {
 export function createClient<Operations extends OperationTypes>(options: ClientOptions): Client<Operations> {
   const send = connect(options);
   const call = async (name: string, input: unknown, callOptions: CallOptions = {}) => {
-    const { signal, ifMatch, onEtag, onRemovedCopies } = withoutDryRun(callOptions);
+    const { signal, ifMatch, onEtag, onRemovedCopies, onLackingReplicas } = withoutDryRun(callOptions);
     const { headers, body } = await send(`${OPERATIONS_PATH}/${encodeURIComponent(name)}`, {
       method: "POST",
       headers: { "content-type": "application/json", ...(ifMatch !== undefined && { "if-match": ifMatch }) },
@@ -50,6 +55,7 @@ export function createClient<Operations extends OperationTypes>(options: ClientO
     const etag = headers.get("etag");
     if (etag !== null) onEtag?.(etag);
     if (body["removedCopies"] !== undefined) onRemovedCopies?.(body["removedCopies"] as RemovedCopies);
+    if (body["lackingReplicas"] !== undefined) onLackingReplicas?.(body["lackingReplicas"] as string[]);
     return body["result"];
   };
   return {

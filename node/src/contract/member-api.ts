@@ -3,7 +3,8 @@ import type { RemovedCopies } from "./effects.ts";
 export const MEMBER_PATHS = {
   /**
    * GET `?bytes=N&mark=HEX&wait=SECONDS`: journal lines after this position (`catalog/journal-page.ts`). 204: there are none, and none arrived
-   * within `wait`. 410: the caller's journal is not a prefix of this one.
+   * within `wait`. 410: the caller's journal is not a prefix of this one. With {@link MEMBER_NAME_HEADER} and without
+   * `probe=true`, the request confirms that the caller has flushed and applied all lines before the position.
    */
   journal: "/api/v1/members/journal",
   /**
@@ -101,7 +102,7 @@ export interface CommandResponse {
   readonly status: number;
   /** The result with status 200, otherwise the error. */
   readonly body:
-    | { readonly result: unknown; readonly removedCopies?: RemovedCopies }
+    | { readonly result: unknown; readonly removedCopies?: RemovedCopies; readonly lackingReplicas?: readonly string[] }
     | { readonly code: string; readonly message: string; readonly problem?: RefusalFacts };
 }
 

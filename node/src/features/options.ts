@@ -1,6 +1,7 @@
 /** What the routes of every feature are given. A feature picks the members that it needs. */
 
 import type { ArchiveServices, CaptureServices } from "../archive/archive.ts";
+import type { ReplicaWait } from "../archive/replica/replica-wait.ts";
 import type { CaptureTextService } from "../archive/services/capture-text-service.ts";
 import type { WatchService } from "../archive/services/watch-service.ts";
 import type { WriteFence } from "../platform/lifecycle/write-fence.ts";
@@ -39,6 +40,8 @@ export interface FeatureOptions extends ConsoleRoutesOptions, FeatureServices, P
   /** The partner archives that every reader may know. */
   readonly partnerNames: () => Promise<readonly string[]>;
   readonly fence: WriteFence;
+  /** Only on a primary that may have read replicas. */
+  readonly replicaWait?: Pick<ReplicaWait, "lacking"> | undefined;
   readonly isDraining: () => boolean;
   /** Aborts when the node begins to stop. */
   readonly draining: AbortSignal;

@@ -102,7 +102,7 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
     blobs: archive.blobs,
     isCurrent: async (signal) => {
       const place = await services.journal.place(signal);
-      return (await following.primary.page(place, false, signal))?.lines.length === 0;
+      return (await following.primary.page({ ...place, isProbe: true }, false, signal))?.lines.length === 0;
     },
     report: state.reporter("replica-incomplete"),
     logger,

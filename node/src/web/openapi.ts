@@ -1,6 +1,11 @@
 /** The OpenAPI 3.1 document, generated from the schemas of the routes. */
 import type { FastifyDynamicSwaggerOptions } from "@fastify/swagger";
 import Fastify, { type FastifyInstance } from "fastify";
+import {
+  LACKING_REPLICAS_DESCRIPTION,
+  LACKING_REPLICAS_FIELD,
+  LACKING_REPLICAS_HEADER,
+} from "../contract/lacking-replicas.ts";
 
 /**
  * The document is rarely requested, so the library is loaded at the first request. It must see each route as it is
@@ -18,6 +23,7 @@ export async function describeRoutes(
   const description = app.swagger();
   await app.close();
   markOptionalBodies(description);
+  describeLackingReplicas(description);
   return pathPrefix === "" ? description : { ...description, servers: [{ url: pathPrefix }] };
 }
 
@@ -27,6 +33,33 @@ export const OPTIONAL_BODY = "x-optional-body";
 interface DescribedRoute {
   [OPTIONAL_BODY]?: boolean | undefined;
   readonly requestBody?: { required: boolean };
+  readonly security?: unknown;
+  readonly responses?: Record<string, DescribedResponse>;
+}
+
+interface DescribedResponse {
+  headers?: object;
+  readonly content?: Record<string, { schema?: { readonly properties?: object } }>;
+}
+
+/** A hook adds the header and the field to any change, so no route declares them. */
+function describeLackingReplicas(description: object): void {
+  const { paths } = description as { readonly paths: Record<string, Record<string, DescribedRoute>> };
+  const header = {
+    description: `${LACKING_REPLICAS_DESCRIPTION}. Commas separate the names`,
+    schema: { type: "string" },
+  };
+  const field = { description: LACKING_REPLICAS_DESCRIPTION, type: "array", items: { type: "string" } };
+  for (const [method, route] of Object.values(paths).flatMap((methods) => Object.entries(methods))) {
+    if (["get", "head", "options"].includes(method) || route.security === undefined) continue;
+    const successes = Object.entries(route.responses ?? {}).filter(([status]) => status.startsWith("2"));
+    for (const [, response] of successes) {
+      response.headers = { ...response.headers, [LACKING_REPLICAS_HEADER]: header };
+      const json = response.content?.["application/json"];
+      if (json?.schema?.properties === undefined || !["post", "delete"].includes(method)) continue;
+      json.schema = { ...json.schema, properties: { ...json.schema.properties, [LACKING_REPLICAS_FIELD]: field } };
+    }
+  }
 }
 
 /** The library describes every body as required. */

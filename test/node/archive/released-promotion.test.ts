@@ -65,3 +65,21 @@ test("a release without switchovers accepts the assignment of one, as after a ro
   const { role } = await until("to be the primary", ({ member }) => member === "primary");
   expect(role).toMatchObject({ term: 1, state: "Active" });
 });
+
+test.each(releasesSince("f827afeb"))(
+  "a replica of %s confirms a takedown",
+  { timeout: 10 * 60_000 },
+  async (commit) => {
+    await using archive = await operatedArchive(2);
+    const [primary, replica] = archive.members as [OperatedMember, OperatedMember];
+    replica.place.program = await releasedProgram(commit);
+    const [atPrimary, atReplica] = await Promise.all([primary.start(), replica.start()]);
+    for (const { bytes } of [gone, erased]) await atPrimary.upload(bytes);
+    await waitUntil("the replica", () => atReplica.state(erased.sha256), { deadlineMs: 120_000 });
+    const { status, headers } = await atReplica.withdraw(gone.sha256);
+    expect([status, headers["archive-lacking-replicas"]]).toEqual([204, undefined]);
+    expect(await atReplica.cdx(gone.urls[0] ?? "")).toEqual([]);
+    await replica.place.kill();
+    expect((await atPrimary.withdraw(erased.sha256)).headers["archive-lacking-replicas"]).toBe(replica.name);
+  },
+);

@@ -105,7 +105,7 @@ export class PendingRestrictions {
 }
 
 /** The length of these lines up to the last one that may restrict access. */
-function restrictingLength(lines: Buffer): number {
+export function restrictingLength(lines: Buffer): number {
   for (let end = lines.length; end > 0; ) {
     const start = lines.subarray(0, end - 1).lastIndexOf("\n") + 1;
     if (mayRestrict(parseLine(lines.toString("utf8", start, end)))) return end;

@@ -81,5 +81,8 @@ export async function runOnStoppedNode(dataDir: string, name: OperationName, inp
   const result: unknown = await invoke(operation, { changes, ...needs } as never, input, LOCAL_USER);
   if (operation.removes !== undefined)
     warn("archive-node: warning: promised and last copies were not checked, because the node is stopped");
+  // The members of an archive with read replicas share keys outside their folders.
+  if (!isReading && isManaged && operation.whenStopped === "withdrawals")
+    warn("archive-node: warning: read replicas, if there are any, lack this change until the node runs again");
   return result;
 }

@@ -1,8 +1,9 @@
 /** `/api/v1/members`: the primary's routes for its read replicas, which authenticate with the access token. */
 
+import { unescape as percentDecoded } from "node:querystring";
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
-import Type from "typebox";
+import Type, { type Static } from "typebox";
 import type { HoldingQueries, JournalService, StoredFiles } from "../../archive/archive.ts";
 import { isJournalDamage } from "../../archive/storage/errors.ts";
 import {
@@ -34,6 +35,8 @@ export interface MemberRoutesOptions extends MemberCheck {
   readonly primaryTerm?: number | undefined;
   /** Called with the name of a read replica that takes reads of peers. */
   readonly onReplica?: (member: string) => void;
+  /** Called when a read replica has flushed and applied this journal up to a position. */
+  readonly onConfirmed?: (member: string, bytes: number) => void;
 }
 
 const HIDDEN = { hide: true } as object;
@@ -51,9 +54,22 @@ export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = asyn
   const reportUnknownPosition = ({ probe }: { readonly probe: boolean }): void => {
     if (!probe) onUnknownPosition?.();
   };
-  const reportReplica = (request: FastifyRequest): void => {
+  const replicaOf = (request: FastifyRequest): string | undefined => {
     const member = request.headers[MEMBER_NAME_HEADER];
-    if (typeof member === "string" && isFromMember(request, options)) options.onReplica?.(member);
+    return typeof member === "string" && isFromMember(request, options) ? member : undefined;
+  };
+  const reportReplica = (request: FastifyRequest): void => {
+    const member = replicaOf(request);
+    if (member !== undefined) options.onReplica?.(member);
+  };
+  const reportPosition = (
+    request: FastifyRequest,
+    { bytes, probe }: Static<typeof JournalQuery>,
+    isKnown: boolean,
+  ): void => {
+    const member = replicaOf(request);
+    // A replica that reads ahead probes positions that it has not applied.
+    if (member && isKnown && !probe) options.onConfirmed?.(percentDecoded(member), bytes);
   };
 
   app.get(
@@ -72,6 +88,7 @@ export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = asyn
           throw error;
         });
       let page = await read();
+      reportPosition(request, request.query, page !== undefined);
       if (page?.lines.length === 0 && wait > 0) {
         // With an empty response, the replica would poll in a tight loop.
         if (draining.aborted)

@@ -8,6 +8,7 @@ import type { AccessPolicy } from "../../archive/access.ts";
 import type { ArchiveServices, FederatedSearchService } from "../../archive/archive.ts";
 import type { Successor } from "../../archive/promotion/fencing/successor.ts";
 import { Reader, type ReaderFor } from "../../archive/reader.ts";
+import type { ReplicaWait } from "../../archive/replica/replica-wait.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import type { CaptureSearchService, SharedCaptureService } from "../../archive/services/raw-capture-service.ts";
 import { shortId } from "../../contract/peer-name.ts";
@@ -81,6 +82,7 @@ import { addStrictJson } from "../../web/requests/strict-json.ts";
 import { addTusVersionCheck } from "../../web/requests/tus-protocol.ts";
 import { addViewer } from "../../web/requests/viewer.ts";
 import { watchMethods } from "../../web/requests/wrong-methods.ts";
+import { nameLackingReplicas } from "../../web/responses/lacking-replicas.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { restrictInnerRequests } from "../../web/tunnels/inner-requests.ts";
 import type { TunnelEnd } from "../../web/tunnels/tunnel-ends.ts";
@@ -135,6 +137,8 @@ export interface PublicAppOptions extends AppOptions, MemberCheck, Balancing {
   readonly peerReads?: ReplicaReads;
   /** Set on the members of an archive with read replicas. */
   readonly successor?: Successor | undefined;
+  /** Set on their primary. */
+  readonly replicaWait?: ReplicaWait | undefined;
   /** Takes the tunnels of peers. */
   readonly tunnels?: TunnelEnd | undefined;
   /** On the listener that peers call. */
@@ -201,6 +205,7 @@ export function addArchiveHooks(app: FastifyInstance, options: PublicAppOptions)
   if (options.primary !== undefined) addPrimaryForwarding(app, options.primary, options.isDividedMirror);
   refuseWhileOutdated(app, options);
   fenceChanges(app, options.state.fence);
+  if (options.replicaWait !== undefined) nameLackingReplicas(app, options.replicaWait);
   if (options.certificates !== undefined) addClientCertificates(app, options.certificates);
   if (options.signed !== undefined) addSignedRequests(app, options.signed);
   redirectForeignLinks(app, options);
@@ -253,6 +258,7 @@ async function replicaRoutes(app: FastifyInstance, options: PublicAppOptions): P
     draining,
     onUnknownPosition,
     onReplica,
+    onConfirmed: (member, bytes) => options.replicaWait?.confirm(member, bytes),
     isMemberProof,
     primaryTerm: returning?.term,
   });
@@ -291,6 +297,7 @@ export function featureOptions(options: Omit<PublicAppOptions, "listener">): Fea
     isDraining: () => state.phase === "Draining",
     draining: state.draining,
     fence: state.fence,
+    replicaWait: options.replicaWait,
   };
 }
 

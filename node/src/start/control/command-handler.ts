@@ -28,7 +28,8 @@ export function createCommandHandler(services: FeatureOptions, logger: Logger): 
     const removal: { removedCopies?: RemovedCopies } = {};
     const onRemovedCopies = (removedCopies: RemovedCopies) => void Object.assign(removal, { removedCopies });
     const result: unknown = await invoke(operation, services, params, { ...LOCAL_USER, left, onRemovedCopies });
-    return { status: 200, body: { result, ...removal } };
+    const lacking = operation.audit === "read-only" ? [] : ((await services.replicaWait?.lacking()) ?? []);
+    return { status: 200, body: { result, ...removal, ...(lacking.length > 0 && { lackingReplicas: lacking }) } };
   };
   return (...command) => run(...command).catch((error: unknown) => refusalOf(error, logger));
 }

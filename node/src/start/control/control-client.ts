@@ -14,7 +14,10 @@ const NOT_RUNNING: ReadonlySet<unknown> = new Set(["ENOENT", "ECONNREFUSED", "EN
 /** Extra time for the node to report its own timeout. */
 const REFUSAL_MS = 10_000;
 
-type Response<T> = Promise<{ readonly result: T; readonly removedCopies?: RemovedCopies } | undefined>;
+type Response<T> = Promise<
+  | { readonly result: T; readonly removedCopies?: RemovedCopies; readonly lackingReplicas?: readonly string[] }
+  | undefined
+>;
 
 /**
  * @returns the command's result, or `undefined` when no node runs on the folder

@@ -10,6 +10,7 @@ import type { Verification } from "../../archive/integrity/verify-all.ts";
 import { WHOLE_JOURNAL } from "../../archive/journal-fixity/damaged-lines.ts";
 import type { JournalFixity } from "../../archive/journal-fixity/journal-fixity.ts";
 import { messageOf } from "../../contract/coded-error.ts";
+import { REPLICA_WAIT_MS } from "../../contract/lacking-replicas.ts";
 import { type CommandResponse, MEMBER_PATHS } from "../../contract/member-api.ts";
 import { STRICT_SUFFIX } from "../../contract/operation-calls.ts";
 import type { NodeIdentity } from "../../federation/identity/node-identity.ts";
@@ -92,7 +93,7 @@ async function send({ connection, identity }: ReplicaCommandParts, name: string,
   const headers = { ...(await memberCredentials(identity)()), "content-type": "application/json" };
   const body = Readable.from([Buffer.from(JSON.stringify({ name, params }))]);
   const { timeoutOfNamed } = await import("../../features/operations.ts");
-  const signal = AbortSignal.timeout(timeoutOfNamed(name) + REFUSAL_MS);
+  const signal = AbortSignal.timeout(timeoutOfNamed(name) + REPLICA_WAIT_MS + REFUSAL_MS);
   const response = await connection.request({ method: "POST", path: MEMBER_PATHS.commands, headers, body }, signal);
   return { status: response.status, body: await json(response.body) };
 }

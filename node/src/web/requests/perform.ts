@@ -6,6 +6,7 @@ import type { Accepted } from "../../contract/schema-fields.ts";
 import { type Invocation, type InvokeServices, invoke } from "../../operations/invoke.ts";
 import type { Operation } from "../../operations/operation.ts";
 import { originOf } from "../links.ts";
+import { awaitReplicasBeforeResponse } from "../responses/lacking-replicas.ts";
 import type { CallerOf } from "./authenticate.ts";
 import { withoutIdleLimit } from "./idle-limit.ts";
 import { requestSignal } from "./request-signal.ts";
@@ -42,6 +43,7 @@ export function perform<Needs, Input extends TObject, Result>(
     onEtag,
     onRemovedCopies: (copies: RemovedCopies) => void removed.set(request, copies),
   };
+  if (operation.audit !== "read-only") awaitReplicasBeforeResponse(request);
   return withoutIdleLimit(request, () => invoke(operation, services, input, invocation));
 }
 

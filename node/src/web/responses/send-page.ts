@@ -10,6 +10,7 @@ import { contentSecurityPolicy } from "../ui/assets.ts";
 import type { Language } from "../ui/language.ts";
 import { completePage } from "../ui/layout.ts";
 import { withShownNames } from "../ui/slots.ts";
+import { withWarningOfForm } from "./lacking-replicas.ts";
 
 declare module "fastify" {
   interface FastifyContextConfig {
@@ -33,7 +34,7 @@ export function sendPage(
   const [language, appearance] = [languageOf(request), appearanceOf(request)];
   const viewer = viewerOf(request);
   const named = withShownNames(typeof page === "string" ? page : page(language), shownNamesOf(request));
-  const text = completePage(named, { language, appearance, viewer });
+  const text = withWarningOfForm(reply, completePage(named, { language, appearance, viewer }));
   const vary = reply.getHeader("vary");
   return reply
     .headers({

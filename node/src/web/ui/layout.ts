@@ -86,6 +86,11 @@ export function pageOf({ language = "en", title, main, query, collections = [], 
   );
 }
 
+/** Puts a warning at the top of a page of `pageOf`. Other pages stay as they are. */
+export function withNotice(page: string, text: string): string {
+  return page.replace('<main id="main">', (start) => start + html`<p class="notice" role="alert">${text}</p>`.text);
+}
+
 function languageSwitch({ languages }: Appearance, current: Language): Html | undefined {
   if (languages.length < 2) return undefined;
   const links = languages.map((language) =>
