@@ -57,7 +57,7 @@ export function otherProblems({ kind, status = {} }: KubeObject): Reported {
 /** `Promoted` describes only the last promotion, and is True meanwhile. */
 function mergeProblems({ primary }: ArchiveNodeStatus): Reported {
   if (!primary?.unmerged?.length) return [];
-  const message = `the last takedowns of the former primary ${primary.unmerged.join(", ")} may be missing, and it may still serve pages; repeat urgent takedowns, and bring that pod back`;
+  const message = `the former primary ${primary.unmerged.join(", ")} may still serve pages, and its takedowns may be missing if their response warned of a lacking replica; repeat those, and bring that pod back`;
   return [{ code: "PrimaryNotMerged", severity: "warning", message }];
 }
 

@@ -32,5 +32,5 @@ export function unmergedPods({ name, primary: { unmerged = [] } }: EffectiveNode
 }
 
 export function unmergedWarning(pods: readonly string[]): string {
-  return `until the former primary ${pods.join(", ")} has returned and is merged, its last takedowns may be missing, so repeat them. If its machine runs, it may still serve pages, even withdrawn ones`;
+  return `until the former primary ${pods.join(", ")} has returned and is merged, takedowns may be missing if their response warned of a lacking replica, so repeat those. If its machine runs, it may still serve pages, even withdrawn ones`;
 }
