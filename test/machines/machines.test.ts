@@ -12,6 +12,7 @@ import { drain, freeze, kill, partition, repair, stopControlPlane } from "../../
 import { givenCluster } from "../testkit/cluster/e2e-cluster.ts";
 import { applyObjects } from "../testkit/cluster/peering-in-cluster.ts";
 import {
+  brokenPromises,
   hasSucceeded,
   isWrite,
   type LoggedRequest,
@@ -76,6 +77,7 @@ async function judged(scenario: string, events: (client: ClientPod) => Promise<v
     await expect.poll(async () => lostWrites(await client.log()), poll).toEqual([]);
     const log = await client.log();
     expect(simultaneousWrites(log)).toEqual([]);
+    expect(brokenPromises(log)).toEqual([]);
     return requestsIn(log);
   } finally {
     await reportOutages(scenario, archives, await client.log());

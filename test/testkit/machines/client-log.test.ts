@@ -1,6 +1,15 @@
 /** The judge of the test with several machines finds planted faults, and accepts correct histories. */
 import { describe, expect, test } from "vitest";
-import { type Inventory, type LoggedRequest, lostWrites, outageOf, simultaneousWrites } from "./client-log.ts";
+import {
+  brokenPromises,
+  countWarnings,
+  type Inventory,
+  type LoggedRequest,
+  lostWrites,
+  outageOf,
+  simultaneousWrites,
+  type Takeover,
+} from "./client-log.ts";
 
 /** Each character is a second. `+` is an acknowledged write, `-` a failed one, and each `.` before it prolongs its request. */
 function timeline(pod: string, marks: string, more: Partial<LoggedRequest> = {}): LoggedRequest[] {
@@ -64,6 +73,38 @@ describe("lost writes", () => {
   ])("%s", (_name, inventories, found) => {
     const log = [...writes, shows("duo-0", 0, 4), ...inventories];
     expect(lostWrites(log)).toEqual(found.map((text): unknown => expect.stringContaining(text)));
+  });
+});
+
+describe("takedowns at a new primary", () => {
+  const takeover = (pod: string, second: number, ...pages: number[]): Takeover => ({
+    kind: "takeover",
+    archive: "duo",
+    pod,
+    sentMs: second * 1_000,
+    pages: pages.map((page) => `page${page}`),
+  });
+  const before = [
+    takeover("duo-0", 0, 0, 1, 2),
+    ...timeline("duo-0", "+-", { kind: "takedown" }),
+    ...timeline("duo-0", "  +", { kind: "takedown", lacking: ["duo-1"] }),
+    ...timeline("duo-1", "   +"),
+  ];
+
+  test.each([
+    ["failed and warned ones may be missing", [takeover("duo-1", 4, 1, 2, 3)], []],
+    ["one without a warning", [takeover("duo-1", 4, 0)], ["duo-1 took over without the takedown of page0"]],
+    ["a later merge is too late", [takeover("duo-1", 4, 0), takeover("duo-1", 9)], ["takedown of page0"]],
+    ["the same name in another archive", [{ ...takeover("duo-1", 4, 0), archive: "trio" }], []],
+    ["a primary that listed nothing", [], ["duo-1 has not listed its pages"]],
+  ])("%s", (_name, takeovers, found) => {
+    expect(brokenPromises([...before, ...takeovers])).toEqual(
+      found.map((text): unknown => expect.stringContaining(text)),
+    );
+  });
+
+  test("warnings are counted", () => {
+    expect(countWarnings(before)).toBe(1);
   });
 });
 

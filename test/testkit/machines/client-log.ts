@@ -10,6 +10,14 @@ export interface LoggedRequest {
   readonly endedMs: number;
   /** Absent if a write was acknowledged, or a read returned the page. */
   readonly failure?: string | undefined;
+  /** The replicas that the response warned of. Absent without a warning. */
+  readonly lacking?: readonly string[] | undefined;
+}
+
+/** The pages that a pod shows right after it has begun to acknowledge writes. */
+export interface Takeover extends Omit<Inventory, "kind"> {
+  readonly kind: "takeover";
+  readonly sentMs: number;
 }
 
 /** The pages that one pod shows to readers, after the last write. */
@@ -20,10 +28,10 @@ export interface Inventory {
   readonly pages: readonly string[];
 }
 
-export type ClientLog = readonly (LoggedRequest | Inventory)[];
+export type ClientLog = readonly (LoggedRequest | Inventory | Takeover)[];
 
 export const requestsIn = (log: ClientLog): readonly LoggedRequest[] =>
-  log.filter((entry) => entry.kind !== "inventory").toSorted((one, other) => one.sentMs - other.sentMs);
+  log.filter((entry) => "page" in entry).toSorted((one, other) => one.sentMs - other.sentMs);
 
 export const isWrite = ({ kind }: LoggedRequest): boolean => kind !== "read";
 export const hasSucceeded = ({ failure }: LoggedRequest): boolean => failure === undefined;
@@ -72,6 +80,33 @@ export function lostWrites(log: ClientLog): readonly string[] {
       .filter(({ kind, page }) => shown.has(page) !== (kind === "upload"))
       .map((write) => `${pod} lacks the ${describeRequest(write)}`);
   });
+}
+
+const acknowledgedTakedowns = (log: ClientLog): readonly LoggedRequest[] =>
+  requestsIn(log).filter((request) => request.kind === "takedown" && hasSucceeded(request));
+
+export const countWarnings = (log: ClientLog): number =>
+  acknowledgedTakedowns(log).filter(({ lacking }) => lacking !== undefined).length;
+
+/**
+ * Finds takedowns that were acknowledged without a warning, and whose pages a later primary showed when it took over. A pod that
+ * has acknowledged a write without ever listing its pages is reported too, because nothing is known about it.
+ */
+export function brokenPromises(log: ClientLog): readonly string[] {
+  const takeovers = log.filter((entry) => entry.kind === "takeover");
+  const promised = acknowledgedTakedowns(log).filter(({ lacking }) => lacking === undefined);
+  const writers = new Set(requestsIn(log).flatMap((one) => (isWrite(one) && hasSucceeded(one) ? (one.pod ?? []) : [])));
+  const unlisted = [...writers].filter((pod) => !takeovers.some((one) => one.pod === pod));
+  return [
+    ...unlisted.map((pod) => `${pod} has not listed its pages as the primary`),
+    ...takeovers.flatMap(({ archive, pod, pages, sentMs }) =>
+      promised
+        .filter(
+          (takedown) => takedown.archive === archive && takedown.endedMs <= sentMs && pages.includes(takedown.page),
+        )
+        .map((takedown) => `${pod} took over without the ${describeRequest(takedown)}`),
+    ),
+  ];
 }
 
 export interface Outage {

@@ -9,7 +9,7 @@ import { type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
-import type { Inventory, LoggedRequest } from "./client-log.ts";
+import type { ClientLog, LoggedRequest } from "./client-log.ts";
 
 export interface ClientArchive {
   readonly name: string;
@@ -23,6 +23,11 @@ export interface ClientArchive {
 interface Target {
   readonly host: string;
   readonly pod?: string;
+}
+
+interface Received {
+  readonly body: string;
+  readonly lacking: readonly string[] | undefined;
 }
 
 const EVERY_MS = { readAtService: 1_000, writeAtService: 2_000, writeAtPod: 3_000, readAtPod: 5_000, inventory: 3_000 };
@@ -39,10 +44,10 @@ const resolver = new Resolver();
 let isWriting = true;
 let files = 0;
 
-const print = (entry: LoggedRequest | Inventory) => process.stdout.write(`${JSON.stringify(entry)}\n`);
+const print = (entry: ClientLog[number]) => process.stdout.write(`${JSON.stringify(entry)}\n`);
 
 /** Uses a new connection, so that a Service chooses a pod each time. Throws unless the response is a success. */
-async function send({ host, pod }: Target, path: string, headers = {}, body?: Buffer | string): Promise<string> {
+async function send({ host, pod }: Target, path: string, headers = {}, body?: Buffer | string): Promise<Received> {
   const [address] = await resolver.resolve4(host);
   const sent = request(`http://${address}:8080${path}`, {
     method: body === undefined ? "GET" : "POST",
@@ -57,7 +62,8 @@ async function send({ host, pod }: Target, path: string, headers = {}, body?: Bu
   sent.on("error", () => undefined);
   const [response] = (await once(sent.end(body), "response")) as [IncomingMessage];
   const received = await text(response);
-  if (Number(response.statusCode) < 300) return received;
+  const lacking = response.headers["archive-lacking-replicas"]?.toString().split(", ");
+  if (Number(response.statusCode) < 300) return { body: received, lacking };
   throw new Error(`${response.statusCode} ${/"code":"([^"]+)"/.exec(received)?.[1] ?? received.slice(0, 200)}`);
 }
 
@@ -84,15 +90,33 @@ async function useArchive({ name: archive, token, writeHost, readHost, pods }: C
   const headersFor = (type: string) => ({ authorization: `Bearer ${token}`, "content-type": type });
   /** Each file has one page that stays, and one that may be taken down. So a lost file cannot pass for a takedown. */
   const removable: string[] = [];
+  /** The pods that have acknowledged every write since they listed their pages as the primary. */
+  const primaries = new Set<string>();
 
-  async function logged(kind: LoggedRequest["kind"], { pod }: Target, page: string, action: () => Promise<unknown>) {
+  async function logged(
+    kind: LoggedRequest["kind"],
+    { host, pod }: Target,
+    page: string,
+    action: () => Promise<Received>,
+  ) {
     const sentMs = Date.now();
-    const failure = await action().then(
-      () => undefined,
-      (error: Error) => error.message,
+    const { failure, lacking } = await action().then(
+      (received) => ({ failure: undefined, lacking: received.lacking }),
+      (error: Error) => ({ failure: error.message, lacking: undefined }),
     );
-    print({ kind, archive, pod, page, sentMs, endedMs: Date.now(), failure });
+    print({ kind, archive, pod, page, sentMs, endedMs: Date.now(), failure, lacking });
+    if (kind !== "read" && pod !== undefined) {
+      if (failure !== undefined) primaries.delete(pod);
+      // After a failure, the next acknowledged write tries again.
+      else if (!primaries.has(pod)) await printTakeover({ host, pod }).catch(() => undefined);
+    }
     return failure === undefined;
+  }
+
+  async function printTakeover(target: Required<Target>) {
+    const sentMs = Date.now();
+    print({ kind: "takeover", archive, pod: target.pod, sentMs, pages: await pagesAt(target) });
+    primaries.add(target.pod);
   }
 
   const upload = (target: Target, ...pages: string[]) =>
@@ -113,13 +137,17 @@ async function useArchive({ name: archive, token, writeHost, readHost, pods }: C
 
   async function read(target: Target) {
     const received = await send(target, `/default/20240101000000id_/${SITE}first`);
-    if (!received.endsWith(`${SITE}first`)) throw new Error("another page");
+    if (!received.body.endsWith(`${SITE}first`)) throw new Error("another page");
+    return received;
+  }
+
+  async function pagesAt(target: Target) {
+    const { body } = await send(target, `/default/cdx?url=${SITE}*&limit=100000`);
+    return [...new Set(body.match(/\d+\/(kept|removable)/g))];
   }
 
   async function printInventory(target: Required<Target>) {
-    const lines = await send(target, `/default/cdx?url=${SITE}*&limit=100000`);
-    const pages = [...new Set(lines.match(/\d+\/(kept|removable)/g))];
-    print({ kind: "inventory", archive, pod: target.pod, pages });
+    print({ kind: "inventory", archive, pod: target.pod, pages: await pagesAt(target) });
   }
 
   const keepReading = (target: Target, everyMs: number) =>
