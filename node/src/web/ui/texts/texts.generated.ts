@@ -2545,6 +2545,7 @@ export interface Texts {
       readonly termsUrl: string;
     };
     readonly unsaved: string;
+    readonly lackingReplicas: (replicas: string) => string;
     readonly copy: string;
     readonly copied: string;
     readonly allArchives: string;
