@@ -23,11 +23,13 @@ import {
   TrustDocumentSchema,
   withoutEntries,
 } from "@archivestream/node/contract";
+import { podName } from "../../cluster/names.ts";
 import type { NodeFederation } from "../../documents/federation-content.ts";
 import type { ConfigDigests, Document, DocumentProblem, Documents } from "../../documents/issued-documents.ts";
 import { membersSince } from "../../documents/issued-documents.ts";
 import { type Issued, parseIssued, sequenced, toDocument } from "../../documents/sequences.ts";
 import type { EffectiveNode } from "./effective.ts";
+import { readersName, readersOf } from "./readers/reader-names.ts";
 import { assignmentOf, nodeConfig } from "./resources/node-config.ts";
 import { type DocumentRules, schemaProblem, validMembers } from "./valid-members.ts";
 
@@ -206,7 +208,12 @@ function trustOf({ node, federation }: IssueContext): Omit<TrustDocument, keyof 
 
 function federationOf({ node, federation, requests }: IssueContext): Omit<FederationDocument, keyof Issued> {
   const content = federation?.federation ?? { peers: [], policies: [] };
-  return { node: node.name, ...content, ...assignmentOf(node), ...(requests && { requests }) };
+  return { node: node.name, ...content, ...assignmentOf(node), members: podsOf(node), ...(requests && { requests }) };
+}
+
+function podsOf({ name, replicas, spec }: EffectiveNode): string[] {
+  const named = (set: string, length: number) => Array.from({ length }, (_none, ordinal) => podName(set, ordinal));
+  return [...named(name, replicas), ...named(readersName(name), readersOf(spec))];
 }
 
 function sequencedAs<T extends object>(
