@@ -194,7 +194,7 @@ export const primary = object(
     optional: {
       successor: objectName({
         description:
-          "The replica that confirms the primary, and replaces it if it becomes unreachable. Changes when the primary has acknowledged the change.",
+          "The replica that confirms the primary, and replaces it if it stops serving. Changes when the primary has acknowledged the change.",
       }),
       silentSince: time({ description: "While a primary with a successor does not answer the operator: since when." }),
       unmerged: set(

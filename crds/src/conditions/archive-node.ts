@@ -131,9 +131,14 @@ export const ARCHIVE_NODE_CONDITIONS = {
     reasons: {
       Requested: "A user promoted the pod. The message says what could have been lost.",
       Failover:
-        "The primary was unreachable or could not be scheduled, so the operator promoted a replica. The message says what could have been lost. Bring the former primary back. Only if its volume is lost, delete its claim and pod, which gives up the changes that only it has.",
-      FailoverPending:
-        "The primary is unreachable or cannot be scheduled. The message says when which pod replaces it.",
+        "The primary did not serve, so the operator promoted a replica. The message says what could have been lost. Bring the former primary back. Only if its volume is lost, delete its claim and pod, which gives up the changes that only it has.",
+      FailoverPending: "The primary does not serve. The message says when which pod replaces it.",
+      NoSecondWitness:
+        "The operator gets no response from the primary, but its pod is ready and its successor reports no failure. Check the operator's connection to the pod.",
+      PrimaryStarting:
+        "The failover is due, but the primary's first start after the failure still runs. Wait, or promote a replica.",
+      RepeatedCrashes:
+        "The primary crashes, and crashes caused two failovers within an hour. Remove the cause, or promote a replica.",
       FailingOver: "The successor is promoted as soon as the former primary can no longer accept writes. Wait.",
       Switchover:
         "The primary's pod was terminating, as in a drain or a rollout, and handed its role over. Nothing to do.",

@@ -65,7 +65,10 @@ export interface ContainerStatus {
   readonly name?: string;
   readonly image?: string;
   readonly restartCount?: number;
-  readonly state?: { readonly waiting?: { readonly reason?: string; readonly message?: string } };
+  readonly state?: {
+    readonly waiting?: { readonly reason?: string; readonly message?: string };
+    readonly running?: { readonly startedAt?: string };
+  };
   readonly lastState?: { readonly terminated?: Terminated };
 }
 

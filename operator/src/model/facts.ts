@@ -68,6 +68,10 @@ export interface PrimaryContact {
   readonly hasAnswered: boolean;
   /** RFC 3339: the start of the first of the calls that got none. */
   readonly silentSince?: string | undefined;
+  /** RFC 3339: the start of the first of the calls at which the primary did not serve, that is, respond from a ready pod. */
+  readonly downSince?: string | undefined;
+  /** It served at one of this leader's calls. */
+  readonly hasServed?: boolean | undefined;
   /** The term is revoked, its last possible confirmation has expired, and the successor still responds. */
   readonly hasExpired: boolean;
 }

@@ -11,14 +11,28 @@ const Ordinal = Type.Integer({ minimum: 0, maximum: 31 });
 
 const Choice = Type.Integer({ minimum: 1 });
 
+/** RFC 3339. */
+const Time = Type.String({ maxLength: 32 });
+
+/** The time in which a primary has not served. */
+const OutageSchema = Type.Object({
+  since: Time,
+  /** The id of the first container that started in it. */
+  firstStart: Type.Optional(Type.String({ maxLength: 80 })),
+  /** The primary's container ended on a machine that runs. */
+  hasCrashed: Type.Optional(Type.Literal(true)),
+});
+export type Outage = Readonly<Static<typeof OutageSchema>>;
+
 /** See docs/internals/fencing.md. */
 const RecordedFencingSchema = Type.Object({
   choice: Choice,
   successor: Ordinal,
   /** UID of the primary's pod that reported this choice. Recorded, because a new leader cannot ask a dead primary. */
   acknowledgedBy: Type.Optional(Type.String({ maxLength: 64 })),
-  /** The start of a silence of the primary in which the successor was nearly current. A restart makes that pod forget it. */
-  wasCurrentAt: Type.Optional(Type.String({ maxLength: 32 })),
+  outage: Type.Optional(OutageSchema),
+  /** The start of an outage in which the successor was nearly current. A restart makes that pod forget it. */
+  wasCurrentAt: Type.Optional(Time),
   /** Only while `Released`, and until the term ends. */
   isRevoked: Type.Optional(Type.Literal(true)),
 });
@@ -46,6 +60,12 @@ const PrimaryRecordSchema = Type.Object({
   lastChoice: Type.Optional(Choice),
   /** Former primaries whose volumes may have changes that the primary lacks. */
   unmerged: Type.Optional(Type.Array(Ordinal)),
+  /** When the last failovers for crashes began. A promotion on request clears the list. */
+  crashFailovers: Type.Optional(Type.Array(Time)),
+  /** The start of the last outage in which those failovers ruled out another. */
+  crashLimitAt: Type.Optional(Time),
+  /** Grows with each change, so that an earlier record of the same term can be told from a later one. */
+  revision: Type.Optional(Type.Integer({ minimum: 0 })),
 });
 export type PrimaryRecord = Readonly<Static<typeof PrimaryRecordSchema>>;
 
@@ -64,6 +84,21 @@ export function primaryRecord(annotations: Readonly<Record<string, string>> | un
   } catch {
     return FIRST;
   }
+}
+
+export function recordAnnotations(record: PrimaryRecord): Record<string, string> {
+  return { [ANNOTATIONS.primary]: JSON.stringify(record) };
+}
+
+/** The record to store in place of `before`. */
+export function revised(before: PrimaryRecord, next: PrimaryRecord): PrimaryRecord {
+  return { ...next, revision: (before.revision ?? 0) + 1 };
+}
+
+/** A revocation lasts until its term ends, so it outranks any revision of that term. */
+export function isLater(one: PrimaryRecord, other: PrimaryRecord): boolean {
+  const revocations = Number(one.fencing?.isRevoked === true) - Number(other.fencing?.isRevoked === true);
+  return (one.term - other.term || revocations || (one.revision ?? 0) - (other.revision ?? 0)) > 0;
 }
 
 /** The pod that ingests files. The others are read replicas, which copy from it. */

@@ -3,6 +3,7 @@ import type { FederationPeer, SyncPolicy } from "@archivestream/crds";
 import { type KubeObject, keyOf, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { requeueAfter } from "@archivestream/kube-runtime/runtime/reconciler.ts";
 import { type BoundSource, topicSource } from "@archivestream/kube-runtime/runtime/sources.ts";
+import { DATA_VOLUME } from "../../cluster/names.ts";
 import { OPTIONAL_KINDS, RESOURCES } from "../../cluster/resource-types.ts";
 import type { AdminClient } from "../../documents/delivery/client.ts";
 import type { Confirmer } from "../../documents/delivery/confirmer.ts";
@@ -36,6 +37,7 @@ import type { OperatorSettings } from "./effective.ts";
 import { followHolderMachines } from "./holder-machines.ts";
 import { archivePods } from "./observe.ts";
 import { CurrentRecords } from "./promotion/current-records.ts";
+import { writeRecord } from "./promotion/promotion-effects.ts";
 import { createArchiveNodeReconciler } from "./reconciler.ts";
 import type { References } from "./references/references.ts";
 import { Rollouts } from "./rollout/rollouts.ts";
@@ -74,8 +76,13 @@ export function archiveNodeController(context: ControllerContext, parts: Archive
     references.forget(key);
   };
   dataRetention.follow(caches.reflectorsOf("ArchiveNode"), context.isOurs, forgetInputs);
-  const podsOf = (key: ObjectKey): readonly PolledPod[] => {
+  const records = currentRecords(context);
+  const mendedNode = (key: ObjectKey) => {
     const node = archiveNodes.get(key);
+    return node && records.mended(node);
+  };
+  const podsOf = (key: ObjectKey): readonly PolledPod[] => {
+    const node = mendedNode(key);
     if (node === undefined) return [];
     return polledPods(node, archivePods(key, caches), {
       port: admin.port,
@@ -96,7 +103,7 @@ export function archiveNodeController(context: ControllerContext, parts: Archive
     client,
     caches,
     facts,
-    archiveNodes,
+    archiveNodes: { get: mendedNode },
     neighbourhoods: context.neighbourhoods,
     now,
     issuer,
@@ -119,11 +126,6 @@ export function archiveNodeController(context: ControllerContext, parts: Archive
       forgetInputs,
     },
   });
-  // The operator's role allows `list`, but not `get`.
-  const records = new CurrentRecords(async ({ namespace, name }, signal) => {
-    const options = { namespace, fieldSelector: `metadata.name=${name}` };
-    return (await client.list(RESOURCES.ArchiveNode, options, signal)).items[0];
-  });
   const allNodes = () => caches.archiveNodes.list().map(keyOf);
   return {
     name: NAME,
@@ -131,9 +133,20 @@ export function archiveNodeController(context: ControllerContext, parts: Archive
     // Every change of pods, documents or identity triggers a reconcile, so the poller needs no event sources of its own.
     // Documents are pushed even if the reconcile fails.
     reconcile: async (key, signal) => {
-      if (!(await records.isCurrent(key, archiveNodes.get(key), signal))) return requeueAfter(STALE_CACHE_RECHECK_MS);
-      admin.confirmer.update(keyText(key));
-      return reconcile(key, signal).finally(() => admin.poller.setPods(keyText(key), podsOf(key)));
+      const cached = archiveNodes.get(key);
+      if (!(await records.learn(key, cached, signal))) return requeueAfter(STALE_CACHE_RECHECK_MS);
+      const run = () => reconcile(key, signal).finally(() => admin.poller.setPods(keyText(key), podsOf(key)));
+      const lost = cached && records.lostBy(cached);
+      if (cached === undefined || lost === undefined) {
+        admin.confirmer.update(keyText(key));
+        return run();
+      }
+      // Restrictions take effect even if the annotation cannot be written.
+      await writeRecord(client, cached, lost, signal).catch(async (error: unknown) => {
+        await run();
+        throw error;
+      });
+      return requeueAfter(STALE_CACHE_RECHECK_MS);
     },
     onShutdown: (signal) =>
       releaseDepartureFinalizers(departure, caches.archiveNodes.list().filter(context.isOurs), signal),
@@ -160,6 +173,21 @@ export function archiveNodeController(context: ControllerContext, parts: Archive
     ],
     backgrounds: [...references.backgrounds, ...foreignObjects.backgrounds, crawls.background],
   };
+}
+
+function currentRecords({ client, caches }: ControllerContext): CurrentRecords {
+  const cachedClaims = ({ namespace, name }: ObjectKey) =>
+    caches.claims.numbered({ namespace, name: `${DATA_VOLUME}-${name}` });
+  return new CurrentRecords({
+    // The operator's role allows `list`, but not `get`.
+    readNode: async ({ namespace, name }, signal) => {
+      const options = { namespace, fieldSelector: `metadata.name=${name}` };
+      return (await client.list(RESOURCES.ArchiveNode, options, signal)).items[0];
+    },
+    readClaims: (key, signal) =>
+      Promise.all(cachedClaims(key).map((claim) => client.get(RESOURCES.PersistentVolumeClaim, keyOf(claim), signal))),
+    cachedClaims,
+  });
 }
 
 /** Peers and policies trigger a reconcile of the nodes whose documents include them. */

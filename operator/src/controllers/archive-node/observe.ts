@@ -164,7 +164,7 @@ function observedClaim(object: ClaimObject, isSpare: boolean): ObservedClaim[] {
       accessModes: object.spec.accessModes ?? [],
       capacity: object.status?.capacity?.storage,
       ...(isSpare ? { isSpare } : {}),
-      ...(primary.term === 0 ? {} : { primary }),
+      ...(object.metadata.annotations?.[ANNOTATIONS.primary] === undefined ? {} : { primary }),
     },
   ];
 }
@@ -178,6 +178,9 @@ function observedPod({ metadata, spec, status = {} }: PodObject, program: Progra
   const readiness = status.conditions?.find(({ type }) => type === "Ready");
   const isReady = readiness?.status === "True";
   const isUnscheduled = status.conditions?.some((one) => one.type === "PodScheduled" && one.status === "False");
+  const { restartCount: restarts = 0, state } = status.containerStatuses?.find(({ name }) => name === CONTAINER) ?? {};
+  const startedAt = state?.running?.startedAt;
+  const isStarting = !isReady && !changedAfterStart(readiness?.lastTransitionTime, startedAt);
   return [
     {
       name: metadata.name,
@@ -187,6 +190,7 @@ function observedPod({ metadata, spec, status = {} }: PodObject, program: Progra
       revision: metadata.labels?.[REVISION_LABEL] ?? "",
       createdAt: metadata.creationTimestamp ?? "",
       restarted: status.containerStatuses?.some(({ restartCount = 0 }) => restartCount > 0) ?? false,
+      ...(startedAt && { container: { id: `${metadata.uid}/${restarts}`, startedAt, isStarting } }),
       problem: podProblem(status, metadata.name, program),
       ...(isUnscheduled ? { isUnscheduled } : {}),
       ...(spec?.nodeName === undefined ? {} : { machine: spec.nodeName }),
@@ -194,6 +198,9 @@ function observedPod({ metadata, spec, status = {} }: PodObject, program: Progra
     },
   ];
 }
+
+/** A service mesh may add other containers. */
+const CONTAINER = "archive-node";
 
 /** Set by the StatefulSet controller. */
 const REVISION_LABEL = "controller-revision-hash";

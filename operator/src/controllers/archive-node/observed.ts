@@ -65,7 +65,7 @@ export interface ObservedClaim {
   readonly capacity: string | undefined;
   /** Unused since `spec.replicas` was lowered. Its file system grows when a pod uses it again. */
   readonly isSpare?: true;
-  /** The last promotion recorded on the claim. */
+  /** The claim's copy of the primary record. */
   readonly primary?: PrimaryRecord;
 }
 
@@ -87,6 +87,8 @@ export interface ObservedPod {
   readonly createdAt: string;
   /** One of its containers has terminated before. */
   readonly restarted: boolean;
+  /** The archive's container, while it runs. Each start has another `id`. `isStarting`: it has not been ready yet. */
+  readonly container?: { readonly id: string; readonly startedAt: string; readonly isStarting: boolean };
   /** What `kubectl describe` would show first: why a container waits, or why the pod is not scheduled. */
   readonly problem: string;
   /** The scheduler has found no machine for it, so it has never run. */

@@ -43,7 +43,7 @@ import { observe, restartedAt, storedDocuments } from "./observe.ts";
 import { type ObservedPod, type ObservedState, podResponses, primaryResponse } from "./observed.ts";
 import { type Plan, plan } from "./plan.ts";
 import { planPromotion } from "./promotion/promotion.ts";
-import { copyPrimaryToClaims, newerOnClaims, recordPrimary, routeToPrimary } from "./promotion/promotion-effects.ts";
+import { copyPrimaryToClaims, recordPrimary, routeToPrimary } from "./promotion/promotion-effects.ts";
 import type { PromotionStep } from "./promotion/promotion-step.ts";
 import { switchFencingOff } from "./promotion/suspended-fencing.ts";
 import { combinedArchive } from "./readers/combined-archive.ts";
@@ -272,6 +272,7 @@ interface Done extends Pick<SyncInput, "documents" | "settings" | "restrictions"
 
 /** While a node is suspended, its children stay as they are, and its pods get no changes other than the end of fencing. */
 async function keepAsIs(deps: Deps, work: Work, signal: AbortSignal): Promise<Done> {
+  await copyPrimaryToClaims(deps.client, work.node, work.observed, signal);
   const next = await switchFencingOff(deps, work, signal);
   const { node, observed } = work;
   const settings = work.files && settingsDigest(node, work.files);
@@ -287,11 +288,6 @@ async function applyPlan(deps: Deps, work: Work, signal: AbortSignal): Promise<D
   const settings = await issueSettings(deps, work, signal);
   let growth = planGrowth(node.storage, observed);
   try {
-    const next = newerOnClaims(node, observed);
-    if (next !== undefined) {
-      await recordPrimary(deps.client, work.object, next, signal);
-      return { documents, settings, growth, blocked: undefined, keepsPods: false, promotion: { next } };
-    }
     await copyPrimaryToClaims(deps.client, node, observed, signal);
     if (documents.problem !== undefined) throw new ArchiveNodeError("CONFIG_INVALID", documents.problem);
     const called = calledServers(work);
@@ -333,7 +329,7 @@ async function promoteWhileBlocked(
   signal: AbortSignal,
 ): Promise<PromotionStep> {
   const { node, observed } = work;
-  if (observed.statefulSet === undefined || newerOnClaims(node, observed) !== undefined) return {};
+  if (observed.statefulSet === undefined) return {};
   try {
     if (!(await routeToPrimary(deps, node, signal))) return {};
     await deps.children.apply(federationConfigMap(node, federation), signal);
@@ -456,12 +452,11 @@ async function issueSettings(deps: Deps, { object, node, observed, files, now }:
   return issued;
 }
 
-function issueContext(deps: Deps, { object, node, observed, peering, now }: PeeredArchive): IssueContext {
+function issueContext(deps: Deps, { object, node, peering, now }: PeeredArchive): IssueContext {
   const createdAt = object.metadata.creationTimestamp;
   if (createdAt === undefined) throw new TypeError(`${keyText(node)} has no creationTimestamp`);
   return {
-    // Pods must not learn of a primary that the claims know to be outdated.
-    node: { ...node, primary: newerOnClaims(node, observed) ?? node.primary },
+    node,
     createdAt,
     now,
     stored: storedDocuments(object, deps.caches, nodeFacts(deps.facts, keyText(node))),

@@ -1,6 +1,6 @@
 /**
  * Regularly confirms to each primary that it may keep writing. A primary needs that if it has a successor, a replica that was
- * chosen to replace it. Also tells the reconciler what a failover depends on: since when the primary has not responded, and
+ * chosen to replace it. Also tells the reconciler what a failover depends on: since when the primary has not served, and
  * whether the last confirmation of a primary that is being replaced has expired. See docs/internals/fencing.md.
  *
  * Each archive has loops of its own, so dead pods delay no other archive.
@@ -37,7 +37,11 @@ interface Watch {
   readonly id: string;
   readonly term: number;
   readonly ended: AbortController;
+  /** Of the primary record at the last reconcile. An earlier one, as after `kubectl replace`, may lack a revocation. */
+  revision: number;
   ticket?: string | undefined;
+  hasServed?: boolean;
+  downSince?: string | undefined;
   hasAnswered?: boolean;
   silentSince?: string | undefined;
   /**
@@ -64,6 +68,28 @@ const SUCCESSOR_PERIOD_MS = 1_000;
 const EXPIRY_MS = CONFIRMATION_MS + 3_000;
 const PUBLISHER = "confirmer";
 
+/** What one call says about the primary. */
+interface Outcome {
+  readonly hasAnswered?: boolean;
+  readonly isServing: boolean;
+}
+
+/** A missing pod is neither an answer nor a silence. */
+const WITHOUT_ADDRESS = { absent: { isServing: false }, starting: { hasAnswered: true, isServing: false } } as const;
+
+/** A pod that responds with an error may only lack the route, or refuse the operator's certificate. */
+function outcomeOf(error: AdminError, { isReady }: FencedPod): Outcome {
+  return { hasAnswered: !isSilence(error), isServing: error.code === "BAD_ANSWER" && isReady };
+}
+
+function note(watch: Watch, calledAt: string, { hasAnswered, isServing }: Outcome): void {
+  watch.hasServed ||= isServing;
+  watch.downSince = isServing ? undefined : (watch.downSince ?? calledAt);
+  if (hasAnswered === undefined) return;
+  watch.hasAnswered = hasAnswered;
+  watch.silentSince = hasAnswered ? undefined : (watch.silentSince ?? calledAt);
+}
+
 export class Confirmer {
   readonly #deps: ConfirmerDeps;
   readonly #watches = new Map<string, Watch>();
@@ -82,12 +108,21 @@ export class Confirmer {
   update(node: string): void {
     const archive = this.#isStopped ? undefined : this.#deps.archive(node);
     const before = this.#watches.get(node);
-    if (before?.id === archive?.id) return;
+    if (before?.id === archive?.id) {
+      if (before !== undefined && archive !== undefined) before.revision = archive.revision;
+      return;
+    }
     before?.ended.abort();
     this.#watches.delete(node);
     this.#deps.facts.put("contact", node, PUBLISHER, undefined);
     if (archive === undefined) return;
-    const watch = { node, id: archive.id, term: archive.term, ended: new AbortController() };
+    const watch = {
+      node,
+      id: archive.id,
+      term: archive.term,
+      revision: archive.revision,
+      ended: new AbortController(),
+    };
     this.#watches.set(node, watch);
     this.#watchPrimary(watch).catch(this.#deps.failed);
   }
@@ -99,9 +134,9 @@ export class Confirmer {
     for (const { ended } of this.#watches.values()) ended.abort();
   }
 
-  #archiveOf({ node, id, ended }: Watch): FencedArchive | undefined {
+  #archiveOf({ node, id, revision, ended }: Watch): FencedArchive | undefined {
     const archive = this.#deps.archive(node);
-    return archive?.id === id && !ended.signal.aborted ? archive : undefined;
+    return archive?.id === id && archive.revision >= revision && !ended.signal.aborted ? archive : undefined;
   }
 
   async #watchPrimary(watch: Watch): Promise<void> {
@@ -110,7 +145,8 @@ export class Confirmer {
       if (await this.#callPrimary(watch)) await this.#callPrimary(watch);
       this.#publish(watch);
       if (!watch.isWatchingSuccessor) this.#watchSuccessor(watch).catch(this.#deps.failed);
-      await pause(this.#deps.clock, watch.ticket === undefined ? RETRY_MS : PERIOD_MS, signal);
+      const isWell = watch.ticket !== undefined && watch.downSince === undefined;
+      await pause(this.#deps.clock, isWell ? PERIOD_MS : RETRY_MS, signal);
     }
   }
 
@@ -125,16 +161,11 @@ export class Confirmer {
     const { term, ticket, ended } = watch;
     watch.ticket = undefined;
     const archive = this.#archiveOf(watch);
-    // If the primary's pod is gone, `silentSince` (when it stopped responding) stays as it is. Otherwise an administrator who
-    // taints the dead machine to remove the pod would restart the delay before the failover.
-    if (archive === undefined || archive.primary === "absent") return false;
+    if (archive === undefined) return false;
+    const { primary } = archive;
     const calledAt = wholeSeconds(new Date(clock.now()));
-    const note = (hasAnswered: boolean): void => {
-      watch.hasAnswered = hasAnswered;
-      watch.silentSince = hasAnswered ? undefined : (watch.silentSince ?? calledAt);
-    };
-    if (archive.primary === "starting") {
-      note(true);
+    if (typeof primary === "string") {
+      note(watch, calledAt, WITHOUT_ADDRESS[primary]);
       return false;
     }
     // A confirmation counts from the moment at which the primary issued the ticket. Leadership is checked after the ticket
@@ -142,23 +173,23 @@ export class Confirmer {
     const mayConfirm = isLeading() && archive.revokedChoice === undefined;
     try {
       const request = mayConfirm && ticket !== undefined ? { term, ticket } : { term };
-      const response = await client.confirm(archive.primary, request, ended.signal);
-      note(true);
+      const response = await client.confirm(primary, request, ended.signal);
+      note(watch, calledAt, { hasAnswered: true, isServing: primary.isReady });
       watch.ticket = response.ticket;
       return mayConfirm && response.isNeeded;
     } catch (error) {
       if (!(error instanceof AdminError)) this.#deps.failed(error);
-      else if (error.code !== "NO_CREDENTIALS") note(!isSilence(error));
+      else if (error.code !== "NO_CREDENTIALS") note(watch, calledAt, outcomeOf(error, primary));
       return false;
     }
   }
 
-  /** Polls the replica that would take over, as long as the primary does not respond or its right to write is revoked. */
+  /** Polls the replica that would take over, as long as the primary does not serve or its right to write is revoked. */
   async #watchSuccessor(watch: Watch): Promise<void> {
     watch.isWatchingSuccessor = true;
     for (;;) {
       const archive = this.#archiveOf(watch);
-      if (archive === undefined || (watch.silentSince === undefined && archive.revokedChoice === undefined)) break;
+      if (archive === undefined || (watch.downSince === undefined && archive.revokedChoice === undefined)) break;
       watch.hasExpired = await this.#callSuccessor(watch, archive);
       this.#publish(watch);
       await pause(this.#deps.clock, SUCCESSOR_PERIOD_MS, watch.ended.signal);
@@ -204,8 +235,10 @@ export class Confirmer {
     return role;
   }
 
-  #publish({ node, term, ended, hasAnswered = false, silentSince, hasExpired = false }: Watch): void {
+  #publish(watch: Watch): void {
+    const { node, term, ended, hasAnswered = false, silentSince, hasServed, downSince, hasExpired = false } = watch;
     if (ended.signal.aborted) return;
-    this.#deps.facts.put("contact", node, PUBLISHER, { term, hasAnswered, silentSince, hasExpired });
+    const contact = { term, hasAnswered, silentSince, hasServed, downSince, hasExpired };
+    this.#deps.facts.put("contact", node, PUBLISHER, contact);
   }
 }

@@ -12,12 +12,16 @@ import type { AdminTarget } from "./client.ts";
 export interface FencedPod extends AdminTarget {
   readonly podName: string;
   readonly uid: string;
+  /** As reported by the kubelet, even while the pod terminates. */
+  readonly isReady: boolean;
 }
 
 export interface FencedArchive {
   /** The UID of the ArchiveNode and its term (the number of promotions so far). So the id changes with each promotion. */
   readonly id: string;
   readonly term: number;
+  /** Of the primary record. */
+  readonly revision: number;
   /**
    * Where the primary's pod is reached, even while it terminates. `starting`: the pod has a machine, but no address yet.
    * `absent`: there is no pod, or one that has no address and is unscheduled or terminating.
@@ -37,7 +41,7 @@ export function fencedArchive(
   reports: ReadonlyMap<string, PodReport>,
   port: number,
 ): FencedArchive | undefined {
-  const { term, ordinal, fencing, lastChoice } = primaryRecord(annotations);
+  const { term, ordinal, fencing, lastChoice, revision = 0 } = primaryRecord(annotations);
   const report = reports.get(podName(name, ordinal));
   // After the operator has removed the successor from its record, the primary still expects to be confirmed until it learns
   // of that. So confirmations continue as long as the primary's own report has a successor.
@@ -49,13 +53,15 @@ export function fencedArchive(
     if (pod?.status?.podIP === undefined) return undefined;
     const { name: own, uid = "" } = pod.metadata;
     const serverName = podHost(name, own, namespace);
-    return { pod: `${namespace}/${own}`, podName: own, uid, address: pod.status.podIP, port, serverName };
+    const isReady = pod.status.conditions?.some(({ type, status }) => type === "Ready" && status === "True") === true;
+    return { pod: `${namespace}/${own}`, podName: own, uid, isReady, address: pod.status.podIP, port, serverName };
   };
   const pod = podAt(ordinal);
   const isStarting = pod?.spec?.nodeName !== undefined && pod.metadata.deletionTimestamp === undefined;
   return {
     id: `${uid} ${term}`,
     term,
+    revision,
     primary: targetOf(pod) ?? (isStarting ? "starting" : "absent"),
     successor: fencing && targetOf(podAt(fencing.successor)),
     revokedChoice: fencing?.isRevoked ? fencing.choice : undefined,

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
 import { NOW, POD, POD_STATUS, RUNNING, SETTINGS } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import type { PodReport, PrimaryContact } from "../../../model/facts.ts";
-import { NO_RISK, type PrimaryRecord } from "../../../model/primary-record.ts";
+import { NO_RISK, type Outage, type PrimaryRecord } from "../../../model/primary-record.ts";
 import { effectiveNode } from "../effective.ts";
 import type { ObservedPod } from "../observed.ts";
 import { planPromotion } from "./promotion.ts";
@@ -42,6 +42,10 @@ const SILENT = { hasAnswered: false, silentSince: ago(120) };
 const JUST_SILENT = { hasAnswered: false, silentSince: ago(5) };
 const RESTARTED: Pod = { ...STALE, says: { behind: undefined as never } };
 const currentAt = (seconds: number) => ({ ...FENCED, fencing: { ...FENCED.fencing, wasCurrentAt: ago(seconds) } });
+const during = (outage: Outage, record: PrimaryRecord = FENCED) => ({
+  ...record,
+  fencing: { ...FENCED.fencing, ...record.fencing, outage },
+});
 
 function inputOf(given: readonly Pod[], { record = FENCED, spec, contact, ...rest }: Situation): PromotionInput {
   const object = archiveNode({ spec: { replicas: given.length, ...spec } });
@@ -61,7 +65,11 @@ function inputOf(given: readonly Pod[], { record = FENCED, spec, contact, ...res
 }
 
 function outcomeOf(pods: readonly Pod[], situation: Situation): string {
-  const { next, waiting } = planPromotion(inputOf(pods, situation));
+  const { next, waiting, replace } = planPromotion(inputOf(pods, situation));
+  const { state, fencing }: PrimaryRecord = situation.record ?? FENCED;
+  const isNote = next?.state === state && next.fencing?.isRevoked === fencing?.isRevoked && next.fencing?.outage;
+  if (isNote) return outcomeOf(pods, { ...situation, record: next });
+  if (replace !== undefined && fencing?.isRevoked) return `delete ${replace.uid}`;
   if (next === undefined) return waiting?.reason ?? "nothing";
   if (next.state === "Starting") return `start ${next.ordinal}${next.risk === NO_RISK ? " without loss" : ""}`;
   return `${next.fencing?.isRevoked ? "revoke" : "release"} for ${next.successor}`;
@@ -84,8 +92,19 @@ test.each<[string, Pod[], Situation, PrimaryRecord | undefined]>([
   ["a successor that stays away", [{}, DEAD, {}], { unfitSinceMs: 0 }, CHANGED],
   ["the same without another replica", [{}, DEAD], { unfitSinceMs: 0 }, OFF],
   ["the same with a silent primary", [{}, DEAD, {}], { unfitSinceMs: 0, contact: JUST_SILENT }, undefined],
-  ["a current successor during the delay", [DEAD, {}], { contact: JUST_SILENT }, currentAt(5)],
-  ["a stale successor during the delay", [DEAD, STALE], { contact: JUST_SILENT }, undefined],
+  [
+    "a current successor during the delay",
+    [DEAD, {}],
+    { contact: JUST_SILENT },
+    during({ since: ago(5) }, currentAt(5)),
+  ],
+  ["a stale successor during the delay", [DEAD, STALE], { contact: JUST_SILENT }, during({ since: ago(5) })],
+  [
+    "a primary that serves again",
+    [{}, {}],
+    { record: during({ since: ago(5) }), contact: { hasServed: true } },
+    FENCED,
+  ],
   ["a successor without a machine", [{}, TAINTED, {}], {}, CHANGED],
   ["Manual", [DEAD, {}], { spec: { failover: { mode: "Manual" } }, contact: SILENT }, OFF],
   ["one pod", [{}, {}], { spec: { replicas: 1 } }, OFF],
@@ -107,15 +126,16 @@ test.each<[string, Pod[], Situation, string]>([
   ],
   ["after the delay", [DEAD, {}, { role: { journalBytes: 99 } }], {}, "revoke for 1"],
   ["under a new leader", [DEAD, {}], { contact: JUST_SILENT, stored: { ...STORED, ...SILENT } }, "revoke for 1"],
-  ["without a witness", [{}, {}], {}, "nothing"],
+  ["without a witness", [{}, {}], {}, "NoSecondWitness"],
   ["with the successor as witness", [{}, { role: { fencing: { isPrimarySilent: true } } }], {}, "revoke for 1"],
   ["that answers again", [DEAD, {}], { contact: {}, stored: { ...STORED, ...SILENT } }, "nothing"],
   ["without its acknowledgement", [DEAD, {}], { record: CHOSEN }, "nothing"],
-  ["whose new pod has not acknowledged", [{ ...DEAD, uid: "new" }, {}], {}, "nothing"],
+  ["whose new pod has not acknowledged", [{ ...DEAD, uid: "new" }, {}], {}, "revoke for 1"],
   ["with a stale successor", [DEAD, STALE, {}], {}, "WaitingForReplica"],
   ["with a dead successor", [DEAD, DEAD, {}], {}, "WaitingForReplica"],
   ["that was just tainted", [TAINTED, {}], {}, "revoke for 1"],
   ["tainted, with a dead successor", [TAINTED, DEAD, {}], {}, "release for 2"],
+  ["tainted, without any replica", [TAINTED, DEAD], {}, "WaitingForReplica"],
   ["tainted, before the successor's report", [TAINTED, { says: "nothing yet" }, {}], {}, "nothing"],
   [
     "in a planned promotion",
@@ -129,8 +149,54 @@ test.each<[string, Pod[], Situation, string]>([
   expect(outcomeOf(pods, { contact: SILENT, ...situation })).toBe(outcome);
 });
 
+const container = (id: string, seconds: number, isStarting = true) => ({
+  container: { id, startedAt: ago(seconds), isStarting },
+});
+const CRASHED: Pod = { ...DEAD, restarted: true };
+const STARTING: Pod = { ...CRASHED, ...container("first", 125) };
+const REFUSED = { hasAnswered: true, downSince: ago(120) };
+const afterCrashes = (...seconds: number[]) => ({ record: { ...FENCED, crashFailovers: seconds.map(ago) } });
+
+test.each<[string, Pod[], Situation, string]>([
+  ["crashes", [CRASHED, {}], {}, "revoke for 1"],
+  ["runs, but is not ready", [{ ready: false, ...container("old", 900, false) }, {}], {}, "revoke for 1"],
+  [
+    "has a new pod, under a new leader",
+    [{ ...DEAD, uid: "new" }, {}],
+    { record: during({ since: ago(120) }), contact: { downSince: ago(1) } },
+    "revoke for 1",
+  ],
+  [
+    "has served since the recorded outage",
+    [CRASHED, {}],
+    { record: during({ since: ago(120) }), contact: { downSince: ago(1), hasServed: true } },
+    "FailoverPending",
+  ],
+  ["is in its first start", [STARTING, {}], {}, "PrimaryStarting"],
+  ["is silent in its first start", [STARTING, {}], { contact: SILENT }, "revoke for 1"],
+  [
+    "is in its second start",
+    [STARTING, {}],
+    { record: during({ since: ago(120), firstStart: "earlier" }) },
+    "revoke for 1",
+  ],
+  ["was stopped with all replicas", [CRASHED, container("new", 60, false)], {}, "FailoverPending"],
+  ["was stopped with one of two replicas", [CRASHED, container("new", 60, false), {}], {}, "revoke for 1"],
+  ["crashes after two failovers for crashes", [CRASHED, {}], afterCrashes(3_000, 600), "RepeatedCrashes"],
+  ["crashes after two such failovers, one long ago", [CRASHED, {}], afterCrashes(4_000, 600), "revoke for 1"],
+  [
+    "loses its machine after two such failovers",
+    [CRASHED, {}],
+    { ...afterCrashes(3_000, 600), contact: SILENT },
+    "revoke for 1",
+  ],
+])("a primary that %s", (_case, pods, situation, outcome) => {
+  expect(outcomeOf(pods, { contact: REFUSED, ...situation })).toBe(outcome);
+});
+
 const HANDED_OVER: Pod = { says: { member: "replica" }, role: { journalBytes: 9 } };
-const RETURNED = { contact: { hasExpired: true } };
+const RETURNED = { contact: { ...REFUSED, hasExpired: true } };
+const UNACKNOWLEDGED = { record: { ...REVOKED, uninformedPod: "new" } };
 
 test.each<[string, Pod[], Situation, string]>([
   ["before the expiry", [DEAD, {}], { contact: SILENT }, "FailingOver"],
@@ -140,8 +206,17 @@ test.each<[string, Pod[], Situation, string]>([
   ["with a dead successor", [DEAD, DEAD, {}], {}, "WaitingForReplica"],
   ["with a successor that is not ready", [DEAD, { ready: false }], {}, "WaitingForReplica"],
   ["with a dead successor, without the pod", [TAINTED, DEAD, {}], {}, "start 2"],
-  ["with a primary that starts", [DEAD, {}], RETURNED, "WaitingForPrimary"],
-  ["the same with the loss accepted", [DEAD, {}], { ...RETURNED, request: "alpha-1@0:accept-loss" }, "start 1"],
+  ["with a primary that starts", [STARTING, {}], RETURNED, "WaitingForPrimary"],
+  ["with a primary that cannot start", [CRASHED, {}], RETURNED, "start 1"],
+  ["with a pod that has not acknowledged", [{ ...DEAD, uid: "new" }, {}], UNACKNOWLEDGED, "delete new"],
+  [
+    "the same when it reports the revocation",
+    [{ uid: "new", role: { fencing: { isRevoked: true } } }, {}],
+    UNACKNOWLEDGED,
+    "start 1",
+  ],
+  ["the same when it is replaced", [{ ...DEAD, uid: "newer" }, {}], UNACKNOWLEDGED, "start 1"],
+  ["the same with the loss accepted", [STARTING, {}], { ...RETURNED, request: "alpha-1@0:accept-loss" }, "start 1"],
   ["with a primary that has returned", [HANDED_OVER, HANDED_OVER], { contact: {} }, "start 1 without loss"],
   ["the same with a dead successor", [HANDED_OVER, DEAD], { contact: {} }, "start 0 without loss"],
 ])("a revoked term %s", (_case, pods, situation, outcome) => {

@@ -1,29 +1,44 @@
 /**
  * Records the primary. The annotation of the ArchiveNode is authoritative, and is written only if the object has not
- * changed since it was read. The claims carry a copy, because they outlive the ArchiveNode.
+ * changed since it was read. The claims carry a copy, because they outlive the annotation and the ArchiveNode.
  */
-import { ANNOTATIONS, type ArchiveNode } from "@archivestream/crds";
+import { isDeepStrictEqual } from "node:util";
+import type { ArchiveNode } from "@archivestream/crds";
 import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import type { Caches } from "../../../cluster/caches.ts";
 import { childNames } from "../../../cluster/names.ts";
 import { isOwnedBy, MERGE_PATCH } from "../../../cluster/ownership.ts";
 import { RESOURCES } from "../../../cluster/resource-types.ts";
-import { type PrimaryRecord, primaryPod } from "../../../model/primary-record.ts";
+import {
+  type PrimaryRecord,
+  primaryPod,
+  primaryRecord,
+  recordAnnotations,
+  revised,
+} from "../../../model/primary-record.ts";
 import type { EffectiveNode } from "../effective.ts";
 import type { ObservedState } from "../observed.ts";
 import { POD_NAME_LABEL } from "../resources/services.ts";
 
-const annotationsOf = (record: PrimaryRecord) => ({ [ANNOTATIONS.primary]: JSON.stringify(record) });
-
 /** Does nothing when the object has changed; the caller has to recheck in any case. */
-export async function recordPrimary(
+export function recordPrimary(
   client: KubeClient,
-  { metadata: { namespace, name, resourceVersion } }: ArchiveNode,
+  node: ArchiveNode,
   next: PrimaryRecord,
   signal: AbortSignal,
 ): Promise<void> {
-  const body = { metadata: { resourceVersion, annotations: annotationsOf(next) } };
+  return writeRecord(client, node, revised(primaryRecord(node.metadata.annotations), next), signal);
+}
+
+/** As {@link recordPrimary}, for a record that has its revision. */
+export async function writeRecord(
+  client: KubeClient,
+  { metadata: { namespace, name, resourceVersion } }: ArchiveNode,
+  record: PrimaryRecord,
+  signal: AbortSignal,
+): Promise<void> {
+  const body = { metadata: { resourceVersion, annotations: recordAnnotations(record) } };
   try {
     await client.patch({ resource: RESOURCES.ArchiveNode, key: { namespace, name } }, body, MERGE_PATCH, signal);
   } catch (error) {
@@ -50,24 +65,18 @@ export async function routeToPrimary(
   return true;
 }
 
-/** Makes no request for claims that have the current term. */
+/** Makes no request for claims that have the current record. */
 export async function copyPrimaryToClaims(
   client: KubeClient,
-  { namespace, primary: { term, ordinal } }: EffectiveNode,
+  { namespace, primary: record }: EffectiveNode,
   { claims }: ObservedState,
   signal: AbortSignal,
 ): Promise<void> {
-  const body = { metadata: { annotations: annotationsOf({ term, state: "Active", ordinal }) } };
-  for (const { name } of claims.filter(({ primary }) => (primary?.term ?? 0) < term)) {
+  const body = { metadata: { annotations: recordAnnotations(record) } };
+  for (const { name } of claims.filter(
+    ({ primary = primaryRecord(undefined) }) => !isDeepStrictEqual(primary, record),
+  )) {
     const target = { resource: RESOURCES.PersistentVolumeClaim, key: { namespace, name } };
     await client.patch(target, body, MERGE_PATCH, signal);
   }
-}
-
-/**
- * @returns the record of the claims if it is newer, as when the ArchiveNode was created again or lost its annotation
- */
-export function newerOnClaims({ primary }: EffectiveNode, { claims }: ObservedState): PrimaryRecord | undefined {
-  const [newest] = claims.flatMap((claim) => claim.primary ?? []).toSorted((one, other) => other.term - one.term);
-  return newest !== undefined && newest.term > primary.term ? newest : undefined;
 }

@@ -10,8 +10,9 @@ import { podName } from "../../../cluster/names.ts";
 import { NO_RISK, type PrimaryRecord, primaryPod, type RecordedFencing } from "../../../model/primary-record.ts";
 import { type EffectiveNode, replicasOf } from "../effective.ts";
 import { podResponses } from "../observed.ts";
-import { bindingFencing, currentCandidates, failover, revoke } from "./failover.ts";
+import { bindingFencing, currentCandidates, failover, revoke, withOutage } from "./failover.ts";
 import { withoutMerged } from "./former-primaries.ts";
+import { hasReturned } from "./outage.ts";
 import {
   candidatesOf,
   contactOf,
@@ -33,18 +34,21 @@ export function planPromotion(input: PromotionInput): PromotionStep {
   const corrected = correctFencing(input) ?? withoutMerged(input);
   if (corrected !== undefined) return { next: corrected };
   const step = moveRole(input);
-  if (step.next === undefined) return preferred(step, chooseSuccessor(input));
-  return { ...step, next: carriedOver(input.node.primary, step.next) };
+  if (step.next !== undefined) return { ...step, next: carriedOver(input.node.primary, step.next) };
+  const noted = withOutage(input);
+  return noted === undefined ? preferred(step, chooseSuccessor(input)) : { ...step, next: noted };
 }
 
 /** A successor is chosen for one term. A promotion that may have lost changes leaves a volume to be merged. */
 function carriedOver(before: PrimaryRecord, next: PrimaryRecord): PrimaryRecord {
-  const { fencing, lastChoice, unmerged: earlier = [] } = before;
+  const { fencing, lastChoice, crashFailovers, crashLimitAt, unmerged: earlier = [] } = before;
   const isSameTerm = next.term === before.term;
   const mayHaveLost = !isSameTerm && next.state === "Starting" && next.risk !== NO_RISK;
   const unmerged = mayHaveLost ? [...new Set([...earlier, before.ordinal])] : earlier;
   return {
     ...(isSameTerm && fencing && { fencing }),
+    ...(isSameTerm && crashLimitAt && { crashLimitAt }),
+    ...(crashFailovers && (isSameTerm || next.cause !== "Requested") && { crashFailovers }),
     ...next,
     ...(lastChoice !== undefined && { lastChoice }),
     ...(unmerged.length > 0 && { unmerged }),
@@ -80,8 +84,8 @@ function planned({ next }: { readonly next: PrimaryRecord }): PromotionStep {
 
 function hasStarted({ node, observed }: PromotionInput): boolean {
   const status = statusOfPrimary(node, observed);
-  const isServing = status?.phase === "Serving" || status?.phase === "Degraded";
-  return isServing && status.member === "primary" && status.role?.term === node.primary.term;
+  const isOpen = status?.phase === "Serving" || status?.phase === "Degraded";
+  return isOpen && status.member === "primary" && status.role?.term === node.primary.term;
 }
 
 /** A request names the term that its author saw, so it takes effect once. @returns the pod that it names */
@@ -168,6 +172,7 @@ function fence(input: PromotionInput, successor: number, isResponding: boolean):
   if (uninformedPod === undefined) return { next: { ...primary, uninformedPod: uid ?? "" } };
   const fencing = bindingFencing(input);
   if (fencing?.isRevoked) return whileRevoked(input, fencing, successor);
+  if (primary.fencing?.isRevoked) return replaceUnacknowledged(input);
   if (uid !== uninformedPod) return (primary.isPlanned ? awaitReplacement : withoutFormer)(input, successor);
   const mayLose = !primary.isPlanned || acceptsLoss(input, successor);
   if (fencing?.successor === successor && mayLose && silentSinceOf(input) !== undefined) {
@@ -179,6 +184,13 @@ function fence(input: PromotionInput, successor: number, isResponding: boolean):
     ...waitingStep("WaitingForPrimary", message),
     ...(isStuck ? { replace: pod } : {}),
   });
+}
+
+/** The documents with the revocation are stored, so the replacement of the pod begins revoked. */
+function replaceUnacknowledged({ node, observed }: PromotionInput): PromotionStep {
+  const pod = podAt(node, observed, node.primary.ordinal);
+  const message = `pod ${primaryPod(node)} has not acknowledged its successor, so it is deleted, and uploads wait until it is gone or reports that it is being replaced. If its machine does not respond, make sure that it is off, then taint it node.kubernetes.io/out-of-service`;
+  return { ...waitingStep("WaitingForPrimary", message), ...(pod && { replace: pod }) };
 }
 
 function stepDownMessage(node: EffectiveNode, successor: number, isResponding: boolean): string {
@@ -203,7 +215,7 @@ function whileRevoked(input: PromotionInput, { successor }: RecordedFencing, wan
   const isGone = uid !== node.primary.uninformedPod;
   if (isGone && wanted !== successor) return withoutFormer(input, wanted);
   const isAccepted = acceptsLoss(input, successor);
-  if (contact?.hasAnswered && uid !== undefined && !isAccepted) {
+  if (hasReturned(input) && uid !== undefined && !isAccepted) {
     const message = `pod ${former} has returned, so uploads wait until it has handed over its last changes. To continue without them, run kubectl archive promote ${node.name} ${pod}`;
     return waitingStep("WaitingForPrimary", message);
   }

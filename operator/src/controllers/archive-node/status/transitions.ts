@@ -47,7 +47,13 @@ const BAD_WHEN_TRUE: ReadonlySet<string> = new Set([
 const ONLY_PROBLEMS: ReadonlySet<string> = new Set(["CopiesSufficient", "SourcesAvailable", "ProblemFree"]);
 
 /** Reasons of `Promoted` that are announced even if the condition is new. */
-const FAILOVER: ReadonlySet<string> = new Set(["FailoverPending", "FailingOver", "WaitingForReplica"]);
+const FAILOVER: ReadonlySet<string> = new Set([
+  "FailoverPending",
+  "FailingOver",
+  "PrimaryStarting",
+  "RepeatedCrashes",
+  "WaitingForReplica",
+]);
 
 /** Intermediate steps, which the first `Ready` implies. */
 const STEPS: ReadonlySet<string> = new Set(["StorageReady", "CertificateValid", "ObjectStoreHealthy", "RedisHealthy"]);
