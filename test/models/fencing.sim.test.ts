@@ -4,10 +4,15 @@ import { ANNOTATIONS } from "@archivestream/crds";
 import { expect, test } from "vitest";
 import { randomFrom, testSeed } from "../testkit/seeded-random.ts";
 import { Cluster } from "./fencing/cluster.ts";
-import { LONGEST_FAULT_MS, startFault } from "./fencing/faults.ts";
+import { ALL_FAULTS, type Fault, startFault } from "./fencing/faults.ts";
+import type { Defect } from "./fencing/kubelet.ts";
 import { API_SERVER, GUARDS, type Guard } from "./fencing/operator.ts";
+import { reasonForPause } from "./fencing/safeguards.ts";
 
 const SEEDS = 200;
+const LONGEST_FAULT_MS = 150_000;
+/** Long enough for a failover that has to wait for a new leader, and then for another. */
+const LASTING_FAULT_MS = 360_000;
 
 async function settled(seed: number, delayMs: number, without?: Guard): Promise<Cluster> {
   const random = randomFrom(seed);
@@ -22,18 +27,23 @@ async function within(limitMs: number, isMet: () => boolean): Promise<boolean> {
   return isMet();
 }
 
-async function throughFaults(seed: number, without?: Guard) {
-  using cluster = await settled(seed, seed % 3 === 0 ? 20_000 : 1, without);
-  for (let faults = 0; faults < 4; faults += 1) {
-    startFault(cluster);
-    await delay(100_000 * cluster.random() ** 2);
-  }
-  await delay(LONGEST_FAULT_MS);
-  const hasResumed = await within(180_000, () => {
+function recovery(cluster: Cluster): Promise<boolean> {
+  return within(180_000, () => {
     const { state, ordinal, fencing, unmerged } = cluster.record;
     const isSettled = state === "Active" && fencing?.acknowledgedBy !== undefined && unmerged === undefined;
     return isSettled && cluster.writers.includes(`alpha-${ordinal}`);
   });
+}
+
+async function throughFaults(seed: number, faults = ALL_FAULTS, without?: Guard) {
+  using cluster = await settled(seed, seed % 3 === 0 ? 20_000 : 1, without);
+  const { random } = cluster;
+  for (let count = 0; count < 4; count += 1) {
+    startFault(cluster, faults[Math.floor(random() * faults.length)] as Fault, LONGEST_FAULT_MS * Math.sqrt(random()));
+    await delay(100_000 * random() ** 2);
+  }
+  await delay(LONGEST_FAULT_MS);
+  const hasResumed = await recovery(cluster);
   return { conflict: cluster.conflict, hasResumed, record: cluster.record };
 }
 
@@ -48,10 +58,44 @@ test("under random faults, two members never may write at once, and writes resum
   expect(failovers).toBeGreaterThan(SEEDS / 4);
 }, 600_000);
 
+test("under each pair of lasting faults, writes resume unless a safeguard applies and the status names it", async () => {
+  const pairs = ALL_FAULTS.flatMap((one, at) => ALL_FAULTS.slice(at).map((other) => [one, other] as const));
+  const first = testSeed();
+  for (let seed = first; seed < first + Math.max(SEEDS, pairs.length); seed += 1) {
+    using cluster = await settled(seed, seed % 3 === 0 ? 1 : 20_000);
+    const pair = pairs[seed % pairs.length] ?? [];
+    const faults = cluster.random() < 0.5 ? pair : pair.toReversed();
+    const endMs = Date.now() + LASTING_FAULT_MS;
+    for (const fault of faults) {
+      startFault(cluster, fault, endMs - Date.now());
+      await delay(60_000 * cluster.random() ** 2);
+    }
+    const state = () =>
+      `seed ${seed}, ${faults.join(" and ")}: ${JSON.stringify([cluster.record, cluster.objects.promoted])}`;
+    await delay(endMs - 45_000 - Date.now());
+    const isFine = await within(40_000, () => cluster.writers.length > 0 || reasonForPause(cluster) !== undefined);
+    expect.soft(isFine, state()).toBe(true);
+    await delay(endMs - Date.now());
+    expect
+      .soft({ hasResumed: await recovery(cluster), conflict: cluster.conflict }, state())
+      .toEqual({ hasResumed: true });
+  }
+}, 600_000);
+
+/** The faults that each guard is there for. Drawing from all would take many more seeds. */
+const THREATS: Record<Guard, readonly Fault[]> = {
+  "the wait": ["isolation", "partition", "brokenLinks"],
+  "the proof of leadership": ["partition"],
+  "the read of a new leader": ["staleNewLeader"],
+  "the acknowledgement": ["isolationDuringChoice"],
+  "the deletion of a pod that has not acknowledged": ["unreachablePodWithoutFencing"],
+  "the copy on the claims": ["lostAnnotation", "isolation"],
+};
+
 test.each(GUARDS)("without %s, two members may write at once", { timeout: 600_000 }, async (guard) => {
   let conflict: string | undefined;
   for (let seed = 1; seed <= 5 * SEEDS && conflict === undefined; seed += 1) {
-    ({ conflict } = await throughFaults(seed, guard));
+    ({ conflict } = await throughFaults(seed, THREATS[guard], guard));
   }
   expect(conflict).toBeDefined();
 });
@@ -93,13 +137,76 @@ test("writes pause without both the operator and the successor, and resume with 
   expect(cluster.writers).toEqual(["alpha-0"]);
 });
 
-test("a primary that keeps crashing is not replaced", async () => {
-  using cluster = await settled(0, 1);
-  const member = cluster.member("alpha-0");
-  member.restart = () => {};
+function afflict(cluster: Cluster, defect: Defect, pod = "alpha-0"): void {
+  cluster.defects.add({ defect, affects: ({ name }) => name === pod });
+}
+
+test.each<[string, (cluster: Cluster) => unknown]>([
+  ["keeps crashing", (cluster) => afflict(cluster, "crashes")],
+  [
+    "gets a new pod during the delay, which waits for its disk",
+    (cluster) => {
+      cluster.powerOff("alpha-0");
+      afflict(cluster, "waitsForDisk");
+      cluster.clock.after(80_000, () => {
+        cluster.replacePod("alpha-0");
+        cluster.network.off.delete("alpha-0");
+      });
+    },
+  ],
+  [
+    "is dead, and the annotation is lost at every step",
+    (cluster) => {
+      cluster.powerOff("alpha-0");
+      cluster.clock.every(3_000, () => cluster.annotate(ANNOTATIONS.primary, undefined));
+    },
+  ],
+])("the successor writes within the delay and 75 s when the primary %s", async (_case, fail) => {
+  using cluster = await settled(1, 90_000);
+  const failedMs = Date.now();
+  fail(cluster);
+  expect(await within(165_000, () => cluster.writers.includes("alpha-1"))).toBe(true);
+  expect(Date.now() - failedMs).toBeGreaterThan(90_000);
+  expect(cluster.conflict).toBeUndefined();
+});
+
+test("a failover waits for the first start, also under a new leader, and not for the second", async () => {
+  using cluster = await settled(1, 20_000);
+  afflict(cluster, "opensSlowly");
   cluster.kill("alpha-0");
-  await delay(300_000);
-  expect(cluster.record).toMatchObject({ term: 0, state: "Active" });
+  await delay(100_000);
+  cluster.kill(cluster.lease.holder);
+  await delay(200_000);
+  expect([cluster.record.state, reasonForPause(cluster)]).toEqual(["Active", "PrimaryStarting"]);
+  cluster.kill("alpha-0");
+  expect(await within(60_000, () => cluster.writers.includes("alpha-1"))).toBe(true);
+});
+
+test("after two failovers for crashes, the role stays until a person moves it", async () => {
+  using cluster = await settled(1, 20_000);
+  for (const term of [0, 1, 2]) {
+    expect(cluster.record).toMatchObject({ term, state: "Active" });
+    cluster.defects.clear();
+    await recovery(cluster);
+    afflict(cluster, "crashes", `alpha-${cluster.record.ordinal}`);
+    await delay(200_000);
+  }
+  await delay(3_600_000);
+  expect([cluster.record.term, reasonForPause(cluster)]).toEqual([2, "RepeatedCrashes"]);
+  cluster.annotate(ANNOTATIONS.promote, `alpha-${cluster.record.fencing?.successor}@2`);
+  await delay(60_000);
+  expect(cluster.writers).toHaveLength(1);
+  expect(cluster.record.crashFailovers).toBeUndefined();
+});
+
+test("the time in which all pods were stopped does not count", async () => {
+  using cluster = await settled(0, 90_000);
+  for (const pod of ["alpha-0", "alpha-1"]) cluster.powerOff(pod);
+  await delay(600_000);
+  cluster.network.off.delete("alpha-1");
+  await delay(80_000);
+  expect(cluster.objects.promoted?.reason).toBe("FailoverPending");
+  expect(await within(75_000, () => cluster.writers.includes("alpha-1"))).toBe(true);
 });
 
 test("a restart of the successor changes neither the record nor the document", async () => {

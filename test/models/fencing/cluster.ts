@@ -3,14 +3,10 @@ import { type ArchiveNodeSpec, LABELS } from "@archivestream/crds";
 import type { PodObject } from "../../../operator/src/cluster/workload-objects.ts";
 import { type PrimaryRecord, primaryRecord } from "../../../operator/src/model/primary-record.ts";
 import { archiveNode } from "../../testkit/operator/archive-node-builder.ts";
+import { type Defect, KUBELET_PERIOD_MS, Kubelet } from "./kubelet.ts";
 import { Member } from "./member.ts";
 import { Network, Process } from "./network.ts";
 import { API_SERVER, type Guard, type Objects, Operator } from "./operator.ts";
-
-const UNREADY_AFTER_MS = 45_000;
-/** Shorter than in a real cluster, so that it happens during the faults. */
-const EVICTED_AFTER_MS = 100_000;
-const KUBELET_PERIOD_MS = 5_000;
 
 export class Cluster implements Disposable {
   readonly random: () => number;
@@ -23,7 +19,7 @@ export class Cluster implements Disposable {
   lease = { holder: "", renewedMs: 0 };
   /** The first members that could write at the same time. */
   conflict: string | undefined;
-  readonly #heartbeatsMs = new Map<string, number>();
+  readonly defects = new Set<{ readonly defect: Defect; readonly affects: (member: Member) => boolean }>();
   #createdPods = 0;
 
   constructor(spec: ArchiveNodeSpec, random: () => number, without?: Guard) {
@@ -31,21 +27,24 @@ export class Cluster implements Disposable {
     this.without = without;
     this.network = new Network(random);
     this.members = Array.from({ length: spec.replicas ?? 1 }, (_none, at) => new Member(`alpha-${at}`, this));
-    this.objects = { archive: archiveNode({ spec }), pods: [] };
-    this.write({ pods: this.members.map(({ name }) => running(this.#newPod(name), true)) });
+    this.objects = { archive: archiveNode({ spec }), pods: [], claim: { metadata: {} } };
+    this.write({ pods: this.members.map(({ name }) => this.#newPod(name)) });
+    const kubelets = this.members.map((member) => new Kubelet(member, this));
+    for (const kubelet of kubelets) kubelet.tick();
     this.operators = ["operator-a", "operator-b"].map((host) => new Operator(host, this));
     this.clock.every(KUBELET_PERIOD_MS, () => {
-      for (const member of this.members) this.#runKubelet(member);
+      for (const kubelet of kubelets) kubelet.tick();
       this.operators = this.operators.map((one) => (one.process.isAlive ? one : new Operator(one.process.host, this)));
     });
   }
 
   get record(): PrimaryRecord {
-    return primaryRecord(this.objects.archive.metadata.annotations);
+    const [own, copy] = [this.objects.archive, this.objects.claim].map(({ metadata }) => metadata.annotations);
+    return primaryRecord({ ...copy, ...own });
   }
 
   get writers(): readonly string[] {
-    return this.members.filter(({ mayWrite }) => mayWrite).map(({ name }) => name);
+    return this.members.filter(({ mayWrite, process }) => mayWrite && process.isListening).map(({ name }) => name);
   }
 
   get processes(): readonly Process[] {
@@ -53,7 +52,12 @@ export class Cluster implements Disposable {
   }
 
   checkWriters(): void {
-    if (this.writers.length > 1) this.conflict ??= `${this.writers.join(" and ")}: ${JSON.stringify(this.record)}`;
+    const names = this.members.filter(({ mayWrite }) => mayWrite).map(({ name }) => name);
+    if (names.length > 1) this.conflict ??= `${names.join(" and ")}: ${JSON.stringify(this.record)}`;
+  }
+
+  hasDefect(member: Member, defect: Defect): boolean {
+    return [...this.defects].some((one) => one.defect === defect && one.affects(member));
   }
 
   member(name: string): Member {
@@ -65,9 +69,10 @@ export class Cluster implements Disposable {
     for (const operator of this.operators) operator.watch();
   }
 
-  annotate(name: string, value: string): void {
+  annotate(name: string, value: string | undefined): void {
     const { archive } = this.objects;
-    const annotations = { ...archive.metadata.annotations, [name]: value };
+    const { [name]: _before, ...others } = archive.metadata.annotations ?? {};
+    const annotations = value === undefined ? others : { ...others, [name]: value };
     this.write({ archive: { ...archive, metadata: { ...archive.metadata, annotations } } });
   }
 
@@ -81,50 +86,26 @@ export class Cluster implements Disposable {
   }
 
   deletePod(name: string): void {
-    const pod = this.#pod(name);
+    const pod = this.pod(name);
     const deletionTimestamp = new Date(Date.now() + 60_000).toISOString();
-    if (pod.spec !== undefined) this.#putPod({ ...pod, metadata: { deletionTimestamp, ...pod.metadata } });
+    if (pod.spec !== undefined) this.putPod({ ...pod, metadata: { deletionTimestamp, ...pod.metadata } });
   }
 
   /** As the taint `out-of-service` does. The replacement waits for its machine. */
   replacePod(name: string): void {
-    this.#putPod(this.#newPod(name));
+    this.putPod(this.#newPod(name));
   }
 
   [Symbol.dispose](): void {
     for (const process of [this.clock, ...this.processes]) process.isAlive = false;
   }
 
-  #runKubelet(member: Member): void {
-    const { name, process } = member;
-    const isConnected = this.network.connects(name, API_SERVER) && process.frozenUntilMs <= Date.now();
-    if (isConnected || this.network.off.has(API_SERVER)) this.#heartbeatsMs.set(name, Date.now());
-    if (isConnected) this.#syncPod(member);
-    const pod = this.#pod(name);
-    if (pod.spec === undefined) return;
-    // A container restarts without the API server, with the documents that it had.
-    if (!member.process.isAlive && !this.network.off.has(name)) member.restart();
-    const silentMs = Date.now() - (this.#heartbeatsMs.get(name) ?? Date.now());
-    if (silentMs > UNREADY_AFTER_MS) this.#putPod(running(pod, false));
-    if (silentMs > EVICTED_AFTER_MS) this.deletePod(name);
-  }
-
-  #syncPod(member: Member): void {
-    const before = this.#pod(member.name);
-    const pod = before.metadata.deletionTimestamp === undefined ? before : this.#newPod(member.name);
-    const isNew = pod.spec === undefined;
-    if (isNew) this.kill(member.name);
-    const { document } = this.objects;
-    if (document !== undefined && (isNew || this.random() < 0.1)) member.take(document);
-    this.#putPod(running(pod, member.process.isAlive));
-  }
-
-  #pod(name: string): PodObject {
+  pod(name: string): PodObject {
     return this.objects.pods.find(({ metadata }) => metadata.name === name) as PodObject;
   }
 
-  #putPod(pod: PodObject): void {
-    const before = this.#pod(pod.metadata.name);
+  putPod(pod: PodObject): void {
+    const before = this.pod(pod.metadata.name);
     if (JSON.stringify(before) === JSON.stringify(pod)) return;
     this.write({ pods: this.objects.pods.map((one) => (one === before ? pod : one)) });
   }
@@ -140,10 +121,4 @@ export class Cluster implements Disposable {
       status: { conditions: [{ type: "PodScheduled", status: "False" }] },
     };
   }
-}
-
-function running(pod: PodObject, isReady: boolean): PodObject {
-  const { name } = pod.metadata;
-  const status = { podIP: name, conditions: [{ type: "Ready", status: isReady ? "True" : "False" }] };
-  return { ...pod, spec: { nodeName: name }, status };
 }

@@ -1,70 +1,121 @@
-/** The faults and the users' actions that the model of fencing draws from. */
+/** The faults and the users' actions that the model of fencing draws from. An entry of `FAULTS` takes part in every test. */
 import { ACCEPT_LOSS, ANNOTATIONS } from "@archivestream/crds";
 import type { Cluster } from "./cluster.ts";
+import type { Defect } from "./kubelet.ts";
+import type { Member } from "./member.ts";
 import { API_SERVER } from "./operator.ts";
 
-export const LONGEST_FAULT_MS = 150_000;
-
-/** Starts one fault, which ends by itself. Most concern the primary, its successor or the leader. */
-export function startFault(cluster: Cluster): void {
+/** The targets of one fault, and the means to cause it. Most faults concern the primary, its successor or the leader. */
+function sceneOf(cluster: Cluster, lengthMs: number) {
   const { network, random, clock, record, lease } = cluster;
   const pick = <T>(...items: readonly T[]) => items[Math.floor(random() * items.length)] as T;
   const [primary, successor] = [`alpha-${record.ordinal}`, `alpha-${record.fencing?.successor ?? 1}`];
   const pod = pick(primary, primary, successor, pick(...cluster.members).name);
-  const host = pick(pod, pod, lease.holder);
-  const follower = cluster.operators.find(({ process }) => process.host !== lease.holder);
-  const lengthMs = LONGEST_FAULT_MS * Math.sqrt(random());
   const atEnd = (end: () => void) => clock.after(lengthMs, end);
-  const cut = (separates: (one: string, other: string) => boolean): void => {
-    network.cuts.add(separates);
-    atEnd(() => network.cuts.delete(separates));
+  const during = <T>(set: Set<T>, item: T): void => {
+    set.add(item);
+    atEnd(() => set.delete(item));
   };
-  const isolate = (...side: readonly string[]) => cut((one, other) => side.includes(one) !== side.includes(other));
-  const cutLink = (...ends: readonly string[]) => cut((one, other) => ends.includes(one) && ends.includes(other));
-  const powerOff = (name: string): void => {
-    cluster.powerOff(name);
-    atEnd(() => network.off.delete(name));
+  return {
+    cluster,
+    lengthMs,
+    primary,
+    successor,
+    pod,
+    leader: lease.holder,
+    host: pick(pod, pod, lease.holder),
+    pick,
+    atEnd,
+    meanwhile: (act: () => unknown) => clock.after(Math.min(lengthMs, 150_000) * random(), act),
+    isolate: (...side: readonly string[]) =>
+      during(network.cuts, (one, other) => side.includes(one) !== side.includes(other)),
+    cutLink: (...ends: readonly string[]) =>
+      during(network.cuts, (one, other) => ends.includes(one) && ends.includes(other)),
+    powerOff: (name: string): void => {
+      cluster.kill(name);
+      during(network.off, name);
+    },
+    afflict: (defect: Defect, affects: (member: Member) => boolean = ({ name }) => name === pod) =>
+      during(cluster.defects, { defect, affects }),
   };
-  const setMode = (mode: "Manual" | "Automatic"): void => {
-    const { archive } = cluster.objects;
-    cluster.write({ archive: { ...archive, spec: { ...archive.spec, failover: { ...archive.spec.failover, mode } } } });
-  };
-  const faults: Record<string, () => void> = {
-    crash: () => cluster.kill(host),
-    deadMachine: () => powerOff(host),
-    controlPlaneOutage: () => powerOff(API_SERVER),
-    taint: () => {
-      powerOff(pod);
-      clock.after(lengthMs * random(), () => network.off.has(pod) && cluster.replacePod(pod));
-    },
-    freeze: () => {
-      for (const one of cluster.processes) if (one.host === host) one.frozenUntilMs = Date.now() + lengthMs;
-    },
-    isolation: () => isolate(host),
-    partition: () => isolate(primary, pick(lease.holder, lease.holder, successor)),
-    brokenLinks: () => {
-      for (const other of [lease.holder, pick(successor, API_SERVER)]) cutLink(pod, other);
-    },
-    delays: () => {
-      network.delaysMs.set(host, pick(4_000, 40_000));
-      atEnd(() => network.delaysMs.delete(host));
-    },
-    staleNewLeader: () => {
-      if (follower !== undefined) follower.staleUntilMs = Date.now() + lengthMs;
-      for (const other of [lease.holder, successor, API_SERVER]) cutLink(primary, other);
-      clock.after(lengthMs * random(), () => cluster.kill(lease.holder));
-    },
-    eviction: () => cluster.deletePod(pod),
-    request: () => {
-      cluster.annotate(ANNOTATIONS.promote, `${pick(...cluster.members).name}@${record.term}${pick("", ACCEPT_LOSS)}`);
-    },
-    isolationDuringChoice: () => {
-      setMode("Manual");
-      clock.after(2_000, () => {
-        setMode("Automatic");
-        clock.after(400 * random(), () => isolate(primary));
+}
+
+const FAULTS = {
+  crash: ({ cluster, host }) => cluster.kill(host),
+  crashLoop: ({ afflict }) => afflict("crashes"),
+  fileThatCrashesPrimaries: ({ afflict }) => afflict("crashes", ({ lease }) => lease !== undefined),
+  slowStart: ({ cluster, afflict, pod }) => {
+    afflict("opensSlowly");
+    cluster.kill(pod);
+  },
+  pendingDisk: ({ cluster, afflict, pod }) => {
+    afflict("waitsForDisk");
+    cluster.deletePod(pod);
+  },
+  unreachablePodWithoutFencing: ({ cluster, afflict, cutLink, atEnd, primary, successor }) => {
+    afflict("lacksFencing", ({ name }) => name === primary);
+    for (const other of ["operator-a", "operator-b", successor]) cutLink(primary, other);
+    cluster.deletePod(primary);
+    atEnd(() => cluster.deletePod(primary));
+  },
+  deadMachine: ({ powerOff, host }) => powerOff(host),
+  controlPlaneOutage: ({ powerOff }) => powerOff(API_SERVER),
+  taint: ({ cluster, powerOff, meanwhile, pod }) => {
+    powerOff(pod);
+    meanwhile(() => cluster.network.off.has(pod) && cluster.replacePod(pod));
+  },
+  freeze: ({ cluster, host, lengthMs }) => {
+    for (const one of cluster.processes) if (one.host === host) one.frozenUntilMs = Date.now() + lengthMs;
+  },
+  isolation: ({ isolate, host }) => isolate(host),
+  partition: ({ isolate, pick, primary, successor, leader }) => isolate(primary, pick(leader, leader, successor)),
+  brokenLinks: ({ cutLink, pick, pod, successor, leader }) => {
+    for (const other of [leader, pick(successor, API_SERVER)]) cutLink(pod, other);
+  },
+  delays: ({ cluster: { network }, pick, atEnd, host }) => {
+    network.delaysMs.set(host, pick(4_000, 40_000));
+    atEnd(() => network.delaysMs.delete(host));
+  },
+  staleNewLeader: ({ cluster, cutLink, meanwhile, lengthMs, primary, successor, leader }) => {
+    const follower = cluster.operators.find(({ process }) => process.host !== leader);
+    if (follower !== undefined) follower.staleUntilMs = Date.now() + lengthMs;
+    for (const other of [leader, successor, API_SERVER]) cutLink(primary, other);
+    meanwhile(() => cluster.kill(leader));
+  },
+  /** As `kubectl replace` does, with a manifest that has no record or an earlier one. A leader may not outlive it. */
+  lostAnnotation: ({ cluster, meanwhile, pick }) => {
+    const saved = cluster.objects.archive.metadata.annotations?.[ANNOTATIONS.primary];
+    for (let times = 0; times < 6; times += 1) {
+      meanwhile(() => {
+        if (cluster.random() < 0.2) cluster.kill(cluster.lease.holder);
+        cluster.annotate(ANNOTATIONS.primary, pick(undefined, saved));
       });
-    },
-  };
-  pick(...Object.values(faults))();
+    }
+  },
+  eviction: ({ cluster, pod }) => cluster.deletePod(pod),
+  request: ({ cluster, pick }) => {
+    const { members, record } = cluster;
+    cluster.annotate(ANNOTATIONS.promote, `${pick(...members).name}@${record.term}${pick("", ACCEPT_LOSS)}`);
+  },
+  isolationDuringChoice: ({ cluster, isolate, primary }) => {
+    const { clock, random } = cluster;
+    setMode(cluster, "Manual");
+    clock.after(2_000, () => {
+      setMode(cluster, "Automatic");
+      clock.after(400 * random(), () => isolate(primary));
+    });
+  },
+} satisfies Record<string, (scene: ReturnType<typeof sceneOf>) => unknown>;
+
+export type Fault = keyof typeof FAULTS;
+export const ALL_FAULTS = Object.keys(FAULTS) as readonly Fault[];
+
+/** Starts one fault, which ends by itself after `lengthMs`. */
+export function startFault(cluster: Cluster, fault: Fault, lengthMs: number): void {
+  FAULTS[fault](sceneOf(cluster, lengthMs));
+}
+
+function setMode(cluster: Cluster, mode: "Manual" | "Automatic"): void {
+  const { archive } = cluster.objects;
+  cluster.write({ archive: { ...archive, spec: { ...archive.spec, failover: { ...archive.spec.failover, mode } } } });
 }

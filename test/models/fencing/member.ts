@@ -28,6 +28,8 @@ export class Member {
   /** On its volume. */
   #document: AssigningDocument = { sequence: 0, digest: "" };
   #started = CONFIGURED;
+  /** Whether the version in its pod supports fencing. */
+  hasFencing = true;
   process!: Process;
   successor!: Successor;
   lease: PrimaryLease | undefined;
@@ -44,7 +46,8 @@ export class Member {
   }
 
   get #assignment(): PrimaryAssignment {
-    return this.#document.primary ?? CONFIGURED;
+    const { fencing, ...assignment } = this.#document.primary ?? CONFIGURED;
+    return this.hasFencing && fencing ? { ...assignment, fencing } : assignment;
   }
 
   restart(): void {
@@ -67,7 +70,8 @@ export class Member {
   status(): AdminStatus {
     const { term, state } = this.#assignment;
     const { sequence, digest } = this.#document;
-    const role = { term, state, fencing: this.successor.report(), ...(state !== "Active" && { journalBytes: 0 }) };
+    const fencing = this.hasFencing && { fencing: this.successor.report() };
+    const role = { term, state, ...fencing, ...(state !== "Active" && { journalBytes: 0 }) };
     const member = this.lease ? ({ member: "primary" } as const) : ({ member: "replica", behind: 0 } as const);
     return { ...POD_STATUS, ...member, role, federation: { sequence, digest } };
   }

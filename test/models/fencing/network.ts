@@ -8,6 +8,8 @@ export class Process implements Clock {
   readonly host: string;
   readonly #rate: number;
   isAlive = true;
+  /** It opens its data, and refuses connections until then. */
+  isOpening = false;
   frozenUntilMs = 0;
 
   /** @param rate - of its monotonic clock */
@@ -18,6 +20,10 @@ export class Process implements Clock {
 
   get isRunning(): boolean {
     return this.isAlive && this.frozenUntilMs <= Date.now();
+  }
+
+  get isListening(): boolean {
+    return this.isAlive && !this.isOpening;
   }
 
   readonly now = (): number => Date.now();
@@ -68,7 +74,7 @@ export class Network {
         if (result instanceof AdminError) reject(result);
         else resolve(result as T);
       });
-    if (to.isAlive) this.#send(from, to, () => respond(handle()));
+    if (to.isListening) this.#send(from, to, () => respond(handle()));
     else respond(new AdminError("UNREACHABLE", { pod, reason: "ECONNREFUSED" }));
     return promise;
   }

@@ -1,5 +1,6 @@
 /** A process of the operator with its real decisions, confirmer and poller. The election and the caches are modelled. */
-import { ANNOTATIONS, type ArchiveNode } from "@archivestream/crds";
+import { isDeepStrictEqual } from "node:util";
+import { ANNOTATIONS, type ArchiveNode, type ArchiveNodeStatus } from "@archivestream/crds";
 import { keyText } from "@archivestream/kube-runtime/client/objects.ts";
 import { LeaseFence } from "@archivestream/kube-runtime/client/write-fence.ts";
 import { LEASE_TIMINGS } from "@archivestream/kube-runtime/runtime/leader-election.ts";
@@ -14,7 +15,10 @@ import {
 } from "../../../operator/src/controllers/archive-node/observed.ts";
 import { CurrentRecords } from "../../../operator/src/controllers/archive-node/promotion/current-records.ts";
 import { planPromotion } from "../../../operator/src/controllers/archive-node/promotion/promotion.ts";
-import { primaryStatus } from "../../../operator/src/controllers/archive-node/promotion/promotion-status.ts";
+import {
+  primaryStatus,
+  promotedCondition,
+} from "../../../operator/src/controllers/archive-node/promotion/promotion-status.ts";
 import { assignmentOf } from "../../../operator/src/controllers/archive-node/resources/node-config.ts";
 import type { AdminClient, AdminTarget } from "../../../operator/src/documents/delivery/client.ts";
 import { Confirmer } from "../../../operator/src/documents/delivery/confirmer.ts";
@@ -24,6 +28,7 @@ import { polledPods } from "../../../operator/src/documents/delivery/polled-pod.
 import { AdminPoller } from "../../../operator/src/documents/delivery/poller.ts";
 import { type Issued, sequenced } from "../../../operator/src/documents/sequences.ts";
 import { FactBoard } from "../../../operator/src/model/facts.ts";
+import { type PrimaryRecord, recordAnnotations, revised } from "../../../operator/src/model/primary-record.ts";
 import { SETTINGS } from "../../testkit/operator/archive-node-status.ts";
 import type { AssigningDocument, Member } from "./member.ts";
 import { type Network, Process } from "./network.ts";
@@ -36,12 +41,18 @@ export const GUARDS = [
   "the proof of leadership",
   "the read of a new leader",
   "the acknowledgement",
+  "the deletion of a pod that has not acknowledged",
+  "the copy on the claims",
 ] as const;
 export type Guard = (typeof GUARDS)[number];
 
 export interface Objects {
   readonly archive: ArchiveNode;
   readonly pods: readonly PodObject[];
+  /** Stands for all claims. */
+  readonly claim: { readonly metadata: { readonly annotations?: Readonly<Record<string, string>> } };
+  /** The condition `Promoted`. */
+  readonly promoted?: { readonly reason: string; readonly message: string } | undefined;
   readonly document?: AssigningDocument & Issued;
 }
 
@@ -86,9 +97,13 @@ export class Operator {
     this.#around = around;
     this.#cached = around.objects;
     this.#fence = new LeaseFence(clock, LEASE_TIMINGS);
-    this.#records = new CurrentRecords(
-      async () => (around.without === "the read of a new leader" ? this.#cached : around.objects).archive,
-    );
+    const read = () => (around.without === "the read of a new leader" ? this.#cached : around.objects);
+    const claimsIn = ({ claim }: Objects) => (around.without === "the copy on the claims" ? [] : [claim]);
+    this.#records = new CurrentRecords({
+      readNode: async () => read().archive,
+      readClaims: async () => claimsIn(read()),
+      cachedClaims: () => claimsIn(this.#cached),
+    });
     const client = this.#client();
     this.#poller = new AdminPoller({ client, facts, clock, failed, hasPeering: () => false, random: around.random });
     this.#confirmer = new Confirmer({
@@ -113,9 +128,13 @@ export class Operator {
 
   /** Brings its cache up to date, if it can. */
   watch(): void {
-    if (this.#cached === this.#around.objects || !this.#reachesApi || Date.now() < this.staleUntilMs) return;
+    if (this.#cached === this.#around.objects || !this.isInformed) return;
     this.#cached = this.#around.objects;
     this.#enqueue();
+  }
+
+  get isInformed(): boolean {
+    return this.#reachesApi && Date.now() >= this.staleUntilMs;
   }
 
   get #reachesApi(): boolean {
@@ -150,21 +169,32 @@ export class Operator {
       this.#isQueued = false;
       const { archive } = this.#cached;
       const mayWrite = this.#reachesApi && this.#fence.isOpen();
-      if (mayWrite && (await this.#records.isCurrent(archive.metadata, archive, this.#signal))) this.#reconcile();
-      else this.#enqueue(1_000);
+      if (!mayWrite || !(await this.#records.learn(archive.metadata, archive, this.#signal)))
+        return this.#enqueue(1_000);
+      const lost = this.#records.lostBy(archive);
+      if (lost === undefined) this.#reconcile(archive);
+      else this.#record(archive, lost);
     };
     this.process.after(delayMs, () => void run());
   }
 
+  #record(archive: ArchiveNode, record: PrimaryRecord): void {
+    if (archive === this.#around.objects.archive) this.#around.annotate(ANNOTATIONS.primary, JSON.stringify(record));
+  }
+
   /** The steps of `reconciler.ts` that concern the primary, in the same order. */
-  #reconcile(): void {
+  #reconcile(archive: ArchiveNode): void {
     const around = this.#around;
-    const { archive, pods, document } = this.#cached;
+    const { pods, document, claim } = this.#cached;
     const [key, now] = [keyText(archive.metadata), new Date()];
     this.#confirmer.update(key);
     const node = effectiveNode(archive, SETTINGS);
     const observed = observe(archive, cachesWith(pods), this.#facts);
     if (around.without === "the acknowledgement") forgeAcknowledgement(node, observed);
+    if (around.without === "the deletion of a pod that has not acknowledged") trustPresentPod(node, observed);
+    const annotations = recordAnnotations(node.primary);
+    if (!isDeepStrictEqual(annotations, claim.metadata.annotations))
+      around.write({ claim: { metadata: { annotations } } });
     const wanted = { content: assignmentOf(node), digest: JSON.stringify(assignmentOf(node)) };
     const held = podResponses(observed).map(({ report }) => report.status.federation);
     const { issued, content } = sequenced(wanted, { before: this.#issued ?? document, held, createdAt: "", now });
@@ -177,16 +207,20 @@ export class Operator {
     this.#cancelRecheck?.();
     this.#cancelRecheck = step.recheckMs ? this.process.after(step.recheckMs, () => this.#enqueue()) : undefined;
     if (step.replace !== undefined) around.deletePod(step.replace.name);
-    if (step.next === undefined) {
-      const status = primaryStatus({ node, observed }, stored, now);
-      const present = around.objects.archive;
-      if (JSON.stringify(status) !== JSON.stringify(present.status)) around.write({ archive: { ...present, status } });
-    } else if (archive === around.objects.archive) {
-      around.annotate(ANNOTATIONS.primary, JSON.stringify(step.next));
-    }
+    if (step.next === undefined) this.#writeStatus({ node, observed, promotion: step }, stored);
+    else this.#record(archive, revised(node.primary, step.next));
     const federation = { sequence: issued.sequence, text: JSON.stringify(content) };
     const documents = { trust: { sequence: 0, text: "" }, federation };
     this.#poller.setPods(key, polledPods(archive, pods, { port: 0, nodeID: undefined, documents }));
+  }
+
+  #writeStatus(input: Parameters<typeof primaryStatus>[0], stored: ArchiveNodeStatus["primary"]): void {
+    const around = this.#around;
+    const [status, decision] = [primaryStatus(input, stored, new Date()), promotedCondition(input)];
+    const promoted = decision !== undefined && "reason" in decision ? decision : undefined;
+    const { archive } = around.objects;
+    if (!isDeepStrictEqual(status, archive.status)) around.write({ archive: { ...archive, status } });
+    if (!isDeepStrictEqual(promoted, around.objects.promoted)) around.write({ promoted });
   }
 
   #client(): Pick<AdminClient, "status" | "push" | "report" | "confirm"> {
@@ -213,6 +247,12 @@ export class Operator {
 function forgeAcknowledgement(node: EffectiveNode, observed: ObservedState): void {
   const role = primaryResponse(node, observed)?.status.role;
   if (role && node.primary.fencing) role.fencing = { choice: node.primary.fencing.choice };
+}
+
+/** Treats the present pod of a revoked primary as the one that acknowledged the successor. */
+function trustPresentPod({ primary: { fencing, ordinal } }: EffectiveNode, { pods }: ObservedState): void {
+  const pod = pods.find(({ name }) => name === `alpha-${ordinal}`);
+  if (fencing?.isRevoked && pod !== undefined) fencing.acknowledgedBy = pod.uid;
 }
 
 function cachesWith(pods: readonly PodObject[]): Caches {

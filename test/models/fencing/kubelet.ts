@@ -1,0 +1,120 @@
+/** The kubelet and the node controller of one machine, for the model of fencing. The machine has the name of its only pod. */
+import type { PodObject } from "../../../operator/src/cluster/workload-objects.ts";
+import type { Cluster } from "./cluster.ts";
+import type { Member } from "./member.ts";
+import { API_SERVER } from "./operator.ts";
+
+export const KUBELET_PERIOD_MS = 5_000;
+const UNREADY_AFTER_MS = 45_000;
+/** These two are shorter than in a real cluster, so that they happen during the faults. */
+const EVICTED_AFTER_MS = 100_000;
+const LONGEST_BACK_OFF_MS = 40_000;
+
+/** What is wrong with a pod. `lacksFencing` applies to pods that begin meanwhile, and stays with them. */
+export type Defect = "crashes" | "waitsForDisk" | "opensSlowly" | "lacksFencing";
+
+/** The pod that has begun on this machine. */
+interface Sandbox {
+  readonly uid: string | undefined;
+  restarts: number;
+  /** Absent while the container does not run. */
+  startedAt: string | undefined;
+  backOffMs: number;
+  nextStartMs: number;
+}
+
+export class Kubelet {
+  readonly #member: Member;
+  readonly #cluster: Cluster;
+  #heartbeatMs = Date.now();
+  #sandbox: Sandbox | undefined;
+
+  constructor(member: Member, cluster: Cluster) {
+    this.#member = member;
+    this.#cluster = cluster;
+  }
+
+  tick(): void {
+    const cluster = this.#cluster;
+    const { network } = cluster;
+    const { name, process } = this.#member;
+    const isConnected = network.connects(name, API_SERVER) && process.frozenUntilMs <= Date.now();
+    if (isConnected || network.off.has(API_SERVER)) this.#heartbeatMs = Date.now();
+    if (isConnected) this.#acceptPod();
+    // A container restarts without the API server, with the documents that it had.
+    if (!network.off.has(name) && this.#sandbox?.uid === cluster.pod(name).metadata.uid) this.#keepRunning();
+    if (isConnected) this.#report();
+    const pod = cluster.pod(name);
+    if (pod.spec === undefined) return;
+    const silentMs = Date.now() - this.#heartbeatMs;
+    if (silentMs > UNREADY_AFTER_MS) cluster.putPod({ ...pod, status: { ...pod.status, ...readiness(pod, false) } });
+    if (silentMs > EVICTED_AFTER_MS) cluster.deletePod(name);
+  }
+
+  #has(defect: Defect): boolean {
+    return this.#cluster.hasDefect(this.#member, defect);
+  }
+
+  #acceptPod(): void {
+    const [cluster, member] = [this.#cluster, this.#member];
+    if (cluster.pod(member.name).metadata.deletionTimestamp !== undefined) cluster.replacePod(member.name);
+    const { uid } = cluster.pod(member.name).metadata;
+    const isNew = this.#sandbox?.uid !== uid;
+    if (isNew) {
+      cluster.kill(member.name);
+      this.#sandbox = undefined;
+      if (this.#has("waitsForDisk")) return;
+      this.#sandbox = { uid, restarts: -1, startedAt: undefined, backOffMs: 0, nextStartMs: 0 };
+      member.hasFencing = !this.#has("lacksFencing");
+    }
+    const { document } = cluster.objects;
+    if (document !== undefined && (isNew || cluster.random() < 0.1)) member.take(document);
+  }
+
+  #keepRunning(): void {
+    const [sandbox, member, { random, clock }] = [this.#sandbox, this.#member, this.#cluster];
+    if (sandbox === undefined) return;
+    if (member.process.isAlive) {
+      if (this.#has("crashes")) this.#cluster.kill(member.name);
+      else sandbox.backOffMs = 0;
+      return;
+    }
+    if (sandbox.startedAt !== undefined) {
+      sandbox.startedAt = undefined;
+      sandbox.nextStartMs = Date.now() + sandbox.backOffMs;
+      sandbox.backOffMs = Math.min(LONGEST_BACK_OFF_MS, 2 * sandbox.backOffMs || 10_000);
+    }
+    if (Date.now() < sandbox.nextStartMs) return;
+    sandbox.restarts += 1;
+    sandbox.startedAt = new Date().toISOString();
+    member.restart();
+    const { process } = member;
+    if (!this.#has("opensSlowly") && !(this.#has("crashes") && random() < 0.9)) return;
+    process.isOpening = true;
+    const open = (): void => {
+      if (this.#has("opensSlowly") || this.#has("crashes")) process.after(KUBELET_PERIOD_MS, open);
+      else process.isOpening = false;
+    };
+    clock.after(KUBELET_PERIOD_MS, open);
+  }
+
+  #report(): void {
+    const { name, process } = this.#member;
+    const pod = this.#cluster.pod(name);
+    const { restarts = 0, startedAt } = this.#sandbox ?? {};
+    const reason = this.#sandbox === undefined ? "ContainerCreating" : "CrashLoopBackOff";
+    const state = startedAt === undefined ? { waiting: { reason } } : { running: { startedAt } };
+    const status = {
+      ...(this.#sandbox && { podIP: name }),
+      ...readiness(pod, process.isListening),
+      containerStatuses: [{ name: "archive-node", restartCount: restarts, state }],
+    };
+    this.#cluster.putPod({ ...pod, spec: { nodeName: name }, status });
+  }
+}
+
+function readiness(pod: PodObject, isReady: boolean) {
+  const status = isReady ? "True" : "False";
+  const before = pod.status?.conditions?.find((one) => one.type === "Ready" && one.status === status);
+  return { conditions: [before ?? { type: "Ready", status, lastTransitionTime: new Date().toISOString() }] };
+}
