@@ -64,11 +64,20 @@ interface Circumstances {
   readonly refusal?: Error;
   readonly finalizerFailure?: Error;
   readonly cached?: readonly KubeObject[];
+  /** What the API server lists. */
+  readonly live?: readonly KubeObject[];
   readonly awaitsFirstPoll?: boolean;
   readonly defaults?: ArchiveDefaults;
 }
 
-function setUp({ refusal, finalizerFailure, cached = [], awaitsFirstPoll = false, defaults }: Circumstances = {}) {
+function setUp({
+  refusal,
+  finalizerFailure,
+  cached = [],
+  live = [],
+  awaitsFirstPoll = false,
+  defaults,
+}: Circumstances = {}) {
   const replaced: string[] = [];
   const blockers: (string | undefined)[] = [];
   const statuses: ArchiveNodeStatus[] = [];
@@ -85,7 +94,7 @@ function setUp({ refusal, finalizerFailure, cached = [], awaitsFirstPoll = false
       kind === "PersistentVolumeClaim" ? cachedObject(kind, name, {}) : undefined,
     list: async ({ kind }: ResourceType) => {
       listed.push(kind);
-      return { items: [] };
+      return { items: live.filter((object) => object.kind === kind) };
     },
     patch: async (_target: unknown, body: KubeObject & { status: ArchiveNodeStatus }, options: PatchOptions) => {
       if (options.subresource === "status") statuses.push(body.status);
@@ -273,6 +282,22 @@ test("a promotion continues with an invalid spec, and changes only the selector 
   expect(patches).toContainEqual({ spec: { selector: { "statefulset.kubernetes.io/pod-name": "alpha-1" } } });
   expect(JSON.stringify(patches.at(-1))).toContain("Starting");
 });
+
+test.each([
+  ["alpha-0", true],
+  ["not-cached-yet", false],
+])(
+  "the cached pod is recorded as uninformed of a release only if it is the present one: %s",
+  async (uid, isRecorded) => {
+    const pod = cachedObject("Pod", "alpha-0", { metadata: { name: "alpha-0", uid }, spec: { nodeName: "machine" } });
+    const { see, patches } = setUp({ cached: RUNNING, live: [pod] });
+    await see({
+      annotations: { [ANNOTATIONS.primary]: JSON.stringify({ term: 0, state: "Released", ordinal: 0, successor: 1 }) },
+      spec: { replicas: 2 },
+    });
+    expect(JSON.stringify(patches).includes("uninformedPod")).toBe(isRecorded);
+  },
+);
 
 test("ReplicasSynced does not stay True while reconciles fail", async () => {
   const failure = refused("SERVER_ERROR", "failed calling webhook");

@@ -43,7 +43,12 @@ import { observe, restartedAt, storedDocuments } from "./observe.ts";
 import { type ObservedPod, type ObservedState, podResponses, primaryResponse } from "./observed.ts";
 import { type Plan, plan } from "./plan.ts";
 import { planPromotion } from "./promotion/promotion.ts";
-import { copyPrimaryToClaims, recordPrimary, routeToPrimary } from "./promotion/promotion-effects.ts";
+import {
+  copyPrimaryToClaims,
+  missesUninformedPod,
+  recordPrimary,
+  routeToPrimary,
+} from "./promotion/promotion-effects.ts";
 import type { PromotionStep } from "./promotion/promotion-step.ts";
 import { switchFencingOff } from "./promotion/suspended-fencing.ts";
 import { combinedArchive } from "./readers/combined-archive.ts";
@@ -365,7 +370,8 @@ async function promote(deps: Deps, work: Work, signal: AbortSignal): Promise<Pro
   if (step.unfitSinceMs === undefined) deps.unfitSuccessors.delete(keyText(node));
   else deps.unfitSuccessors.set(keyText(node), step.unfitSinceMs);
   if (step.replace !== undefined) await replacePod(deps, node, step.replace, signal);
-  if (step.next !== undefined) await recordPrimary(deps.client, object, step.next, signal);
+  if (step.next !== undefined && !(await missesUninformedPod(deps.client, node, step.next, signal)))
+    await recordPrimary(deps.client, object, step.next, signal);
   return step;
 }
 

@@ -10,6 +10,7 @@ import type { Caches } from "../../../cluster/caches.ts";
 import { childNames } from "../../../cluster/names.ts";
 import { isOwnedBy, MERGE_PATCH } from "../../../cluster/ownership.ts";
 import { RESOURCES } from "../../../cluster/resource-types.ts";
+import type { PodObject } from "../../../cluster/workload-objects.ts";
 import {
   type PrimaryRecord,
   primaryPod,
@@ -44,6 +45,22 @@ export async function writeRecord(
   } catch (error) {
     if (!(error instanceof KubeError && error.code === "CONFLICT")) throw error;
   }
+}
+
+/**
+ * Whether `next` names the wrong pod as the one that may not know of the release. Every other pod of that name then counts as
+ * informed, so the cache is not enough: it may lack a pod that started before the documents were stored.
+ */
+export async function missesUninformedPod(
+  client: KubeClient,
+  node: EffectiveNode,
+  { uninformedPod }: PrimaryRecord,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (uninformedPod === undefined || uninformedPod === node.primary.uninformedPod) return false;
+  const options = { namespace: node.namespace, fieldSelector: `metadata.name=${primaryPod(node)}` };
+  const { items } = await client.list<PodObject>(RESOURCES.Pod, options, signal);
+  return items.some(({ metadata, spec }) => spec?.nodeName !== undefined && metadata.uid !== uninformedPod);
 }
 
 /**
