@@ -1,8 +1,8 @@
 /** The kubelet and the node controller of one machine, for the model of fencing. The machine has the name of its only pod. */
 import type { PodObject } from "../../../operator/src/cluster/workload-objects.ts";
-import type { Cluster } from "./cluster.ts";
 import type { Member } from "./member.ts";
-import { API_SERVER } from "./operator.ts";
+import type { Network, Process } from "./network.ts";
+import { API_SERVER, type Objects } from "./operator.ts";
 
 export const KUBELET_PERIOD_MS = 5_000;
 const UNREADY_AFTER_MS = 45_000;
@@ -12,6 +12,19 @@ const LONGEST_BACK_OFF_MS = 40_000;
 
 /** What is wrong with a pod. `lacksFencing` applies to pods that begin meanwhile, and stays with them. */
 export type Defect = "crashes" | "waitsForDisk" | "opensSlowly" | "lacksFencing";
+
+interface Surroundings {
+  readonly network: Network;
+  readonly clock: Process;
+  readonly random: () => number;
+  readonly objects: Objects;
+  readonly hasDefect: (member: Member, defect: Defect) => boolean;
+  readonly kill: (host: string) => void;
+  readonly pod: (name: string) => PodObject;
+  readonly putPod: (pod: PodObject) => void;
+  readonly deletePod: (name: string) => void;
+  readonly replacePod: (name: string) => void;
+}
 
 /** The pod that has begun on this machine. */
 interface Sandbox {
@@ -25,11 +38,11 @@ interface Sandbox {
 
 export class Kubelet {
   readonly #member: Member;
-  readonly #cluster: Cluster;
+  readonly #cluster: Surroundings;
   #heartbeatMs = Date.now();
   #sandbox: Sandbox | undefined;
 
-  constructor(member: Member, cluster: Cluster) {
+  constructor(member: Member, cluster: Surroundings) {
     this.#member = member;
     this.#cluster = cluster;
   }
