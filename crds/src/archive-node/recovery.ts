@@ -47,13 +47,14 @@ export const failover = object(
       mode: enumOf(
         {
           description:
-            "`Automatic`: when the primary is unreachable and has a successor on another machine, or when its pod is gone and no machine can run its replacement. The replica must have been nearly current when the primary became unavailable. A primary with a successor pauses writes while it reaches neither that pod nor the operator. `Manual`: never.",
+            "`Automatic`: when the primary does not serve and has a successor on another machine, or when its pod is gone and no machine can run its replacement. The replica must have been nearly current when the primary became unavailable. A primary with a successor pauses writes while it reaches neither that pod nor the operator. `Manual`: never.",
           absent: "`Automatic`.",
         },
         ["Automatic", "Manual"],
       ),
       delay: duration({
-        description: "How long the primary must have been unreachable or unschedulable.",
+        description:
+          "How long the primary must not have served. Without a successor: how long it must have been unschedulable.",
         absent: "`2m`.",
       }),
     },
