@@ -3690,13 +3690,13 @@ spec:
                         - Automatic
                         - Manual
                       maxLength: 9
-                      description: "`Automatic`: when the primary is unreachable and has a successor on another machine, or when its pod is gone and no machine can run its replacement. The replica must have been nearly current when the primary became unavailable. A primary with a successor pauses writes while it reaches neither that pod nor the operator. `Manual`: never. Absent: `Automatic`."
+                      description: "`Automatic`: when the primary does not serve and has a successor on another machine, or when its pod is gone and no machine can run its replacement. The replica must have been nearly current when the primary became unavailable. A primary with a successor pauses writes while it reaches neither that pod nor the operator. `Manual`: never. Absent: `Automatic`."
                     delay:
                       type: string
                       minLength: 2
                       maxLength: 32
                       pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                      description: "How long the primary must have been unreachable or unschedulable. Absent: `2m`."
+                      description: "How long the primary must not have served. Without a successor: how long it must have been unschedulable. Absent: `2m`."
                       x-kubernetes-validations:
                         - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                           message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
@@ -7023,7 +7023,7 @@ spec:
                       minLength: 1
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                      description: The replica that confirms the primary, and replaces it if it becomes unreachable. Changes when the primary has acknowledged the change.
+                      description: The replica that confirms the primary, and replaces it if it stops serving. Changes when the primary has acknowledged the change.
                     silentSince:
                       type: string
                       maxLength: 20
