@@ -58,6 +58,7 @@ export const FEDERATION_PEER_CONDITIONS = {
     reasons: {
       Pending: READY_PENDING,
       Ready: "Nothing to do.",
+      Hibernated: "Every matched ArchiveNode has `spec.replicas: 0`. Raise it to wake the archive.",
       DuplicateNodeID: "Another FederationPeer has the same node id; the message names it. Delete one of the two.",
       AdmissionPending: "The peer awaits a decision. Set `spec.admission` to Approved or Blocked.",
       Blocked: "`spec.admission` is Blocked, and every matched node enforces that. Nothing to do.",
@@ -81,8 +82,8 @@ export const FEDERATION_PEER_CONDITIONS = {
       Trusted: "Nothing to do.",
       Pending: READY_PENDING,
       NotAccepted: "See the Accepted condition.",
-      NoMatchingNode:
-        "`spec.nodeSelector`, `spec.nodeName` or `spec.invitedBy` matches no running ArchiveNode. Correct it.",
+      NoMatchingNode: "`spec.nodeSelector`, `spec.nodeName` or `spec.invitedBy` matches no ArchiveNode. Correct it.",
+      Hibernated: "See the Ready condition.",
       NoRoom: "A matched node denies or blocks this id, or its trust document is full. See that node.",
       Propagating: "Some nodes have not loaded the document yet. Wait.",
       AdmissionPending: "Set `spec.admission` to Approved.",
@@ -103,6 +104,7 @@ export const FEDERATION_PEER_CONDITIONS = {
       Pending: READY_PENDING,
       Suspended: "`spec.suspend` is true: no node connects to the peer. Set it to false to resume.",
       NoMatchingNode: "See the Trusted condition.",
+      Hibernated: "See the Ready condition.",
       DialFailed: "No endpoint responded; the message has the last error. Check `spec.endpoints`.",
       Away: "The member of a group does not respond. Its copies are replaced after the group's grace period.",
       Lost: "The member of a group has been away for longer than the grace period. Restore it, or remove it from the group.",

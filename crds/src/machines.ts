@@ -31,6 +31,14 @@ export function machineRemedy(machine: string): string {
 }
 
 /**
+ * The advice for the machine of a primary that a successor will replace. The failover is safe even if that machine still runs,
+ * so nobody should take the risk of the taint to speed it up.
+ */
+export function failoverRemedy(machine: string): string {
+  return `check machine ${machine}, and wait for the failover, which needs no taint and no deletion of the pod`;
+}
+
+/**
  * Detects that all pods run on the same machine. Pods that are not scheduled yet are ignored.
  *
  * @param machines - the `nodeName` of each pod

@@ -103,7 +103,8 @@ export const ARCHIVE_NODE_CONDITIONS = {
       PodsStarting: "Pods are starting or restarting. Wait; Reconciling reports if it takes too long.",
       PodsNotCreated:
         "No pod can be created; the message names the cause, such as a quota, a missing ServiceAccount, or a pod that is stuck terminating.",
-      PodsDegraded: "The primary serves reads but refuses new files; the message says why (disk full, damaged index).",
+      PodsDegraded:
+        "The primary serves reads but refuses new files; the message says why. If the volume is full, raise `spec.storage.size`.",
       Pending: READY_PENDING,
     },
   },
@@ -118,7 +119,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
       NotFollowing:
         "A read replica has stopped replicating. It still serves its files, unless it has received a restriction that it cannot apply. The message says why, and what to do.",
       PrimaryUnavailable:
-        "The primary does not serve, so the replicas may lack its last changes. See the Available condition.",
+        "The primary does not serve, so the replicas may lack its last changes, and serve withdrawn pages. See the Available condition.",
       ReplicaUnreachable:
         "A read replica does not respond, and may still serve withdrawn pages. Check the pod and the machine that the message names.",
       NotSupported:
@@ -145,7 +146,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
       ScaleDown: "The role moved to a pod that `spec.replicas` keeps. Nothing to do.",
       Starting: "The promoted pod is starting as the primary. Wait.",
       WaitingForPrimary:
-        "The former primary has neither given up its role nor terminated. If its machine does not respond, do what the message says.",
+        "The former primary has neither given up its role nor terminated. Wait; if this lasts, do what the message says.",
       WaitingForReplica:
         "The pod to be promoted is not ready or lacks files, or no replica is current enough for an automatic failover. Wait, or promote a replica.",
       Refused: "The annotation `archivestream.io/promote` names no pod of the archive. Correct or remove it.",
@@ -167,14 +168,14 @@ export const ARCHIVE_NODE_CONDITIONS = {
     },
   },
   TrustSynced: {
-    meaning: "Every pod enforces the current trust document.",
+    meaning: "Every pod that may serve enforces the current trust document.",
     reasons: {
       Synced: "Nothing to do.",
       Pending: READY_PENDING,
       Propagating: "Pods still enforce an older document; the message says which sequence. Takes up to two minutes.",
       DocumentRefused: DOCUMENT_REFUSED,
       PodsUnreachable:
-        "The admin port of the pods in the message does not respond. Check the pods and NetworkPolicies.",
+        "A pod may still serve with an older document: its machine is down, or its admin port does not respond. Do what the message says.",
       SecretNotFound: "An allow list or CA bundle is missing. Create the Secret or ConfigMap that the message names.",
       SecretInvalid: "The allow list or CA bundle that the message names is invalid. Correct its contents.",
       TooManyEntries:
@@ -186,7 +187,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
     },
   },
   ConfigSynced: {
-    meaning: "Every pod runs the current configuration, settings document and federation document.",
+    meaning: "Every pod that may serve runs the current configuration, settings document and federation document.",
     reasons: {
       Synced: "Nothing to do.",
       Pending: READY_PENDING,
@@ -208,7 +209,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
       Suspended: "Changes, including restrictions, are not delivered while `spec.suspend` is true. Set it to false.",
       DocumentRefused: DOCUMENT_REFUSED,
       PodsUnreachable:
-        "The admin port of the pods in the message does not respond. Check the pods and NetworkPolicies.",
+        "A pod may still serve with an older document: its machine is down, or its admin port does not respond. Do what the message says.",
       NoPods: "No pod runs, so nothing uses an old document.",
     },
   },

@@ -5,6 +5,7 @@ import { CHECK_OPERATOR, conditionOf, isOutdated, isUnhealthy, otherProblems, re
 import { archiveOf, OPERATOR } from "../listing.ts";
 import type { PodsOf } from "./archive-pods.ts";
 import { type Causes, causesOf } from "./causes.ts";
+import { isAlwaysShown } from "./consequences.ts";
 import type { Issue, Severity } from "./issue.ts";
 import { notesOf } from "./notes.ts";
 import { dependentIssue, podIssue } from "./pod-issues.ts";
@@ -49,13 +50,18 @@ const WARNINGS = wordsOf(`IdentityNotExported ConsentPending DecisionPending Dis
   LowerPrecedence HeldBack FieldContested Failover Failed/Stopped StorageReady/LimitReached
   Accepted/GatewayIncomplete Accepted/PeerNotFound Accepted/CrawlsOff Accepted/NotImplementedFields
   Accepted/ValuesAdjusted ReplicaUnreachable`);
+/** These are steps of every planned promotion, and a problem once they last for `HANDOVER_MS`. */
+const HANDOVER = wordsOf("Promoted/WaitingForPrimary Promoted/WaitingForReplica");
 /** These are as requested. */
 const INTENDED = wordsOf("SuspendedByUser Blocked DryRun NewIdentity NeverRan Hibernated");
 /** These follow from an archive without pods. */
-const WITHOUT_PODS = wordsOf("Pending Progressing Unavailable NotReachable DialFailed OwnerUnreachable Away");
+const WITHOUT_PODS = wordsOf(
+  "Pending Progressing Propagating Unavailable NotReachable DialFailed OwnerUnreachable Away",
+);
 
 /** Longer than a change of trust takes to reach the pods. */
 const PATIENCE_MS = 3 * 60_000;
+const HANDOVER_MS = 60_000;
 /** For a change of the leader, and for clocks that differ. */
 const LEASE_GRACE_MS = 60_000;
 
@@ -98,10 +104,14 @@ function assessmentOf(
   ];
   const hasProblem = found.some(({ severity }) => severity === "Problem");
   const issues = found
+    .map(
+      (issue): Issue =>
+        hasProblem && issue.severity === "Waiting" && isAlwaysShown(issue) ? { ...issue, severity: "Warning" } : issue,
+    )
     .filter(({ severity }) => !hasProblem || severity !== "Waiting")
     .sort((one, other) => STATES.indexOf(one.severity) - STATES.indexOf(other.severity));
   const ready = conditionOf(object, "Ready");
-  const isInactive = isAsleep && (ready?.reason === "Hibernated" || ready?.status !== "True");
+  const isInactive = ready?.reason === "Hibernated" || (isAsleep && ready?.status !== "True");
   const state = issues[0]?.severity ?? (isSuspended(object) ? "Suspended" : isInactive ? "Hibernated" : "Healthy");
   // Such as a peer that is blocked.
   const intention = state === "Healthy" && ready?.status === "False" ? [`${ready.reason}: ${ready.message}`] : [];
@@ -188,7 +198,16 @@ function issuesOf(object: KubeObject, isAsleep: boolean, nowMs: number): readonl
   );
   return causes.flatMap((condition) => {
     const isGate = ready?.status !== "True" && (condition.message === ready?.message || condition.type === "Ready");
-    const severity = severityOf(object, condition, { isGate, isLate, isAsleep });
+    // Such as the claim for which a pod waits.
+    const isBlamed =
+      condition.type === "StorageReady" && ready?.message?.includes("see the StorageReady condition") === true;
+    const isRecent = nowMs - Date.parse(condition.lastTransitionTime ?? "") < HANDOVER_MS;
+    const severity = severityOf(object, condition, {
+      isGate: isGate || isBlamed,
+      isLate: isLate || isBlamed,
+      isAsleep,
+      isRecent,
+    });
     if (severity === undefined) return [];
     const { type, reason = "", message = "" } = condition;
     const isOverdue = severity === "Problem" && isIn(PASSING, condition);
@@ -200,16 +219,16 @@ function issuesOf(object: KubeObject, isAsleep: boolean, nowMs: number): readonl
 }
 
 /** `isGate`: the condition keeps the object from being ready. */
-type Circumstances = Readonly<Record<"isGate" | "isLate" | "isAsleep", boolean>>;
+type Circumstances = Readonly<Record<"isGate" | "isLate" | "isAsleep" | "isRecent", boolean>>;
 
 function severityOf(
   object: KubeObject,
   condition: Condition,
-  { isGate, isLate, isAsleep }: Circumstances,
+  { isGate, isLate, isAsleep, isRecent }: Circumstances,
 ): Severity | undefined {
   if (isExpected(object, condition, isAsleep)) return undefined;
   if (isIn(WARNINGS, condition)) return "Warning";
-  if (isIn(LENGTHY, condition)) return "Waiting";
+  if (isIn(LENGTHY, condition) || (isRecent && isIn(HANDOVER, condition))) return "Waiting";
   if (!isIn(PASSING, condition) && condition.status !== "Unknown") return "Problem";
   if (isGate) return isLate ? "Problem" : "Waiting";
   // Some stay unknown for good, such as whether a blocked peer is reachable.

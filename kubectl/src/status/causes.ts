@@ -4,7 +4,8 @@ import { PROBLEM_KINDS, type ProblemCode } from "@archivestream/node/contract";
 import type { KubeObject } from "../cluster.ts";
 import { conditionOf } from "../conditions.ts";
 import { archiveOf } from "../listing.ts";
-import type { Issue } from "./issue.ts";
+import { follows, holdsUp, isAlwaysShown, waitsForArchive } from "./consequences.ts";
+import { type Issue, SEVERITIES } from "./issue.ts";
 
 export interface Assessed {
   readonly object: KubeObject;
@@ -52,6 +53,7 @@ const lacksKey = ({ object }: Assessed): boolean =>
 /** @param around - the objects of its namespace that have issues */
 export function causesOf(own: Assessed, around: readonly Assessed[]): Causes {
   const see = new Set<string>();
+  const everything = own.issues.flatMap((issue) => [issue, ...problemsIn(issue)]);
   const isExplained = (topic: string) => {
     const origins = originsOf(own, topic, around);
     for (const { object } of origins.filter((one) => one.object !== own.object))
@@ -60,14 +62,33 @@ export function causesOf(own: Assessed, around: readonly Assessed[]): Causes {
   };
   const isRepeated = (code: string) => {
     if (code === "PrimaryNotMerged") return own.issues.some(({ reason }) => reason === "Failover");
+    if (follows({ reason: code, severity: isWarning(code) ? "Warning" : "Problem" }, everything)) return true;
     const type = CONDITION_OF.get(code);
     return isExplained(type ?? code) || (type !== undefined && (isWarning(code) ? fails : isProblem)(own, type));
   };
+  const isConsequence = (issue: Issue) => follows(issue, everything);
   const causes = own.issues.flatMap((issue) => {
+    if (isConsequence(issue)) return [];
     if (issue.condition === "ProblemFree") return withoutProblems(issue, isRepeated);
-    return (issue.condition === undefined ? isRepeated(issue.reason) : isExplained(issue.condition)) ? [] : issue;
+    const isShown = !(issue.condition === undefined ? isRepeated(issue.reason) : isExplained(issue.condition));
+    return isShown ? withOneRemedy(issue) : [];
   });
-  return { causes: causes.map(withOneRemedy), see: [...see] };
+  const consequences = own.issues
+    .filter((issue) => isConsequence(issue) && isAlwaysShown(issue))
+    .map(
+      (issue): Issue => ({
+        ...issue,
+        severity: issue.severity === "Problem" ? "Warning" : issue.severity,
+        remedy: undefined,
+      }),
+    );
+  const all = [...causes, ...consequences];
+  return { causes: SEVERITIES.flatMap((severity) => all.filter((one) => one.severity === severity)), see: [...see] };
+}
+
+function problemsIn({ condition, message }: Issue): readonly Pick<Issue, "reason" | "severity">[] {
+  const codes = condition === "ProblemFree" ? partsOf(message).map(codeOf) : [];
+  return codes.map((reason) => ({ reason, severity: isWarning(reason) ? "Warning" : "Problem" }));
 }
 
 function fails({ issues }: Assessed, type: string): boolean {
@@ -87,6 +108,8 @@ function originsOf(own: Assessed, topic: string, around: readonly Assessed[]): r
     ? failing(own, "ArchiveNode", "BackupHealthy", around).filter(lacksKey)
     : [];
   if (keyless.length > 0) return keyless;
+  const stopped = stoppedArchives(own, topic, around);
+  if (stopped.length > 0) return stopped;
   const { kind, spec = {} } = own.object;
   switch (`${kind}/${topic}`) {
     case "FederationGroup/CopiesSufficient":
@@ -109,6 +132,23 @@ function originsOf(own: Assessed, topic: string, around: readonly Assessed[]): r
     default:
       return [];
   }
+}
+
+/** The archive for which a condition waits, or that a peer stands for, if it is down or suspended. */
+function stoppedArchives({ object, issues }: Assessed, type: string, around: readonly Assessed[]): readonly Assessed[] {
+  const issue = issues.find(({ condition }) => condition === type);
+  if (object.kind === "ArchiveNode" || issue === undefined) return [];
+  const target = object.spec?.["nodeRef"] as { readonly name: string; readonly namespace?: string } | undefined;
+  const isLocal = (target?.namespace ?? object.metadata.namespace) === object.metadata.namespace;
+  const dialled = issue.reason === "DialFailed" && isLocal ? target?.name : undefined;
+  const awaited = archiveOf(object) ?? /ArchiveNode ([a-z0-9-]+)/.exec(issue.message)?.[1];
+  const name = waitsForArchive(issue) ? awaited : dialled;
+  return around.filter(
+    (one) =>
+      one.object.kind === "ArchiveNode" &&
+      one.object.metadata.name === name &&
+      one.issues.some((cause) => holdsUp(cause, dialled === undefined)),
+  );
 }
 
 function rootsOf(one: Assessed, type: string, around: readonly Assessed[]): readonly Assessed[] {
@@ -143,13 +183,17 @@ function originsOfCopies(archive: Assessed, around: readonly Assessed[]): readon
 }
 
 /** The message of `ProblemFree` lists `CODE in pod NAME: TEXT` or just `CODE`. The remedy repeats its last words. */
+function partsOf(message: string): readonly string[] {
+  return message
+    .replace(/; the archive's page \/state has details$/, "")
+    .split(/; (?=[a-z]+(?:-[a-z]+)+(?: in pod |;|$))/);
+}
+
+const codeOf = (part: string): string => part.split(" ", 1)[0] ?? "";
+
 function withoutProblems(issue: Issue, isRepeated: (code: string) => boolean): readonly Issue[] {
   if (issue.severity === "Waiting") return [issue];
-  const codeOf = (part: string) => part.split(" ", 1)[0] ?? "";
-  const parts = issue.message
-    .replace(/; the archive's page \/state has details$/, "")
-    .split(/; (?=[a-z]+(?:-[a-z]+)+(?: in pod |;|$))/)
-    .filter((part) => !isRepeated(codeOf(part)));
+  const parts = partsOf(issue.message).filter((part) => !isRepeated(codeOf(part)));
   if (parts.length === 0) return [];
   return [{ ...issue, message: parts.join("; "), ...(parts.map(codeOf).every(isWarning) && { severity: "Warning" }) }];
 }
@@ -160,6 +204,6 @@ const NEXT_STEP =
 
 /** The step in a message names the objects, so it replaces the general one of the reference. */
 function withOneRemedy(issue: Issue): Issue {
-  const at = issue.condition === "ProblemFree" ? -1 : issue.message.search(NEXT_STEP);
+  const at = issue.message.search(NEXT_STEP);
   return at < 0 ? issue : { ...issue, message: issue.message.slice(0, at), remedy: issue.message.slice(at + 2) };
 }

@@ -1,6 +1,8 @@
 /** One entry of `kubectl archive status`. */
 
-export type Severity = "Problem" | "Warning" | "Waiting";
+/** The most severe first. */
+export const SEVERITIES = ["Problem", "Warning", "Waiting"] as const;
+export type Severity = (typeof SEVERITIES)[number];
 
 export interface Issue {
   readonly severity: Severity;

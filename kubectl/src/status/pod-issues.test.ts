@@ -13,13 +13,20 @@ const pod = (conditions: typeof UP, metadata = {}) => ({
   spec: { nodeName: "worker" },
   status: { conditions },
 });
-const NAMED = [{ type: "Available", status: "False", message: "pod one-0 is on machine worker" }];
+const NAMED = [{ type: "Ready", status: "False", message: "pod one-0 is on machine worker, which is down" }];
+const HIDDEN = [{ ...NAMED[0], type: "Available", status: "True" }];
 
 test.each([
   ["is ready", [pod(UP)], {}, undefined],
   ["is on a dead machine", [pod(DEAD)], {}, "Problem MachineDown"],
   ["is on a dead machine that the status does not name", [pod(DEAD)], { readyReplicas: 0 }, "Problem MachineDown"],
   ["is on a dead machine that the status names", [pod(DEAD)], { readyReplicas: 0, conditions: NAMED }, undefined],
+  [
+    "is on a dead machine that only a healthy condition names",
+    [pod(DEAD)],
+    { readyReplicas: 0, conditions: HIDDEN },
+    "Problem MachineDown",
+  ],
   ["waits for a readiness gate", [pod(GATED)], {}, "Problem PodsNotReady"],
   ["is missing", [], {}, "Problem PodsNotReady"],
   ["fails, as the status says", [pod(FAILING)], { readyReplicas: 0 }, undefined],

@@ -2,7 +2,7 @@
  * Finds problems of an archive's pods that the status of its ArchiveNode does not show yet. The operator writes that status, so
  * it is out of date if the operator itself ran on a machine that has failed. Pure.
  */
-import { isMachineDown, machineRemedy } from "@archivestream/crds";
+import { type ArchiveNodeStatus, failoverRemedy, isMachineDown, machineRemedy } from "@archivestream/crds";
 import type { KubeObject } from "../cluster.ts";
 import { conditionOf } from "../conditions.ts";
 import { primaryPod } from "../promote.ts";
@@ -28,13 +28,14 @@ export function podIssue(archive: KubeObject, pods: readonly KubeObject[], nowMs
   const down = [first, ...unready].find(({ pod }) => isMachineDown(pod?.status?.conditions));
   const machine = down?.pod && machineOf(down.pod);
   const isCounted = Number(archive.status?.["readyReplicas"] ?? 0) <= ready;
+  // Only the message of `Ready` is certain to be shown.
   const isNamed =
-    machine === undefined || archive.status?.conditions?.some(({ message }) => message?.includes(`machine ${machine}`));
+    machine === undefined || conditionOf(archive, "Ready")?.message?.includes(`machine ${machine}, which is down`);
   if (isCounted && isNamed) return undefined;
   const count = `${ready} of ${wanted.length} pods ready${effectOf(ready, primary === undefined)}`;
   if (machine !== undefined) {
     const message = `${count}: pod ${down?.name} is on machine ${machine}, which is down or cut off`;
-    return { severity: "Problem", reason: "MachineDown", message, remedy: machineRemedy(machine) };
+    return { severity: "Problem", reason: "MachineDown", message, remedy: remedyFor(archive, unready)(machine) };
   }
   return {
     severity: unready.every(({ pod }) => pod !== undefined && isBeingReplaced(pod, nowMs)) ? "Waiting" : "Problem",
@@ -42,6 +43,13 @@ export function podIssue(archive: KubeObject, pods: readonly KubeObject[], nowMs
     message: `${count}: pod ${first.name} is ${first.pod === undefined ? "missing" : "not ready"}, which the status does not say yet`,
     remedy: `Run kubectl archive why ${archive.metadata.name} -n ${archive.metadata.namespace}.`,
   };
+}
+
+function remedyFor(archive: KubeObject, unready: readonly { readonly name: string }[]): (machine: string) => string {
+  const { pod, successor } = (archive.status as ArchiveNodeStatus | undefined)?.primary ?? {};
+  const names = unready.map(({ name }) => name);
+  const failsOver = pod !== undefined && successor !== undefined && names.includes(pod) && !names.includes(successor);
+  return failsOver ? failoverRemedy : machineRemedy;
 }
 
 function effectOf(readyPods: number, hasPrimary: boolean): string {

@@ -193,6 +193,7 @@ function observedPod({ metadata, spec, status = {} }: PodObject, program: Progra
       ...(startedAt && { container: { id: `${metadata.uid}/${restarts}`, startedAt, isStarting } }),
       problem: podProblem(status, metadata.name, program),
       ...(isUnscheduled ? { isUnscheduled } : {}),
+      ...(status.podIP === undefined && { lacksAddress: true }),
       ...(spec?.nodeName === undefined ? {} : { machine: spec.nodeName }),
       ...(isMachineDown(status.conditions) && { isMachineDown: true }),
     },

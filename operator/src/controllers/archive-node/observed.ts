@@ -97,6 +97,8 @@ export interface ObservedPod {
   readonly machine?: string | undefined;
   /** Kubernetes has marked the pod as not ready because of its machine. The pod may still run. */
   readonly isMachineDown?: true;
+  /** It has no IP address yet, so it is not polled. */
+  readonly lacksAddress?: true;
 }
 
 /** A pod that is being deleted. */

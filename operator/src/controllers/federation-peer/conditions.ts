@@ -33,6 +33,8 @@ export interface PeerView {
   readonly peer: ResolvedPeer;
   /** Matched nodes, in the order of their names. */
   readonly nodes: readonly PeerAtNode[];
+  /** The matched nodes that have `spec.replicas: 0`, and so are not among `nodes`. */
+  readonly hibernated?: readonly string[];
   /** Node ids that the pods found at the address, when only the peer's address is known. */
   readonly claims: readonly string[];
   /** Why the peer at that address could not be identified. */
@@ -168,7 +170,7 @@ function trustedCondition(view: PeerView): PeerDecision {
   const expires = peer.object.spec.trust?.expires;
   if (expires !== undefined && Date.parse(expires) <= now.getTime())
     return no("Expired", `trust expired at ${expires}; extend or remove spec.trust.expires`);
-  if (nodes.length === 0) return no("NoMatchingNode", noNodeMessage(peer));
+  if (nodes.length === 0) return withoutNodes("Trusted", view);
   if (peer.shadowedBy !== undefined) return no("NotAccepted", duplicateMessage(peer.shadowedBy));
   const absent = nodes.find(({ trust }) => trust === "absent");
   if (absent !== undefined && peer.nodeID !== undefined)
@@ -190,12 +192,21 @@ function refusalOf({ peer, invitation }: PeerView): Refusal | undefined {
   return peer.refused ?? (peer.nodeID === undefined ? invitation?.problem : undefined);
 }
 
+function withoutNodes(type: "Trusted" | "Reachable", { peer, hibernated: [name] = [] }: PeerView): PeerVerdict {
+  if (name === undefined) return verdict(type, "False", "NoMatchingNode", noNodeMessage(peer));
+  return verdict(type, "Unknown", "Hibernated", hibernatedMessage(name));
+}
+
+export function hibernatedMessage(node: string): string {
+  return `ArchiveNode ${node} has spec.replicas 0, so it connects to no peer`;
+}
+
 function noNodeMessage({ origin, object }: ResolvedPeer): string {
   const { spec } = object;
   if (isAdmittedByRule(object))
     return "no running ArchiveNode lists the peer or has a rule for it; add its id to an allow list";
   if (origin === "Invited")
-    return "the ArchiveNode of spec.invitedBy is gone, has no pods, or has another identity; restore it, or delete this object";
+    return "the ArchiveNode of spec.invitedBy is gone or has another identity; restore it, or delete this object";
   return `spec.${spec.nodeName === undefined ? "nodeSelector" : "nodeName"} matches no other ArchiveNode; correct it`;
 }
 
@@ -221,7 +232,7 @@ export function connectedNodes({ peer, nodes }: Pick<PeerView, "peer" | "nodes">
 
 function reachableCondition(view: PeerView): PeerDecision {
   const { peer, nodes } = view;
-  if (nodes.length === 0) return verdict("Reachable", "False", "NoMatchingNode", noNodeMessage(peer));
+  if (nodes.length === 0) return withoutNodes("Reachable", view);
   if (peer.object.spec.suspend === true)
     return verdict(
       "Reachable",
@@ -271,9 +282,13 @@ export function readyOf(view: PeerView, conditions: readonly ConditionSummary[])
   if (peer.object.spec.suspend === true) return no("Suspended", "Suspended");
   const gates = dependsOnInvitation(of("InvitationAccepted"), of("Reachable")) ? GATES_WITH_INVITATION : GATES;
   for (const [type, reason] of gates) if (of(type)?.status === "False") return no(reason, type);
-  const waiting = gates.map(([type]) => of(type)).find((one) => one?.status !== "True");
-  if (waiting !== undefined) return verdict("Ready", "Unknown", "Pending", waiting.message);
-  return verdict("Ready", "True", "Ready", "trusted and reachable");
+  return readyUnless(gates.map(([type]) => of(type)).find((one) => one?.status !== "True"));
+}
+
+function readyUnless(unknown: ConditionSummary | undefined): PeerVerdict {
+  if (unknown === undefined) return verdict("Ready", "True", "Ready", "trusted and reachable");
+  if (unknown.reason === "Hibernated") return verdict("Ready", "True", "Hibernated", unknown.message);
+  return verdict("Ready", "Unknown", "Pending", unknown.message);
 }
 
 type ConditionSummary = Pick<Condition, "type" | "status" | "reason" | "message">;
@@ -305,8 +320,8 @@ function verdict<T extends FederationPeerConditionType>(
 
 /** The reasons that are decided without a report of a node, and before any is awaited. */
 const RULED_OUT: { readonly [T in "Trusted" | "Reachable" | "Compatible"]: readonly FederationPeerReason<T>[] } = {
-  Trusted: ["Blocked", "BlockPending", "NotAccepted", "AdmissionPending", "Expired", "NoMatchingNode"],
-  Reachable: ["NoMatchingNode", "Suspended"],
+  Trusted: ["Blocked", "BlockPending", "NotAccepted", "AdmissionPending", "Expired", "NoMatchingNode", "Hibernated"],
+  Reachable: ["NoMatchingNode", "Suspended", "Hibernated"],
   Compatible: [],
 };
 

@@ -2,6 +2,7 @@
  * The status of a FederationPeer that speaks Memento or CDX, from what the primaries report. It has no `Trusted`
  * condition, because it is never trusted. Pure.
  */
+
 import type {
   ArchiveNode,
   FederationPeerConditionType,
@@ -12,6 +13,7 @@ import { documentDigest, entryProblem, MAX_OTHER_ARCHIVES } from "@archivestream
 import type { PodReport } from "../../model/facts.ts";
 import { mergeConditions, type Verdict } from "../../model/kstatus.ts";
 import { type OtherArchivePeer, otherArchiveEntry, otherArchivesOf } from "../../model/other-archives.ts";
+import { hibernatedMessage } from "./conditions.ts";
 
 interface AtNode {
   readonly node: ArchiveNode;
@@ -48,6 +50,9 @@ export function otherArchiveStatus(view: OtherArchiveView, now: Date): Federatio
   const isCurrent = stored?.observedGeneration === generation && stored.nodes?.matched === nodes.length;
   if (isCurrent && nodes.some(isUnpolled)) return stored;
   const connected = findings.filter(({ reason }) => reason === "Connected").length;
+  const [asleep] = nodes.length === 0 ? view.nodes : [];
+  if (asleep !== undefined)
+    findings.push({ reason: "Hibernated", message: hibernatedMessage(asleep.node.metadata.name) });
   const ready = readyOf(accepted, off, findings);
   const verdicts = [accepted, reachableOf(findings), ready, ...progressOf(accepted, ready)];
   const address = URL.parse(entry.url)?.origin;
@@ -111,7 +116,7 @@ const REASONS: Readonly<Record<string, Finding["reason"]>> = {
 
 const NO_NODE: Finding = {
   reason: "NoMatchingNode",
-  message: "spec.nodeSelector or spec.nodeName matches no running ArchiveNode; correct it",
+  message: "spec.nodeSelector or spec.nodeName matches no ArchiveNode; correct it",
 };
 
 /** Failures come before nodes that have yet to report. */
@@ -122,7 +127,7 @@ function worstOf(findings: readonly Finding[]): Finding {
 
 function reachableOf(findings: readonly Finding[]): PeerVerdict {
   const { reason, message } = findings.find((one) => one.reason === "Connected") ?? worstOf(findings);
-  const status = reason === "Pending" ? "Unknown" : "False";
+  const status = reason === "Pending" || reason === "Hibernated" ? "Unknown" : "False";
   return { type: "Reachable", status: reason === "Connected" ? "True" : status, reason, message };
 }
 
@@ -132,6 +137,7 @@ function readyOf(accepted: PeerVerdict, off: string | undefined, findings: reado
   const { reason, message } = worstOf(findings);
   if (reason === "Pending") return { type, status: "Unknown", reason, message };
   if (off !== undefined) return { type, status: "False", reason: off, message: "nothing is sent to it" };
+  if (reason === "Hibernated") return { type, status: "True", reason, message };
   if (reason !== "Connected") return { type, status: "False", reason: "NotReachable", message };
   return { type, status: "True", reason: "Ready", message: "it responds to every matched node" };
 }

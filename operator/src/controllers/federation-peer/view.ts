@@ -39,6 +39,7 @@ export function viewOf(input: PeerViewInput): Omit<PeerView, "notImplemented" | 
     peer,
     successors: nodeID === undefined ? [] : successorsOf(reports, nodeID),
     nodes: matched.map((node) => atNode(node, peer, input)),
+    hibernated: selected.filter((node) => !matched.includes(node)).map(({ metadata }) => metadata.name),
     discoveredName: peer.origin === "Discovered" ? discoveredNameOf(peer, reports) : undefined,
     invitees: peer.invitationSecret === undefined ? [] : selected.map((node) => inviteeOf(node, peer, input)),
     claims: [...new Set(probes.flatMap(({ claims }) => claims ?? []))].sort(),

@@ -95,15 +95,22 @@ export function policyViewOf(object: SyncPolicy, input: PolicyViewInput): Policy
   };
 }
 
-/** Pods also know the collections that users created. For a node whose pods do not report them, its spec decides. */
+/**
+ * Pods also know the collections that users created. For a node whose pods do not report them, its spec decides, but
+ * a node that is stopped keeps the collections that were found before.
+ */
 function unknownCollections(
   { object, uid }: ResolvedPolicy,
   nodes: readonly ArchiveNode[],
   { reports, declared = () => [] }: PolicyViewInput,
 ): readonly string[] {
   const named = object.spec.collections?.include ?? [];
+  const wereFound = object.status?.conditions?.some(
+    ({ reason, observedGeneration }) => reason === "Resolved" && observedGeneration === object.metadata.generation,
+  );
   const known = nodes.flatMap((node) => {
-    const { metadata, spec } = node;
+    const { metadata, spec, status } = node;
+    if (wereFound && (spec.replicas === 0 || status?.readyReplicas === 0)) return named;
     const reported = reports(keyText(metadata)).flatMap(({ policies }) => policies?.policies ?? []);
     const missing = reported.find((one) => one.uid === uid)?.missingCollections ?? named;
     return [

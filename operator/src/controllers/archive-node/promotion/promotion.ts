@@ -195,9 +195,10 @@ function replaceUnacknowledged({ node, observed }: PromotionInput): PromotionSte
 
 function stepDownMessage(node: EffectiveNode, successor: number, isResponding: boolean): string {
   const name = primaryPod(node);
-  return node.primary.isSwitchover && isResponding
-    ? `pod ${name} is terminating, and hands its role over to pod ${podName(node.name, successor)}`
-    : `uploads wait until pod ${name} has given up its role or terminated. If its machine does not respond, make sure that it is off, then taint it node.kubernetes.io/out-of-service or run kubectl delete pod ${name} --force`;
+  if (!isResponding)
+    return `uploads wait until pod ${name} has given up its role or terminated. If its machine does not respond, make sure that it is off, then taint it node.kubernetes.io/out-of-service or run kubectl delete pod ${name} --force`;
+  const what = node.primary.isSwitchover ? "is terminating, and hands" : "hands";
+  return `pod ${name} ${what} its role over to pod ${podName(node.name, successor)}`;
 }
 
 /** A failover ends the wait for a former primary. If none can come, the message of that wait has the remedy. */

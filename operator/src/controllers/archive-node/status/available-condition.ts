@@ -65,17 +65,16 @@ export function availableCondition(input: AvailableInput, before: ConditionBefor
   if (primaryStatus?.phase === "Degraded")
     return verdict("Available", "False", "PodsDegraded", `pod ${primary} refuses writes: ${primaryStatus.message}`);
   if (node.primary.state !== "Active")
-    return verdict(
-      "Available",
-      "True",
-      "PrimaryUnreachable",
-      `${message}: uploads wait; see the Promoted condition${note}`,
-    );
+    return verdict("Available", "True", "PrimaryUnreachable", `${message}: ${promotionText(input)}${note}`);
   if (missing === undefined) return servingCondition(input, message, before);
   if (observed.pods.some((pod) => pod.name === primary && pod.ready))
     return verdict("Available", "True", "MinimumReplicasAvailable", `${message}; ${missing.why}`);
   const waiting = `${message}: reads are served, but uploads wait for pod ${primary}; ${missing.why}${note}`;
   return verdict("Available", "True", "PrimaryUnreachable", waiting);
+}
+
+function promotionText(input: AvailableInput): string {
+  return `uploads wait; ${downMachineText(input) ?? "see the Promoted condition"}`;
 }
 
 /** A pod that restores from a backup can name only the missing file, not the Secret. */

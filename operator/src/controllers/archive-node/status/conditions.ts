@@ -26,6 +26,7 @@ import { exportCondition } from "./identity-export-condition.ts";
 import type { Peering } from "./peering.ts";
 import { problemsCondition } from "./problems-condition.ts";
 import { replicasCondition } from "./replicas-condition.ts";
+import { withoutLapsed } from "./silent-pods.ts";
 import { sourceConditions } from "./sources.ts";
 import { damageCondition, shrinkMessage, storageCondition } from "./storage-conditions.ts";
 import { configCondition, restrictionsWarning, type SyncInput, trustCondition } from "./sync-conditions.ts";
@@ -87,7 +88,10 @@ export function decideConditions(input: ConditionInput, before: readonly Conditi
     stalledCondition(input),
     input.node.spec.suspend ? suspendedCondition() : undefined,
   ];
-  return decisions.filter((decision) => decision !== undefined);
+  return withoutLapsed(
+    input,
+    decisions.filter((decision) => decision !== undefined),
+  );
 }
 
 function suspendedCondition(): Verdict<ArchiveNodeConditionType> {

@@ -1,5 +1,6 @@
 /** Writes the status messages about a pod whose machine is down or unreachable: which machine it is, and what to do. Pure. */
-import { machineRemedy } from "@archivestream/crds";
+import { failoverRemedy, machineRemedy } from "@archivestream/crds";
+import { podName } from "../../../cluster/names.ts";
 import { primaryPod } from "../../../model/primary-record.ts";
 import { hasFileStore } from "../destinations.ts";
 import type { EffectiveNode } from "../effective.ts";
@@ -28,7 +29,8 @@ export function downMachineText({ node, observed }: Archive): string | undefined
     return `${fact}, and spec.failover.mode is Manual; ${machineRemedy(machine)}; if its volume cannot move, then run kubectl archive promote ${node.name}`;
   if (node.primary.fencing?.acknowledgedBy === undefined)
     return `${fact}, and has no successor, so a failover waits until that pod is gone; ${machineRemedy(machine)}`;
-  return `${fact}; its successor takes over by itself after spec.failover.delay, unless the Promoted condition names an obstacle; to get this pod back, ${machineRemedy(machine)}`;
+  if (!hasReadySuccessor({ node, observed })) return `${fact}, and its successor is not ready; ${machineRemedy(machine)}`;
+  return `${fact}; its successor takes over by itself after spec.failover.delay, unless the Promoted condition names an obstacle; ${failoverRemedy(machine)}`;
 }
 
 /**
@@ -38,7 +40,14 @@ export function downMachineText({ node, observed }: Archive): string | undefined
 export function silentPrimaryText({ node, observed }: Archive): string | undefined {
   const pod = observed.pods.find(({ name }) => name === primaryPod(node));
   if (pod?.machine === undefined || reportOf(observed, pod)?.state !== "unreachable") return undefined;
-  return `pod ${pod.name} does not respond to the operator; if readers cannot reach it either, ${machineRemedy(pod.machine)}`;
+  const remedy = hasReadySuccessor({ node, observed }) ? failoverRemedy : machineRemedy;
+  return `pod ${pod.name} does not respond to the operator; if readers cannot reach it either, ${remedy(pod.machine)}`;
+}
+
+function hasReadySuccessor({ node, observed }: Archive): boolean {
+  const { fencing } = node.primary;
+  if (fencing?.acknowledgedBy === undefined) return false;
+  return observed.pods.some(({ name, ready }) => ready && name === podName(node.name, fencing.successor));
 }
 
 function failoverObstacle({ node, observed }: Archive): string | undefined {

@@ -37,7 +37,7 @@ export function replicasCondition({ node, observed }: ReplicasInput): Decision |
     return verdict("ReplicasSynced", "False", "NotFollowing", message);
   }
   if (isPrimaryUnavailable({ node, observed }) && replicas.some(({ report }) => isServing(report.status))) {
-    const message = `pod ${primary} is not serving, so the read replicas may lack its last changes, including takedowns`;
+    const message = `pod ${primary} is not serving, so the read replicas may lack its last changes, including takedowns, and still serve withdrawn pages`;
     return verdict("ReplicasSynced", "False", "PrimaryUnavailable", message);
   }
   const stopped = replicas
@@ -84,8 +84,12 @@ function confirmedCondition({ node, observed }: ReplicasInput): Decision {
 
 function isPrimaryUnavailable({ node, observed }: ReplicasInput): boolean {
   const status = primaryResponse(node, observed)?.status;
-  const isReady = observed.pods.some(({ name, ready }) => ready && name === primaryPod(node));
-  return !isReady || (status !== undefined && !isServing(status));
+  const pod = observed.pods.find(({ name, ready }) => ready && name === primaryPod(node));
+  if (pod === undefined) return true;
+  if (status !== undefined) return !isServing(status);
+  // The pod of a dead machine counts as ready for almost a minute. The operator's own connection may be at fault too.
+  const isMissed = podResponses(observed).some(({ report }) => whyNotFollowing(report.status) !== undefined);
+  return isMissed && reportOf(observed, pod)?.state === "unreachable";
 }
 
 function unreachableReplica({ node, observed }: ReplicasInput): ObservedPod | LeavingPod | undefined {

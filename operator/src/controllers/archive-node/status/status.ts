@@ -25,7 +25,6 @@ import { hasMtls } from "../resources/ports.ts";
 import { missingPods } from "./available-condition.ts";
 import { backupGate, backupStatus, restoredStatus } from "./backup-condition.ts";
 import { type ConditionInput, decideConditions } from "./conditions.ts";
-import { downMachineText } from "./down-machines.ts";
 import { replicasCondition } from "./replicas-condition.ts";
 import { sourcesStatus } from "./sources.ts";
 import { roundedSize, smallestCapacity } from "./storage-conditions.ts";
@@ -174,6 +173,7 @@ function conditionsOf(
       hasStartedBefore,
       storedBackup: object.status?.backup,
       storedTrust: object.status?.trust,
+      storedFederation: object.status?.federation,
       storedSources: object.status?.sources,
     },
     stored,
@@ -204,9 +204,9 @@ function gateReason(
   return reason === "PodsStarting" ? "Starting" : otherwise;
 }
 
-/** Each step of a failover issues a new document, whose short delay is not the cause that a reader needs. */
-function hidesDeadMachine(input: ConditionInput, gate: ArchiveNodeCondition, serving: Verdict<"Ready">): boolean {
-  return gate.reason === "Propagating" && serving.reason === "PodsMissing" && downMachineText(input) !== undefined;
+/** Documents and claims wait for a pod that has failed, so that pod is the cause that a reader needs. */
+function waitsForPod({ reason }: ArchiveNodeCondition, serving: Verdict<"Ready">): boolean {
+  return serving.reason === "PodsMissing" && (reason === "Propagating" || reason === "Pending");
 }
 
 /** False comes before Unknown, because a known problem helps the reader more. */
@@ -221,10 +221,10 @@ function readyVerdict(
   const serving = servingVerdict(input, of("Available"), before);
   for (const [type, reason] of GATES) {
     const condition = of(type);
-    if (condition?.status !== "False") continue;
-    if (hidesDeadMachine(input, condition, serving)) return serving;
+    if (condition?.status !== "False" || waitsForPod(condition, serving)) continue;
     return verdict("Ready", "False", gateReason(condition, reason), condition.message);
   }
+  if (serving.reason === "PodsMissing") return serving;
   for (const [type] of GATES) {
     const condition = of(type);
     if (condition?.status !== "True") return verdict("Ready", "Unknown", "Pending", condition?.message ?? "waiting");

@@ -6,13 +6,14 @@ import type { ConfigDigests, Document, Documents } from "../../../documents/issu
 import type { SourceProblem } from "../../../model/authorities.ts";
 import type { EffectiveNode } from "../effective.ts";
 import type { ObservedState } from "../observed.ts";
-import { podResponses, primaryResponse, reportOf } from "../observed.ts";
+import { podResponses, primaryResponse } from "../observed.ts";
 import type { RedisFinding } from "../references/redis-secrets.ts";
 import { omitsLogin, omitsPublicUrl } from "../resources/node-config.ts";
 import { ignoredTimeZones } from "../schedules.ts";
 import { fileEntries } from "../settings/file-entries.ts";
 import { ignoredGroupFields } from "../settings/groups.ts";
 import { invalidEntriesMessage } from "./blocked.ts";
+import { isAnyPodAwaited, podInDoubt } from "./silent-pods.ts";
 import { type Decision, storedOrPending, verdict } from "./verdict.ts";
 
 /** What became of the restrictions of a spec that could not be applied. */
@@ -46,6 +47,7 @@ export interface SyncInput {
     ConfigDigests & { readonly settings: string | undefined };
   /** The value currently stored in the status. */
   readonly storedTrust?: ArchiveNodeStatus["trust"] | undefined;
+  readonly storedFederation?: ArchiveNodeStatus["federation"] | undefined;
 }
 
 type DocumentName = "trust" | "federation";
@@ -63,7 +65,7 @@ export const TRUST_UNREADABLE = verdict(
 );
 
 export function trustCondition(input: SyncInput): Decision {
-  const { withheld, peering, documents, storedTrust, observed } = input;
+  const { withheld, peering } = input;
   const behind = withheld && podWhere(input, ({ trust }) => trust.digest !== withheld.trust);
   if (behind !== undefined)
     return verdict(
@@ -73,21 +75,15 @@ export function trustCondition(input: SyncInput): Decision {
       `blocks and other changes of trust are not in effect at pod ${behind}; ${RESUME}`,
     );
   if (peering?.trustProblem !== undefined) return peering.trustProblem;
-  const synced = documentCondition("TrustSynced", input, "trust");
-  const sequence = documents?.trust.sequence;
-  if (!("keep" in synced) || sequence === undefined) return synced;
-  // A pod without a machine has never run, and starts with the stored document.
-  const running = observed.pods.filter(({ isUnscheduled }) => isUnscheduled !== true);
-  if (running.length > 0 && running.length === podResponses(observed).length) return allSynced("TrustSynced", sequence);
-  // The stored condition may be about an earlier document.
-  return storedTrust?.sequence === sequence ? synced : synced.keep;
+  return documentCondition("TrustSynced", input, "trust");
 }
 
 export function configCondition(input: SyncInput): Decision {
   const known = withheldChanges(input) ?? pendingEntries(input) ?? missingReference(input);
   if (known !== undefined) return known;
   const synced = documentCondition("ConfigSynced", input, "federation");
-  if ("keep" in synced || synced.status !== "True") return synced;
+  if ("keep" in synced || synced.status === "False" || synced.reason === "Pending") return synced;
+  // What the other pods report is known, even if one is in doubt.
   return staleConfig(input) ?? ineffectiveEntries(input) ?? synced;
 }
 
@@ -131,7 +127,11 @@ function staleConfig(input: SyncInput): Decision | undefined {
     const message = `pod ${stale} runs the last configuration that could be applied, with the restrictions of spec.collections and spec.login; see the Stalled condition`;
     return verdict("ConfigSynced", "False", "SpecNotApplied", message);
   }
-  const message = `pod ${stale} runs an older configuration and is being replaced; with updateStrategy OnDelete, delete it`;
+  const next =
+    input.node.updateStrategy === "OnDelete"
+      ? "; delete it, because updateStrategy is OnDelete"
+      : " and is being replaced";
+  const message = `pod ${stale} runs an older configuration${next}`;
   return verdict("ConfigSynced", "False", "Propagating", message);
 }
 
@@ -217,7 +217,11 @@ function documentCondition(type: "TrustSynced" | "ConfigSynced", input: SyncInpu
   const document = input.documents?.[name];
   const ruledOut = node.spec.suspend === true ? SPEC_PROBLEMS : [...SPEC_PROBLEMS, "Suspended" as const];
   if (document === undefined) return storedOrPending(type, "no document has been issued", ruledOut);
-  const lagging = podResponses(observed).filter(({ report }) => report.status[name].sequence < document.sequence);
+  // The last report from a machine that is down may be minutes old.
+  const responses = podResponses(observed).filter(
+    ({ pod }) => !observed.pods.some(({ name, isMachineDown }) => name === pod && isMachineDown),
+  );
+  const lagging = responses.filter(({ report }) => report.status[name].sequence < document.sequence);
   const refusing = lagging.find(({ report }) => report.refused?.includes(name));
   if (refusing !== undefined) return verdict(type, "False", "DocumentRefused", refusedMessage(refusing.pod, name));
   const [first] = lagging;
@@ -226,18 +230,20 @@ function documentCondition(type: "TrustSynced" | "ConfigSynced", input: SyncInpu
     const message = `pod ${first.pod} has sequence ${current} of ${document.sequence}; the update takes up to two minutes`;
     return verdict(type, "False", "Propagating", message);
   }
-  const [unreachable] = observed.pods.flatMap((pod) => {
-    const report = pod.ready ? reportOf(observed, pod) : undefined;
-    return report?.state === "unreachable" ? [`the admin port of pod ${pod.name} ${report.message}`] : [];
-  });
-  if (unreachable !== undefined) return verdict(type, "Unknown", "PodsUnreachable", unreachable);
-  const known = observed.pods.every((pod) => reportOf(observed, pod)?.state === "answered");
-  if (observed.pods.length === 0 || !known) return storedOrPending(type, "waiting for the pods to report", ruledOut);
-  return allSynced(type, document.sequence);
-}
-
-function allSynced(type: "TrustSynced" | "ConfigSynced", sequence: number): Decision {
-  return verdict(type, "True", "Synced", `all pods have sequence ${sequence}`);
+  const waiting = "waiting for the pods to report";
+  // The stored condition may be about an earlier document.
+  const storedSequence = name === "trust" ? input.storedTrust?.sequence : input.storedFederation?.configSequence;
+  const storedUnless = (reasons: Parameters<typeof storedOrPending<typeof type>>[2]) =>
+    storedSequence === document.sequence
+      ? storedOrPending(type, waiting, reasons)
+      : verdict(type, "Unknown", "Pending", waiting);
+  if (isAnyPodAwaited(observed)) return storedUnless(ruledOut);
+  const doubt = podInDoubt(observed);
+  if (doubt !== undefined) return verdict(type, "Unknown", "PodsUnreachable", doubt);
+  if (responses.length === 0) return storedUnless([...ruledOut, "Propagating", "PodsUnreachable", "NoPods"]);
+  // By readiness, because a pod that keeps crashing answers now and then.
+  const isPartial = observed.pods.some(({ ready }) => ready) && observed.pods.some(({ ready }) => !ready);
+  return verdict(type, "True", "Synced", `all ${isPartial ? "ready " : ""}pods have sequence ${document.sequence}`);
 }
 
 /** The operator and the pod check documents with the same schema, so only different releases can disagree about one. */
