@@ -100,6 +100,40 @@ test("a silent primary is replaced after an announcement, also across a lost rec
   expect(await world.get("Pod", "trio-0")).toEqual(pod);
 });
 
+test("once the machine is known to be down, the status names it, and a new operator writes nothing", async () => {
+  const resource = { group: "", version: "v1", kind: "Pod", plural: "pods", namespaced: true };
+  const options = {
+    subresource: "status",
+    contentType: "application/merge-patch+json",
+    fieldManager: "kubelet",
+  } as const;
+  const markReady = (status: string) => {
+    const conditions = [
+      { type: "Ready", status },
+      { type: "ContainersReady", status: "True" },
+    ];
+    return world.admin.patch(
+      { resource, key: { namespace: NAMESPACE, name: "trio-0" } },
+      { status: { conditions } },
+      options,
+      world.signal,
+    );
+  };
+  await markReady("False");
+  for (const type of ["TrustSynced", "ConfigSynced", "Ready"] as const) {
+    const said = async () => (await world.condition(NAME, type))?.message;
+    await expect.poll(said, { timeout: WAIT.deadlineMs }).toMatch(/pod trio-0 .*is down or cut off/);
+  }
+  const writes = await world.quiet();
+  const { status } = (await world.node(NAME)) ?? {};
+  await operator.restart();
+  const before = operator.standIn.confirmations;
+  await waitUntil("confirmations", () => operator.standIn.confirmations >= before + 2, WAIT);
+  expect((await world.node(NAME))?.status).toEqual(status);
+  expect(await world.quiet()).toBe(writes);
+  await markReady("True");
+});
+
 test("settings reach the other pods meanwhile, and the warning ends when the former primary follows", async () => {
   await world.edit("ArchiveNode", NAME, { spec: { collections: [{ name: "later", access: "Public" }] } });
   const hasIt = (pod: string) => JSON.stringify(operator.standIn.settingsOf(`${NAMESPACE}/${pod}`)).includes("later");

@@ -293,3 +293,20 @@ test("a Memento archive reaches the pods as a setting, is never trusted, and is 
   await reason("pywb", "Ready", "Suspended");
   standIn.overrides.delete("alpha-0");
 });
+
+test(
+  "a peer of a hibernated archive is no problem, and is trusted when the archive wakes",
+  async () => {
+    await world.create("sleeper", { replicas: 0 });
+    await write("of-sleeper", {
+      nodeID: "d".repeat(64),
+      nodeName: "sleeper",
+      endpoints: [{ name: "main", url: "https://d.example" }],
+    });
+    expect(await reason("of-sleeper", "Ready", "Hibernated")).toMatchObject({ status: "True" });
+    await world.edit("ArchiveNode", "sleeper", { spec: { replicas: 1 } });
+    await reason("of-sleeper", "Trusted", "Trusted");
+    expect((await condition("of-sleeper", "Ready"))?.reason).not.toBe("Hibernated");
+  },
+  TEST_MS,
+);

@@ -141,12 +141,13 @@ function stoppedArchives({ object, issues }: Assessed, type: string, around: rea
   const target = object.spec?.["nodeRef"] as { readonly name: string; readonly namespace?: string } | undefined;
   const isLocal = (target?.namespace ?? object.metadata.namespace) === object.metadata.namespace;
   const dialled = issue.reason === "DialFailed" && isLocal ? target?.name : undefined;
-  const awaited = archiveOf(object) ?? /ArchiveNode ([a-z0-9-]+)/.exec(issue.message)?.[1];
-  const name = waitsForArchive(issue) ? awaited : dialled;
+  if (dialled === undefined && !waitsForArchive(issue)) return [];
+  // An object that selects its archives by label may wait for any of the namespace.
+  const name = dialled ?? archiveOf(object) ?? /ArchiveNode ([a-z0-9-]+)/.exec(issue.message)?.[1];
   return around.filter(
     (one) =>
       one.object.kind === "ArchiveNode" &&
-      one.object.metadata.name === name &&
+      (name ?? one.object.metadata.name) === one.object.metadata.name &&
       one.issues.some((cause) => holdsUp(cause, dialled === undefined)),
   );
 }

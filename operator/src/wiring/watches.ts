@@ -2,6 +2,7 @@
  * Event sources of the controllers: changes to our kinds, and to children, mapped by the label that names their
  * ArchiveNode.
  */
+
 import { type ArchiveNode, GROUP, LABELS } from "@archivestream/crds";
 import { type KubeObject, keyOf, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { Change } from "@archivestream/kube-runtime/runtime/cache.ts";
@@ -24,6 +25,7 @@ import { balancerHosts, type ServiceObject } from "../cluster/service-addresses.
 import { hasProvisionalId, lossOf } from "../model/archive-loss.ts";
 import { nodeOfCollection } from "../model/collection-index.ts";
 import { collectionsOf } from "../model/collections.ts";
+import { hasPeeringOutage } from "../model/peering-outage.ts";
 
 const CHILD_KINDS = [
   "Secret",
@@ -102,7 +104,7 @@ export function crawlNodeSources(
   return caches.reflectorsOf("ArchiveNode").map((reflector) => source({ reflector, keysOf, predicate }));
 }
 
-/** Fires for the objects that an ArchiveNode affects when its pods have accepted a document. */
+/** Fires for the objects that an ArchiveNode affects when its pods have accepted a document, or its primary falls silent. */
 export function progressSources(
   caches: Caches,
   affected: (node: ObjectKey) => readonly ObjectKey[],
@@ -110,6 +112,7 @@ export function progressSources(
   const predicate = differsIn(({ status }) => [
     status?.trust?.observedSequence,
     status?.federation?.observedConfigSequence,
+    hasPeeringOutage(status),
   ]);
   const keysOf = (node: KubeObject) => affected(keyOf(node));
   return caches.reflectorsOf("ArchiveNode").map((reflector) => source({ reflector, keysOf, predicate }));

@@ -27,6 +27,8 @@ export interface PeerAtNode {
   readonly finding: Finding;
   /** The pods report a block, which may be that of an administrator. */
   readonly isRefused?: boolean;
+  /** Its primary is down or silent, so an earlier connection is no evidence. */
+  readonly hasOutage?: boolean;
 }
 
 export interface PeerView {
@@ -225,7 +227,7 @@ function loadedVerdict({ peer, nodes }: PeerView): PeerDecision {
 /** Number of matched nodes connected to the peer. Nodes that have not reported yet keep their previous state. */
 export function connectedNodes({ peer, nodes }: Pick<PeerView, "peer" | "nodes">): number {
   const connected = nodes.filter(({ finding }) => finding.state === "connected").length;
-  const unknown = nodes.filter(({ finding }) => finding.state === "unknown").length;
+  const unknown = nodes.filter(({ finding, hasOutage }) => finding.state === "unknown" && !hasOutage).length;
   const before = peer.object.status?.nodes?.connected ?? 0;
   return Math.max(connected, Math.min(before, connected + unknown));
 }
@@ -248,9 +250,12 @@ function reachableCondition(view: PeerView): PeerDecision {
       "Connected",
       `${connected} of ${nodes.length} matched nodes are connected to the peer`,
     );
+  // The stored result ends when every node that could have reported it is down.
+  const isLapsed = nodes.every(({ finding, hasOutage }) => finding.state !== "unknown" || hasOutage);
+  const waiting = "waiting for the nodes to report whether the peer is reachable";
   const failed = nodes.find(({ finding }) => finding.state === "unreachable");
   if (failed?.finding.state !== "unreachable" || nodes.some(({ finding }) => finding.state === "unknown"))
-    return pending("Reachable", "waiting for the nodes to report whether the peer is reachable");
+    return isLapsed ? verdict("Reachable", "Unknown", "Pending", waiting) : pending("Reachable", waiting);
   const { reason, message } = failed.finding.failure;
   const remedy = (isAdmittedByRule(peer.object) ? LEARNT_REMEDIES : REMEDIES)[reason];
   return verdict("Reachable", "False", reason, `from ArchiveNode ${failed.node}: ${message}; ${remedy}`);

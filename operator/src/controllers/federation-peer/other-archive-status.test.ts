@@ -34,3 +34,14 @@ test("a node gets only the archives that select it and are switched on", () => {
   const specs = [{}, { suspend: true }, { admission: "Blocked" }, { admission: "Pending" }, { nodeName: "annex" }];
   expect(otherArchivesOf(NODE, specs.map(peerOf))).toEqual([ENTRY]);
 });
+
+test("a hibernated archive is no mistake of the peer", () => {
+  const peer = peerOf({});
+  const nodes = [{ node: { ...NODE, spec: { replicas: 0 } }, pods: new Map() }];
+  const { conditions } = otherArchiveStatus({ peer, all: [peer], nodes }, new Date(0));
+  expect(conditions?.map(({ status, reason }) => `${status} ${reason}`)).toEqual([
+    "True Accepted",
+    "Unknown Hibernated",
+    "True Hibernated",
+  ]);
+});

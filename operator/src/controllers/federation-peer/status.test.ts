@@ -116,3 +116,17 @@ test("NoMatchingNode ends when a node matches, before it reports", () => {
   const reasons = statusOf([SILENT], statusOf([])).conditions?.map(({ reason }) => reason);
   expect(reasons).not.toContain("NoMatchingNode");
 });
+
+test("a connection is not reported while the only node that had it is down", () => {
+  const settled = statusOf([CONNECTED]);
+  const object = {
+    metadata: { name: "library", generation: 1 },
+    spec: { nodeID: NODE_ID },
+    status: settled,
+  } as FederationPeer;
+  const nodes = found([SILENT]).map((one) => ({ ...one, hasOutage: true }));
+  const told = { claims: [], claimFailure: undefined, successors: undefined, notImplemented: [], now: NOW };
+  const { conditions, nodes: counts } = peerStatus({ peer: resolvePeer(object, () => undefined), nodes, ...told });
+  expect(conditions?.find(({ type }) => type === "Reachable")?.status).toBe("Unknown");
+  expect(counts).toEqual({ matched: 1, connected: 0 });
+});

@@ -1,4 +1,5 @@
 /** Collects the state of one peer at the nodes of a namespace. Pure. */
+
 import type { ArchiveNode } from "@archivestream/crds";
 import { keyText } from "@archivestream/kube-runtime/client/objects.ts";
 import { isKnownByAddress } from "../../documents/federation-content.ts";
@@ -6,6 +7,7 @@ import type { Documents } from "../../documents/issued-documents.ts";
 import type { NodeFacts } from "../../model/facts.ts";
 import type { FederationReports } from "../../model/federation-facts.ts";
 import { findingOf, isBlockedAt } from "../../model/peer-finding.ts";
+import { hasPeeringOutage } from "../../model/peering-outage.ts";
 import { discoveriesById, peersById } from "../../model/report-index.ts";
 import { peersOf, peersWith, type ResolvedPeer } from "../../model/resolved-peers.ts";
 import type { PeerAtNode, PeerView } from "./conditions.ts";
@@ -80,7 +82,15 @@ function atNode(node: ArchiveNode, peer: ResolvedPeer, { facts, reports, issued 
   const finding = peer.nodeID === undefined ? ({ state: "unknown" } as const) : findingOf(reports(key), peer.nodeID);
   const block = blockAt(node, peer, document, facts(key));
   const isRefused = peer.nodeID !== undefined && isBlockedAt(reports(key), peer.nodeID);
-  return { node: node.metadata.name, trust: trustAt(document, member, sequence), block, sequence, finding, isRefused };
+  return {
+    node: node.metadata.name,
+    trust: trustAt(document, member, sequence),
+    block,
+    sequence,
+    finding,
+    isRefused,
+    hasOutage: hasPeeringOutage(node.status),
+  };
 }
 
 /** A block is enforced only if no pod can still have a document without it. */

@@ -64,3 +64,23 @@ test.each([
   const targets = [{ node: "museum", state: "Synced", mirror: { state, files: 0, bytes: 0 } }];
   expect(readyOf(ALL, [{ nodeName: "library" }], { targets })?.reason).toBe(reason);
 });
+
+test.each([
+  [0, "Resolved", []],
+  [0, "NoMatchingCollection", ["news"]],
+  [1, "Resolved", ["news"]],
+])("with %i pods, after %s, a policy misses the collections %j", (replicas, reason, missing) => {
+  const object = {
+    metadata: { ...metadata("nightly"), generation: 1 },
+    spec: { nodeName: "city", collections: { include: ["news"] } },
+    status: { conditions: [{ type: "ResolvedRefs", reason, observedGeneration: 1 }] },
+  } as unknown as SyncPolicy;
+  const view = policyViewOf(object, {
+    neighbourhood: { peers: [], policies: resolvePolicies([object]) },
+    nodes: [{ metadata: metadata("city"), spec: { replicas } } as ArchiveNode],
+    facts: () => ({ pods: new Map() }),
+    reports: () => [],
+    issued: () => undefined,
+  });
+  expect(view?.unknownCollections).toEqual(missing);
+});

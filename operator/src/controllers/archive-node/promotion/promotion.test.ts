@@ -152,3 +152,9 @@ test("after a rollback to a version without promotions, the record follows the f
   const record = { ...ACTIVE, term: 1, ordinal: 1 };
   expect(stepOf([{ says: "older" }, { says: "older" }], { record }).next).toEqual({ ...ACTIVE, term: 2 });
 });
+
+test("only a primary that does not respond gets the advice for a dead machine", () => {
+  const record = { ...RELEASED, uninformedPod: "uid-0" };
+  expect(stepOf([{}, {}], { record }).waiting?.message).toBe("pod alpha-0 hands its role over to pod alpha-1");
+  expect(stepOf([{ says: "unreachable" }, {}], { record }).waiting?.message).toContain("taint");
+});

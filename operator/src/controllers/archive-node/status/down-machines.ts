@@ -29,7 +29,8 @@ export function downMachineText({ node, observed }: Archive): string | undefined
     return `${fact}, and spec.failover.mode is Manual; ${machineRemedy(machine)}; if its volume cannot move, then run kubectl archive promote ${node.name}`;
   if (node.primary.fencing?.acknowledgedBy === undefined)
     return `${fact}, and has no successor, so a failover waits until that pod is gone; ${machineRemedy(machine)}`;
-  if (!hasReadySuccessor({ node, observed })) return `${fact}, and its successor is not ready; ${machineRemedy(machine)}`;
+  if (!hasReadySuccessor({ node, observed }))
+    return `${fact}, and its successor is not ready; ${machineRemedy(machine)}`;
   return `${fact}; its successor takes over by itself after spec.failover.delay, unless the Promoted condition names an obstacle; ${failoverRemedy(machine)}`;
 }
 
