@@ -75,7 +75,7 @@ export default defineConfig({
         "unit",
         [
           "{crds,demo,kube-runtime,kubectl,node,operator,pulumi,tools}/**/*.test.ts",
-          "test/{attacks,bench,conformance,docs,testkit,run}/**/*.test.ts",
+          "test/{attacks,bench,conformance,docs,status,testkit,run}/**/*.test.ts",
         ],
         // A test takes a second or less, but shared machines can be slow for minutes.
         120_000,

@@ -35,7 +35,12 @@ export function podIssue(archive: KubeObject, pods: readonly KubeObject[], nowMs
   const count = `${ready} of ${wanted.length} pods ready${effectOf(ready, primary === undefined)}`;
   if (machine !== undefined) {
     const message = `${count}: pod ${down?.name} is on machine ${machine}, which is down or cut off`;
-    return { severity: "Problem", reason: "MachineDown", message, remedy: remedyFor(archive, unready)(machine) };
+    return {
+      severity: "Problem",
+      reason: "MachineDown",
+      message,
+      remedy: remedyFor(archive, down?.name, unready)(machine),
+    };
   }
   return {
     severity: unready.every(({ pod }) => pod !== undefined && isBeingReplaced(pod, nowMs)) ? "Waiting" : "Problem",
@@ -45,10 +50,10 @@ export function podIssue(archive: KubeObject, pods: readonly KubeObject[], nowMs
   };
 }
 
-function remedyFor(archive: KubeObject, unready: readonly { readonly name: string }[]): (machine: string) => string {
+/** @param down - the pod whose machine is down */
+function remedyFor(archive: KubeObject, down: string | undefined, unready: readonly { readonly name: string }[]) {
   const { pod, successor } = (archive.status as ArchiveNodeStatus | undefined)?.primary ?? {};
-  const names = unready.map(({ name }) => name);
-  const failsOver = pod !== undefined && successor !== undefined && names.includes(pod) && !names.includes(successor);
+  const failsOver = down === pod && successor !== undefined && unready.every(({ name }) => name !== successor);
   return failsOver ? failoverRemedy : machineRemedy;
 }
 

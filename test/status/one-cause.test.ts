@@ -2,13 +2,15 @@
 import { ANNOTATIONS, type ArchiveNodeStatus } from "@archivestream/crds";
 import type { AdminStatus } from "@archivestream/node/contract";
 import { expect, test } from "vitest";
-import type { ObservedPod } from "../../../operator/src/controllers/archive-node/observed.ts";
+import type { KubeObject } from "../../kubectl/src/cluster.ts";
+import { assess } from "../../kubectl/src/status/assessment.ts";
+import type { ObservedPod } from "../../operator/src/controllers/archive-node/observed.ts";
 import {
   type PromotionStep,
   waitingStep,
-} from "../../../operator/src/controllers/archive-node/promotion/promotion-step.ts";
-import type { PodReport } from "../../../operator/src/model/facts.ts";
-import type { PrimaryRecord } from "../../../operator/src/model/primary-record.ts";
+} from "../../operator/src/controllers/archive-node/promotion/promotion-step.ts";
+import type { PodReport } from "../../operator/src/model/facts.ts";
+import type { PrimaryRecord } from "../../operator/src/model/primary-record.ts";
 import {
   condition,
   NOW,
@@ -17,9 +19,7 @@ import {
   POD_STATUS,
   RUNNING,
   statusOf,
-} from "../../../test/testkit/operator/archive-node-status.ts";
-import type { KubeObject } from "../cluster.ts";
-import { assess } from "./assessment.ts";
+} from "../testkit/operator/archive-node-status.ts";
 
 interface Pod extends Partial<ObservedPod> {
   readonly says?: Partial<AdminStatus> | "unreachable" | "nothing";
@@ -182,8 +182,8 @@ test.each<[string, Situation, string, RegExp, RegExp, readonly string[]]>([
       message: expect.stringMatching(cause) as unknown,
       remedy: expect.stringMatching(step) as unknown,
     });
-    expect(rest.map(({ severity, reason, remedy }) => [severity, reason, remedy]).sort()).toEqual(
-      warnings.map((reason) => ["Warning", reason, undefined]),
+    expect(rest.map(({ severity, reason, remedy }) => `${severity} ${reason} ${remedy}`).sort()).toEqual(
+      warnings.map((reason) => `Warning ${reason} undefined`),
     );
   }
   // A restarted operator hears from the pods one by one.
