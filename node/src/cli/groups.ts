@@ -17,6 +17,7 @@ const GROUPS: Readonly<Record<string, () => Promise<{ readonly COMMANDS: Command
   "backup backups restore": () => import("./commands/backup.ts"),
   journal: () => import("./commands/journal.ts"),
   primary: () => import("./commands/primary.ts"),
+  replica: () => import("./commands/replica.ts"),
   folder: () => import("./commands/folder.ts"),
   identity: () => import("./commands/identity.ts"),
   group: () => import("./commands/group.ts"),

@@ -21,7 +21,7 @@ const FOOTER = `
 archive-node COMMAND --help shows the options of a command.
 With --data, the commands crawl URL, crawl continue, session, peer, policy, relay, withdraw and withdraw-page
 work whether a node is running or not, except peer check, peer invite and peer accept.
-A running read replica forwards commands to the primary, except verify.
+A running read replica forwards commands to the primary, except verify and replica allow.
 `;
 
 /** Lists the commands of groups with their full names, and writes values without angle brackets. */

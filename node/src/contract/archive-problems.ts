@@ -173,6 +173,11 @@ export const PROBLEM_KINDS = {
   "group-copies-failed": error("federation", "the copies that it keeps for a group are not updated", SEE_LOG),
   "handover-failed": error("federation", "a collection does not reach its new owner", SEE_LOG),
   "recovery-blocked": error("federation", "a collection is not recovered", "See archive-node collection restores."),
+  "holder-unanswered": warning(
+    "federation",
+    "a collection has opened after a failover without the response of a holder",
+    "Bring the holder back, or remove it. Until then, repeat the takedowns of the last minutes before the failover.",
+  ),
   "group-not-joined": error("federation", "a group has refused or removed this archive", "Ask its coordinator."),
   "group-member-waiting": warning("federation", "a member of a group waits for approval", "Approve or decline it."),
   "group-removal-unconfirmed": warning("federation", "a member was removed from a group", "Confirm the removal."),
@@ -232,6 +237,11 @@ export const PROBLEM_KINDS = {
   "backup-lacks-restrictions": error("backups", "recent restrictions are not backed up", SEE_LOG),
 
   "replica-outdated": error("replicas", "a read replica lacks a restriction", "Check its connection to the primary."),
+  "replica-stale": error(
+    "replicas",
+    "a read replica refuses readers, because it was down and may lack takedowns",
+    "Bring back the primary, or promote a replica. To serve without those takedowns, run archive-node replica allow on it.",
+  ),
   "replica-not-following": error("replicas", "a read replica does not follow the primary", SEE_LOG),
   "replica-incomplete": warning("replicas", "a read replica lacks files, crawls or its index", SEE_LOG),
   "primary-recovering": error("replicas", "the primary has lost changes that replicas have", "Keep them running."),

@@ -3,6 +3,7 @@
  * start. A read replica is created in `replica.ts`.
  */
 import { CollectionUpkeep } from "../archive/collections/collection-upkeep.ts";
+import { Absence } from "../archive/replica/absence.ts";
 import { createMemberRepair } from "../archive/replica/repair-from-member.ts";
 import { TrashExpiry } from "../archive/trash/trash-expiry.ts";
 import { createRestore } from "../buckets/backup/backups.ts";
@@ -115,6 +116,7 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
 
   // These parts bring stored state up to date. They follow the recovery, because they need the complete journal.
   const updateStoredState = [
+    loaded.assigned && new Absence({ dataDir: config.dataDir, member: "primary", state, logger }),
     archive.collectionHistory,
     node.peerObjects,
     checkpointAdoption(config.dataDir, logger),

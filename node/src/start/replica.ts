@@ -6,6 +6,7 @@
 import { verifyAll } from "../archive/integrity/verify-all.ts";
 import { ProgressFollower } from "../archive/promotion/progress/progress-follower.ts";
 import { progressSource } from "../archive/promotion/progress/progress-source.ts";
+import { Absence } from "../archive/replica/absence.ts";
 import { followPlaces } from "../archive/replica/follow-places.ts";
 import { Follower } from "../archive/replica/follower.ts";
 import { memberCopy } from "../archive/replica/journal-copies.ts";
@@ -87,8 +88,10 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
       reads,
       registry,
     });
+  const absence = new Absence({ dataDir, member: "replica", state, logger });
   const follower = new Follower({
     ...following,
+    absence,
     primary: withSecrets(following.primary, { secrets, connection, credentials, logger }),
     restrictions: new PendingRestrictions({ ...following, files: dataFiles(dataDir) }),
     journal: reader?.journal ?? services.journal,
@@ -163,6 +166,7 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
     identity,
     state,
     verify,
+    absence,
     dataDir,
     journalFixity: services.journalFixity,
     isRejoining: rejoin.isPending,
@@ -175,6 +179,7 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
       // The operator sees the progress of a snapshot's download.
       ...(admin === undefined ? [] : [admin]),
       closing(connection),
+      absence,
       // Commands work, or say why they do not, while the replica still waits for the primary.
       new ControlServer(dataDir, commands, logger),
       ...shared.components,

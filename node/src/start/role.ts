@@ -8,6 +8,7 @@ import { createRejoin } from "../archive/promotion/rejoin.ts";
 import { replicaPosition } from "../archive/promotion/replica-position.ts";
 import { assignmentOf, isJoined, isPrimary, needsRestart } from "../archive/promotion/roles.ts";
 import { finishRewind, readTerm, writeTerm } from "../archive/promotion/term-file.ts";
+import { wasServing } from "../archive/replica/absence.ts";
 import type { Follower } from "../archive/replica/follower.ts";
 import { createPrimary } from "../archive/replica/primary.ts";
 import { WatchedConnection } from "../archive/replica/watched-connection.ts";
@@ -41,6 +42,8 @@ export interface Role extends LoadedConfig {
     readonly self: string;
     /** This member has just become the primary, with the whole journal of the former one. */
     readonly isLossless: boolean;
+    /** This member served readers by its stored rules until a moment before this start. */
+    readonly wasServing: boolean;
     /** Present until this primary has taken over or refused the ledger of OpenSearch. */
     readonly awaitedLedger?: AwaitedLedger | undefined;
     readonly current: (identity: NodeIdentity) => PrimaryAssignment;
@@ -88,7 +91,7 @@ export async function assumeRole(
     config: { ...config, primary: { name, url, ...replicas } },
     member,
     ports,
-    assigned: { started, self, current, isLossless, awaitedLedger },
+    assigned: { started, self, current, isLossless, wasServing: await wasServing(dataDir), awaitedLedger },
   };
 }
 

@@ -104,6 +104,7 @@ export type ChangeAction =
   | "repair-journal"
   | "accept-journal"
   | "confirm-primary"
+  | "allow-reads"
   | "restore-backup"
   | "save-session"
   | "remove-session"

@@ -5,6 +5,7 @@ import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { StorageError } from "../storage/errors.ts";
+import { Absence } from "./absence.ts";
 import { Follower, type FollowerParts } from "./follower.ts";
 import { PendingRestrictions } from "./pending-restrictions.ts";
 import { ReplicaProgress } from "./progress.ts";
@@ -49,6 +50,7 @@ async function following(
     ...shared,
     memory,
     restrictions: new PendingRestrictions({ ...shared, files }),
+    absence: new Absence({ ...shared, dataDir: dir.path, member: "replica" }),
     monotonicMs,
     now: () => new Date(0),
   });

@@ -13,6 +13,7 @@ import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import type { JournalPage, JournalPosition, JournalService } from "../archive.ts";
 import { JOURNAL_START } from "../catalog/journal-page.ts";
 import { isJournalDamage, StorageError } from "../storage/errors.ts";
+import type { Absence } from "./absence.ts";
 import { estimateLines, lastLines, lineGroups } from "./line-groups.ts";
 import type { PendingRestrictions } from "./pending-restrictions.ts";
 import type { Primary } from "./primary.ts";
@@ -23,6 +24,7 @@ export interface FollowerParts {
   readonly primary: Primary;
   readonly memory: ReplicaProgress;
   readonly restrictions: PendingRestrictions;
+  readonly absence: Pick<Absence, "end">;
   readonly state: NodeState;
   readonly logger: Pick<Logger, "info" | "warn">;
   readonly monotonicMs: () => number;
@@ -183,6 +185,7 @@ export class Follower implements Component {
     if (end >= this.#goal) {
       // Not earlier: a later line may withdraw a file that the primary could not serve.
       this.#reportMissing();
+      await this.#parts.absence.end();
       await this.#becomeReady();
     }
     if (end >= page.end) {
@@ -261,7 +264,8 @@ export class Follower implements Component {
 
   #failed(error: unknown): void {
     const reason = messageOf(error);
-    const effect = this.#parts.state.isOutdated ? "" : ". Reads still work; uploads are unavailable";
+    const { isOutdated, isStale } = this.#parts.state;
+    const effect = isOutdated || isStale ? "" : ". Reads still work; uploads are unavailable";
     this.#reportProblem(`this read replica cannot follow the primary: ${reason}${effect}`);
     // A replica that has never caught up would report archived pages as missing.
     if (this.#parts.memory.hasCaughtUp) this.#ready.resolve();

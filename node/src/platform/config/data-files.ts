@@ -313,6 +313,11 @@ export const FILE_STATES = {
     keep: "member",
     contents: "exists while a read replica [lacks a restriction](replicas.md#a-replica-cannot-follow)",
   }),
+  absence: defineState({
+    file: "absence.json",
+    keep: "member",
+    contents: "when a primary or read replica last ran, and [how long it was down](replicas.md#a-replica-was-down)",
+  }),
   takingBack: defineState({
     file: "taking-back",
     keep: "member",

@@ -84,6 +84,11 @@ export class NodeState {
     return this.#degrading.some(({ code, read }) => code === "replica-outdated" && read() !== undefined);
   }
 
+  /** Whether this read replica was down for too long to serve readers. It stays ready, so that it can be promoted. */
+  get isStale(): boolean {
+    return this.#others.some(({ code, read }) => code === "replica-stale" && read() !== undefined);
+  }
+
   /** `Draining` is final. */
   setPhase(phase: "Serving" | "Draining"): void {
     if (this.#phase !== "Draining") this.#phase = phase;

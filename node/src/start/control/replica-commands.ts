@@ -1,5 +1,5 @@
 /**
- * Handles the commands that a read replica receives: `verify` reads its own files, and all others go to the primary.
+ * Handles the commands that a read replica receives: `verify` and `replica-allow` concern the replica, and all others go to the primary.
  * Commands that show progress poll for it, so each poll is forwarded like any other command.
  */
 
@@ -9,6 +9,7 @@ import { type AuditLogService, recordOfflineChange } from "../../archive/edits/a
 import type { Verification } from "../../archive/integrity/verify-all.ts";
 import { WHOLE_JOURNAL } from "../../archive/journal-fixity/damaged-lines.ts";
 import type { JournalFixity } from "../../archive/journal-fixity/journal-fixity.ts";
+import type { Absence } from "../../archive/replica/absence.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import { REPLICA_WAIT_MS } from "../../contract/lacking-replicas.ts";
 import { type CommandResponse, MEMBER_PATHS } from "../../contract/member-api.ts";
@@ -24,7 +25,8 @@ import { memberCredentials } from "./member-proof.ts";
 export interface ReplicaCommandParts {
   readonly connection: Pick<MemberConnection, "request">;
   readonly identity: Pick<NodeIdentity, "keys" | "tokenFile">;
-  readonly state: Pick<NodeState, "phase">;
+  readonly state: Pick<NodeState, "phase" | "isOutdated">;
+  readonly absence: Pick<Absence, "end">;
   readonly verify: (signal: AbortSignal) => Promise<Verification>;
   readonly dataDir: string;
   readonly journalFixity: JournalFixity;
@@ -38,10 +40,27 @@ const REFUSAL_MS = 5_000;
 export function createReplicaHandler(parts: ReplicaCommandParts): CommandHandler {
   return async (name, params, left) => {
     if (name.startsWith("journal-")) return onJournal(parts, name, params, left);
+    if (name.replace(STRICT_SUFFIX, "") === "replica-allow") return allowReads(parts);
     if (name !== "verify") return forward(parts, name, params);
     if (parts.state.phase === "Starting") throw new OperationError("REPLICA_STARTING", {});
     return { status: 200, body: { result: { ...(await parts.verify(left)), member: "replica" } } };
   };
+}
+
+async function allowReads({ state, absence, dataDir }: ReplicaCommandParts): Promise<CommandResponse> {
+  if (state.phase === "Starting") throw new OperationError("REPLICA_STARTING", {});
+  if (state.isOutdated) {
+    const message =
+      "this read replica knows of a restriction that it lacks, and serves no readers until it has applied it";
+    throw new OperationError("REFUSED", { message });
+  }
+  const changed = await absence.end();
+  if (changed) {
+    const change = { action: "allow-reads", subject: "", author: "", at: new Date().toISOString() } as const;
+    // The permission holds even if the volume is full.
+    await recordOfflineChange(dataFiles(dataDir).changes, change).catch(() => undefined);
+  }
+  return { status: 200, body: { result: { changed } } };
 }
 
 /**
