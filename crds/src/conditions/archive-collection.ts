@@ -41,7 +41,7 @@ export const ARCHIVE_COLLECTION_CONDITIONS = {
       DeclaredTwice:
         "`spec.collections` of the ArchiveNode or another object has the same collection, and the restrictions of all apply. Remove one of them.",
       AwaitingHolders:
-        "The collection may have lost later rules, and is private until holders respond: all after a restore, or one after a failover or a forced promotion. Wait, or reopen it.",
+        "The collection may have lost later rules, and is private until holders respond: all after a restore. After a failover or a forced promotion, it usually opens within seconds. Wait, or reopen it.",
       Inherited:
         "The collection keeps the restrictions that its name had before, for example in a backup or in the browser. Add them to the spec, or lift them with `kubectl archive collection ARCHIVE lift NAME`.",
     },

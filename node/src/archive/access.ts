@@ -37,6 +37,7 @@ export class AccessPolicy {
   readonly #list: () => readonly CollectionConfig[];
   readonly #withdrawalsIn: (collection: string) => unknown;
   readonly #presentId: PresentId;
+  readonly #opening: () => readonly CollectionConfig[];
   /** Whether a public name is also the name of a declared collection, which therefore has no effect. */
   readonly isDisplaced: (name: string) => boolean;
   #known: KnownCollections = knownOf([]);
@@ -44,13 +45,16 @@ export class AccessPolicy {
   /**
    * @param collections - a function if users can add collections; it must return the same array until the list changes
    * @param withdrawalsIn - returns another value after each file or page that is withdrawn from a collection
+   * @param opening - see `CollectionList.opening`
    */
   constructor(
     collections: readonly CollectionConfig[] | (() => readonly CollectionConfig[]),
     withdrawalsIn: (collection: string) => unknown = () => 0,
     presentId: PresentId = sameId,
     isDisplaced: (name: string) => boolean = () => false,
+    opening: () => readonly CollectionConfig[] = () => [],
   ) {
+    this.#opening = opening;
     this.isDisplaced = isDisplaced;
     this.#presentId = presentId;
     this.#withdrawalsIn = withdrawalsIn;
@@ -75,13 +79,30 @@ export class AccessPolicy {
   /**
    * The collection, when this caller may read it.
    *
-   * @throws {AccessError} `AUTH_REQUIRED`, `COLLECTION_UNKNOWN`
+   * @throws {AccessError} `AUTH_REQUIRED`, `COLLECTION_UNKNOWN`, `COLLECTION_OPENING`
    */
   readable(caller: Caller, name: string): CollectionConfig {
     const collection = this.#collections.get(name);
     if (collection !== undefined && mayRead(caller, collection)) return collection;
+    this.requireOpen(caller, name);
     if (this.isRefused(caller, name)) throw refusal(caller, "reader", name);
     throw new AccessError("COLLECTION_UNKNOWN", { collection: name });
+  }
+
+  /** The collections that this caller may read only once the short wait after a failover has ended. */
+  openingFor(caller: Caller): readonly CollectionConfig[] {
+    return this.#opening().filter((one) => mayRead(caller, one) && !this.isReadable(caller, one.name));
+  }
+
+  /**
+   * For responses that would be wrong without the collections of `openingFor`.
+   *
+   * @param name - of the only collection that matters, or one of its public names
+   * @throws {AccessError} `COLLECTION_OPENING`
+   */
+  requireOpen(caller: Caller, name?: string): void {
+    const matters = (one: CollectionConfig) => name === undefined || one.name === (this.byPublicName.get(name) ?? name);
+    if (this.openingFor(caller).some(matters)) throw new AccessError("COLLECTION_OPENING", {});
   }
 
   /**
@@ -177,6 +198,8 @@ export class AccessPolicy {
     if (!this.spansArchives(name)) return { ...viewOf([this.readable(caller, name)]), name, ...holdersFor(caller) };
     const audience = audienceOf(caller);
     const all = { ...viewOf(this.allReadable(caller)), audience };
+    // Otherwise a page would seem not to be archived, or another capture would be shown in its place.
+    if ([PEER_ARCHIVES, ALL_ARCHIVES, WAYBACK].includes(name)) this.requireOpen(caller);
     if (name === PEER_ARCHIVES) return { ...all, name };
     if (name === ALL_ARCHIVES || name === WAYBACK) {
       return { ...all, name: ALL_ARCHIVES, ...(audience && { otherArchives: "all" }) };

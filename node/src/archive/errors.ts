@@ -20,6 +20,8 @@ export const AccessError = errorKind("AccessError", {
   CONTENT_RESTRICTED: (_details: { collection: string }) =>
     `the collection hides captures, which its files may hold: ${TOKEN_FIELD}`,
   COLLECTION_UNKNOWN: ({ collection }: { collection: string }) => `no collection "${collection}" here`,
+  /** The caller may read a collection once the short wait for its holders has ended. */
+  COLLECTION_OPENING: () => "a collection is unavailable for a few seconds after a failover: try again soon",
   /** The collection is a mirror. */
   COLLECTION_READ_ONLY: ({ collection }: { collection: string }) =>
     `"${collection}" is a mirror, which only its owner changes: to hide something here, add a rule to the mirror`,

@@ -18,6 +18,7 @@ import type {
 import { ANONYMOUS, type Caller } from "./caller.ts";
 import type { CaptureUse } from "./captures/capture-choice.ts";
 import { missingStreams } from "./captures/missing-streams.ts";
+import { AccessError } from "./errors.ts";
 import { type CurrentCaller, originalSources } from "./original-sources.ts";
 import type { WantedText } from "./services/capture-text-service.ts";
 import type { ExportBatch, ExportContent, HitBatch } from "./services/export-service.ts";
@@ -84,6 +85,7 @@ export class Reader {
 
   /** These collections as one. Without names: all that the caller may read. */
   collections(names: readonly string[]): ViewReader {
+    if (names.length === 0) this.#sources.access.requireOpen(this.#caller);
     const all = names.length === 0 ? this.#sources.access.allReadable(this.#caller).map(({ name }) => name) : undefined;
     const collections = all ?? names.map((name) => this.#readable(name));
     const view = { name: ALL_ARCHIVES, collections, audience: undefined, ...holdersFor(this.#caller) };
@@ -100,9 +102,14 @@ export class Reader {
     const { access, federated, services } = this.#sources;
     const self = this.#sources.nodeId?.() ?? "";
     const selects = (name: string, one: CollectionConfig) => searchNamesOf(one, self).includes(name);
-    const readable = access
-      .allReadable(this.#caller)
-      .filter((one) => asked.named?.some((name) => selects(name, one)) ?? true);
+    const isSelected = (one: CollectionConfig) => asked.named?.some((name) => selects(name, one)) ?? true;
+    const readable = access.allReadable(this.#caller).filter(isSelected);
+    const opening = access.openingFor(this.#caller).filter(isSelected);
+    // An export cannot say that it is partial.
+    const complete = (): FederatedRequest => {
+      if (opening.length > 0) throw new AccessError("COLLECTION_OPENING", {});
+      return request;
+    };
     const collections = readable.map(({ name }) => name);
     const audience = audienceOf(this.#caller) ?? "public";
     const request = { ...asked, collections, withoutFullText: withoutFullText(readable), audience };
@@ -110,7 +117,7 @@ export class Reader {
     const isOffered = (name: string) => asked.named !== undefined || !access.isUnlisted(this.#caller, name);
     return {
       ...request,
-      elsewhere: asked.named?.filter((name) => !readable.some((one) => selects(name, one))) ?? [],
+      elsewhere: asked.named?.filter((name) => ![...readable, ...opening].some((one) => selects(name, one))) ?? [],
       switchedOff: withoutFullText(readable.filter(({ mirror }) => mirror === undefined)),
       run: async (signal, change) => {
         const found = await federated.search(change === undefined ? request : { ...request, ...change }, signal);
@@ -124,11 +131,13 @@ export class Reader {
           }),
           ...(found.unindexed && { unindexed: found.unindexed.filter(({ local }) => !local || isOffered(local)) }),
           ...(partlyIndexed.length > 0 && { partlyIndexed: [...partlyIndexed] }),
+          ...(opening.length > 0 && asPartial(found)),
         };
       },
       sites: (limit, signal) => services.siteList.matching(collections.filter(isOffered), asked.q, limit, signal),
-      export: (content, signal, caller) => services.exports.ofSearch(request, content, this.#originals(caller), signal),
-      ownHits: (needsAllWords, signal) => services.exports.hitsOf(request, needsAllWords, signal),
+      export: (content, signal, caller) =>
+        services.exports.ofSearch(complete(), content, this.#originals(caller), signal),
+      ownHits: (needsAllWords, signal) => services.exports.hitsOf(complete(), needsAllWords, signal),
       records: (hits, signal, caller) =>
         services.captureRecords.copy(hits.filter(isSearched), this.#originals(caller), signal),
     };
@@ -169,6 +178,20 @@ export class Reader {
   #readable(name: string): string {
     return this.#sources.access.readable(this.#caller, name).name;
   }
+}
+
+/** What changes in the response of a search that had to leave out a collection which is about to open. */
+function asPartial({ coverage, notice }: FederatedResponse): Partial<FederatedResponse> {
+  const reason = "a collection is unavailable for a few seconds after a failover, so its pages are missing";
+  const local =
+    coverage.local.status === "ok" ? { ...coverage.local, status: "partial" as const, reason } : coverage.local;
+  return {
+    isOpening: true,
+    totalIsLowerBound: true,
+    ranking: "approximate",
+    coverage: { ...coverage, local },
+    notice: notice === undefined ? reason : `${reason}; ${notice}`,
+  };
 }
 
 /** No value makes a view show a collection or an archive that its caller may not read. */

@@ -32,7 +32,7 @@ import { MIRROR_RULES_FEATURE, MIRRORS_FEATURE } from "../protocol/limits.ts";
 export interface PublishingParts
   extends Pick<RecoveryParts, "peerEditor" | "identify" | "backups" | "rejoinGroups" | "undecidedMembers">,
     Pick<HoldersParts, "isCutOff">,
-    Pick<RollbackCheckParts, "assignment"> {
+    Pick<RollbackCheckParts, "assignment" | "wasServing"> {
   readonly config: Pick<LoadedConfig["config"], "capabilities" | "dataDir">;
   readonly services: ArchiveServices;
   readonly store: RecordStore;
@@ -91,6 +91,7 @@ export function createPublishing(parts: PublishingParts) {
         .flatMap(({ nodeId: id }) => (peers.links.isConnected(id) && hasFeature(id, MIRRORS_FEATURE) ? id : [])),
   });
   state.check("recovery-blocked", recovery.problem);
+  state.check("holder-unanswered", () => rollback.unansweredCauses(peers.names.of));
   const access = new AccessPolicy(services.collectionList.all, undefined, current);
   const server = new RecordServer({
     services,

@@ -61,6 +61,7 @@ export function admission(
       withdrawals.countsIn,
       presentId,
       collectionList.publicNames.isDisplaced,
+      collectionList.opening,
     ),
     slots: new UploadSlots(limits.concurrentUploads, work),
     untrusted: createUntrustedLimits(() => performance.now(), counter),

@@ -215,6 +215,8 @@ async function promote(member: Member): Promise<void> {
   place.memberName = "owner-1";
   const { dataDir } = place;
   await copyFile(dataFiles(dataDir).accessToken, join(dataDir, "token"));
+  // It has served readers until now.
+  await writeFile(dataFiles(dataDir).absence, JSON.stringify({ runningAtMs: Date.now(), absentMs: 0 }));
   const files = { keys: dataFiles(dataDir).keys, access: dataDir, trust: dataDir, federation: dataDir };
   await configure(member, { files, primary: { name: "owner-0", url, replicas: [] } });
 }

@@ -142,7 +142,9 @@ test.each(OFFSETS)("the notice that closed an untrusted mirror closes the restor
   expect(await owner.place.ask("collection-restores", {})).toMatchObject([{ collection: "town", isClosed: true }]);
 });
 
-test("a failover waits for one holder, and a planned promotion for none", { tags: "system" }, async () => {
+test("a failover takes the record of a late holder, and a planned promotion waits for none", {
+  tags: "system",
+}, async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { holder, absent } = await MirrorArchive.startAll(cleanUp, "holder", "absent");
   const archive = cleanUp.use(await operatedArchive(2));
@@ -166,8 +168,8 @@ test("a failover waits for one holder, and a planned promotion for none", { tags
   const starting = { state: "Starting", name: one.name, url: one.url } as const;
   await archive.publish({ primary: { ...starting, term: 1 } });
   const promoted = await one.start();
-  expect(await isPublic(one.place, "town")).toBe(false);
   await holder.start();
+  await holder.until("the takedown", async () => (await promoted.cdx(hidden, "town")).length === 0);
   await holder.until("the collection to open", () => isPublic(one.place, "town"));
   expect([(await promoted.cdx(hidden, "town")).length, (await promoted.cdx(kept, "town")).length]).toEqual([0, 1]);
 

@@ -124,6 +124,13 @@ export class CollectionList {
   /** Decides what may be copied into a collection. One that is closed for now will show its files later. */
   readonly allAsWritten = (): readonly CollectionConfig[] => this.all().map((one) => this.asWritten(one));
 
+  /** The collections that are closed only for a few seconds after a failover, as they will be when they open. */
+  readonly opening = (): readonly CollectionConfig[] =>
+    this.overrides.marks.opening().flatMap((name) => {
+      const entry = this.#settings.get("collections", name)?.value;
+      return entry === undefined || entry.mirror !== undefined ? [] : { ...entry, ...rulesOf(this.asWritten(entry)) };
+    });
+
   /** The collections that are not mirrors. */
   own(): readonly CollectionConfig[] {
     return this.all().filter(({ mirror }) => mirror === undefined);

@@ -464,6 +464,12 @@ export const EDIT_STATES: readonly EditState[] = [
     contents: "collections that are closed after a restore or failover, until their holders respond",
   }),
   defineState({
+    kind: "collection-failover",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "the holders that have not responded since a failover",
+  }),
+  defineState({
     kind: "foreign-journal",
     merge: longestWins,
     liveRestore: "settings",

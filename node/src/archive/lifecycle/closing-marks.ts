@@ -3,7 +3,8 @@
  * from a backup. The marks are separate from the collection's settings, so they also work for collections that a configuration
  * file or the operator declares.
  */
-import Type from "typebox";
+import { isDeepStrictEqual } from "node:util";
+import Type, { type Static } from "typebox";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { type CachedEdits, type EditService, internalEdit } from "../edits/edits.ts";
@@ -11,6 +12,8 @@ import type { ClosingReason } from "./closing-reasons.ts";
 
 const LOST_RECORD = "collection-lost-record";
 const ROLLBACK = "collection-rollback";
+/** A kind of its own, because earlier releases would open a collection whose rollback has a cause that they do not know. */
+const FAILOVER = "collection-failover";
 /**
  * The mark for a collection whose latest collection record this archive has signed but no longer has, as after a restore.
  * `version` is that of the lost record. The collection is closed until `isSettled` is set, which happens when the record is
@@ -19,6 +22,15 @@ const ROLLBACK = "collection-rollback";
 const LostRecordSchema = Type.Object({ version: Type.Integer(), isSettled: Type.Boolean() });
 const isLostRecord = lazyValidator(LostRecordSchema);
 
+const FailoverSchema = Type.Object({
+  /** The holders that have not responded since the promotion. The list stays when the collection opens. */
+  unanswered: Type.Array(Type.String()),
+  /** The wait ends once they were asked, even if none responds. */
+  isBrief: Type.Boolean(),
+});
+type Failover = Static<typeof FailoverSchema>;
+const isFailover = lazyValidator(FailoverSchema);
+
 /** Why the journal may lack the latest changes. */
 export type RollbackCause = "restore" | "promotion";
 
@@ -26,8 +38,11 @@ export class ClosingMarks {
   readonly #edits: Pick<EditService, "write">;
   readonly #lost: CachedEdits;
   readonly #rollbacks: CachedEdits;
+  readonly #failovers: CachedEdits;
+  /** Kept until a mark changes, because requests need it. */
+  #opening: readonly string[] | undefined;
   /**
-   * Lets only one update of a collection's mark for a lost record run at a time. Several holders may report at once which
+   * Lets only one update of a collection's marks run at a time. Several holders may report at once which
    * version of the collection record they have, and the mark must end up with the highest.
    */
   readonly #locks = new Semaphore();
@@ -40,11 +55,16 @@ export class ClosingMarks {
     this.#edits = edits;
     this.#lost = edits.cached(LOST_RECORD);
     this.#rollbacks = edits.cached(ROLLBACK);
+    this.#failovers = edits.cached(FAILOVER);
+    this.onChange(() => {
+      this.#opening = undefined;
+    });
   }
 
   onChange(listener: () => void): void {
     this.#lost.onChange(listener);
     this.#rollbacks.onChange(listener);
+    this.#failovers.onChange(listener);
   }
 
   reasonsOf(collection: string): readonly ClosingReason[] {
@@ -63,17 +83,76 @@ export class ClosingMarks {
     return value === "restore" || value === "promotion" ? value : undefined;
   }
 
-  /** @throws {StorageError} */
-  async awaitHolders(collections: readonly string[], cause: RollbackCause): Promise<void> {
-    // A collection that is already closed because of a restore keeps that cause, which is the stricter one. After a restore it
-    // waits for the responses of all its holders, whereas after a promotion one response is enough.
+  /** Closes collections until all their holders have responded. @throws {StorageError} */
+  async awaitAfterRestore(collections: readonly string[]): Promise<void> {
     const changed = collections.filter((name) => this.rollbackOf(name) !== "restore");
-    if (changed.length > 0) await this.#edits.write(...changed.map((name) => internalEdit(ROLLBACK, name, cause)));
+    if (changed.length > 0) await this.#edits.write(...changed.map((name) => internalEdit(ROLLBACK, name, "restore")));
+  }
+
+  /**
+   * Closes collections after a promotion that may have lost changes.
+   *
+   * @param holders - by collection
+   * @param isBrief - whether they open once their holders were asked. A collection that already waits for longer goes on with that.
+   * @throws {StorageError}
+   */
+  async awaitAfterPromotion(holders: ReadonlyMap<string, readonly string[]>, isBrief: boolean): Promise<void> {
+    const edits = [...holders].flatMap(([name, unanswered]) => {
+      const cause = this.rollbackOf(name);
+      if (cause === "restore") return [];
+      const failover = { unanswered, isBrief: isBrief && (cause === undefined || this.waitsBriefly(name)) };
+      return [internalEdit(FAILOVER, name, failover), internalEdit(ROLLBACK, name, "promotion")];
+    });
+    if (edits.length > 0) await this.#edits.write(...edits);
   }
 
   /** @throws {StorageError} */
   async stopAwaitingHolders(collection: string): Promise<void> {
     if (this.rollbackOf(collection) !== undefined) await this.#edits.write(internalEdit(ROLLBACK, collection, null));
+    await this.requireResponse(collection);
+  }
+
+  /** Whether the wait for the holders ends once they were asked, even if none responds. */
+  waitsBriefly(collection: string): boolean {
+    return this.rollbackOf(collection) === "promotion" && this.#failoverOf(collection)?.isBrief === true;
+  }
+
+  /** The collections that are closed only by such a wait. */
+  opening(): readonly string[] {
+    this.#opening ??= this.#failovers
+      .all()
+      .flatMap(({ key }) => (this.waitsBriefly(key) && this.awaitedVersion(key) === undefined ? key : []));
+    return this.#opening;
+  }
+
+  /** The collection no longer opens without the response of a holder. @throws {StorageError} */
+  requireResponse(collection: string): Promise<void> {
+    return this.#changeFailover(collection, (failover) => ({ ...failover, isBrief: false }));
+  }
+
+  /** The holders that have not responded since the last promotion that may have lost changes. */
+  unanswered(collection: string): readonly string[] {
+    return this.#failoverOf(collection)?.unanswered ?? [];
+  }
+
+  /** @throws {StorageError} */
+  noteAnswer(collection: string, hasAnswered: (holder: string) => boolean): Promise<void> {
+    return this.#changeFailover(collection, (failover) => ({
+      ...failover,
+      unanswered: failover.unanswered.filter((holder) => !hasAnswered(holder)),
+    }));
+  }
+
+  #failoverOf(collection: string): Failover | undefined {
+    const value = this.#failovers.get(collection)?.value;
+    return value !== undefined && isFailover(value) ? value : undefined;
+  }
+
+  async #changeFailover(collection: string, change: (failover: Failover) => Failover): Promise<void> {
+    using _held = await this.#locks.acquire(collection);
+    const before = this.#failoverOf(collection);
+    const after = before && change(before);
+    if (!isDeepStrictEqual(before, after)) await this.#edits.write(internalEdit(FAILOVER, collection, after));
   }
 
   /** If the collection is closed because this archive has lost its latest collection record: the version of that record. */

@@ -28,7 +28,7 @@ test("a collection stays closed through the trash, until its last reason ends", 
   const access = () => settings.get("collections", "news")?.value.access;
   expect(list.lifecycleOf("news").is).toBe("absent");
   await list.save("news", OPEN, "");
-  await marks.awaitHolders(["news"], "restore");
+  await marks.awaitAfterRestore(["news"]);
   expect(access()).toBe("Private");
   await marks.awaitRecord("news", 7);
   await list.moveToTrash({ name: "news", ...OPEN }, "");

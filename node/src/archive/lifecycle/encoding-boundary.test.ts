@@ -18,7 +18,7 @@ test.each<[string, RegExp, string[]]>([
   ["the embargo that closes", /\b365_?000\b|CLOSED_RULES\.embargoSeconds/, ["contract/collection-rules.ts"]],
   [
     "the kinds of marks, handovers and mirror states",
-    /"(collection-rollback|collection-lost-record|collection-handover|mirror-state)"/,
+    /"(collection-rollback|collection-failover|collection-lost-record|collection-handover|mirror-state)"/,
     ["archive/edits/edit-states.ts"],
   ],
   [

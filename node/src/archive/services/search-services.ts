@@ -267,6 +267,8 @@ export interface FederatedResponse
   readonly unindexed?: FoundCollection[];
   /** Collections of this archive with files whose text is not indexed yet. */
   readonly indexing?: string[];
+  /** A collection was left out, because it is closed for a few seconds after a failover. */
+  readonly isOpening?: boolean;
   /** Collections of this archive with captures whose text the index lacks, wholly or in part. */
   readonly partlyIndexed?: string[];
   /** Named collections that, as all peers have answered, none of them has for this user. */

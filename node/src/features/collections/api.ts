@@ -39,6 +39,7 @@ export const collectionRoutes: FastifyPluginAsyncTypebox<CollectionRoutesOptions
       },
     },
     (request) => {
+      options.access.requireOpen(options.callerOf(request));
       const all = options.access.allListed(options.callerOf(request)).map(({ name, access }) => ({ name, access }));
       const { items, ...next } = pageOf(all, ({ name }) => name, request.query, true);
       return { collections: [...items], ...next };

@@ -192,6 +192,7 @@ async function heldBlobs(
  * may hold the collection: it finds the file in the list, and would otherwise report it as lost.
  */
 async function refuseBlob(request: FastifyRequest, hash: string, caller: Caller, options: BlobAccess): Promise<never> {
+  options.access.requireOpen(caller);
   const held = caller.kind === "peer" ? await options.holdings.holders(hash, requestSignal(request)) : [];
   if (
     held.some(({ collection, blob }) => blob.fault === undefined && options.access.isPossibleHolder(caller, collection))

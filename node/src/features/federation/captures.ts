@@ -168,7 +168,7 @@ function viewFor(
   { audience, collection }: { readonly audience?: string | undefined; readonly collection?: string },
   { callerOf, access }: CaptureListRoutesOptions,
 ): View {
-  const readable = readableFor(audience, callerOf(request), access);
+  const readable = readableFor(audience, callerOf(request), access, collection);
   if (collection !== undefined && !readable.includes(collection)) {
     throw new HttpProblem("collection-unknown", `no collection "${collection}" to read here`);
   }

@@ -96,9 +96,11 @@ export const leafSearchRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions
       try {
         const caller = options.callerOf(request);
         const message = request.body;
-        const readable = readableFor(message.audience, caller, options.access);
+        const reader = readerOf(message.audience, caller);
+        const readable = options.access.allReadable(reader).map(({ name }) => name);
+        const opening = options.access.openingFor(reader).map(({ name }) => name);
         const unlisted = readable.filter((name) => options.access.isUnlisted(ANONYMOUS, name));
-        const input = { message, readable, unlisted, self: options.nodeId() };
+        const input = { message, readable, opening, unlisted, self: options.nodeId() };
         const work = (signal: AbortSignal) => runOnAnyMember(SEARCH_READ, options, input, signal);
         result =
           caller.kind !== "peer" || message.query_id === undefined
@@ -127,12 +129,25 @@ export function searcherOf(caller: Caller, request: FastifyRequest): string {
   return caller.kind === "peer" ? caller.nodeId : request.ip;
 }
 
+/** A peer that asks on behalf of one of its members gets what peers may read. Everyone else gets the public collections. */
+function readerOf(audience: string | undefined, caller: Caller): Caller {
+  return audience === "member" && caller.kind === "peer" ? caller : ANONYMOUS;
+}
+
 /**
- * Names of the collections that a caller may search. A peer that searches on behalf of one of its members gets what
- * peers may read. Everyone else gets the public collections.
+ * Names of the collections that a caller may read, for a response that cannot say that it is partial.
+ *
+ * @param only - the one collection that the response is about
+ * @throws {AccessError} `COLLECTION_OPENING`
  */
-export function readableFor(audience: string | undefined, caller: Caller, access: AccessPolicy): readonly string[] {
-  const reader = audience === "member" && caller.kind === "peer" ? caller : ANONYMOUS;
+export function readableFor(
+  audience: string | undefined,
+  caller: Caller,
+  access: AccessPolicy,
+  only?: string,
+): readonly string[] {
+  const reader = readerOf(audience, caller);
+  access.requireOpen(reader, only);
   return access.allReadable(reader).map(({ name }) => name);
 }
 
@@ -179,7 +194,9 @@ interface AdmittedSearch {
   readonly message: SearchRequestMessage;
   /** Names of the collections that the caller may search. */
   readonly readable: readonly string[];
-  /** Those of them that the facets leave out, because the caller shows the facets to its readers. */
+  /** Those that it may search once the short wait after a failover has ended. */
+  readonly opening?: readonly string[];
+  /** Those of `readable` that the facets leave out, because the caller shows the facets to its readers. */
   readonly unlisted?: readonly string[];
   /** The id of this archive. A primary of an earlier version does not send it. */
   readonly self?: string;
@@ -218,6 +235,7 @@ async function runSearch(
     throw new HttpProblem("bad-query", `shorten the query: at most ${SEARCH_LIMITS.queryBytes} bytes`);
   }
   const { collections, named } = selected(services, admitted);
+  const opening = selected(services, { ...admitted, readable: admitted.opening ?? [] });
   // Asked first: what is indexed during the search may be missing from it.
   const unindexed = await leaf.unindexed(collections, signal);
   const parsed = leaf.parse(query, filters, message.condition);
@@ -239,7 +257,9 @@ async function runSearch(
   return {
     ...(message.query_id === undefined ? {} : { query_id: message.query_id }),
     ...forCallerVersion(message, withoutInFacets(found, named === undefined ? unlisted : [], message)),
-    ...(named === undefined ? {} : { collections: named }),
+    ...(named === undefined ? {} : { collections: [...new Set([...named, ...(opening.named ?? [])])] }),
+    // Peers of all releases show such a response as partial, and do not cache it.
+    ...(opening.collections.length > 0 && { timed_out: true }),
     ...originsFor(services, admitted, found, named === undefined ? [] : collections),
     ...unindexedFor(services, admitted, unindexed),
   };

@@ -97,6 +97,7 @@ export const syncRoutes: FastifyPluginAsyncTypebox<SyncRoutesOptions> = async (a
     // Policies copy what is listed here, and enforce none of its rules. So custody does not add to this list.
     (request) => {
       const caller = listReader(request, options);
+      access.requireOpen(caller);
       const listed = access.allDownloadable(caller).filter(({ name }) => !access.isUnlisted(caller, name));
       const collections = listed.map(({ name, access: who }) => ({ name, access: who }));
       const restricted = caller.kind === "peer" ? [...(options.stopped?.withheldFrom(caller) ?? [])] : [];
@@ -175,8 +176,9 @@ function listReader(request: FastifyRequest, { callerOf, isPrivate }: SyncRoutes
 /** A collection that the caller may not copy gets the same response as one that does not exist. */
 function collectionFor(caller: Caller, name: string, access: AccessPolicy): CollectionConfig {
   const found = access.allCopyable(caller).find((collection) => collection.name === name);
-  if (found === undefined) throw new HttpProblem("collection-unknown", `no collection "${name}" to copy here`);
-  return found;
+  if (found !== undefined) return found;
+  access.requireOpen(caller, name);
+  throw new HttpProblem("collection-unknown", `no collection "${name}" to copy here`);
 }
 
 async function changes(

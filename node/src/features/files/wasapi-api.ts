@@ -108,6 +108,7 @@ export const wasapiRoutes: FastifyPluginAsyncTypebox<WasapiRoutesOptions> = asyn
     async (request) => {
       const { collection, page, page_size: size } = request.query;
       const caller = callerOf(request);
+      access.requireOpen(caller);
       const named = valuesOf(collection?.join(";"))?.map((value) => nameOf(value, access.allReadable(caller)));
       const readable =
         named?.map((name) => access.downloadable(caller, name)) ??

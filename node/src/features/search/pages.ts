@@ -108,7 +108,7 @@ function results(page: SearchPage, response: FederatedResponse, language: Langua
   return html`<div class="results">
 <div class="results-head">
 <div class="results-bar">${summary(page, response, language)}${isSortable ? sortLinks(link, language) : undefined}</div>
-${reading(page, language)}${unsupported(page, response, language)}${inexact(page, response, language)}${withoutOwn(link, response, language)}${switchedOff(page, response, language)}${withoutIndex(page, response, language)}${stillIndexing(page, response, language)}${unsorted(link, response, language)}${activeFilters(understood, page.understood.filters, filterNames(response, page), language)}
+${reading(page, language)}${unsupported(page, response, language)}${inexact(page, response, language)}${withoutOwn(link, response, language)}${switchedOff(page, response, language)}${withoutIndex(page, response, language)}${stillIndexing(page, response, language)}${opening(response, language)}${unsorted(link, response, language)}${activeFilters(understood, page.understood.filters, filterNames(response, page), language)}
 ${yearChart(understood, page.years, language)}
 <p class="facts results-notes">${page.watched && watchLink(page.watched, language)}${hasTimelines ? html`<span>${TEXTS[language].timelines}</span>` : undefined}</p>
 </div>
@@ -185,6 +185,10 @@ function withoutIndex({ nameOf }: Names, { unindexed }: FederatedResponse, langu
 function stillIndexing({ nameOf }: Names, { indexing }: FederatedResponse, language: Language): Html | undefined {
   if (indexing === undefined) return undefined;
   return html`<p class="notice">${TEXTS[language].indexing(FORMATS[language].list(indexing.map(nameOf)))}</p>`;
+}
+
+function opening({ isOpening }: FederatedResponse, language: Language): Html | undefined {
+  return isOpening === true ? html`<p class="notice">${TEXTS[language].opening}</p>` : undefined;
 }
 
 function suggestion(link: SearchLink, { suggestion: q }: FederatedResponse, language: Language): Html | undefined {

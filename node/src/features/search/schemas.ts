@@ -179,6 +179,9 @@ export const SearchReply = Type.Object({
   indexing: Type.Optional(
     Type.Array(CollectionName, { description: "Collections of this archive with files whose text is not indexed yet" }),
   ),
+  isOpening: Type.Optional(
+    Type.Boolean({ description: "A collection was left out, because it is closed for a few seconds after a failover" }),
+  ),
   partlyIndexed: Type.Optional(
     Type.Array(CollectionName, {
       description: "Collections of this archive with captures whose text is not or not fully searchable",

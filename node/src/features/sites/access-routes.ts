@@ -108,7 +108,9 @@ export function needsCode(
   { site }: ShownSite,
   { access, callerOf }: Pick<SiteAccessOptions, "access" | "callerOf">,
 ): boolean {
-  return !access.spansArchives(site.collection) && access.isRefused(callerOf(request), site.collection);
+  if (access.spansArchives(site.collection)) return false;
+  access.requireOpen(callerOf(request), site.collection);
+  return access.isRefused(callerOf(request), site.collection);
 }
 
 /** @param path - of the page that the browser wants on this host */

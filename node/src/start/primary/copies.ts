@@ -122,6 +122,7 @@ export function addCopies(node: WithGroups) {
     peerEditor: node.federation.peers,
     identify: node.federation.identify,
     assignment: loaded.assigned?.started,
+    wasServing: loaded.assigned?.wasServing === true,
   });
   node.documents.serve(publishing.routes.server.tags);
   sync.mirrors.add(mirrors.files);

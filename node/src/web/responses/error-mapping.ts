@@ -60,6 +60,7 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     ROLE_TOO_LOW: "role-too-low",
     CONTENT_RESTRICTED: "content-restricted",
     COLLECTION_UNKNOWN: "collection-unknown",
+    COLLECTION_OPENING: "collection-opening",
     COLLECTION_READ_ONLY: "collection-read-only",
   },
   CdxError: { COLLECTION_UNKNOWN: "collection-unknown", BAD_QUERY: "bad-query" },

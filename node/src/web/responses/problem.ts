@@ -387,6 +387,15 @@ export const PROBLEMS = {
     retryable: true,
     retryAfterMs: 30_000,
   },
+  "collection-opening": {
+    status: 503,
+    title: "A collection is unavailable for a few seconds",
+    advice:
+      "Retry after the time in `Retry-After`. After a failover, the archive first asks the collection's holders for later rules.",
+    retryable: true,
+    retryAfterMs: 5_000,
+    intended: "always",
+  },
   "holder-unavailable": {
     status: 503,
     title: "No archive that holds this capture has sent it",

@@ -223,10 +223,20 @@ export class CollectionRestorer {
     if (found !== undefined && found.noticed <= beforeMs) await this.#awaitRecord(request.collection, found.noticed);
   }
 
-  /** Closes the collection if the holder knows of a version or a handover that is unknown here. @returns its record's version */
-  async checkHolder({ collection, peer }: RestoreRequest, signal: AbortSignal): Promise<number | undefined> {
+  /**
+   * Closes the collection if the holder knows of a version or a handover that is unknown here.
+   *
+   * @param onReached - called when the holder has responded, before anything is applied
+   * @returns the version of its record
+   */
+  async checkHolder(
+    { collection, peer }: RestoreRequest,
+    signal: AbortSignal,
+    onReached?: () => void,
+  ): Promise<number | undefined> {
     const { ownIds, lostHandovers } = this.#parts;
     const response = await this.#ask(peer, collection, signal);
+    onReached?.();
     const { signed, notice, handover, applied } = response ?? {};
     if (handover?.handover.collection === collection) await lostHandovers.repeat(handover);
     for (const found of [signed?.record, notice?.notice]) {
@@ -257,7 +267,7 @@ export class CollectionRestorer {
     const { overrides } = services.collectionList;
     // A holder that was away or restored may still have a record whose loss was settled long ago.
     if (lost.some((one) => one !== undefined && !overrides.marks.isSettled(collection, one.version)))
-      await overrides.marks.awaitHolders([collection], "restore");
+      await overrides.marks.awaitAfterRestore([collection]);
     if (record === undefined) return;
     await calls.fetchBlocks(peer, ownRef(collection), record, signal);
     const feed = await store.readFeed(ownRef(collection), record, signal);

@@ -420,9 +420,9 @@ export class Recovery implements Component {
   }
 
   #askHolders(collection: string, signal: AbortSignal): Promise<void> {
-    return this.#parts.rollback.askHolders(collection, async (peer) => {
+    return this.#parts.rollback.askHolders(collection, async (peer, onReached) => {
       const limit = anySignal([signal, AbortSignal.timeout(SURVEY_MS)]);
-      const version = await this.#restorer.checkHolder({ collection, peer }, limit);
+      const version = await this.#restorer.checkHolder({ collection, peer }, limit, onReached);
       if (version !== undefined && this.#parts.isTrusted(peer)) await this.#compare(collection, peer, version);
     });
   }

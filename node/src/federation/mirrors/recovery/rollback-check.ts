@@ -2,6 +2,9 @@
  * Closes the mirrored collections when the journal may have gone back in time, until their holders have said which
  * versions they have. The journal notes in which file and term it was written, so a restored backup, a copied data
  * folder and a promoted replica all notice the change. A snapshot of a whole file system does not.
+ *
+ * A promoted replica that served readers a moment before asks each holder only once. Opening without a response shows nothing
+ * that it did not show, and a mirror must not make an archive less available.
  */
 import { existsSync } from "node:fs";
 import type { ArchiveServices } from "../../../archive/archive.ts";
@@ -15,6 +18,7 @@ import { membersOf } from "../../../contract/settings/accept-entries.ts";
 import { DAY_MS } from "../../../contract/time-units.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
+import type { CollectionCause } from "../../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import type { RecordQuery } from "../../../protocol/collection-messages.ts";
 import { beforeDeletion, knownHolders } from "../../../protocol/collection-record.ts";
@@ -27,6 +31,8 @@ export interface RollbackCheckParts {
   readonly dataDir: string;
   /** With which this member has started; `undefined` if the archive has one process. */
   readonly assignment: PrimaryAssignment | undefined;
+  /** Whether this member served readers by its stored rules until a moment before its start. */
+  readonly wasServing: boolean;
   readonly services: Pick<ArchiveServices, "edits" | "collectionList">;
   readonly store: Pick<RecordStore, "own" | "allOwn" | "onChange">;
   readonly peers: Pick<OwnerPeers, "current" | "isBlocked">;
@@ -56,15 +62,18 @@ export class RollbackCheck implements Component {
   }
 
   async start(): Promise<void> {
-    const { dataDir, assignment, services, store } = this.#parts;
+    const { dataDir, assignment, wasServing, services, store } = this.#parts;
     const origin = { file: await journalIdentity(dataDir), term: assignment?.term ?? 0 };
     const { file, term } = membersOf((await services.edits.get(...ORIGIN))?.value);
     if (file === origin.file && term === origin.term) return;
     const cause = this.#causeAfter(term);
     const records = store.allOwn().map(({ record }) => beforeDeletion(record));
     if (cause !== undefined) {
-      const names = records.flatMap((record) => (knownHolders(record).length > 0 ? record.collection : []));
-      await services.collectionList.overrides.marks.awaitHolders(names, cause);
+      const { marks } = services.collectionList.overrides;
+      const held = records.filter((record) => knownHolders(record).length > 0);
+      const holders = new Map(held.map((record) => [record.collection, knownHolders(record)]));
+      if (cause === "restore") await marks.awaitAfterRestore([...holders.keys()]);
+      else await marks.awaitAfterPromotion(holders, wasServing);
       if (records.length > 0) await services.edits.write(...records.map((record) => unconfirmedEdit(record)));
     }
     this.#unsaved = origin;
@@ -107,6 +116,22 @@ export class RollbackCheck implements Component {
     return [...new Set([...silent, ...this.unconfirmed(collection)])].filter((id) => !peers.isBlocked(id));
   }
 
+  /** Names the holders without whose response a collection has opened after a promotion. */
+  unansweredCauses(nameOf: (nodeId: string) => string): readonly CollectionCause[] {
+    const { services, store, peers } = this.#parts;
+    const { collectionList } = services;
+    return store.allOwn().flatMap(({ record }) => {
+      const { collection } = record;
+      const unanswered = collectionList.overrides.marks.unanswered(collection).map(peers.current);
+      if (unanswered.length === 0 || this.isWaiting(collection) || collectionList.isTrashedOrErased(collection))
+        return [];
+      const holders = knownHolders(record).map(peers.current);
+      const names = unanswered.filter((id) => holders.includes(id) && !peers.isBlocked(id)).map((id) => nameOf(id));
+      const cause = `collection "${collection}" is open, but these holders have not responded since the failover, and may have later restrictions: ${names.join(", ")}`;
+      return names.length === 0 ? [] : { collection, cause };
+    });
+  }
+
   /** After an adoption from a backup: the holders that have not given the record of the former identity. */
   unconfirmed(collection: string): readonly string[] {
     const { services, peers } = this.#parts;
@@ -143,11 +168,15 @@ export class RollbackCheck implements Component {
     if (!isTrusted || (closed ?? after) === undefined || id === undefined || id !== store.own(collection)?.id) return;
     const areKnown = await Promise.all(versions.map((version) => isKnownVersion(services.edits, collection, version)));
     const unknown = versions.filter((_version, at) => areKnown[at] !== true);
+    const { marks } = services.collectionList.overrides;
+    const isCurrent = unknown.length === 0 && !hasLostMark;
     // Earlier releases do not say whether a later notice has closed them.
-    if (unknown.length === 0 && !hasLostMark && follows !== undefined) this.#noteResponse(collection, nodeId);
+    if (isCurrent && follows !== undefined) this.#noteResponse(collection, nodeId);
     const lost = unknown.filter((version) => version <= lostUpTo);
     if (lost.length > 0 && (await this.#mayHaveLostVersions(collection)))
-      await services.collectionList.overrides.marks.awaitRecord(collection, Math.max(...lost));
+      await marks.awaitRecord(collection, Math.max(...lost));
+    if (!isCurrent) await marks.requireResponse(collection);
+    else await marks.noteAnswer(collection, (id) => this.#parts.peers.current(id) === nodeId);
   }
 
   async #mayHaveLostVersions(collection: string): Promise<boolean> {
@@ -163,19 +192,31 @@ export class RollbackCheck implements Component {
   /**
    * Asks each awaited holder once, and opens the collection if it has enough responses.
    *
-   * @param ask - resolves when the holder's version is known here, or has closed the collection
+   * @param ask - resolves when the holder's version is known here, or has closed the collection. It calls `onReached` as soon as
+   *   it has the holder's response.
    * @throws {RecordError} `RECORD_NOT_READY` if it stays closed
    */
-  async askHolders(collection: string, ask: (holder: string) => Promise<void>): Promise<void> {
-    const { overrides } = this.#parts.services.collectionList;
-    if (this.needsAdoption(collection)) throw new RecordError("RECORD_NOT_READY", { collection });
+  async askHolders(collection: string, ask: (holder: string, onReached: () => void) => Promise<void>): Promise<void> {
+    const { services, peers } = this.#parts;
+    const { marks } = services.collectionList.overrides;
+    if (this.needsAdoption(collection)) {
+      await marks.requireResponse(collection);
+      throw new RecordError("RECORD_NOT_READY", { collection });
+    }
+    const reached = new Set<string>();
     await Promise.allSettled(
-      this.awaited(collection).map((id) => ask(id).then(() => this.#noteResponse(collection, id))),
+      this.awaited(collection).map((id) =>
+        ask(id, () => reached.add(id)).then(() => this.#noteResponse(collection, id)),
+      ),
     );
-    // A failover is unattended, so a single partner that is down must not keep the collection closed.
-    const isEnough = overrides.marks.rollbackOf(collection) === "promotion" && this.#responded.has(collection);
+    const responded = this.#responded.get(collection);
+    // A response that could not be applied may have later restrictions.
+    if ([...reached].some((id) => responded?.has(id) !== true)) await marks.requireResponse(collection);
+    await marks.noteAnswer(collection, (id) => responded?.has(peers.current(id)) === true);
+    const isEnough =
+      marks.waitsBriefly(collection) || (marks.rollbackOf(collection) === "promotion" && responded !== undefined);
     if (!isEnough && this.awaited(collection).length > 0) throw new RecordError("RECORD_NOT_READY", { collection });
-    if (this.isWaiting(collection)) await overrides.marks.stopAwaitingHolders(collection);
+    if (this.isWaiting(collection)) await marks.stopAwaitingHolders(collection);
   }
 
   /** @param term - of the stored origin, which journals of earlier releases lack */
