@@ -329,6 +329,7 @@ export interface Texts {
       readonly "initialize-folder": string;
       readonly "import-unknown-files": string;
       readonly "repair-journal": string;
+      readonly "allow-reads": string;
       readonly "confirm-primary": string;
       readonly "accept-journal": string;
       readonly "dismiss-warning": string;
@@ -3586,6 +3587,7 @@ export interface Texts {
     readonly ownTimedOut: string;
     readonly timelines: string;
     readonly notAllSearched: string;
+    readonly opening: string;
     readonly indexing: (collections: string) => string;
     readonly unindexed: (collections: string) => string;
     readonly unindexedUnlisted: string;
