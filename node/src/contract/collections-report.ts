@@ -25,7 +25,15 @@ const MirrorReportSchema = Type.Object({
   dark: Type.Boolean(),
   files: Count,
   bytes: Count,
-  pending: List(Type.Object({ kind: Type.Enum(CONSENT_KINDS), id: Type.String({ maxLength: 128 }), summary: Message })),
+  pending: List(
+    Type.Object({
+      kind: Type.Enum(CONSENT_KINDS),
+      id: Type.String({ maxLength: 128 }),
+      summary: Message,
+      /** The owner only lacks the restrictions, and has not ended them. */
+      mayBeLost: Type.Optional(Type.Boolean()),
+    }),
+  ),
   /** The state of its files. Absent while none may be copied. */
   copying: Type.Optional(Type.Pick(SyncTargetSchema, ["state", "reason"])),
 });

@@ -63,7 +63,8 @@ function mirrorReport({ status }: ListedMirror, copying: MirrorFiles | undefined
     files,
     bytes,
     // Earlier operators refuse a report with another kind. A new owner is a new custodian, too.
-    pending: status.pending.map(({ kind, id, summary }) => ({
+    pending: status.pending.map(({ kind, id, summary, ...change }) => ({
+      ...("mayBeLost" in change && { mayBeLost: true }),
       kind: kind === "handover" ? "custodians" : kind,
       id,
       summary: short(summary),

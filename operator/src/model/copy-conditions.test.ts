@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { copiesVerdict } from "./copy-conditions.ts";
+import { consentVerdict, copiesVerdict } from "./copy-conditions.ts";
 
 const SHORT = { node: "library", collection: "news", state: "TooFew", isMirror: false, minCopies: 2 } as const;
 const COPYING = { ...SHORT, collection: "films", safety: { state: "copying" } } as const;
@@ -24,4 +24,13 @@ test.for([
     reason: "TooFew",
     message,
   });
+});
+
+test("an owner that only lacks restrictions is not said to want their end", () => {
+  const messageFor = (change: { mayBeLost?: true }) => {
+    const pending = [{ kind: "opening", id: "a1", summary: "show more", ...change }];
+    return consentVerdict([{ node: "annex", name: "news", pending } as never])?.message;
+  };
+  expect(messageFor({})).toContain("wants to show more; to accept");
+  expect(messageFor({ mayBeLost: true })).toMatch(/^the owner of news lacks restrictions that stay in force[^:]*$/);
 });

@@ -62,9 +62,10 @@ function holdersText({ holders = 0 }: CopySummary): string {
 /** @returns undefined if nothing awaits consent */
 export function consentVerdict(mirrors: readonly At<MirrorReport>[]): Verdict<"ConsentPending"> | undefined {
   const changes = mirrors.flatMap(({ node, name, pending }) =>
-    pending.map(
-      ({ id, summary }) =>
-        `the owner of ${name} wants to ${summary}; to accept: kubectl archive mirror ${node} consent ${name} ${id}`,
+    pending.map(({ id, summary, mayBeLost }) =>
+      mayBeLost
+        ? `the owner of ${name} lacks restrictions that stay in force here; it takes them back once it can reach this archive`
+        : `the owner of ${name} wants to ${summary}; to accept: kubectl archive mirror ${node} consent ${name} ${id}`,
     ),
   );
   if (changes.length === 0) return undefined;
