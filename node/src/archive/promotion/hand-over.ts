@@ -3,7 +3,7 @@
 import { open } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { json } from "node:stream/consumers";
-import { type MemberCredentials, ORIGIN_HEADER } from "../../contract/member-api.ts";
+import { type CrawlFolder, MEMBER_PATHS, type MemberCredentials, ORIGIN_HEADER } from "../../contract/member-api.ts";
 import {
   RETURNED_EDITS_PATH,
   RETURNED_TRASH_PATH,
@@ -26,6 +26,7 @@ import { decisionIn, standingValues } from "../history/merge-values.ts";
 import { returnedQuery } from "../history/returned-withdrawal.ts";
 import { reviewEdit } from "../history/review-mark.ts";
 import type { Primary } from "../replica/primary.ts";
+import { bytesBetween, crawlFileName, crawlPieces, hashOf, missingFrom, pieceName } from "./crawl-pieces.ts";
 
 export interface HandOverParts {
   /** Path of this member's journal. */
@@ -115,7 +116,8 @@ export async function handOver(parts: HandOverParts, start: number, signal: Abor
     await sendWithdrawal(parts, removal, signal);
   // With these, the primary tells holders that it knows this member's withdrawals.
   await sendEdits(parts, edits.filter(isOfRecords), signal);
-  const skipped = await sendFiles(parts, files, { theirs, outcomes, edits }, signal);
+  const pieces = await piecesAtPrimary(parts, files, start, signal);
+  const skipped = await sendFiles(parts, files, { theirs, outcomes, edits, pieces }, signal);
   // Last, when the primary has the longer files.
   for (const removal of removals.filter(({ state }) => state === "replaced"))
     await sendWithdrawal(parts, removal, signal);
@@ -137,6 +139,28 @@ async function* primaryJournal(
     cursor.advance(page.lines);
     if (page.lines.length === 0 || cursor.bytes >= page.end) return;
   }
+}
+
+/** @throws {Error} while the primary has yet to store the beginning of one of these files from its checkpoint */
+async function piecesAtPrimary(
+  parts: HandOverParts,
+  files: readonly Added[],
+  common: number,
+  signal: AbortSignal,
+): Promise<Merged["pieces"]> {
+  const names = new Set(files.flatMap((file) => crawlFileName(file) ?? []));
+  if (names.size === 0) return new Map();
+  const request = { method: "GET", path: MEMBER_PATHS.crawls, headers: await parts.credentials() };
+  const { status, body } = await parts.connection.request(request, signal);
+  if (status === 200) {
+    const busy = ((await json(body)) as CrawlFolder[]).find(({ finished }) => finished.some((one) => names.has(one)));
+    if (busy !== undefined) throw new Error(`the primary is still storing a file of the crawl ${busy.name}`);
+  } else {
+    await body.dump();
+    // 404: its release has no checkpoints.
+    if (status !== 404) throw new PeerError("BAD_ANSWER", { reason: `HTTP ${status} for GET ${request.path}` });
+  }
+  return crawlPieces(Readable.from(primaryJournal(parts, common, signal)));
 }
 
 async function sendEdits(parts: HandOverParts, edits: Iterable<Edit>, signal: AbortSignal): Promise<void> {
@@ -205,6 +229,8 @@ interface Merged {
   readonly outcomes: Outcomes;
   /** Those that this member has sent. */
   readonly edits: readonly Edit[];
+  /** Of the files of crawls, at the primary. */
+  readonly pieces: Awaited<ReturnType<typeof crawlPieces>>;
 }
 
 /** A deleted collection takes no upload. @returns hashes of the files that the primary does not hold */
@@ -237,7 +263,7 @@ async function sendFiles(
 async function sendFile(
   parts: HandOverParts,
   file: Added,
-  { theirs, outcomes }: Merged,
+  { theirs, outcomes, pieces }: Merged,
   signal: AbortSignal,
 ): Promise<number | undefined> {
   const outcome = outcomes.get(subjectKey(file));
@@ -251,8 +277,25 @@ async function sendFile(
   // A withdrawal that the primary has made since the merge still applies.
   const { withdrawnAt } = ended.length === 0 ? {} : await withdrawalAtPrimary(parts, file, signal);
   const again = ended.some(({ at }) => at === withdrawnAt) && ({ again: "true" } as const);
+  const start = again ? 0 : await missingStart(parts, file, pieces, signal);
+  if (start > 0 && start === file.size) return 200;
   // 403: the collection is a mirror, which copies the file from its other holders.
-  return postFile(parts, file, { path: filesPath(file), accepted: [200, 201, 403, 404, 409], ...again }, signal);
+  const accepted = [200, 201, 403, 404, 409];
+  return postFile(parts, file, { path: filesPath(file), accepted, start, ...again }, signal);
+}
+
+/** @returns the position from which the primary lacks the file. Only that of a crawl can be there in part. */
+async function missingStart(
+  parts: HandOverParts,
+  file: Added,
+  pieces: Merged["pieces"],
+  signal: AbortSignal,
+): Promise<number> {
+  const { collection, hash, size } = file;
+  const known = pieces.get(crawlFileName(file) ?? "")?.filter((piece) => piece.collection === collection) ?? [];
+  if (known.length === 0 || known.some((piece) => piece.hash === hash)) return 0;
+  if ((await parts.stored.sizeOf(hash, signal)) === undefined) return 0;
+  return missingFrom(parts, { size, read: () => parts.stored.read(hash) }, known, signal);
 }
 
 /** @returns the status; `undefined` if this member has lost the file */
@@ -262,21 +305,25 @@ async function postFile(
   {
     path,
     accepted,
+    start = 0,
     ...options
-  }: { readonly path: string; readonly accepted: readonly number[]; readonly again?: "true" },
+  }: { readonly path: string; readonly accepted: readonly number[]; readonly start?: number; readonly again?: "true" },
   signal: AbortSignal,
 ): Promise<number | undefined> {
-  const { hash, size, filename, origin = { kind: "unknown" } } = entry;
+  const { hash, size, origin = { kind: "unknown" } } = entry;
   if ((await parts.stored.sizeOf(hash, signal)) === undefined) return undefined;
+  const read = async () => bytesBetween(await parts.stored.read(hash), start, size);
+  const filename = start === 0 ? entry.filename : pieceName(crawlFileName(entry) ?? hash, start);
+  const digest = start === 0 ? hash : await hashOf(await read());
   const parameters = new URLSearchParams({ ...(filename === undefined ? {} : { filename }), ...options });
   const query = parameters.size === 0 ? "" : `?${parameters.toString()}`;
   const headers = {
     "content-type": "application/warc",
-    "content-length": String(size),
+    "content-length": String(size - start),
     [ORIGIN_HEADER]: encodeURIComponent(JSON.stringify(origin)),
-    "content-digest": `sha-256=:${Buffer.from(hash, "hex").toString("base64")}:`,
+    "content-digest": `sha-256=:${Buffer.from(digest, "hex").toString("base64")}:`,
   };
-  const body = Readable.from(await parts.stored.read(hash), { objectMode: false });
+  const body = Readable.from(await read(), { objectMode: false });
   try {
     return await send(parts, { method: "POST", path: `${path}${query}`, headers, body }, accepted, signal);
   } finally {

@@ -56,6 +56,7 @@ export interface Crawls extends Component {
 
 export function createCrawls(parts: CrawlsParts): Crawls {
   const { config, settings, logger, browsers, services, sites: source, keepsUnknown = false } = parts;
+  const { fence } = parts.state;
   const { reserveBytes } = config.limits;
   const files = dataFiles(config.dataDir);
   const note = parts.state.reporter("crawl-cannot-run");
@@ -124,6 +125,15 @@ export function createCrawls(parts: CrawlsParts): Crawls {
   const scheduler = new Scheduler({
     schedule: {},
     run: async (signal) => {
+      if (!fence.mayWrite()) {
+        // A successor may be continuing the same crawls from its checkpoints.
+        await poller.suspend(signal);
+        // The wait fails only when the node stops.
+        return fence.whenWritable(signal).then(
+          () => 0,
+          () => undefined,
+        );
+      }
       isAnyFull = false;
       const againInMs = await poller.poll(signal);
       note([...crawls.problems, ...siteRuns.problems]);

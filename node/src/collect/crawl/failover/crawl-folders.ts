@@ -6,14 +6,12 @@
 import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import type { JournalEntry } from "../../../archive/catalog/journal.ts";
-import { journalPart, parsedLines } from "../../../archive/catalog/journal-state.ts";
-import { ONLY_FILES } from "../../../archive/catalog/selected-lines.ts";
+import { journalPart } from "../../../archive/catalog/journal-state.ts";
+import { crawlPieces } from "../../../archive/promotion/crawl-pieces.ts";
 import { openForReading } from "../../../archive/storage/database.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import type { Run } from "../frontier/frontier.ts";
 import { FRONTIER_FILE } from "../frontier/frontier-schema.ts";
-import { nameOfFile } from "../warc/warc-writer.ts";
 
 /** No crawl can have this name. */
 export const checkpointsIn = (dataDir: string): string => join(dataFiles(dataDir).crawls, ".checkpoints");
@@ -34,14 +32,6 @@ export function readRun(frontierFile: string): Pick<Run, "definition" | "file"> 
 }
 
 /** The files that the archive has received from crawls, by the names that they had while they were written. */
-export async function storedCrawlFiles(
-  dataDir: string,
-): Promise<ReadonlyMap<string, Pick<JournalEntry, "hash" | "size">>> {
-  const files = new Map<string, Pick<JournalEntry, "hash" | "size">>();
-  for await (const { entry } of parsedLines(journalPart(dataFiles(dataDir).journal), ONLY_FILES)) {
-    if (entry?.filename !== undefined && (entry.origin?.kind ?? "crawl") === "crawl") {
-      files.set(nameOfFile(entry.filename), { hash: entry.hash, size: entry.size });
-    }
-  }
-  return files;
+export function storedCrawlFiles(dataDir: string): ReturnType<typeof crawlPieces> {
+  return crawlPieces(journalPart(dataFiles(dataDir).journal));
 }

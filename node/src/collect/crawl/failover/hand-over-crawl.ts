@@ -1,8 +1,8 @@
 /** Sends a promoted primary the records that a crawl had written here and that never reached the archive. */
-import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { rm, stat } from "node:fs/promises";
 import { join } from "node:path";
+import { missingFrom, pieceName } from "../../../archive/promotion/crawl-pieces.ts";
 import { type CrawlFolder, type MemberCredentials, ORIGIN_HEADER } from "../../../contract/member-api.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import { PeerError } from "../../../platform/outgoing/errors.ts";
@@ -42,8 +42,8 @@ export async function handOverCrawl(
     if (isBeingStored || !(await parts.isCurrent(signal))) return;
     const stored = await storedCrawlFiles(parts.dataDir);
     for (const path of paths) {
-      const known = stored.get(nameOfFile(path));
-      const start = known !== undefined && known.hash === (await hashOfFirst(known.size, path)) ? known.size : 0;
+      const file = { size: (await stat(path)).size, read: () => createReadStream(path) };
+      const start = await missingFrom(parts, file, stored.get(nameOfFile(path)) ?? [], signal);
       await upload(parts, { path, start, ...destinationOf(crawl, run.definition) }, signal);
       await rm(path);
     }
@@ -51,15 +51,9 @@ export async function handOverCrawl(
   await rm(folder, { recursive: true, force: true });
 }
 
-async function hashOfFirst(bytes: number, path: string): Promise<string> {
-  const hash = createHash("sha256");
-  for await (const chunk of createReadStream(path, { end: bytes - 1 }) as AsyncIterable<Buffer>) hash.update(chunk);
-  return hash.digest("hex");
-}
-
 interface Upload extends ReturnType<typeof destinationOf> {
   readonly path: string;
-  /** Each record is compressed by itself, so those from this position on are a valid file. */
+  /** The primary has the records before this position. */
   readonly start: number;
 }
 
@@ -70,7 +64,7 @@ async function upload(
 ): Promise<void> {
   const { size } = await stat(path);
   if (size <= start) return;
-  const filename = `${nameOfFile(path)}${start === 0 ? "" : "-rest"}.warc.gz`;
+  const filename = pieceName(nameOfFile(path), start);
   const target = `/api/v1/collections/${encodeURIComponent(collection)}/warcs?filename=${encodeURIComponent(filename)}`;
   const headers = {
     ...(await credentials()),

@@ -132,6 +132,15 @@ export class CrawlPoller {
     return this.#openThread().call("storedRun", task, new AbortController().signal);
   }
 
+  /** Interrupts all runs until the next poll, which also stores their files. */
+  async suspend(signal: AbortSignal): Promise<void> {
+    this.#isChanged = true;
+    if (this.#thread === undefined) return;
+    await this.#noteLogins(await this.#thread.call("poll", { crawls: [] }, signal), []);
+    await this.close();
+    this.#parts.logger.warn("crawls are paused until this primary is confirmed");
+  }
+
   async close(): Promise<void> {
     await this.#thread?.close();
     this.#thread = undefined;
