@@ -99,6 +99,21 @@ test.each([
   expect(merged).toEqual(expect.arrayContaining([...ofZero, ...ofOne]));
 });
 
+test("the withdrawal of a crawl's file at the former primary also covers the successor's beginning of it", async () => {
+  const { zero, one, atZero, urls, open, promote, hasEnded } = await startCrawl({ pages: 4, gated: 2, delayMs: 0 });
+  await one.place.end();
+  open();
+  await hasEnded(atZero);
+  for (const hash of await atZero.hashes()) expect((await atZero.withdraw(hash)).status).toBeLessThan(300);
+  await zero.place.kill();
+
+  await promote(one, 1);
+  const atOne = await one.start();
+  await hasEnded(atOne);
+  await rejoined(zero);
+  expect(await Promise.all(urls.map(async (url) => (await atOne.cdx(url)).length))).toEqual([0, 0, 1, 1]);
+});
+
 test("an unconfirmed primary fetches nothing, and completes the crawl once it is confirmed", async () => {
   const crawl = await startCrawl({ pages: 60, gated: 1, delayMs: 750 });
   const { site, archive, zero, one, atZero } = crawl;

@@ -116,7 +116,10 @@ export async function handOver(parts: HandOverParts, start: number, signal: Abor
     await sendWithdrawal(parts, removal, signal);
   // With these, the primary tells holders that it knows this member's withdrawals.
   await sendEdits(parts, edits.filter(isOfRecords), signal);
-  const pieces = await piecesAtPrimary(parts, files, start, signal);
+  const everAdded = tail.events.filter((event) => event.type === "added");
+  const pieces = await piecesAtPrimary(parts, everAdded, start, signal);
+  for (const removal of removalsFor(theirs, outcomesOfPieces(everAdded, { outcomes, pieces })))
+    await sendWithdrawal(parts, removal, signal);
   const skipped = await sendFiles(parts, files, { theirs, outcomes, edits, pieces }, signal);
   // Last, when the primary has the longer files.
   for (const removal of removals.filter(({ state }) => state === "replaced"))
@@ -161,6 +164,24 @@ async function piecesAtPrimary(
     if (status !== 404) throw new PeerError("BAD_ANSWER", { reason: `HTTP ${status} for GET ${request.path}` });
   }
   return crawlPieces(Readable.from(primaryJournal(parts, common, signal)));
+}
+
+/** The withdrawal of a crawl's file also covers its beginning, which the primary has stored from a checkpoint. */
+function outcomesOfPieces(
+  files: readonly Added[],
+  { outcomes, pieces }: Pick<Merged, "outcomes" | "pieces">,
+): Outcomes {
+  return new Map(
+    files.flatMap((file) => {
+      const outcome = outcomes.get(subjectKey(file));
+      if (outcome === undefined || outcome.state === "replaced" || outcome.decision.hash !== file.hash) return [];
+      const [first] = pieces.get(crawlFileName(file) ?? "") ?? [];
+      const isBeginning = first?.collection === file.collection && first.size < file.size;
+      // A file that is itself a remainder has no beginning at the primary.
+      if (!isBeginning || file.filename !== pieceName(crawlFileName(file) ?? "", 0)) return [];
+      return [[subjectKey(first), { ...outcome, decision: { ...outcome.decision, hash: first.hash } }] as const];
+    }),
+  );
 }
 
 async function sendEdits(parts: HandOverParts, edits: Iterable<Edit>, signal: AbortSignal): Promise<void> {
