@@ -34,6 +34,8 @@ import { KeptPorts } from "../web/kept-ports.ts";
 /** Together these are less than the 60 s after which Kubernetes kills a pod. A switchover uses up the time of the drain. */
 const DRAIN_MS = 40_000;
 const STOP_MS = 15_000;
+/** Requests that still run after this time are cut off. The databases are closed in any case. */
+const HURRIED_STOP_MS = 500;
 /** Uploads pause during the drain of a switchover, so longer requests are left to `KeptPorts`. */
 const SWITCHOVER_DRAIN_MS = 250;
 
@@ -71,7 +73,7 @@ export async function serveUntilStopped(options: ServeOptions, host: Host): Prom
   while (!stop.signal.aborted) {
     try {
       const role = await assumeRole(live.loaded, ports, host.memberName);
-      await run({ ...role, ...(live.isWatched && { ports }) }, live, logger, { stop, ready: host.ready });
+      await run({ ...role, stop, ...(live.isWatched && { ports }) }, live, logger, { stop, ready: host.ready });
     } catch (error) {
       if (!live.revert(error)) throw error;
     }
@@ -144,7 +146,7 @@ async function drainAndStop(node: Node, supervisor: Supervisor, stop: DelayedSto
   const isFinished = await node.work.finished(AbortSignal.timeout(afterMs));
   if (!isFinished && !stop.isSwitching)
     logger.warn({ afterMs }, "aborting uploads and responses that are still running");
-  await supervisor.stop(STOP_MS);
+  await supervisor.stop(stop.isHurried ? HURRIED_STOP_MS : STOP_MS);
   logger.info("stopped");
 }
 

@@ -44,6 +44,8 @@ export const ADMIN_PATHS = {
   drain: "/admin/v1/drain",
   /** POST: confirms the primary. Defined in fencing.ts. Read replicas and older nodes return 404. */
   confirmation: "/admin/v1/confirmation",
+  /** POST: responds when the process is told to stop. Defined in stop-notice.ts. Older nodes return 404. */
+  stopNotice: "/admin/v1/stop-notice",
 } as const;
 
 export const DrainRequestSchema = Type.Object({ deadlineMs: Type.Integer({ minimum: 0, maximum: 600_000 }) });

@@ -78,6 +78,7 @@ export * from "./signature.ts";
 export { addressOfSite, parseSite } from "./site-address.ts";
 export { PUBLIC_SITE_FIELDS, startUrlOf } from "./site-record.ts";
 export * from "./source-and-crawl-checks.ts";
+export * from "./stop-notice.ts";
 export * from "./stored-documents.ts";
 export * from "./succession.ts";
 export { isTimeZone, type Scheduled, zoneOf } from "./time-zone.ts";

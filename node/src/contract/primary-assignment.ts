@@ -23,7 +23,7 @@ export const PrimaryAssignmentSchema = Type.Object({
   url: Type.String({ pattern: "^https://[^/?#@]+$", maxLength: 512 }),
   /** While `Starting`: the named member has the whole journal of the former primary. */
   isLossless: Type.Optional(Type.Boolean()),
-  /** The promotion began because the primary's pod terminates. Members change their roles quickly, and stop only after it. */
+  /** The promotion began because the primary is about to stop. Members change their roles quickly, and stop only after it. */
   isSwitchover: Type.Optional(Type.Boolean()),
   fencing: Type.Optional(FencingSchema),
 });
@@ -40,6 +40,8 @@ export const RoleReportSchema = Type.Object({
   completeUntil: Type.Optional(Type.String({ maxLength: 32 })),
   /** The member's version obeys `isSwitchover`. */
   hasSwitchover: Type.Optional(Type.Boolean()),
+  /** The member's process was told to stop. It keeps running while a switchover needs it. */
+  isStopping: Type.Optional(Type.Boolean()),
   /** The member can give the ledger of its index in OpenSearch to a successor, or take it over. */
   canHandOverLedger: Type.Optional(Type.Boolean()),
   fencing: Type.Optional(FencingReportSchema),

@@ -20,12 +20,13 @@ import { createAdminApp } from "./apps/admin-app.ts";
 import { createMetricsApp } from "./apps/metrics-app.ts";
 import { createPeerApp, type PublicAppOptions } from "./apps/public-app.ts";
 import { configuredHosts } from "./replay-hosts.ts";
+import type { Role } from "./role.ts";
 
 /** Minimum upload rate: 16 KiB per 20 s of waiting, so that a very slow client cannot occupy a slot for long. */
 const UPLOAD_PACE = { windowMs: 20_000, windowBytes: 16 * 1024 };
 
 interface ListenerParts extends Pick<PublicAppOptions, "logger" | "metrics" | "state"> {
-  readonly loaded: LoadedConfig;
+  readonly loaded: LoadedConfig & Pick<Role, "stop">;
   readonly registry: Registry;
   readonly identity: NodeIdentity;
 }
@@ -135,11 +136,12 @@ export async function adminListener(
     state,
     work,
   }: Pick<ListenerParts, "loaded" | "logger" | "metrics" | "identity" | "state"> & { readonly work: RunningWork },
-  admin: Omit<AdminRoutesOptions, "offer" | "drain">,
+  admin: Omit<AdminRoutesOptions, "offer" | "drain" | "awaitStop">,
 ): Promise<Listener | undefined> {
   const address = loaded.config.listen.admin;
   const tls = identity.adminTls();
   if (address === undefined || tls === undefined) return undefined;
+  const { stop } = loaded;
   const app = await createAdminApp({
     logger,
     metrics,
@@ -148,6 +150,7 @@ export async function adminListener(
     admin: {
       ...admin,
       offer: (name, document) => identity[name].offer(document),
+      awaitStop: stop && ((question) => stop.answer(question, state.draining)),
       drain: (signal) => {
         state.setPhase("Draining");
         return work.finished(signal);

@@ -216,7 +216,6 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     outdated: outdated.signal,
     boundTo: () => federation.boundTo,
     webAt: listeners.webAt,
-    confirmations: base.confirmations,
     work: base.work,
     logins: base.logins,
   };

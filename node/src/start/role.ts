@@ -18,6 +18,7 @@ import { lowVolume } from "../archive/storage/low-volume.ts";
 import type { AdminStatus } from "../contract/admin-api.ts";
 import { MEMBER_NAME_HEADER } from "../contract/member-api.ts";
 import type { PrimaryAssignment } from "../contract/primary-assignment.ts";
+import type { StopQuestion, StopResponse } from "../contract/stop-notice.ts";
 import { type NodeIdentity, openIdentity } from "../federation/identity/node-identity.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import { dataFiles } from "../platform/config/data-files.ts";
@@ -35,6 +36,11 @@ import { type AwaitedLedger, expectLedger, followLedger } from "./ledger-handove
 export interface Role extends LoadedConfig {
   /** Absent when the node is never created again in this process. */
   readonly ports?: KeptPorts;
+  /** Absent when no signal stops the node. */
+  readonly stop?: {
+    readonly isRequested: boolean;
+    readonly answer: (question: StopQuestion, draining: AbortSignal) => Promise<StopResponse>;
+  };
   /** Absent when the archive has one process. */
   readonly assigned?: {
     readonly started: PrimaryAssignment;
@@ -130,7 +136,7 @@ interface MemberParts {
  * @param follower - only on a replica
  */
 export function memberStatus(
-  { loaded: { config, assigned }, identity, successor, archive }: MemberParts,
+  { loaded: { config, assigned, stop }, identity, successor, archive }: MemberParts,
   follower?: Follower,
 ): () => Pick<AdminStatus, "role" | "lowVolumeBytes"> {
   const position = follower && replicaPosition(dataFiles(config.dataDir).journal, follower);
@@ -139,8 +145,9 @@ export function memberStatus(
     const { term, state } = assigned.current(identity);
     const fencing = successor?.report() ?? {};
     const ledger = config.openSearch && { canHandOverLedger: !archive.isAwaitingLedger() };
+    const stopping = stop?.isRequested === true && { isStopping: true };
     return {
-      role: { term, state, hasSwitchover: true, ...ledger, fencing, ...position?.(state === "Active") },
+      role: { term, state, hasSwitchover: true, ...stopping, ...ledger, fencing, ...position?.(state === "Active") },
       ...lowVolume(config),
     };
   };

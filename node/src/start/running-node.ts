@@ -1,7 +1,6 @@
 /** What a primary and a read replica have in common as processes. */
 import { createHmac } from "node:crypto";
 import type { ArchiveServices } from "../archive/archive.ts";
-import type { Confirmations } from "../archive/promotion/fencing/confirmations.ts";
 import type { Settings } from "../archive/settings/settings.ts";
 import { isForProvider } from "../contract/settings/roles.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
@@ -25,8 +24,6 @@ export interface Node {
   readonly boundTo: () => string;
   /** `host:port` of the web listener, if it is open. */
   readonly webAt: () => string | undefined;
-  /** Only on the primary of an archive that may have read replicas. */
-  readonly confirmations?: Pick<Confirmations, "onOperator"> | undefined;
   /** Only on a read replica with OpenSearch. */
   readonly ledger?: Pick<LedgerOffer, "isWanted"> | undefined;
   readonly work: RunningWork;

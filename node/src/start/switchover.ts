@@ -1,12 +1,13 @@
 /**
  * The node's side of a switchover: the planned promotion of a replica that the operator begins when the primary's pod
- * terminates. A process that is told to stop keeps running until the new primary is active, because that one needs its last
- * changes, and readers are still routed to it. With OpenSearch, it also waits while the new primary fetches the ledger, the
- * database of what OpenSearch holds.
+ * terminates, or when the primary says that it was told to stop. Such a process keeps running until the new primary is active,
+ * because that one needs its last changes, and readers are still routed to it. With OpenSearch, it also waits while the new
+ * primary fetches the ledger, the database of what OpenSearch holds.
  */
 import { addAbortListener } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import type { PrimaryAssignment } from "../contract/primary-assignment.ts";
+import { STOP_QUESTION_MS, type StopQuestion, type StopResponse } from "../contract/stop-notice.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import { anySignal } from "../platform/lifecycle/any-signal.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";
@@ -17,16 +18,13 @@ import type { PrimaryForwarding } from "../web/requests/primary-forwarding.ts";
 import type { Role } from "./role.ts";
 import type { Node } from "./running-node.ts";
 
-/**
- * How long a primary that was told to stop waits for the operator to begin a switchover. An operator that was evicted at the
- * same time is replaced within this time, even if it did not release its leader Lease.
- */
-const LATE_OPERATOR_MS = 20_000;
-/**
- * Once a stopping primary has heard from the operator, it waits at most this much longer for a switchover. An operator that
- * is running and has not begun one by then has decided against it.
- */
+/** How long a primary that was told to stop waits for the operator to begin a switchover. */
 const DECISION_MS = 5_000;
+/**
+ * The time limit of a primary with a successor that is told to stop while its pod is not being deleted. Its machine may be
+ * shutting down, which leaves a pod as little as 15 s. The `preStop` hook has used 5 s, and the databases have yet to be closed.
+ */
+const SHUTDOWN_MS = 8_000;
 /**
  * How long a stopping process keeps serving after a switchover. Meanwhile the Kubernetes Service is switched to the new
  * primary, and clients with keep-alive connections are told to close them.
@@ -63,24 +61,44 @@ interface Served {
 /** Delays the stop of the process while a switchover needs it. */
 export class DelayedStop implements Disposable {
   readonly #stop = new AbortController();
-  readonly #limitMs: number;
+  readonly #requested: AbortSignal;
+  readonly #fullLimitMs: number;
   readonly #listening: Disposable;
   #assignment: () => PrimaryAssignment | undefined = () => undefined;
   #mayWrite = (): boolean => false;
   #ledger: Node["ledger"];
   #served: Served | undefined;
   #requestedAtMs: number | undefined;
-  /** How long after the request to stop a primary keeps waiting for the operator to begin a switchover. */
-  #patienceMs = LATE_OPERATOR_MS;
+  /** The request to stop found a primary with a successor, and no switchover. */
+  #isUnannounced = false;
+  #isPodDeleted = false;
 
   constructor(requested: AbortSignal, limitMs: number, logger: Pick<Logger, "info" | "warn">) {
-    this.#limitMs = limitMs;
+    this.#requested = requested;
+    this.#fullLimitMs = limitMs;
     this.#listening = addAbortListener(requested, () => void this.#stopWhenDone(logger));
     if (requested.aborted) this.#stop.abort();
   }
 
   get signal(): AbortSignal {
     return this.#stop.signal;
+  }
+
+  /** Whether the process was told to stop. It may still serve. */
+  get isRequested(): boolean {
+    return this.#requested.aborted;
+  }
+
+  /** Whether the process has only {@link SHUTDOWN_MS} to stop, because its machine may be shutting down. */
+  get isHurried(): boolean {
+    return this.#isUnannounced && !this.#isPodDeleted;
+  }
+
+  /** Answers the operator as soon as the process is told to stop, and at the latest when the node drains. */
+  async answer({ isPodDeleted }: StopQuestion, draining: AbortSignal): Promise<StopResponse> {
+    this.#isPodDeleted ||= isPodDeleted;
+    await aborted(anySignal([this.#requested, draining, AbortSignal.timeout(STOP_QUESTION_MS)]));
+    return { isStopping: this.isRequested };
   }
 
   /** How much of the time limit for stopping is left. The limit counts from the request to stop. */
@@ -100,15 +118,10 @@ export class DelayedStop implements Disposable {
    * Call this with each new `Node` object, before it starts. The process creates one at its start, and again when its role
    * changes.
    */
-  created({ assigned }: Role, { identity, state, confirmations, ledger }: Node): void {
+  created({ assigned }: Role, { identity, state, ledger }: Node): void {
     this.#assignment = () => assigned?.current(identity);
     this.#mayWrite = () => state.fence.mayWrite();
     this.#ledger = ledger;
-    if (confirmations === undefined) return;
-    confirmations.onOperator = () => {
-      if (this.#requestedAtMs !== undefined)
-        this.#patienceMs = Math.min(this.#patienceMs, this.#waitedMs + DECISION_MS);
-    };
   }
 
   serves({ member }: Role, roleChanged: AbortSignal): void {
@@ -121,12 +134,19 @@ export class DelayedStop implements Disposable {
     this.#stop.abort();
   }
 
+  get #limitMs(): number {
+    return this.isHurried ? Math.min(SHUTDOWN_MS, this.#fullLimitMs) : this.#fullLimitMs;
+  }
+
   get #waitedMs(): number {
     return this.#requestedAtMs === undefined ? 0 : performance.now() - this.#requestedAtMs;
   }
 
   async #stopWhenDone(logger: Pick<Logger, "info" | "warn">): Promise<void> {
     this.#requestedAtMs = performance.now();
+    const assignment = this.#assignment();
+    this.#isUnannounced =
+      this.#served?.isPrimary === true && assignment?.fencing !== undefined && !isUnderWay(assignment);
     if (this.#isNeeded()) logger.info("waiting for a switchover before stopping");
     while (this.#isNeeded() && this.leftMs > 0) await delay(CHECK_MS);
     if (this.#isNeeded()) logger.warn({ afterMs: this.#limitMs }, "stopping although the switchover is not complete");
@@ -145,7 +165,7 @@ export class DelayedStop implements Disposable {
     // and is set only if failover is automatic and that replica runs on another machine. A primary that may not write has
     // lost contact with both that replica and the operator, so waiting would be useless.
     const hasSuccessor = assignment.fencing !== undefined && this.#mayWrite();
-    return served.isPrimary && hasSuccessor && this.#waitedMs < this.#patienceMs;
+    return served.isPrimary && hasSuccessor && this.#waitedMs < DECISION_MS;
   }
 }
 

@@ -29,7 +29,7 @@ export interface ClaimObject extends KubeObject {
 
 export interface PodObject extends KubeObject {
   readonly spec?: { readonly nodeName?: string };
-  readonly status?: PodStatus & { readonly podIP?: string };
+  readonly status?: PodStatus & { readonly podIP?: string; readonly phase?: string };
 }
 
 export interface ClaimTemplateObject {

@@ -26,6 +26,7 @@ import { AdminClient, type AdminCredentials } from "../documents/delivery/client
 import { CONFIRMER_KEEP_ALIVE_MS, Confirmer } from "../documents/delivery/confirmer.ts";
 import { fencedArchive } from "../documents/delivery/fenced-archive.ts";
 import { AdminPoller } from "../documents/delivery/poller.ts";
+import { STOP_LISTENER_DEADLINE_MS, StopListener } from "../documents/delivery/stop-listener.ts";
 import { CollectionIndex } from "../model/collection-index.ts";
 import { CrawlIndex } from "../model/crawl-index.ts";
 import { FactBoard, federationReports } from "../model/facts.ts";
@@ -139,22 +140,28 @@ function addConfirmer(
   { manager, isLeading }: ControllersDeps,
   { archiveNodes, caches, clock, facts, log }: ControllerContext,
   { credentials, poller, port }: AdminAccess,
-): Confirmer {
-  const client = new AdminClient(credentials, undefined, CONFIRMER_KEEP_ALIVE_MS);
-  const confirmer = new Confirmer({
-    client,
-    facts,
+): Pick<Confirmer, "update"> {
+  const shared = {
     clock,
-    isLeading,
-    archive: (node) => {
+    archive: (node: string) => {
       const owner = archiveNodes.get(parseKey(node));
       return owner && fencedArchive(owner, archivePods(owner.metadata, caches), facts.of("pod", node), port);
     },
-    pollNow: (uid) => poller.pollNow(uid),
-    failed: (error) => log.error({ err: error }, "confirming a primary failed"),
-  });
+    pollNow: (uid: string) => poller.pollNow(uid),
+    failed: (error: unknown) => log.error({ err: error }, "confirming a primary failed"),
+  };
+  const client = new AdminClient(credentials, undefined, CONFIRMER_KEEP_ALIVE_MS);
+  const confirmer = new Confirmer({ ...shared, client, facts, isLeading });
   manager.addBackground({ name: "confirmer", run: (signal) => confirmer.run(signal).finally(() => client.close()) });
-  return confirmer;
+  const waiting = new AdminClient(credentials, STOP_LISTENER_DEADLINE_MS);
+  const stops = new StopListener({ ...shared, client: waiting });
+  manager.addBackground({ name: "stop-listener", run: (signal) => stops.run(signal).finally(() => waiting.close()) });
+  return {
+    update: (node) => {
+      confirmer.update(node);
+      stops.update(node);
+    },
+  };
 }
 
 function hasPeering({ caches, facts, neighbourhoods }: ControllerContext, node: ObjectKey): boolean {

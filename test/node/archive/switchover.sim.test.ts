@@ -51,6 +51,11 @@ async function* pausing({ bytes }: SampleFile, until: Promise<unknown>): AsyncGe
 const isReceiving = ({ place }: OperatedMember) =>
   waitUntil("the upload to begin", async () => (await incoming(place.dataDir)).length > 0, SOON);
 
+async function askForStop({ client }: OperatedMember, isPodDeleted: boolean): Promise<unknown> {
+  const request = { method: "POST", headers: { "content-type": "application/json" } } as const;
+  return (await client.call(ADMIN_PATHS.stopNotice, { ...request, body: JSON.stringify({ isPodDeleted }) })).json;
+}
+
 test("a long upload ends and pauses no other, every read is answered, and the former primary then exits", async () => {
   const { zero, one, two, atZero, atOne, release, complete } = await startPair();
   const atTwo = await two.start();
@@ -97,7 +102,9 @@ test("an upload that outlasts the wait is not acknowledged, and does not prevent
   expect(await atOne.hashes()).toEqual([first.sha256]);
 });
 
-test("a primary with a successor waits for an operator, and one without does not", { tags: "system" }, async () => {
+test("a primary with a successor tells the operator and waits for it, and one without does not", {
+  tags: "system",
+}, async () => {
   const { archive, zero, one, release, complete } = await startPair();
   expect(await zero.place.process.stop()).toBe(0);
   expect(zero.place.process.log()).not.toContain("switchover");
@@ -109,17 +116,34 @@ test("a primary with a successor waits for an operator, and one without does not
   expect(zero.place.process.log()).not.toContain("switchover is not complete");
 
   await zero.start();
-  const declined = zero.place.process.stop();
-  const headers = { "content-type": "application/json" };
-  await zero.client.call(ADMIN_PATHS.confirmation, { method: "POST", headers, body: '{"term":0}' });
-  expect(await Promise.race([declined, delay(15_000, "still waiting")])).toBe(0);
-
-  await zero.start();
+  const notice = askForStop(zero, false);
+  expect(await Promise.race([notice, delay(500, "no response")])).toBe("no response");
   const exited = zero.place.process.stop();
-  await delay(15_000);
+  expect(await notice).toEqual({ isStopping: true });
+  await zero.until("to serve on", ({ phase, role }) => phase === "Serving" && role?.isStopping === true);
   await release();
   await complete();
   expect(await exited).toBe(0);
+});
+
+test.each([
+  ["is cut off, because the machine may be shutting down", false, "cut off"],
+  ["may end if the pod is being deleted", true, 201],
+])("without a switchover, a long upload %s", { tags: "system" }, async (_case, isPodDeleted, outcome) => {
+  const { archive, zero, one, atZero } = await startPair();
+  const fencing = { choice: 1, successor: { name: one.name, url: one.url } };
+  await archive.publish({ primary: { term: 0, state: "Active", name: zero.name, url: zero.url, fencing } });
+  const resumed = Promise.withResolvers<void>();
+  const uploading = atZero.upload(pausing(file("long"), resumed.promise)).then(
+    ({ status }) => status,
+    () => "cut off",
+  );
+  await isReceiving(zero);
+  const exited = zero.place.process.stop();
+  await askForStop(zero, isPodDeleted);
+  await Promise.race([exited, delay(15_000)]);
+  resumed.resolve();
+  expect([await uploading, await exited]).toEqual([outcome, 0]);
 });
 
 test("if the operator fails midway, reads stop waiting, the primary exits, and its next process completes the switchover", {

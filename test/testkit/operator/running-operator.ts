@@ -76,6 +76,8 @@ export async function startPodSimulator(
 
 export interface RunningOperator extends TrackedOperator, AsyncDisposable {
   readonly standIn: PodSimulator;
+  /** On which it calls every pod. */
+  readonly adminPort: number;
   readonly healthPort: () => number | undefined;
   /** Of the metrics over HTTPS, when `metricsSecurePort` is set. */
   readonly securePort: () => number | undefined;
@@ -156,6 +158,7 @@ export async function startOperator(place: OperatorTarget, options: OperatorOpti
   const metrics = async () => (await fetch(`http://127.0.0.1:${current.operator.healthPort()}/metrics`)).text();
   return {
     standIn: pods.standIn,
+    adminPort: pods.adminPort,
     healthPort: () => current.operator.healthPort(),
     securePort: () => current.operator.securePort(),
     restart: async (changed = {}) => {

@@ -30,6 +30,12 @@ import {
 } from "../../contract/fencing.ts";
 import { type AdminGroups, AdminGroupsSchema } from "../../contract/groups-report.ts";
 import { DOCUMENT_NAMES, DOCUMENTS, type DocumentName } from "../../contract/sequenced-documents.ts";
+import {
+  type StopQuestion,
+  StopQuestionSchema,
+  type StopResponse,
+  StopResponseSchema,
+} from "../../contract/stop-notice.ts";
 
 /** A report that is the same object as before has not changed, and is not hashed again. */
 export interface AdminReports {
@@ -61,6 +67,8 @@ export interface AdminRoutesOptions {
   readonly groups?: () => Promise<AdminGroups>;
   /** Absent on read replicas. */
   readonly confirm?: ((request: ConfirmationRequest) => ConfirmationResponse) | undefined;
+  /** Responds when the process is told to stop, or after a while. */
+  readonly awaitStop?: ((question: StopQuestion) => Promise<StopResponse>) | undefined;
   /** Notifies peers that the node is leaving. */
   readonly depart: () => Promise<AdminDeparture>;
   /** Stops accepting writes. @returns whether running work ended before the signal aborted */
@@ -115,6 +123,12 @@ export const adminRoutes: FastifyPluginAsyncTypebox<AdminRoutesOptions> = async 
   if (confirm !== undefined) {
     const schema = { body: ConfirmationRequestSchema, response: { 200: ConfirmationResponseSchema } };
     app.post(ADMIN_PATHS.confirmation, { config: OPERATOR, schema }, async (request) => confirm(request.body));
+  }
+
+  const { awaitStop } = options;
+  if (awaitStop !== undefined) {
+    const schema = { body: StopQuestionSchema, response: { 200: StopResponseSchema } };
+    app.post(ADMIN_PATHS.stopNotice, { config: OPERATOR, schema }, (request) => awaitStop(request.body));
   }
 
   for (const name of DOCUMENT_NAMES) {

@@ -53,7 +53,7 @@ export interface ArchiveNodeParts {
   readonly admin: {
     readonly client: AdminClient;
     readonly poller: AdminPoller;
-    readonly confirmer: Confirmer;
+    readonly confirmer: Pick<Confirmer, "update">;
     readonly port: number;
   };
 }

@@ -192,6 +192,7 @@ function observedPod({ metadata, spec, status = {} }: PodObject, program: Progra
       restarted: status.containerStatuses?.some(({ restartCount = 0 }) => restartCount > 0) ?? false,
       ...(startedAt && { container: { id: `${metadata.uid}/${restarts}`, startedAt, isStarting } }),
       problem: podProblem(status, metadata.name, program),
+      ...((status.phase === "Failed" || status.phase === "Succeeded") && { hasEnded: true }),
       ...(isUnscheduled ? { isUnscheduled } : {}),
       ...(status.podIP === undefined && { lacksAddress: true }),
       ...(spec?.nodeName === undefined ? {} : { machine: spec.nodeName }),

@@ -91,6 +91,8 @@ export interface ObservedPod {
   readonly container?: { readonly id: string; readonly startedAt: string; readonly isStarting: boolean };
   /** What `kubectl describe` would show first: why a container waits, or why the pod is not scheduled. */
   readonly problem: string;
+  /** Its phase is `Failed` or `Succeeded`, as after a shutdown of its machine. It never runs again. */
+  readonly hasEnded?: true;
   /** The scheduler has found no machine for it, so it has never run. */
   readonly isUnscheduled?: true;
   /** The pod's `nodeName`; absent until it is scheduled. */

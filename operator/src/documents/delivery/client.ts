@@ -16,6 +16,9 @@ import {
   type ConfirmationRequest,
   type ConfirmationResponse,
   ConfirmationResponseSchema,
+  type StopQuestion,
+  type StopResponse,
+  StopResponseSchema,
 } from "@archivestream/node/contract";
 import { Value } from "typebox/value";
 import { AdminError } from "./errors.ts";
@@ -164,6 +167,22 @@ export class AdminClient {
     const body = parseJson(response.body);
     if (response.status === 200 && Value.Check(ConfirmationResponseSchema, body)) return body;
     throw new AdminError("BAD_ANSWER", { pod: target.pod, status: response.status, reason: "confirmation" });
+  }
+
+  /**
+   * Waits for the pod to say that it was told to stop, for at most `STOP_QUESTION_MS`.
+   *
+   * @returns `"unknown"` when the pod runs a release that does not say so
+   * @throws {AdminError}
+   */
+  async awaitStop(target: AdminTarget, asked: StopQuestion, signal: AbortSignal): Promise<StopResponse | "unknown"> {
+    const headers = { "content-type": "application/json" };
+    const call = { method: "POST", path: ADMIN_PATHS.stopNotice, headers, body: JSON.stringify(asked) } as const;
+    const response = await this.#send(target, call, signal);
+    if (response.status === NOT_FOUND) return "unknown";
+    const body = parseJson(response.body);
+    if (response.status === 200 && Value.Check(StopResponseSchema, body)) return body;
+    throw new AdminError("BAD_ANSWER", { pod: target.pod, status: response.status, reason: "stop notice" });
   }
 
   close(): void {

@@ -14,6 +14,7 @@ export interface FencedPod extends AdminTarget {
   readonly uid: string;
   /** As reported by the kubelet, even while the pod terminates. */
   readonly isReady: boolean;
+  readonly isDeleted?: true;
 }
 
 export interface FencedArchive {
@@ -51,10 +52,11 @@ export function fencedArchive(
     pods.find(({ metadata }) => metadata.name === podName(name, at) && metadata.labels?.[LABELS.node] === name);
   const targetOf = (pod: PodObject | undefined): FencedPod | undefined => {
     if (pod?.status?.podIP === undefined) return undefined;
-    const { name: own, uid = "" } = pod.metadata;
+    const { name: own, uid = "", deletionTimestamp } = pod.metadata;
     const serverName = podHost(name, own, namespace);
     const isReady = pod.status.conditions?.some(({ type, status }) => type === "Ready" && status === "True") === true;
-    return { pod: `${namespace}/${own}`, podName: own, uid, isReady, address: pod.status.podIP, port, serverName };
+    const deleted = deletionTimestamp !== undefined && { isDeleted: true as const };
+    return { pod: `${namespace}/${own}`, podName: own, uid, isReady, address: pod.status.podIP, port, serverName, ...deleted };
   };
   const pod = podAt(ordinal);
   const isStarting = pod?.spec?.nodeName !== undefined && pod.metadata.deletionTimestamp === undefined;

@@ -372,7 +372,7 @@ function isNewer({ documents: now, settings }: PolledPod, { documents: before, .
 
 function lags(pod: PolledPod, status: AdminStatus | undefined): boolean {
   if (status === undefined || status.phase !== "Serving") return true;
-  if (isBusy(status) || isCutOff(status)) return true;
+  if (isBusy(status) || isCutOff(status) || status.role?.isStopping === true) return true;
   if (pod.nodeID !== undefined && pod.nodeID !== status.nodeID) return true;
   const held = status.settings?.document;
   if (held !== undefined && held.sequence < (pod.settings?.sequence ?? 0)) return true;

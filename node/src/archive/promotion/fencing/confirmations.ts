@@ -83,11 +83,7 @@ export class Confirmations implements Component, WriteFence {
     this.#resumeWork();
   }
 
-  /** Called whenever the operator sends a request to confirm this primary. The listener thus learns that an operator is running. */
-  onOperator: (() => void) | undefined;
-
   readonly fromOperator = (request: ConfirmationRequest): ConfirmationResponse => {
-    this.onOperator?.();
     const response = this.#parts.lease.fromOperator(request);
     this.#resumeWork();
     return response;

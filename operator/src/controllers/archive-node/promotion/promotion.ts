@@ -272,8 +272,9 @@ function afterStepDown(input: PromotionInput, needs: number | undefined, success
     return start(primary, complete.ordinal, complete.role.journalBytes === needs ? NO_RISK : riskOf(complete));
   }
   const [awaited] = remaining;
-  // Once the primary's pod has been replaced, a switchover is no reason to keep uploads waiting.
-  const isBack = isOpen && podAt(node, observed, primary.ordinal) !== undefined;
+  const former = podAt(node, observed, primary.ordinal);
+  // Once the primary has started again, a switchover is no reason to keep uploads waiting.
+  const isBack = isOpen && former !== undefined && !former.hasEnded && terminatingPrimary(input) === undefined;
   if (awaited === undefined || isBack) return start(primary, primary.ordinal, NO_RISK);
   const message = `uploads wait until pod ${podName(node.name, awaited)} has copied the last files of pod ${primaryPod(node)}`;
   return waitingStep("WaitingForReplica", message);

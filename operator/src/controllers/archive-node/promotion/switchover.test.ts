@@ -30,6 +30,7 @@ const ACTIVE: PrimaryRecord = { term: 0, state: "Active", ordinal: 0 };
 const PLANNED: PrimaryRecord = { ...ACTIVE, state: "Released", successor: 1, isPlanned: true };
 const RELEASED: PrimaryRecord = { ...PLANNED, isSwitchover: true, uninformedPod: "uid-0" };
 const LEAVING: Pod = { isLeaving: true };
+const STOPPING: Pod = { role: { isStopping: true } };
 const COMPLETE: Pod = { role: { journalBytes: 9 } };
 const LACKING: Pod = { role: { journalBytes: 8 } };
 const STEPPED_DOWN: Pod = { ...LEAVING, ...COMPLETE };
@@ -65,8 +66,22 @@ test("the record of a switchover has no cause, which released operators could no
   expect(nextOf([LEAVING, {}])).toEqual({ ...PLANNED, isSwitchover: true });
 });
 
+test.each([true, false])("a primary's word begins a switchover although its pod stays (ready: %s)", (ready) => {
+  expect(nextOf([{ ...STOPPING, ready }, {}])).toEqual({ ...PLANNED, isSwitchover: true });
+});
+
+test("a primary that was told to stop gets its role back from a slow successor only after its restart", () => {
+  const stopping: Pod = { role: { isStopping: true, journalBytes: 9 } };
+  const record = RELEASED;
+  expect(nextOf([stopping, LACKING], { record })).toBeUndefined();
+  expect(nextOf([{ ...stopping, ready: false, hasEnded: true }, LACKING], { record })).toBeUndefined();
+  expect(nextOf([{ ...stopping, ready: false, hasEnded: true }, COMPLETE], { record })?.ordinal).toBe(1);
+  expect(nextOf([COMPLETE, LACKING], { record })).toMatchObject({ state: "Starting", ordinal: 0 });
+});
+
 test.each<[string, Pod]>([
   ["terminates too", LEAVING],
+  ["was told to stop", STOPPING],
   ["is on the same machine", { machine: "m0" }],
   ["is not updated yet", { revision: "0" }],
   ["is not ready", { ready: false }],
@@ -82,6 +97,7 @@ test.each<[string, Pod]>([
 
 test.each<[string, Pod, Situation]>([
   ["the primary stays", {}, {}],
+  ["the primary's pod has ended since its word", { ...STOPPING, ready: false, hasEnded: true }, {}],
   ["the primary has not responded since its deletion", { ...LEAVING, report: "stale" }, {}],
   ["the primary's machine is dead", { ...LEAVING, report: "unreachable" }, {}],
   ["the primary is already stopping", { ...LEAVING, says: { phase: "Draining" } }, {}],

@@ -1,10 +1,10 @@
 /**
- * Decides about a switchover: the planned promotion that begins when the primary's pod terminates, as in a drain or a
- * rollout. Pure.
+ * Decides about a switchover: the planned promotion that begins when the primary is about to stop. Either its pod is
+ * deleted, as in a drain or a rollout, or it reports that it was told to stop, as when its machine shuts down. Pure.
  */
 import { type PrimaryRecord, primaryPod } from "../../../model/primary-record.ts";
 import { type EffectiveNode, replicasOf } from "../effective.ts";
-import { type LeavingPod, type ObservedState, reportOf } from "../observed.ts";
+import { type LeavingPod, type ObservedPod, type ObservedState, reportOf } from "../observed.ts";
 import { enabledOpenSearch } from "../resources/node-config.ts";
 import { candidatesOf, isNearlyCurrent, type Member, podAt } from "./promotion-candidates.ts";
 
@@ -23,10 +23,11 @@ export function switchover(archive: Archive): { readonly next?: PrimaryRecord } 
   if (state !== "Active" || node.spec.failover?.mode === "Manual") return {};
   const pod = terminatingPrimary(archive);
   const report = pod && reportOf(observed, pod);
+  if (report?.state !== "answered") return {};
+  const { phase, member, role } = report.status;
   // The status report must have been fetched while the pod was terminating. An older one does not show that the pod's machine
   // is still alive.
-  if (report?.state !== "answered" || report.isTerminating !== true) return {};
-  const { phase, member, role } = report.status;
+  if (report.isTerminating !== true && role?.isStopping !== true) return {};
   const isServing = member === "primary" && (phase === "Serving" || phase === "Degraded");
   if (!isServing || !canSwitch(node, role)) return {};
   const best = possibleSuccessors(archive).find(isFollowing);
@@ -34,8 +35,13 @@ export function switchover(archive: Archive): { readonly next?: PrimaryRecord } 
   return { next: { term, state: "Released", ordinal, successor: best.ordinal, isPlanned: true, isSwitchover: true } };
 }
 
-export function terminatingPrimary({ node, observed }: Archive): LeavingPod | undefined {
-  return observed.leavingPods.find(({ name }) => name === primaryPod(node));
+/** The primary's pod, if it is being deleted, or still runs a process that was told to stop. */
+export function terminatingPrimary({ node, observed }: Archive): LeavingPod | ObservedPod | undefined {
+  const deleted = observed.leavingPods.find(({ name }) => name === primaryPod(node));
+  const pod = podAt(node, observed, node.primary.ordinal);
+  if (pod === undefined || pod.hasEnded) return deleted;
+  const report = reportOf(observed, pod);
+  return report?.state === "answered" && report.status.role?.isStopping === true ? pod : undefined;
 }
 
 /**
@@ -80,7 +86,7 @@ function possibleSuccessors(archive: Archive): readonly Member[] {
   const stays = ({ ordinal, pod }: Member) =>
     ordinal < replicasOf(node.spec) && pod.machine !== leaving.machine && revisions.includes(pod.revision);
   const isAble = ({ status, role }: Member) =>
-    status.phase === "Serving" && role.term === node.primary.term && canSwitch(node, role);
+    status.phase === "Serving" && role.isStopping !== true && role.term === node.primary.term && canSwitch(node, role);
   const behind = ({ status }: Member) => status.behind ?? 0;
   return candidatesOf(node, observed)
     .filter((member) => stays(member) && isAble(member) && isNearlyCurrent(member))

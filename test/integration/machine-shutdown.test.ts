@@ -1,0 +1,132 @@
+/**
+ * A primary gets SIGTERM while its pod stays, with real node processes and a real API server. The test acts as the kubelet. The
+ * tests build on each other.
+ *
+ * @module-tag system
+ * @module-tag full
+ */
+import { randomInt } from "node:crypto";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
+import type { NodeConfig } from "@archivestream/node/contract";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
+import { NodeArchive, sampleFile } from "../testkit/clients/uploads.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../testkit/nodes/archive-node-process.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
+import { tempDir } from "../testkit/temp-dir.ts";
+import { waitUntil } from "../testkit/wait-until.ts";
+
+const WAIT = { deadlineMs: 90_000 };
+const NAMESPACE = freshName("shutdown");
+const NAME = "duo";
+const PODS = ["duo-0", "duo-1"];
+const NETWORK = `127.${randomInt(1, 255)}.${randomInt(1, 255)}`;
+const cleanUp = new AsyncDisposableStack();
+const running = new Map<string, { readonly process: ArchiveNodeProcess; readonly at: NodeArchive }>();
+const acknowledged: string[] = [];
+let world: OperatorEnv;
+let operator: RunningOperator;
+let folder: string;
+
+type Stored = KubeObject & { readonly data?: Record<string, string> };
+
+const addressOf = (pod: string): string => `${NETWORK}.${PODS.indexOf(pod) + 1}`;
+const primary = async () => (await world.node(NAME))?.status?.primary;
+const untilSuccessor = (pod: string) =>
+  waitUntil(`the successor ${pod}`, async () => (await primary())?.successor === pod, WAIT);
+
+async function setStatus(name: string, phase: string, ready: "True" | "False"): Promise<void> {
+  const conditions = ["Ready", "ContainersReady"].map((type) => ({ type, status: ready }));
+  const status = { phase, conditions, podIP: addressOf(name), podIPs: [{ ip: addressOf(name) }] };
+  const options = { subresource: "status", contentType: "application/merge-patch+json", fieldManager: "test" } as const;
+  const target = { resource: RESOURCES.Pod, key: { namespace: NAMESPACE, name } };
+  await world.admin.patch(target, { status }, options, world.signal);
+}
+
+/** @returns the folder with the present content of a Secret or ConfigMap */
+async function mount(pod: string, kind: "Secret" | "ConfigMap", suffix: string): Promise<string> {
+  const data = await waitUntil(suffix, async () => (await world.get<Stored>(kind, `${NAME}-${suffix}`))?.data, WAIT);
+  const path = join(folder, pod, suffix);
+  await mkdir(path, { recursive: true });
+  for (const [file, value] of Object.entries(data))
+    await writeFile(join(path, file), Buffer.from(value, kind === "Secret" ? "base64" : "utf8"));
+  return path;
+}
+
+async function startPod(pod: string): Promise<void> {
+  const address = addressOf(pod);
+  const file = join(await mount(pod, "ConfigMap", "config"), "config.json");
+  const files = {
+    keys: await mount(pod, "Secret", "keys"),
+    access: await mount(pod, "Secret", "access"),
+    trust: await mount(pod, "Secret", "trust"),
+    federation: await mount(pod, "ConfigMap", "federation"),
+    adminTls: await mount(pod, "Secret", "admin-tls"),
+  };
+  const config = JSON.parse(await readFile(file, "utf8")) as NodeConfig;
+  const { port } = new URL(config.primary?.url ?? "");
+  const listen = { federation: `${address}:${port}`, admin: `${address}:${operator.adminPort}` };
+  const dataDir = join(folder, pod, "data");
+  await writeFile(file, JSON.stringify({ ...config, dataDir, files, listen }));
+  const hosts = PODS.map((one) => [`${one}.${NAME}-headless.${NAMESPACE}.svc`, addressOf(one)]);
+  const env = {
+    ARCHIVE_MEMBER: pod,
+    POD_HOSTS: JSON.stringify(Object.fromEntries(hosts)),
+    NODE_OPTIONS: `--import ${new URL("../testkit/operator/pod-hosts.mjs", import.meta.url).href}`,
+  };
+  await setStatus(pod, "Running", "False");
+  const process = await startArchiveNode({ dataDir, env, host: address, port: Number(port), args: ["--config", file] });
+  cleanUp.defer(() => process.kill());
+  running.set(pod, { process, at: cleanUp.use(new NodeArchive(process)) });
+  await setStatus(pod, "Running", "True");
+}
+
+beforeAll(async () => {
+  folder = cleanUp.use(await tempDir("shutdown")).path;
+  world = cleanUp.use(await operatorEnv({ namespace: NAMESPACE, ...WAIT }));
+  operator = await world.startOperator();
+  for (const pod of PODS) operator.standIn.held.add(`${NAMESPACE}/${pod}`);
+  await world.create(NAME, { replicas: 2, failover: { delay: "1h" } });
+  for (const name of PODS) {
+    await waitUntil(`pod ${name}`, () => world.get("Pod", name), WAIT);
+    const body = { apiVersion: "v1", kind: "Binding", metadata: { name }, target: { name: `machine-of-${name}` } };
+    const path = `/api/v1/namespaces/${NAMESPACE}/pods/${name}/binding`;
+    await world.admin.request({ method: "POST", path, body }, world.signal);
+    await startPod(name);
+  }
+});
+afterAll(() => cleanUp.disposeAsync());
+
+async function upload(pod: string): Promise<void> {
+  const { bytes, sha256 } = sampleFile({ name: `file-${acknowledged.length}`, pages: 2 });
+  await waitUntil(`an upload at ${pod}`, async () => (await running.get(pod)?.at.upload(bytes))?.status === 201, WAIT);
+  acknowledged.push(sha256);
+}
+
+async function expectSwitchover(from: string, to: string): Promise<void> {
+  await upload(from);
+  const [exitCode] = await Promise.all([running.get(from)?.process.stop(), upload(to)]);
+  expect(exitCode).toBe(0);
+  await waitUntil(`the primary ${to}`, async () => (await primary())?.pod === to, WAIT);
+  await world.reason(NAME, "Promoted", "Switchover");
+  expect((await world.condition(NAME, "Promoted"))?.message).toBe(`pod ${to} is the primary; nothing was lost`);
+  expect((await running.get(to)?.at.hashes())?.toSorted()).toEqual(acknowledged.toSorted());
+}
+
+test("a primary whose container is restarted, as after a failed liveness probe, hands over and returns as a replica", async () => {
+  await untilSuccessor("duo-1");
+  await expectSwitchover("duo-0", "duo-1");
+  await startPod("duo-0");
+  await untilSuccessor("duo-0");
+});
+
+test("a primary whose machine shuts down hands over, and its ended pod keeps no upload waiting", async () => {
+  await setStatus("duo-1", "Running", "False");
+  await expectSwitchover("duo-1", "duo-0");
+  await setStatus("duo-1", "Succeeded", "False");
+  await upload("duo-0");
+  expect(await primary()).toMatchObject({ pod: "duo-0", term: 2 });
+});
