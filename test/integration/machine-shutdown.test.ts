@@ -12,6 +12,7 @@ import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import type { NodeConfig } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
+import { nodeClient } from "../testkit/clients/node-client.ts";
 import { NodeArchive, sampleFile } from "../testkit/clients/uploads.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../testkit/nodes/archive-node-process.ts";
 import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
@@ -80,7 +81,8 @@ async function startPod(pod: string): Promise<void> {
   await setStatus(pod, "Running", "False");
   const process = await startArchiveNode({ dataDir, env, host: address, port: Number(port), args: ["--config", file] });
   cleanUp.defer(() => process.kill());
-  running.set(pod, { process, at: cleanUp.use(new NodeArchive(process)) });
+  const client = nodeClient(process.url, { ca: process.caPem, servername: NAME });
+  running.set(pod, { process, at: cleanUp.use(new NodeArchive({ token: process.token, client })) });
   await setStatus(pod, "Running", "True");
 }
 
@@ -89,7 +91,7 @@ beforeAll(async () => {
   world = cleanUp.use(await operatorEnv({ namespace: NAMESPACE, ...WAIT }));
   operator = await world.startOperator();
   for (const pod of PODS) operator.standIn.held.add(`${NAMESPACE}/${pod}`);
-  await world.create(NAME, { replicas: 2, failover: { delay: "1h" } });
+  await world.create(NAME, { replicas: 2, collections: [{ name: "default" }], failover: { delay: "1h" } });
   for (const name of PODS) {
     await waitUntil(`pod ${name}`, () => world.get("Pod", name), WAIT);
     const body = { apiVersion: "v1", kind: "Binding", metadata: { name }, target: { name: `machine-of-${name}` } };
@@ -102,13 +104,21 @@ afterAll(() => cleanUp.disposeAsync());
 
 async function upload(pod: string): Promise<void> {
   const { bytes, sha256 } = sampleFile({ name: `file-${acknowledged.length}`, pages: 2 });
-  await waitUntil(`an upload at ${pod}`, async () => (await running.get(pod)?.at.upload(bytes))?.status === 201, WAIT);
+  const send = async () => {
+    const response = await running.get(pod)?.at.upload(bytes);
+    if (response?.status !== 201) throw new Error(response?.text);
+    return true;
+  };
+  await waitUntil(`an upload at ${pod}`, send, WAIT);
   acknowledged.push(sha256);
 }
 
 async function expectSwitchover(from: string, to: string): Promise<void> {
   await upload(from);
-  const [exitCode] = await Promise.all([running.get(from)?.process.stop(), upload(to)]);
+  const sinceMs = performance.now();
+  const timed = <T>(what: string, work: Promise<T> | undefined) =>
+    work?.finally(() => process.stdout.write(`${what} ${Math.round(performance.now() - sinceMs)} ms after SIGTERM\n`));
+  const [exitCode] = await Promise.all([timed("Exit", running.get(from)?.process.stop()), timed("Upload", upload(to))]);
   expect(exitCode).toBe(0);
   await waitUntil(`the primary ${to}`, async () => (await primary())?.pod === to, WAIT);
   await world.reason(NAME, "Promoted", "Switchover");
