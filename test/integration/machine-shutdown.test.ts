@@ -91,7 +91,11 @@ beforeAll(async () => {
   world = cleanUp.use(await operatorEnv({ namespace: NAMESPACE, ...WAIT }));
   operator = await world.startOperator();
   for (const pod of PODS) operator.standIn.held.add(`${NAMESPACE}/${pod}`);
-  await world.create(NAME, { replicas: 2, collections: [{ name: "default" }], failover: { delay: "1h" } });
+  await world.create(NAME, {
+    replicas: 2,
+    collections: [{ name: "default", access: "Public" }],
+    failover: { delay: "1h" },
+  });
   for (const name of PODS) {
     await waitUntil(`pod ${name}`, () => world.get("Pod", name), WAIT);
     const body = { apiVersion: "v1", kind: "Binding", metadata: { name }, target: { name: `machine-of-${name}` } };
