@@ -56,7 +56,16 @@ export function fencedArchive(
     const serverName = podHost(name, own, namespace);
     const isReady = pod.status.conditions?.some(({ type, status }) => type === "Ready" && status === "True") === true;
     const deleted = deletionTimestamp !== undefined && { isDeleted: true as const };
-    return { pod: `${namespace}/${own}`, podName: own, uid, isReady, address: pod.status.podIP, port, serverName, ...deleted };
+    return {
+      pod: `${namespace}/${own}`,
+      podName: own,
+      uid,
+      isReady,
+      address: pod.status.podIP,
+      port,
+      serverName,
+      ...deleted,
+    };
   };
   const pod = podAt(ordinal);
   const isStarting = pod?.spec?.nodeName !== undefined && pod.metadata.deletionTimestamp === undefined;

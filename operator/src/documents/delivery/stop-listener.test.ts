@@ -5,7 +5,7 @@ import { AdminError } from "./errors.ts";
 import type { FencedArchive, FencedPod } from "./fenced-archive.ts";
 import { StopListener } from "./stop-listener.ts";
 
-const POD: FencedPod = { pod: "a/duo-0", podName: "duo-0", uid: "uid-0", address: "", port: 0, serverName: "" };
+const POD: FencedPod = { pod: "a/duo-0", podName: "duo-0", uid: "uid-0", isReady: true, address: "", port: 0, serverName: "" };
 
 function listening() {
   const calls: (PromiseWithResolvers<StopResponse | "unknown"> & { isPodDeleted: boolean; signal: AbortSignal })[] = [];
@@ -27,7 +27,7 @@ function listening() {
         return () => {};
       },
     },
-    archive: () => ({ id: "", term: 0, primary, successor: undefined, revokedChoice: undefined }),
+    archive: () => ({ id: "", term: 0, revision: 0, primary, successor: undefined, revokedChoice: undefined }),
     pollNow: (uid) => polled.push(uid),
     failed: (error) => expect.unreachable(String(error)),
   });
