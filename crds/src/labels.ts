@@ -67,6 +67,8 @@ export const ANNOTATIONS = {
   valuesHash: `${GROUP}/values-hash`,
   /** On a StatefulSet: digest of the restrictions in the configuration that its pod template names. */
   restrictionsHash: `${GROUP}/restrictions-hash`,
+  /** On a StatefulSet of several pods: digest of the restrictions that its pods read at their start, or `changed`. */
+  podRestrictions: `${GROUP}/pod-restrictions`,
   /** On a StatefulSet whose pod exceeds a quota: when the operator last made Kubernetes try again. */
   retriedAt: `${GROUP}/retried-at`,
   /** On an ArchiveNode and its claims after a promotion, by the operator: which pod is the primary, as JSON. */

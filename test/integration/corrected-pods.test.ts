@@ -23,7 +23,6 @@ afterAll(async () => {
 test.each([WRONG_IMAGE, WRONG_MEMORY_LIMIT])("all pods are replaced when the $name is corrected", async (mistake) => {
   const { name } = mistake;
   const deleted = await createAndCorrect(world, operator.standIn, mistake);
-  // The StatefulSet controller replaces the last pod itself, unless the operator is faster.
-  expect(deleted.slice(-2)).toEqual([`${name}-1`, `${name}-0`]);
+  expect(deleted).toEqual([`${name}-2`, `${name}-1`, `${name}-0`]);
   expect((await world.node(name))?.status?.readyReplicas).toBe(3);
 });

@@ -69,10 +69,10 @@
 - apiGroups: [""]
   resources: [pods]
   verbs: [list, watch, delete]
-  why: addresses of admin ports, and why a pod does not start; delete is for pods that failed before the spec was corrected
+  why: addresses of admin ports, and why a pod does not start; delete is for replacing pods in a rollout, the primary last
   unseen:
     list: for API servers that refuse to stream lists
-    delete: only of pods that were never ready
+    delete: only of pods with an outdated spec, and of a former primary that does not respond
 - apiGroups: [""]
   resources: [persistentvolumeclaims]
   verbs: [get, list, watch, patch, delete]

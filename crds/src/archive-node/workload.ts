@@ -172,7 +172,7 @@ export const scheduling = object(
 export const updateStrategy = object(
   {
     description:
-      "How pods are replaced: one at a time, `NAME-0` last. A rollout stops when a new pod does not become ready.",
+      "How pods are replaced: those that are not ready first, then one at a time while all others are ready, and the primary last.",
   },
   {
     optional: {
@@ -188,7 +188,7 @@ export const updateStrategy = object(
         { minimum: 1, maximum: 32 },
       ),
       minReadySeconds: integer(
-        { description: "How long a new pod must stay ready to count as available.", absent: "0." },
+        { description: "How long the other pods must have been ready before a ready pod is replaced.", absent: "0." },
         { minimum: 0, maximum: 3600 },
       ),
     },

@@ -4,6 +4,7 @@ import type { KubeObject, ObjectMeta } from "@archivestream/kube-runtime/client/
 export interface StatefulSetObject extends KubeObject {
   readonly spec: {
     readonly replicas?: number;
+    readonly updateStrategy?: { readonly type?: string; readonly rollingUpdate?: { readonly partition?: number } };
     readonly template?: {
       readonly metadata?: Pick<ObjectMeta, "annotations">;
       readonly spec?: {
@@ -19,6 +20,7 @@ export interface StatefulSetObject extends KubeObject {
     readonly readyReplicas?: number;
     readonly updatedReplicas?: number;
     readonly updateRevision?: string;
+    readonly currentRevision?: string;
   };
 }
 

@@ -123,6 +123,12 @@ export function observedStatefulSet(object: StatefulSetObject): ObservedStateful
     readyReplicas: status?.readyReplicas ?? 0,
     updatedReplicas: status?.updatedReplicas ?? 0,
     updateRevision: status?.updateRevision ?? "",
+    currentRevision: status?.currentRevision,
+    strategy:
+      spec.updateStrategy?.type === "OnDelete"
+        ? { type: "OnDelete" }
+        : { type: "RollingUpdate", partition: spec.updateStrategy?.rollingUpdate?.partition ?? 0 },
+    podRestrictions: metadata.annotations?.[ANNOTATIONS.podRestrictions],
   };
 }
 
@@ -186,6 +192,7 @@ function observedPod({ metadata, spec, status = {} }: PodObject, program: Progra
       name: metadata.name,
       uid: metadata.uid ?? "",
       ready: isReady,
+      ...(isReady && { readySince: readiness.lastTransitionTime }),
       wasReady: isReady || changedAfterStart(readiness?.lastTransitionTime, status.startTime),
       revision: metadata.labels?.[REVISION_LABEL] ?? "",
       createdAt: metadata.creationTimestamp ?? "",

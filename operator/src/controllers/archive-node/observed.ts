@@ -21,6 +21,11 @@ export interface ObservedRoute {
   readonly hasUnsupportedTimeouts: boolean;
 }
 
+/** With `RollingUpdate`, Kubernetes replaces the pods whose number is at least `partition`. */
+export type UpdateStrategy =
+  | { readonly type: "OnDelete" }
+  | { readonly type: "RollingUpdate"; readonly partition: number };
+
 export interface ObservedStatefulSet {
   readonly uid: string;
   readonly resourceVersion: string;
@@ -50,6 +55,11 @@ export interface ObservedStatefulSet {
   readonly updatedReplicas: number;
   /** Revision of new pods; empty until the StatefulSet controller has set it. */
   readonly updateRevision: string;
+  /** Revision of new pods below the partition. */
+  readonly currentRevision?: string | undefined;
+  readonly strategy?: UpdateStrategy;
+  /** Value of the annotation `podRestrictions`. */
+  readonly podRestrictions?: string | undefined;
 }
 
 export interface ObservedClaim {
@@ -79,6 +89,8 @@ export interface ObservedPod {
   readonly name: string;
   readonly uid: string;
   readonly ready: boolean;
+  /** RFC 3339; absent while it is not ready. */
+  readonly readySince?: string | undefined;
   /** It is ready, or has been. */
   readonly wasReady: boolean;
   /** StatefulSet revision, comparable to `updateRevision`. */

@@ -40,7 +40,7 @@ import { type DocumentIssuer, type IssueContext, wantedDigests } from "./documen
 import { type EffectiveNode, effectiveNode } from "./effective.ts";
 import { ArchiveNodeError } from "./errors.ts";
 import { observe, restartedAt, storedDocuments } from "./observe.ts";
-import { type ObservedPod, type ObservedState, podResponses, primaryResponse } from "./observed.ts";
+import { type ObservedState, podResponses, primaryResponse } from "./observed.ts";
 import { type Plan, plan } from "./plan.ts";
 import { planPromotion } from "./promotion/promotion.ts";
 import {
@@ -61,8 +61,9 @@ import { withoutTimeouts } from "./resources/route-timeouts.ts";
 import { withRestart } from "./resources/stateful-set.ts";
 import { DOCUMENT_ANNOTATION, federationConfigMap } from "./resources/stored-documents.ts";
 import { enforceRestrictions } from "./restrictions/enforce-restrictions.ts";
-import { podToReplace } from "./rollout/failed-pods.ts";
 import { keepsPods } from "./rollout/kept-pods.ts";
+import type { RolloutStep } from "./rollout/pod-order.ts";
+import { advanceRollout, replacePod, replaceUnreadyHelpers, withStrategy } from "./rollout/replace-pods.ts";
 import type { Rollouts, Turn } from "./rollout/rollouts.ts";
 import { announceChanges } from "./settings/announce-changes.ts";
 import type { PeerIds } from "./settings/collections.ts";
@@ -255,10 +256,11 @@ async function afterFailure(
   const settings = await issueSettings(deps, archive, signal);
   publishDeliveries(deps, archive, { settings: settings?.digest, configDigest: documents?.configDigest });
   const restrictions = await enforceRestrictions(deps, { ...archive, documents, settings }, signal);
+  // The caller reports the first failure, and retries.
+  await advanceRollout(deps.client, archive, undefined, signal).catch(() => undefined);
   if (object.status?.conditions === undefined) return;
   const trustProblem = peering === undefined ? TRUST_UNREADABLE : peeringOf(peering).trustProblem;
   const input = { ...combinedArchive(archive), documents, settings, restrictions, peering: { trustProblem }, now };
-  // The caller reports the first failure, and retries.
   await deps.writeStatus(archive.stored, interruptedStatus(object, input), signal).catch(() => undefined);
 }
 
@@ -273,6 +275,7 @@ interface Done extends Pick<SyncInput, "documents" | "settings" | "restrictions"
   /** They are those of another release of the operator, until the archive's turn. */
   readonly keepsPods: boolean;
   readonly promotion?: PromotionStep;
+  readonly podRollout?: RolloutStep | undefined;
 }
 
 /** While a node is suspended, its children stay as they are, and its pods get no changes other than the end of fencing. */
@@ -307,22 +310,39 @@ async function applyPlan(deps: Deps, work: Work, signal: AbortSignal): Promise<D
     const podsHash = planned.pods?.metadata.annotations?.[ANNOTATIONS.podsHash];
     const waits = keepsPods(work, planned.pods);
     const allowed = waits ? withoutPods(node, planned) : withReaders(withValuesHash(planned, work.turn), work);
+    const pods = withStrategy(allowed.pods, work);
     const refused =
-      (await applyChildren(deps, node, allowed, signal)) ??
+      (await applyChildren(deps, node, { ...allowed, pods }, signal)) ??
       (waits ? undefined : await resizeCaches(deps.client, node, planCacheResize(work), signal));
     // An edit of an ArchiveCollection does not end the wait, as one of the spec does, and these pods need a new file.
     if (waits && node.objects !== undefined) await enforceRestrictions(deps, { ...work, documents, settings }, signal);
     if (refused !== undefined) growth = { step: "not-expandable", message: refused };
-    for (const pod of failedPods(work, waits)) await replacePod(deps, node, pod, signal);
+    await replaceUnreadyHelpers(deps.client, work, waits, signal);
     await retryAfterQuota(deps.client, work, signal);
     const promotion = await promote(deps, work, signal);
-    return { documents, settings, growth, blocked: undefined, podsHash, keepsPods: waits, promotion };
+    const podRollout = await advanceRollout(deps.client, { ...work, promotion }, pods, signal);
+    return { documents, settings, growth, blocked: undefined, podsHash, keepsPods: waits, promotion, podRollout };
   } catch (error) {
     const blocked = blockedBy(error);
     if (blocked === undefined) throw error;
     const restrictions = await enforceRestrictions(deps, { ...work, documents, settings }, signal);
     const promotion = await promoteWhileBlocked(deps, work, documents, signal);
-    return { documents, settings, restrictions, growth, blocked, keepsPods: false, promotion };
+    const podRollout = await rollOutWhileBlocked(deps, { ...work, promotion }, signal);
+    return { documents, settings, restrictions, growth, blocked, keepsPods: false, promotion, podRollout };
+  }
+}
+
+/** The pods still get the template that the StatefulSet has, which may hold a restriction. */
+async function rollOutWhileBlocked(
+  deps: Deps,
+  work: Work & Pick<Done, "promotion">,
+  signal: AbortSignal,
+): Promise<RolloutStep | undefined> {
+  try {
+    return await advanceRollout(deps.client, work, undefined, signal);
+  } catch (error) {
+    if (blockedBy(error) === undefined) throw error;
+    return undefined;
   }
 }
 
@@ -369,19 +389,10 @@ async function promote(deps: Deps, work: Work, signal: AbortSignal): Promise<Pro
   const step = planPromotion({ node, observed, request, stored: object.status?.primary, unfitSinceMs, now });
   if (step.unfitSinceMs === undefined) deps.unfitSuccessors.delete(keyText(node));
   else deps.unfitSuccessors.set(keyText(node), step.unfitSinceMs);
-  if (step.replace !== undefined) await replacePod(deps, node, step.replace, signal);
+  if (step.replace !== undefined) await replacePod(deps.client, node, step.replace, signal);
   if (step.next !== undefined && !(await missesUninformedPod(deps.client, node, step.next, signal)))
     await recordPrimary(deps.client, object, step.next, signal);
   return step;
-}
-
-/** Pods that only the operator would replace: at most one archive pod, and one browser pod. */
-function failedPods({ node, observed }: Work, waits: boolean): readonly ObservedPod[] {
-  const areKept = waits || node.updateStrategy === "OnDelete";
-  const ofArchive = areKept ? undefined : podToReplace(observed);
-  const ofBrowser = observed.browser && podToReplace(observed.browser);
-  const ofReaders = areKept ? undefined : observed.readers && podToReplace(observed.readers);
-  return [ofArchive, ofReaders, ofBrowser].filter((pod) => pod !== undefined);
 }
 
 /** Stored with the pods, so that it is known which values they have although the status was not written. */
@@ -395,16 +406,6 @@ function withValuesHash(planned: Plan, { rendered }: Turn): Plan {
 function withoutPods({ name }: EffectiveNode, planned: Plan): Plan {
   const { config } = childNames(name);
   return { ...planned, apply: planned.apply.filter(({ metadata }) => metadata.name !== config), pods: undefined };
-}
-
-/** Deletes a pod, so that the StatefulSet recreates it. */
-async function replacePod(
-  { client }: Deps,
-  { namespace }: EffectiveNode,
-  { name, uid }: ObservedPod,
-  signal: AbortSignal,
-): Promise<void> {
-  await client.delete({ resource: RESOURCES.Pod, key: { namespace, name } }, { uid }, signal);
 }
 
 /** @returns why the volumes cannot grow, if they cannot */

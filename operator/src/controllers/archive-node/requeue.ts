@@ -7,6 +7,7 @@ import { CREATION_RETRY_MS, isQuotaRefusal, isUnprocessed } from "./children/mis
 import type { ObservedState } from "./observed.ts";
 import type { PromotionStep } from "./promotion/promotion-step.ts";
 import { CLAIM_RECHECK_MS } from "./references/source-claims.ts";
+import type { RolloutStep } from "./rollout/pod-order.ts";
 import type { Blocked } from "./status/blocked.ts";
 import { TAKES_LONG_MS } from "./status/status.ts";
 import type { VolumeGrowth } from "./volumes/volume-growth.ts";
@@ -21,6 +22,7 @@ export interface RequeueInput {
   /** When the rollout needs it. */
   readonly rolloutMs: number | undefined;
   readonly promotion?: PromotionStep | undefined;
+  readonly podRollout?: RolloutStep | undefined;
 }
 
 /** A certificate expires without an event, so conditions are computed again this often. */
@@ -35,9 +37,9 @@ const BLOCKED_RECHECK_MS = { first: 30_000, longest: 300_000 } as const;
 
 /** @throws {TerminalError} if only a change to the spec or a child can help */
 export function requeueMs(input: RequeueInput, status: ArchiveNodeStatus): number {
-  const { observed, now, growth, blocked, contested, missingClaims, rolloutMs, promotion } = input;
+  const { observed, now, growth, blocked, contested, missingClaims, rolloutMs, promotion, podRollout } = input;
   // No blocker holds up a failover, or the end of a verification for which other archives wait.
-  const dueMs = Math.min(rolloutMs ?? Infinity, promotion?.recheckMs ?? Infinity);
+  const dueMs = Math.min(rolloutMs ?? Infinity, promotion?.recheckMs ?? Infinity, podRollout?.recheckMs ?? Infinity);
   if (blocked?.reason === "InvalidSpec" && Number.isFinite(dueMs)) return dueMs;
   if (blocked !== undefined) return Math.min(blockedRecheckMs(blocked, status, now), dueMs);
   const delays = [recheckMs(status, observed, now), ...contested.map(({ retryMs }) => retryMs)];

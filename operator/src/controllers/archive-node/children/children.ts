@@ -100,9 +100,7 @@ export class Children {
       await this.#send(child, { force: true }, signal);
     } catch (error) {
       if (!(error instanceof KubeError) || error.code !== "INVALID") throw error;
-      // Earlier releases set `maxUnavailable`, which excludes `minAvailable`. After a restore, another manager owns it too.
-      const patch = child.kind === "PodDisruptionBudget" ? { spec: { maxUnavailable: null } } : child;
-      await this.#context.client.patch(targetOf(child), patch, MERGE_PATCH, signal);
+      await this.#context.client.patch(targetOf(child), repairOf(child), MERGE_PATCH, signal);
       await this.#send(child, { force: true }, signal);
     }
   }
@@ -111,6 +109,15 @@ export class Children {
     const { outcome } = await this.#apply(child, { fieldManager: FIELD_MANAGERS.node, force }, signal);
     if (outcome !== "left") this.contests.settled(child);
   }
+}
+
+/** A merge patch that also removes the fields which exclude ours. After a restore, another manager owns them too. */
+function repairOf(child: Child): object {
+  // Earlier releases set `maxUnavailable`, which excludes `minAvailable`.
+  if (child.kind === "PodDisruptionBudget") return { spec: { maxUnavailable: null } };
+  if (child.kind !== "StatefulSet") return child;
+  const spec = child["spec"] as { readonly updateStrategy: object };
+  return { ...child, spec: { ...spec, updateStrategy: { rollingUpdate: null, ...spec.updateStrategy } } };
 }
 
 function targetOf(child: Child) {

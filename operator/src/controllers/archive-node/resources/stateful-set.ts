@@ -6,7 +6,7 @@
 import { childNames, DATA_VOLUME } from "../../../cluster/names.ts";
 import { type Child, childMetadata, podSelector } from "../../../cluster/ownership.ts";
 import type { EffectiveNode } from "../effective.ts";
-import type { ClaimTemplate } from "../observed.ts";
+import type { ClaimTemplate, UpdateStrategy } from "../observed.ts";
 import { azureAccountAnnotations } from "./azure-identity.ts";
 import { recordedMetadata } from "./claim-metadata.ts";
 import { podTemplate } from "./pod-template.ts";
@@ -41,18 +41,23 @@ export function statefulSet(input: StatefulSetInput): Child {
       podManagementPolicy: "Parallel",
       revisionHistoryLimit: REVISION_HISTORY,
       minReadySeconds,
-      updateStrategy:
-        updateStrategy === "RollingUpdate"
-          ? // Without `rollingUpdate`, Kubernetes can recreate a deleted pod from the previous revision. It fills in
-            // this default only when `type` is absent too.
-            { type: updateStrategy, rollingUpdate: { partition: 0 } }
-          : { type: updateStrategy },
+      // With several pods, `rollout/replace-pods.ts` sets another one, which does not count for the digest of this spec.
+      updateStrategy: strategyField({ type: updateStrategy, partition: 0 }),
       // Independent of the spec: data-retention.ts enforces `retention: Delete` based on the last spec.
       persistentVolumeClaimRetentionPolicy: { whenScaled: "Retain", whenDeleted: "Retain" },
       template: podTemplate(node, input.configDigest),
       volumeClaimTemplates: [claimTemplate(node, input.claim)],
     },
   };
+}
+
+/**
+ * Without `rollingUpdate`, Kubernetes can recreate a deleted pod from the previous revision. It fills in this default
+ * only when `type` is absent too.
+ */
+export function strategyField(strategy: UpdateStrategy): object {
+  const { type } = strategy;
+  return type === "OnDelete" ? { type } : { type, rollingUpdate: { partition: strategy.partition } };
 }
 
 /**

@@ -22,6 +22,7 @@ import { nodeConfig } from "../resources/node-config.ts";
 import { configConfigMap, federationConfigMap, settingsSecret, trustSecret } from "../resources/stored-documents.ts";
 import type { Restrictions } from "../status/sync-conditions.ts";
 import { schemaProblem } from "../valid-members.ts";
+import { RESTRICTIONS_CHANGED } from "./pod-restrictions.ts";
 import { hasRestrictions, restrictedConfig, restrictionsDigest } from "./restricted-config.ts";
 
 interface Deps {
@@ -96,7 +97,7 @@ async function restrictPods(
   const outdated = sets.filter((set) =>
     set.restrictionsDigest === undefined ? isNeeded : set.restrictionsDigest !== digest,
   );
-  const annotations = { [ANNOTATIONS.restrictionsHash]: digest };
+  const annotations = { [ANNOTATIONS.restrictionsHash]: digest, [ANNOTATIONS.podRestrictions]: RESTRICTIONS_CHANGED };
   const template = { metadata: { annotations: { [ANNOTATIONS.configHash]: configDigest } } };
   for (const { name, uid } of outdated) {
     const body = { metadata: { uid, annotations }, spec: { template } };

@@ -126,7 +126,7 @@ export function missingPods(
   const waiting = pods.filter((pod) => !pod.ready);
   if (waiting.length > 0) {
     const reason = waiting.every((pod) => isStarting(pod, before)) ? "PodsStarting" : "MinimumReplicasUnavailable";
-    return { reason, why: `${describePods(waiting)}${haltedText(node, observed)}` };
+    return { reason, why: describePods(waiting) };
   }
   if (pods.length >= node.replicas)
     return { reason: "PodsStarting", why: "waiting for the StatefulSet's count of ready pods" };
@@ -161,17 +161,6 @@ function describePods(pods: readonly ObservedPod[]): string {
   if (first === undefined) return "";
   const why = first.problem || (first.wasReady && !first.restarted ? "is no longer ready" : "is starting");
   return `pod ${first.name}: ${why}; kubectl describe pod ${pods.map((pod) => pod.name).join(" ")}`;
-}
-
-/**
- * The first pod is replaced last, and new read replicas are ready when they have copied its files. So a pod that failed
- * before the spec was fixed is not replaced automatically.
- */
-function haltedText(node: EffectiveNode, { statefulSet: set, pods }: ObservedState): string {
-  const primary = pods.find(({ name }) => name === primaryPod(node));
-  if (set === undefined || set.specReplicas < 2 || !set.upToDate || set.updatedReplicas >= set.specReplicas) return "";
-  if (primary === undefined || primary.ready || primary.problem === "") return "";
-  return `; the other pods wait for pod ${primary.name}, which still has the previous spec; to recreate it: kubectl delete pod ${primary.name}`;
 }
 
 function leavingText({ name, machine, isEvicted }: LeavingPod): string {

@@ -12,6 +12,7 @@ import type { ObservedState } from "../observed.ts";
 import { promotedCondition } from "../promotion/promotion-status.ts";
 import type { PromotionStep } from "../promotion/promotion-step.ts";
 import type { BackupFinding } from "../references/backup-secrets.ts";
+import type { RolloutStep } from "../rollout/pod-order.ts";
 import { scheduleProblem } from "../schedules.ts";
 import type { VolumeGrowth } from "../volumes/volume-growth.ts";
 import { acceptedCondition } from "./accepted-condition.ts";
@@ -26,6 +27,7 @@ import { exportCondition } from "./identity-export-condition.ts";
 import type { Peering } from "./peering.ts";
 import { problemsCondition } from "./problems-condition.ts";
 import { replicasCondition } from "./replicas-condition.ts";
+import { availableInRollout } from "./rollout-wait.ts";
 import { withoutLapsed } from "./silent-pods.ts";
 import { sourceConditions } from "./sources.ts";
 import { damageCondition, shrinkMessage, storageCondition } from "./storage-conditions.ts";
@@ -50,6 +52,7 @@ export interface ConditionInput extends SyncInput {
   /** A pod of the archive has responded at least once. */
   readonly hasStartedBefore?: boolean;
   readonly promotion?: PromotionStep | undefined;
+  readonly podRollout?: RolloutStep | undefined;
   /** The value currently stored in the status. */
   readonly storedBackup?: ArchiveNodeStatus["backup"] | undefined;
   readonly storedSources?: ArchiveNodeStatus["sources"];
@@ -64,7 +67,7 @@ export function decideConditions(input: ConditionInput, before: readonly Conditi
   const availableBefore = before.find(({ type }) => type === "Available");
   const decisions: (Decision | undefined)[] = [
     acceptedCondition(input),
-    availableCondition(input, availableBefore),
+    availableInRollout(availableCondition(input, availableBefore), input),
     replicasCondition(input),
     certificateCondition(input),
     trustCondition(input),

@@ -116,15 +116,6 @@ test("without a ready pod the archive is unavailable", () => {
   expect(condition(status, "Available")).toMatchObject({ status: "False", reason: "MinimumReplicasUnavailable" });
 });
 
-test("a first pod that failed before the spec was corrected has to be deleted, because the others wait for it", () => {
-  const remedy = "to recreate it: kubectl delete pod alpha-0";
-  const started = { ready: false, createdAt: "2026-11-24T00:00:01Z" };
-  const halted = three({ 0: FAILING, 1: FAILING, 2: started }, 1);
-  expect(condition(halted, "Available")?.message).toContain(remedy);
-  expect(condition(three({ 0: FAILING, 1: FAILING, 2: FAILING }), "Available")?.message).not.toContain(remedy);
-  expect(condition(three({ 2: started }, 1), "Available")?.message).not.toContain(remedy);
-});
-
 test("a read replica whose volume is full is named, and reads and uploads are served", () => {
   const says = { phase: "Degraded", message: "the volume is full" } as const;
   const found = condition(three({ 2: { says } }), "Available");

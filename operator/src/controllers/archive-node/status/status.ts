@@ -26,6 +26,7 @@ import { missingPods } from "./available-condition.ts";
 import { backupGate, backupStatus, restoredStatus } from "./backup-condition.ts";
 import { type ConditionInput, decideConditions } from "./conditions.ts";
 import { replicasCondition } from "./replicas-condition.ts";
+import { withRolloutWait } from "./rollout-wait.ts";
 import { sourcesStatus } from "./sources.ts";
 import { roundedSize, smallestCapacity } from "./storage-conditions.ts";
 import { pendingEntries, type SyncInput, trustCondition } from "./sync-conditions.ts";
@@ -294,9 +295,9 @@ function reconcilingVerdict(
   if (contested !== undefined)
     return { type: "Reconciling", status: "True", reason: "FieldContested", message: contestedMessage(contested) };
   const progressing = (message: string) => ({ type: "Reconciling", status: "True", reason, message }) as const;
-  if (ready.status !== "True") return progressing(ready.message);
+  if (ready.status !== "True") return progressing(withRolloutWait(ready.message, input));
   const rest = unreplacedPods(input);
-  return rest === undefined ? undefined : progressing(rest);
+  return rest === undefined ? undefined : progressing(withRolloutWait(rest, input));
 }
 
 function unreplacedPods({ node, observed }: ConditionInput): string | undefined {

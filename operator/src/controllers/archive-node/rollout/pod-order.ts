@@ -1,0 +1,212 @@
+/**
+ * Decides which pod gets the StatefulSet's newest template next. A pod with another template is outdated. Pure.
+ *
+ * Pods that are not ready come first. A ready pod is replaced only while all others are ready, and the primary last.
+ * Kubernetes would go by the pods' numbers, so it replaces no pod of an archive that has several: see
+ * docs/internals/decisions/operator.md#the-order-of-pods.
+ */
+import { podName } from "../../../cluster/names.ts";
+import { primaryPod } from "../../../model/primary-record.ts";
+import { type EffectiveNode, replicasOf } from "../effective.ts";
+import {
+  type ObservedPod,
+  type ObservedPods,
+  type ObservedState,
+  type ObservedStatefulSet,
+  reportOf,
+  type UpdateStrategy,
+} from "../observed.ts";
+import { candidatesOf, isNearlyCurrent } from "../promotion/promotion-candidates.ts";
+
+export interface RolloutInput {
+  readonly node: EffectiveNode;
+  readonly observed: ObservedState;
+  /** The number of pods in the StatefulSet that is being applied. Absent: it stays as it is. */
+  readonly replicas?: number | undefined;
+  /** Outdated pods that take their entries from the configuration file lack a restriction. */
+  readonly lacksRestrictions?: boolean | undefined;
+  readonly now: Date;
+}
+
+export interface RolloutWait {
+  readonly reason: "NewSpecFails" | "PodNotReady" | "MinReadySeconds" | "Promotion" | "CatchingUp" | "OnDelete";
+  /** The pod that the rollout waits for. */
+  readonly pod: string;
+  /** The outdated pod that is replaced after the wait. */
+  readonly next: string;
+}
+
+export interface RolloutStep {
+  /** What the StatefulSet must have. */
+  readonly strategy: UpdateStrategy;
+  /** The pod to delete, with its grace period. */
+  readonly replace?: ObservedPod;
+  readonly wait?: RolloutWait;
+  /** When the wait ends although nothing happens, in milliseconds from now. */
+  readonly recheckMs?: number;
+}
+
+type Move = Omit<RolloutStep, "strategy">;
+
+/** How long after a replica became ready the primary waits for it to catch up. It then restarts without a switchover. */
+const CATCH_UP_MS = 300_000;
+/** How long a new pod may start before a restriction takes the next one down too. */
+const START_MS = 60_000;
+
+export function planRollout(input: RolloutInput): RolloutStep {
+  const { statefulSet: set } = input.observed;
+  const strategy = strategyOf(input);
+  if (set === undefined || set.terminating || !set.upToDate) return { strategy };
+  // Below a partition, a deleted pod would come back with its old template.
+  const isHeld = set.strategy?.type === "RollingUpdate" && set.strategy.partition > 0;
+  return isHeld ? { strategy } : { strategy, ...nextMove(input, set) };
+}
+
+function strategyOf({ node, observed, replicas: wanted }: RolloutInput): UpdateStrategy {
+  const { statefulSet: set } = observed;
+  const replicas = wanted ?? set?.specReplicas ?? node.replicas;
+  if (node.updateStrategy === "OnDelete") return { type: "OnDelete" };
+  if (replicas <= 1) return { type: "RollingUpdate", partition: 0 };
+  const isRolling = set?.upToDate === true ? !isSettled(observed) : set?.strategy?.type === "OnDelete";
+  // The partition covers the pods that exist, so that additional ones start with the template of the same write.
+  return isRolling ? { type: "OnDelete" } : { type: "RollingUpdate", partition: set?.specReplicas ?? replicas };
+}
+
+/**
+ * Whether every pod has the newest template, and would be recreated with it below a partition. Kubernetes makes a
+ * revision the current one when all pods are ready with it.
+ */
+export function isSettled(observed: ObservedPods): boolean {
+  const { statefulSet: set, pods, leavingPods } = observed;
+  if (set?.upToDate !== true) return false;
+  const { updateRevision, currentRevision = updateRevision } = set;
+  if ([...pods, ...leavingPods].some(({ revision }) => revision !== updateRevision)) return false;
+  return currentRevision === updateRevision || pods.filter(({ ready }) => ready).length >= set.specReplicas;
+}
+
+function nextMove(input: RolloutInput, set: ObservedStatefulSet): Move {
+  const { node, observed } = input;
+  const primary = primaryPod(node);
+  const outdated = outdatedPods(observed).toSorted((a, b) => Number(a.name === primary) - Number(b.name === primary));
+  const next = outdated.find(({ ready }) => ready) ?? outdated[0];
+  if (next === undefined) return {};
+  if (node.updateStrategy === "OnDelete") return { wait: { reason: "OnDelete", pod: next.name, next: next.name } };
+
+  const isPromoting = node.primary.state !== "Active";
+  const failing = failingPod(observed);
+  const unready = outdated.find((pod) => isDue(pod, failing !== undefined || (isPromoting && set.specReplicas > 1)));
+  if (unready !== undefined) return { replace: unready };
+  if (set.specReplicas <= 1) return {};
+
+  const unrestricted = input.lacksRestrictions ? outdated.find((pod) => readsFile(observed, pod)) : undefined;
+  if (unrestricted !== undefined) return withoutWaiting(input, unrestricted);
+  if (failing !== undefined) return { wait: { reason: "NewSpecFails", pod: failing.name, next: next.name } };
+  return whenOthersAreReady(input, set, next);
+}
+
+function whenOthersAreReady(input: RolloutInput, set: ObservedStatefulSet, next: ObservedPod): Move {
+  const { node, observed } = input;
+  const primary = primaryPod(node);
+  const wait = (reason: RolloutWait["reason"], pod: string) => ({ wait: { reason, pod, next: next.name } });
+  const names = Array.from({ length: set.specReplicas }, (_none, ordinal) => podName(node.name, ordinal));
+  const absent = names.find((name) => !observed.pods.some((pod) => pod.name === name && pod.ready));
+  if (absent !== undefined) return wait("PodNotReady", absent);
+  if (node.primary.state !== "Active") return wait("Promotion", primary);
+
+  const others = observed.pods.filter(({ name }) => name !== next.name && names.includes(name));
+  const minReadyMs = node.minReadySeconds * 1_000;
+  const fresh = minReadyMs > 0 ? readyForLessThan(minReadyMs, others, input.now) : undefined;
+  if (fresh !== undefined) return { ...wait("MinReadySeconds", fresh.pod), recheckMs: fresh.leftMs };
+  const behind = next.name === primary ? catchingUp(input, next, others) : [];
+  const awaited = readyForLessThan(CATCH_UP_MS, behind, input.now);
+  if (awaited !== undefined) return { ...wait("CatchingUp", awaited.pod), recheckMs: awaited.leftMs };
+  return { replace: next };
+}
+
+/**
+ * The first rule alone, for readers and browsers, which Kubernetes replaces. It stops at a new pod that waits for an
+ * outdated one, and in 1.35.0 to 1.35.3 at any pod that is not ready.
+ *
+ * @see https://github.com/kubernetes/kubernetes/issues/137409
+ */
+export function unreadyPodToReplace(observed: ObservedPods): ObservedPod | undefined {
+  const { statefulSet: set } = observed;
+  if (set === undefined || set.terminating || !set.upToDate) return undefined;
+  return outdatedPods(observed).find((pod) => isDue(pod, failingPod(observed) !== undefined));
+}
+
+/** The highest number first, and without those that a scale-down removes. */
+function outdatedPods(observed: ObservedPods): readonly ObservedPod[] {
+  return stayingPods(observed)
+    .filter(({ revision }) => revision !== observed.statefulSet?.updateRevision)
+    .toReversed();
+}
+
+function stayingPods({ statefulSet: set, pods }: ObservedPods): readonly ObservedPod[] {
+  return pods.filter(({ name }) => Number(name.slice(name.lastIndexOf("-") + 1)) < (set?.specReplicas ?? 0));
+}
+
+/** A pod with the newest template that cannot start, or crashes. */
+function failingPod(observed: ObservedPods): ObservedPod | undefined {
+  return stayingPods(observed).find(
+    ({ revision, ready, problem, restarted, isMachineDown }) =>
+      revision === observed.statefulSet?.updateRevision && !ready && !isMachineDown && (problem !== "" || restarted),
+  );
+}
+
+/**
+ * Whether an outdated pod is replaced for not being ready. On a machine that is down, it could not terminate.
+ *
+ * @param isRisky - the new spec fails, or roles are changing. A pod that has worked and may recover is then kept
+ */
+function isDue({ ready, wasReady, problem, isMachineDown }: ObservedPod, isRisky: boolean): boolean {
+  return !ready && !isMachineDown && !(isRisky && wasReady && problem === "");
+}
+
+function readsFile(observed: ObservedState, pod: ObservedPod): boolean {
+  const report = reportOf(observed, pod);
+  return !pod.isMachineDown && (report?.state !== "answered" || report.status.settings?.document === undefined);
+}
+
+/** No fault delays a restriction. Healthy pods still restart one after the other, so that the archive keeps serving. */
+function withoutWaiting({ observed, now }: RolloutInput, next: ObservedPod): Move {
+  const { pods, leavingPods, statefulSet: set } = observed;
+  const starting = pods.filter((pod) => !pod.ready && !pod.wasReady && !pod.restarted && pod.problem === "");
+  const ending = leavingPods.filter(({ isMachineDown }) => !isMachineDown);
+  const restarting = [
+    ...ending.map(({ name, endsBefore }) => ({ name, leftMs: Date.parse(endsBefore) - now.getTime() })),
+    ...starting.map(({ name, createdAt }) => ({ name, leftMs: Date.parse(createdAt) + START_MS - now.getTime() })),
+  ].find(({ leftMs }) => leftMs > 0);
+  if (restarting !== undefined)
+    return { wait: { reason: "PodNotReady", pod: restarting.name, next: next.name }, recheckMs: restarting.leftMs };
+  const isBlocked = observed.refusal !== undefined || observed.leavingClaims.length > 0;
+  const isBeingCreated = pods.length + leavingPods.length < (set?.specReplicas ?? 0) && !isBlocked;
+  return isBeingCreated ? { recheckMs: START_MS } : { replace: next };
+}
+
+/** The replicas that could take over from the primary once they have reported or caught up, unless one can already. */
+function catchingUp(
+  { node, observed }: RolloutInput,
+  primary: ObservedPod,
+  replicas: readonly ObservedPod[],
+): readonly ObservedPod[] {
+  if (node.spec.failover?.mode === "Manual" || replicasOf(node.spec) <= 1) return [];
+  const elsewhere = replicas.filter(({ machine }) => machine !== primary.machine);
+  const members = candidatesOf(node, observed).filter(({ pod, role }) => elsewhere.includes(pod) && role.hasSwitchover);
+  if (members.some((member) => isNearlyCurrent(member) && member.role.journalBytes === undefined)) return [];
+  const silent = elsewhere.filter((pod) => reportOf(observed, pod)?.state !== "answered");
+  return [...members.map(({ pod }) => pod), ...silent];
+}
+
+function readyForLessThan(
+  durationMs: number,
+  pods: readonly ObservedPod[],
+  now: Date,
+): { readonly pod: string; readonly leftMs: number } | undefined {
+  return pods
+    .map(({ name, createdAt, readySince = createdAt }) => ({
+      pod: name,
+      leftMs: Date.parse(readySince) + durationMs - now.getTime(),
+    }))
+    .find(({ leftMs }) => leftMs > 0);
+}

@@ -1,0 +1,40 @@
+/** Says in the conditions what the replacement of an archive's pods waits for, and how to go on. Pure. */
+import type { RolloutStep, RolloutWait } from "../rollout/pod-order.ts";
+import type { Decision } from "./verdict.ts";
+
+interface Input {
+  readonly podRollout?: RolloutStep | undefined;
+}
+
+/** Appends the wait to a message, unless that has it already. */
+export function withRolloutWait(message: string, { podRollout }: Input): string {
+  const text = podRollout?.wait && waitText(podRollout.wait);
+  return text === undefined || message.includes(text) ? message : `${message}; ${text}`;
+}
+
+/** `Available` describes the pod that is not ready, and `Ready` repeats its message. */
+export function availableInRollout(available: Decision, input: Input): Decision {
+  const reason = input.podRollout?.wait?.reason;
+  if ("keep" in available || (reason !== "NewSpecFails" && reason !== "PodNotReady")) return available;
+  return { ...available, message: withRolloutWait(available.message, input) };
+}
+
+function waitText({ reason, pod, next }: RolloutWait): string {
+  const override = `to go on without waiting: kubectl delete pod ${next}`;
+  switch (reason) {
+    case "NewSpecFails":
+      return `the rollout has stopped, because pod ${pod} fails with the new spec; pod ${next} keeps the previous one. If the change is the cause, correct or revert it`;
+    case "PodNotReady":
+      return pod === next
+        ? `the rollout waits for pod ${pod}, which has the previous spec and is not ready`
+        : `the rollout waits until pod ${pod} is ready, and then replaces pod ${next}; to go on at the risk of an outage: kubectl delete pod ${next}`;
+    case "MinReadySeconds":
+      return `the rollout waits until pod ${pod} has been ready for spec.updateStrategy.minReadySeconds; ${override}`;
+    case "Promotion":
+      return `the rollout waits for the promotion that the Promoted condition describes; ${override}`;
+    case "CatchingUp":
+      return `the rollout waits up to five minutes until pod ${pod} can take over from the primary; ${override}`;
+    case "OnDelete":
+      return `spec.updateStrategy.type is OnDelete, so the rollout waits for you: kubectl delete pod ${next}`;
+  }
+}

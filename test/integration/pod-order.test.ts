@@ -1,0 +1,160 @@
+/**
+ * The order in which pods are replaced, with Kubernetes' StatefulSet controller. The tests build on each other.
+ *
+ * @module-tag system
+ * @module-tag archive
+ */
+import { ANNOTATIONS } from "@archivestream/crds";
+import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import type { RunningOperator } from "../testkit/operator/running-operator.ts";
+import { waitUntil } from "../testkit/wait-until.ts";
+
+const WAIT = { deadlineMs: 60_000 };
+const NAMESPACE = freshName("order");
+const AT_REST = { type: "RollingUpdate", rollingUpdate: { partition: 2 } };
+const cleanUp = new AsyncDisposableStack();
+let world: OperatorEnv;
+let operator: RunningOperator;
+
+type Stored = KubeObject & { readonly spec: Record<string, unknown>; readonly status: Record<string, unknown> };
+
+beforeAll(async () => {
+  world = cleanUp.use(await operatorEnv({ namespace: NAMESPACE, ...WAIT }));
+  operator = await world.startOperator();
+  operator.standIn.missingImages.add("example.test/archive-node:0.1.9");
+  await world.create("mill", { replicas: 2 });
+  await world.ready("mill");
+  await world.edit("ArchiveNode", "mill", { metadata: { annotations: { [ANNOTATIONS.promote]: "mill-1@0" } } });
+  await waitUntil("the promotion", async () => (await primary()) === "mill-1", WAIT);
+  await world.ready("mill");
+});
+afterAll(() => cleanUp.disposeAsync());
+
+const primary = async () => (await world.node("mill"))?.status?.primary?.pod;
+const uidOf = async (pod: string) => (await world.get("Pod", pod))?.metadata.uid;
+const edit = (spec: object, name = "mill") => world.edit("ArchiveNode", name, { spec });
+const change = (value: string) => ({ podTemplate: { metadata: { annotations: { "example.org/change": value } } } });
+const another = (pod: string, than: string | undefined) =>
+  waitUntil(`another pod ${pod}`, async () => ![undefined, than].includes(await uidOf(pod)), WAIT);
+const says = (type: "Ready" | "Reconciling", text: string) =>
+  expect.poll(async () => (await world.condition("mill", type))?.message, { timeout: WAIT.deadlineMs }).toContain(text);
+
+async function atRest(name = "mill", strategy: object = AT_REST): Promise<void> {
+  await world.quiet();
+  const state = async () => {
+    const { spec, status } = (await world.get<Stored>("StatefulSet", name)) ?? {};
+    return { strategy: spec?.["updateStrategy"], isDone: status?.["currentRevision"] === status?.["updateRevision"] };
+  };
+  await expect.poll(state, { timeout: WAIT.deadlineMs }).toMatchObject({ strategy, isDone: true });
+  await world.ready(name);
+}
+
+/** @returns the pods that the operator deleted during the work, in order */
+async function deletedDuring(work: () => Promise<void>): Promise<readonly string[]> {
+  const before = await world.quiet();
+  await work();
+  const writes = (await world.writes()).slice(before);
+  const deletions = writes.filter(({ verb, objectRef }) => verb === "delete" && objectRef?.resource === "pods");
+  return [...new Set(deletions.map(({ objectRef }) => objectRef?.name ?? ""))];
+}
+
+async function bind(name: string): Promise<void> {
+  const body = { apiVersion: "v1", kind: "Binding", metadata: { name }, target: { name: `machine-of-${name}` } };
+  const path = `/api/v1/namespaces/${NAMESPACE}/pods/${name}/binding`;
+  await world.admin.request({ method: "POST", path, body }, world.signal);
+}
+
+/** Deletes a pod on a machine that no longer responds, so that it stays. */
+async function strand(pod: string): Promise<void> {
+  await bind(pod);
+  operator.standIn.unreachable.add(`${NAMESPACE}/${pod}`);
+  await world.remove("Pod", pod);
+}
+
+test("a wrong image stops at the replica although the primary has the higher number, and a revert heals it", async () => {
+  await atRest();
+  const before = await uidOf("mill-1");
+  await edit({ version: "0.1.9" });
+  await says("Ready", "pod mill-0 fails with the new spec; pod mill-1 keeps the previous one");
+  await operator.restart();
+  await edit({ version: null });
+  await atRest();
+  expect(await uidOf("mill-1")).toBe(before);
+});
+
+test("kubectl rollout restart replaces the primary last, after a switchover, and then nothing is written", async () => {
+  await bind("mill-1");
+  operator.standIn.lingering.add(`${NAMESPACE}/mill-1`);
+  const annotations = { "kubectl.kubernetes.io/restartedAt": "2026-11-24T00:00:00Z" };
+  const deleted = await deletedDuring(async () => {
+    await world.edit("StatefulSet", "mill", { spec: { template: { metadata: { annotations } } } });
+    await world.reason("mill", "Promoted", "Switchover");
+    operator.standIn.lingering.clear();
+    await atRest();
+  });
+  expect(deleted).toEqual(["mill-0", "mill-1"]);
+  expect(await primary()).toBe("mill-0");
+  const writes = await world.quiet();
+  await world.nudge("mill");
+  expect(await world.quiet()).toBe(writes);
+});
+
+test("the only running pod waits for one on a dead machine, until a person deletes it", async () => {
+  const before = await uidOf("mill-0");
+  await strand("mill-1");
+  await edit(change("stranded"));
+  await says("Reconciling", "waits until pod mill-1 is ready, and then replaces pod mill-0");
+  await world.quiet();
+  expect(await uidOf("mill-0")).toBe(before);
+  await world.remove("Pod", "mill-0");
+  await another("mill-0", before);
+  expect((await world.get("Pod", "mill-0"))?.metadata.annotations).toMatchObject({ "example.org/change": "stranded" });
+  operator.standIn.unreachable.clear();
+  await atRest();
+});
+
+test("a rollout waits for minReadySeconds, stops while the archive is suspended, and includes added pods", async () => {
+  const before = await uidOf("mill-0");
+  await edit({ ...change("slow"), updateStrategy: { minReadySeconds: 0 }, suspend: true });
+  const replica = await uidOf("mill-1");
+  await world.until("mill", "Suspended", "True");
+  await edit({ suspend: null, updateStrategy: { minReadySeconds: 3_600 } });
+  await says("Reconciling", "until pod mill-0 has been ready for spec.updateStrategy.minReadySeconds");
+  await edit({ suspend: true, updateStrategy: null });
+  await world.until("mill", "Suspended", "True");
+  await world.quiet();
+  expect([await uidOf("mill-0"), await uidOf("mill-1")]).toEqual([before, replica]);
+  const deleted = await deletedDuring(async () => {
+    await edit({ suspend: null, replicas: 3 });
+    await another("mill-0", before);
+    await atRest("mill", { rollingUpdate: { partition: 3 } });
+  });
+  expect(deleted).toEqual(["mill-1", "mill-0"]);
+});
+
+test("with the user's OnDelete, the status names the pod to delete", async () => {
+  const deleted = await deletedDuring(async () => {
+    await edit({ ...change("by hand"), updateStrategy: { type: "OnDelete" } });
+    await says("Reconciling", "the rollout waits for you: kubectl delete pod mill-2");
+  });
+  expect(deleted).toEqual([]);
+});
+
+test.each([
+  ["applied", {}],
+  ["stalled", { endpoint: { publicURL: "https://archive.example.org:99999" } }],
+])("a restriction restarts a released pod beside one that fails, when the spec is %s", async (name, mistake) => {
+  await world.create(name, { version: "0.0.1", replicas: 2, collections: [{ name: "news", access: "Public" }] });
+  await world.ready(name);
+  await atRest(name);
+  const before = await uidOf(`${name}-0`);
+  operator.standIn.unschedulable.add(`${NAMESPACE}/${name}-1`);
+  await edit(change("harmless"), name);
+  const hasStopped = async () => (await world.condition(name, "Reconciling"))?.message.includes("rollout has stopped");
+  await waitUntil("the rollout to stop", hasStopped, WAIT);
+  expect(await uidOf(`${name}-0`)).toBe(before);
+  await edit({ ...mistake, collections: [{ name: "news", access: "Private" }] }, name);
+  await another(`${name}-0`, before);
+});
