@@ -60,6 +60,12 @@ test("replicas of an archive that gets a bucket serve until readers have taken o
     WAIT,
   );
   expect(claim.spec.resources?.requests?.storage).toBe("2Gi");
+  // Status writes are deferred, so the status from before the reader could pass for the final one.
+  await waitUntil(
+    "the status to count the reader",
+    async () => (await world.node("alpha"))?.status?.replicas === 3,
+    WAIT,
+  );
   await world.quiet();
   expect((await setOf("alpha"))?.spec.replicas).toBe(2);
   release();
