@@ -3703,7 +3703,7 @@ spec:
                           reason: FieldValueInvalid
                 updateStrategy:
                   type: object
-                  description: "How pods are replaced: one at a time, `NAME-0` last. A rollout stops when a new pod does not become ready."
+                  description: "How pods are replaced: those that are not ready first, then one at a time while all others are ready, and the primary last."
                   properties:
                     type:
                       type: string
@@ -3723,7 +3723,7 @@ spec:
                       format: int32
                       minimum: 0
                       maximum: 3600
-                      description: "How long a new pod must stay ready to count as available. Absent: 0."
+                      description: "How long the other pods must have been ready before a ready pod is replaced. Absent: 0."
                 podTemplate:
                   type: object
                   description: Settings for the pods. There are none for privileges, capabilities, host paths or tokens for the Kubernetes API.
