@@ -9,10 +9,12 @@ import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { OPERATOR_NAMESPACE, RELEASE } from "../../demo/kubernetes/release.mjs";
 import { drain, freeze, kill, partition, repair, stopControlPlane } from "../../tools/cluster/faults.mjs";
+import { runOnMachine } from "../../tools/cluster/machines.mjs";
 import { givenCluster } from "../testkit/cluster/e2e-cluster.ts";
 import { applyObjects } from "../testkit/cluster/peering-in-cluster.ts";
 import {
   brokenPromises,
+  countWarnings,
   hasSucceeded,
   isWrite,
   type LoggedRequest,
@@ -30,6 +32,7 @@ import {
   PATIENCE,
 } from "../testkit/machines/machine-archives.ts";
 import { reportOutages } from "../testkit/machines/outage-report.ts";
+import { mistakeAndRevert, upgrade } from "../testkit/machines/spec-changes.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const KINDS = {
@@ -40,6 +43,7 @@ const KINDS = {
 const WITH_FAILOVER = ["duo", "trio"];
 /** Shorter than a confirmation, so that only fencing keeps two primaries apart. */
 const FAILOVER_DELAY = "10s";
+const CHANGES_MS = 45 * 60_000;
 const CONTROL_PLANE_OUTAGE_MS = 5 * 60_000;
 
 const cleanUp = new AsyncDisposableStack();
@@ -165,6 +169,45 @@ describe.skipIf(givenCluster())("archives on several machines", () => {
     await judged("kill", async (client) => {
       await kill(cluster, first);
       await untilFailedOver(client);
+    });
+  });
+
+  test("changes: after a failover, mistakes and upgrades with the primary on each pod", {
+    tags: "full",
+    timeout: CHANGES_MS,
+  }, async () => {
+    await arrange(second);
+    await judged("changes-failover", async (client) => {
+      await kill(cluster, first);
+      await untilFailedOver(client);
+    });
+    const healthy = await judged("changes-none", () => delay(20_000));
+    expect(countWarnings(healthy)).toBe(0);
+    const inEach = (change: (name: string) => Promise<void>) => Promise.all(WITH_FAILOVER.map(change));
+    for (const [round, ordinal] of [1, 0, 2].entries()) {
+      await inEach((name) => archives.promote(name, archives.podsOf(name)[ordinal] ?? `${name}-1`));
+      await archives.untilReady();
+      const mistakes = await judged(`changes-mistakes-${round}`, async () => {
+        for (const field of ["image", "resources"] as const)
+          await inEach((name) => mistakeAndRevert(archives, name, field));
+      });
+      expect(failedAtServices(mistakes)).toEqual([]);
+      await judged(`changes-upgrade-${round}`, async () => {
+        for (const name of WITH_FAILOVER) await upgrade(archives, name, `round-${round}`);
+      });
+    }
+  });
+
+  test("crash-loop: the primaries are killed at every start", { tags: "full" }, async () => {
+    await arrange(second);
+    await judged("crash-loop", async (client) => {
+      const containers = WITH_FAILOVER.map((name) => `$(crictl ps -q --label io.kubernetes.pod.name=${name}-0)`);
+      const hasFailedOver = untilFailedOver(client).then(() => true);
+      do
+        await runOnMachine(cluster, first, [
+          `for id in ${containers.join(" ")}; do crictl stop -t 0 $id || true; done`,
+        ]);
+      while (!(await Promise.race([hasFailedOver, delay(1_000, false)])));
     });
   });
 

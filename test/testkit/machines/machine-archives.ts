@@ -123,7 +123,7 @@ export class MachineArchives {
       const selector = `statefulset.kubernetes.io/pod-name in (${pods.join(",")})`;
       await this.#move(NAMESPACE, selector, machine, () => this.untilReady());
     }
-    await Promise.all(this.names.map((name) => this.#promote(name, `${name}-0`)));
+    await Promise.all(this.names.map((name) => this.promote(name, `${name}-0`)));
     await this.untilReady();
   }
 
@@ -136,7 +136,7 @@ export class MachineArchives {
     await this.kubectl("uncordon", ...others);
   }
 
-  async #promote(name: string, pod: string): Promise<void> {
+  async promote(name: string, pod: string): Promise<void> {
     if ([pod, ""].includes(await this.primaryOf(name))) return;
     const term = await this.field(`archivenode/${name}`, "{.status.primary.term}");
     await this.kubectl("annotate", "--overwrite", `archivenode/${name}`, `archivestream.io/promote=${pod}@${term}`);

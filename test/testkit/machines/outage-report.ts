@@ -4,10 +4,18 @@ import { join } from "node:path";
 import { OPERATOR_NAMESPACE } from "../../../demo/kubernetes/release.mjs";
 import { table } from "../../bench/table.ts";
 import { reportsOf } from "../../run/reports.mjs";
-import { type ClientLog, hasSucceeded, isWrite, outageOf, requestsIn } from "./client-log.ts";
+import { type ClientLog, countWarnings, hasSucceeded, isWrite, outageOf, requestsIn } from "./client-log.ts";
 import type { MachineArchives } from "./machine-archives.ts";
 
-const HEAD = ["archive", "acknowledged writes", "longest pause of writes, s", "reads", "failed", "first to last, s"];
+const HEAD = [
+  "archive",
+  "acknowledged writes",
+  "with a warning",
+  "longest pause of writes, s",
+  "reads",
+  "failed",
+  "first to last, s",
+];
 
 /** Outages are those of the Services, which is what users see. */
 function outageTable(names: readonly string[], log: ClientLog): string {
@@ -18,7 +26,7 @@ function outageTable(names: readonly string[], log: ClientLog): string {
     const { failed, failingMs } = outageOf(reads);
     const { longestGapMs } = outageOf(atServices.filter(isWrite));
     const acknowledged = requests.filter(isWrite).filter(hasSucceeded).length;
-    return [name, acknowledged, longestGapMs / 1_000, reads.length, failed, failingMs / 1_000];
+    return [name, acknowledged, countWarnings(requests), longestGapMs / 1_000, reads.length, failed, failingMs / 1_000];
   });
   return table(HEAD, rows);
 }

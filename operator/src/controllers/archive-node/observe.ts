@@ -184,9 +184,6 @@ function observedPod({ metadata, spec, status = {} }: PodObject, program: Progra
   const readiness = status.conditions?.find(({ type }) => type === "Ready");
   const isReady = readiness?.status === "True";
   const isUnscheduled = status.conditions?.some((one) => one.type === "PodScheduled" && one.status === "False");
-  const { restartCount: restarts = 0, state } = status.containerStatuses?.find(({ name }) => name === CONTAINER) ?? {};
-  const startedAt = state?.running?.startedAt;
-  const isStarting = !isReady && !changedAfterStart(readiness?.lastTransitionTime, startedAt);
   return [
     {
       name: metadata.name,
@@ -197,7 +194,7 @@ function observedPod({ metadata, spec, status = {} }: PodObject, program: Progra
       revision: metadata.labels?.[REVISION_LABEL] ?? "",
       createdAt: metadata.creationTimestamp ?? "",
       restarted: status.containerStatuses?.some(({ restartCount = 0 }) => restartCount > 0) ?? false,
-      ...(startedAt && { container: { id: `${metadata.uid}/${restarts}`, startedAt, isStarting } }),
+      ...runningContainer({ metadata, status }),
       problem: podProblem(status, metadata.name, program),
       ...((status.phase === "Failed" || status.phase === "Succeeded") && { hasEnded: true }),
       ...(isUnscheduled ? { isUnscheduled } : {}),
@@ -206,6 +203,18 @@ function observedPod({ metadata, spec, status = {} }: PodObject, program: Progra
       ...(isMachineDown(status.conditions) && { isMachineDown: true }),
     },
   ];
+}
+
+function runningContainer({
+  metadata,
+  status = {},
+}: Pick<PodObject, "metadata" | "status">): Pick<ObservedPod, "container"> {
+  const { restartCount = 0, state } = status.containerStatuses?.find(({ name }) => name === CONTAINER) ?? {};
+  const startedAt = state?.running?.startedAt;
+  if (!startedAt) return {};
+  const readiness = status.conditions?.find(({ type }) => type === "Ready");
+  const isStarting = readiness?.status !== "True" && !changedAfterStart(readiness?.lastTransitionTime, startedAt);
+  return { container: { id: `${metadata.uid}/${restartCount}`, startedAt, isStarting } };
 }
 
 /** A service mesh may add other containers. */

@@ -5,7 +5,15 @@ import { AdminError } from "./errors.ts";
 import type { FencedArchive, FencedPod } from "./fenced-archive.ts";
 import { StopListener } from "./stop-listener.ts";
 
-const POD: FencedPod = { pod: "a/duo-0", podName: "duo-0", uid: "uid-0", isReady: true, address: "", port: 0, serverName: "" };
+const POD: FencedPod = {
+  pod: "a/duo-0",
+  podName: "duo-0",
+  uid: "uid-0",
+  isReady: true,
+  address: "",
+  port: 0,
+  serverName: "",
+};
 
 function listening() {
   const calls: (PromiseWithResolvers<StopResponse | "unknown"> & { isPodDeleted: boolean; signal: AbortSignal })[] = [];
