@@ -10,10 +10,10 @@ const TOKEN = /\/\*|["']|url\(|@import\b|image-set\(|\[(?:href|src|action)[~|^$*
 /** The rest of an attribute selector. */
 const COMPARED = /(?:"[^"\n]{0,500}"|'[^'\n]{0,500}'|[^"'[\]\s]{1,500})(?: [is])?\]/y;
 /**
- * Matches characters in runs, because inline images can have many megabytes, and each repetition of a group costs
- * memory.
+ * An escape, or the end of an unquoted URL. A pattern for the URL itself can exhaust the stack on an inline image of many
+ * megabytes, because V8 stops optimizing patterns in a process that has compiled many.
  */
-const UNQUOTED = /(?:\\.|[^)"'(\s\\]+)*/sy;
+const IN_UNQUOTED = /\\.|[)"'(\s\\]/gs;
 const SPACES = /\s*/y;
 const ESCAPE = /\\(?:([0-9a-f]{1,6})\s?|\r\n|(.))/gis;
 const TYPE_CALL = "type(";
@@ -90,9 +90,16 @@ class StyleReader {
       this.#replace(start + 1, end - 1, purpose);
       return end;
     }
-    const end = this.#match(UNQUOTED, start);
+    const end = this.#endOfUnquoted(start);
     this.#replace(start, end, purpose);
     return end;
+  }
+
+  #endOfUnquoted(from: number): number {
+    IN_UNQUOTED.lastIndex = from;
+    let found = IN_UNQUOTED.exec(this.#css);
+    while (found?.[0].length === 2) found = IN_UNQUOTED.exec(this.#css);
+    return found?.index ?? this.#css.length;
   }
 
   #readString(from: number): number {
