@@ -201,12 +201,12 @@ describe.skipIf(givenCluster())("archives on several machines", () => {
   test("crash-loop: the primaries are killed at every start", { tags: "full" }, async () => {
     await arrange(second);
     await judged("crash-loop", async (client) => {
-      const containers = WITH_FAILOVER.map((name) => `$(crictl ps -q --label io.kubernetes.pod.name=${name}-0)`);
+      const filters = WITH_FAILOVER.map(
+        (name) => `'labels."io.kubernetes.pod.name"==${name}-0,labels."io.kubernetes.container.name"==archive-node'`,
+      );
+      const killAll = `for id in $(ctr -n k8s.io containers ls -q ${filters.join(" ")}); do ctr -n k8s.io tasks kill -s KILL $id || true; done`;
       const hasFailedOver = untilFailedOver(client).then(() => true);
-      do
-        await runOnMachine(cluster, first, [
-          `for id in ${containers.join(" ")}; do crictl stop -t 0 $id || true; done`,
-        ]);
+      do await runOnMachine(cluster, first, [killAll]);
       while (!(await Promise.race([hasFailedOver, delay(1_000, false)])));
     });
   });

@@ -40,6 +40,7 @@ export async function mistakeAndRevert(
   const processOfPrimary = () =>
     archives.field(`pod/${primary}`, "{.metadata.uid} {.status.containerStatuses[0].restartCount}");
   const before = await processOfPrimary();
+  const former = JSON.parse((await archives.field(`archivenode/${name}`, `{.spec.${field}}`)) || "null") as unknown;
   await patch(archives, name, { [field]: spec });
   const failing = async () => {
     for (const pod of archives.podsOf(name))
@@ -53,7 +54,7 @@ export async function mistakeAndRevert(
       '{.status.conditions[?(@.type=="Reconciling")].message}{.status.conditions[?(@.type=="Stalled")].message}',
     );
   await expect.poll(messages, { timeout: 60_000, interval: PATIENCE.everyMs }).toContain(pod);
-  await patch(archives, name, { [field]: null });
+  await patch(archives, name, { [field]: former });
   await untilRolledOut(archives, name);
   expect([await archives.primaryOf(name), await processOfPrimary()]).toEqual([primary, before]);
 }

@@ -4,7 +4,7 @@ import type { AccessPolicy } from "../../archive/access.ts";
 import { ANONYMOUS } from "../../archive/caller.ts";
 import { searchOf } from "./search-request.ts";
 
-const access = { allReadable: () => [] } as unknown as AccessPolicy;
+const access = { allReadable: () => [], openingFor: () => [] } as unknown as AccessPolicy;
 
 test.each([
   ["fern tag:shade", "local"],
