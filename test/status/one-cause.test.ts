@@ -1,6 +1,6 @@
 /** One fault of an archive, from the operator's observations to what `kubectl archive status` shows. */
 import { ANNOTATIONS, type ArchiveNodeStatus } from "@archivestream/crds";
-import type { AdminStatus } from "@archivestream/node/contract";
+import { type AdminStatus, PROBLEM_KINDS, type ProblemCode } from "@archivestream/node/contract";
 import { expect, test } from "vitest";
 import type { KubeObject } from "../../kubectl/src/cluster.ts";
 import { assess } from "../../kubectl/src/status/assessment.ts";
@@ -9,6 +9,7 @@ import {
   type PromotionStep,
   waitingStep,
 } from "../../operator/src/controllers/archive-node/promotion/promotion-step.ts";
+import type { RolloutStep } from "../../operator/src/controllers/archive-node/rollout/pod-order.ts";
 import type { PodReport } from "../../operator/src/model/facts.ts";
 import type { PrimaryRecord } from "../../operator/src/model/primary-record.ts";
 import {
@@ -30,6 +31,7 @@ interface Situation {
   readonly pods: readonly Pod[];
   readonly record?: PrimaryRecord;
   readonly promotion?: PromotionStep;
+  readonly podRollout?: RolloutStep;
 }
 
 const FENCED: PrimaryRecord = {
@@ -48,7 +50,11 @@ function reportsOf({ says = {} }: Pod, at: number, primary: number): [string, Po
   return [[name, { state: "answered", podUid, status: { ...POD_STATUS, ...role, problems: [], ...says } }]];
 }
 
-function statusIn({ pods: given, record = FENCED, promotion }: Situation, stored?: ArchiveNodeStatus, now = NOW) {
+function statusIn(
+  { pods: given, record = FENCED, promotion, podRollout }: Situation,
+  stored?: ArchiveNodeStatus,
+  now = NOW,
+) {
   const pods = given.map((pod, at) => ({ ...POD, name: `alpha-${at}`, uid: `${at}`, machine: `worker-${at}`, ...pod }));
   const claims = pods.flatMap(({ name, isUnbound }) =>
     RUNNING.claims.map((claim) => ({ ...claim, name: `data-${name}`, bound: !isUnbound })),
@@ -67,14 +73,14 @@ function statusIn({ pods: given, record = FENCED, promotion }: Situation, stored
     spec: { replicas: length },
     annotations: { [ANNOTATIONS.primary]: JSON.stringify(record) },
     observed: { pods, claims, statefulSet, facts },
-    input: { promotion, now },
+    input: { promotion, podRollout, now },
     ...(stored && { status: stored }),
   });
 }
 
 const LAGGING: Pod = { says: { trust: { sequence: 0, digest: "" }, federation: { sequence: 0, digest: "" } } };
-const reporting = (...codes: readonly string[]) => ({
-  problems: codes.map((code) => ({ code, severity: code === "volume-low" ? "warning" : "error", message: "x" })),
+const reporting = (...codes: readonly ProblemCode[]) => ({
+  problems: codes.map((code) => ({ code, severity: PROBLEM_KINDS[code].severity, message: "x" })),
 });
 const CUT_OFF: Pod = { says: reporting("replica-not-following") };
 const DEAD: Pod = { ready: false, isMachineDown: true, says: "unreachable" };
@@ -89,6 +95,10 @@ const FULL: Pod = {
   says: { phase: "Degraded", message: "the volume is full", ...reporting("storage-unwritable", "volume-low") },
 };
 const PENDING = waitingStep("FailoverPending", "a failover to pod alpha-1 begins at noon");
+const rolloutWith = (reason: "NewSpecFails" | "PodNotReady"): RolloutStep => ({
+  strategy: { type: "OnDelete" },
+  wait: { reason, pod: "alpha-1", next: "alpha-0" },
+});
 const REVOKED: PrimaryRecord = { ...FENCED, state: "Released", successor: 1, cause: "Failover" };
 const FAILED_OVER: PrimaryRecord = {
   term: 1,
@@ -114,8 +124,10 @@ function assessed(status: ArchiveNodeStatus, seconds: number, ...others: readonl
   });
 }
 
-// The fault, the two conditions of documents, the cause, its step, and the warnings that remain.
-test.each<[string, Situation, string, RegExp, RegExp, readonly string[]]>([
+/** The fault, the two conditions of documents, the cause, its step, and the warnings that remain. */
+type Row = [string, Situation, string, RegExp, RegExp, readonly string[]];
+
+test.each<Row>([
   [
     "the primary's machine dies",
     { pods: [DEAD, CUT_OFF], promotion: PENDING },
@@ -156,6 +168,40 @@ test.each<[string, Situation, string, RegExp, RegExp, readonly string[]]>([
     /keeps crashing/,
     /describe pod alpha-0/,
     ["PrimaryUnavailable"],
+  ],
+  ...(["PrimaryStarting", "RepeatedCrashes"] as const).map(
+    (reason): Row => [
+      `the primary crashes, and the failover waits with ${reason}`,
+      { pods: [CRASHING, CUT_OFF], promotion: waitingStep(reason, "run kubectl archive promote") },
+      "Synced",
+      /keeps crashing/,
+      /describe pod alpha-0/,
+      ["PrimaryUnavailable", reason].sort(),
+    ],
+  ),
+  [
+    "the primary's machine is dead, and the replica refuses readers",
+    { pods: [DEAD, { says: reporting("replica-not-following", "replica-stale") }], promotion: PENDING },
+    "PodsUnreachable",
+    /worker-0, which is down/,
+    /wait for the failover/,
+    ["FailoverPending", "PrimaryUnavailable", "replica-stale"],
+  ],
+  [
+    "a wrong image stops a rollout",
+    { pods: [{}, waiting("image x cannot be pulled; correct spec.image")], podRollout: rolloutWith("NewSpecFails") },
+    "Synced",
+    /cannot be pulled/,
+    /^correct spec.image.*the rollout has stopped/,
+    [],
+  ],
+  [
+    "a dead machine holds up a rollout",
+    { pods: [{}, DEAD], podRollout: rolloutWith("PodNotReady") },
+    "PodsUnreachable",
+    /worker-1, which is down/,
+    /check machine.*the rollout waits until pod alpha-1/,
+    ["ReplicaUnreachable"],
   ],
   ["the only pod crashes", { pods: [CRASHING] }, "Pending", /keeps crashing/, /describe pod alpha-0/, []],
   [
@@ -202,6 +248,19 @@ test("before Kubernetes notices a dead primary, the announced failover is the ca
     "PrimaryUnavailable",
   ]);
   expect(JSON.stringify(status)).not.toContain("kubectl taint");
+});
+
+test("a primary that only the operator cannot reach is one problem", () => {
+  const status = settled({ pods: [{ says: "unreachable" }, {}], promotion: waitingStep("NoSecondWitness", "x") });
+  const steps = assessed(status, 600)[0]?.causes.filter(({ remedy }) => remedy !== undefined);
+  expect(steps?.map(({ reason }) => reason)).toEqual(["NoSecondWitness"]);
+});
+
+test("a dead machine does not hide that a collection has opened without its holder", () => {
+  const status = settled({ pods: [DEAD, { says: reporting("holder-unanswered") }], record: FAILED_OVER });
+  expect(assessed(status, 600)[0]?.causes.map(({ message }) => message)).toContainEqual(
+    expect.stringContaining("holder-unanswered"),
+  );
 });
 
 test("a second fault keeps its own step", () => {

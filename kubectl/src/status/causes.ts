@@ -73,7 +73,7 @@ export function causesOf(own: Assessed, around: readonly Assessed[]): Causes {
     const isShown = !(issue.condition === undefined ? isRepeated(issue.reason) : isExplained(issue.condition));
     return isShown ? withOneRemedy(issue) : [];
   });
-  const consequences = own.issues
+  const consequences = everything
     .filter((issue) => isConsequence(issue) && isAlwaysShown(issue))
     .map(
       (issue): Issue => ({
@@ -86,9 +86,11 @@ export function causesOf(own: Assessed, around: readonly Assessed[]): Causes {
   return { causes: SEVERITIES.flatMap((severity) => all.filter((one) => one.severity === severity)), see: [...see] };
 }
 
-function problemsIn({ condition, message }: Issue): readonly Pick<Issue, "reason" | "severity">[] {
-  const codes = condition === "ProblemFree" ? partsOf(message).map(codeOf) : [];
-  return codes.map((reason) => ({ reason, severity: isWarning(reason) ? "Warning" : "Problem" }));
+function problemsIn(issue: Issue): readonly Issue[] {
+  return (issue.condition === "ProblemFree" ? partsOf(issue.message) : []).map((message) => {
+    const reason = codeOf(message);
+    return { reason, severity: isWarning(reason) ? "Warning" : "Problem", message, remedy: undefined };
+  });
 }
 
 function fails({ issues }: Assessed, type: string): boolean {

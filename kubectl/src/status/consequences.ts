@@ -16,16 +16,17 @@ const CHAINS: readonly (readonly string[])[] = [
     "MachineDown StorageReady/VolumeLost StorageReady/Pending",
     POD_FAILURES,
     "PodsNotReady",
-    "Promoted/FailoverPending Promoted/FailingOver Promoted/WaitingForPrimary Promoted/WaitingForReplica Promoted/Failover",
+    `Promoted/FailoverPending Promoted/NoSecondWitness Promoted/PrimaryStarting Promoted/RepeatedCrashes
+      Promoted/FailingOver Promoted/WaitingForPrimary Promoted/WaitingForReplica Promoted/Failover`,
     "TrustSynced/PodsUnreachable",
     `ConfigSynced/PodsUnreachable TrustSynced/Propagating ConfigSynced/Propagating ProblemFree/NotReported
-      ReplicasSynced/PrimaryUnavailable ReplicasSynced/ReplicaUnreachable replica-not-following`,
+      ReplicasSynced/PrimaryUnavailable ReplicasSynced/ReplicaUnreachable replica-not-following replica-stale`,
   ],
   ["Available/PodsDegraded", "storage-unwritable", "StorageReady/LimitReached", "volume-low"],
 ];
 
-/** Whether withdrawn pages may be served, and when uploads resume. As consequences, they only lose their step. */
-const ALWAYS_SHOWN = "ReplicasSynced/PrimaryUnavailable ReplicasSynced/ReplicaUnreachable Promoted";
+/** Whether withdrawn pages may be served, whether readers are refused, and when uploads resume. As consequences, they only lose their step. */
+const ALWAYS_SHOWN = "ReplicasSynced/PrimaryUnavailable ReplicasSynced/ReplicaUnreachable replica-stale Promoted";
 
 /** Reasons of other objects that say only that their archive has not acted. */
 const WAITS_FOR_ARCHIVE = "Unavailable Pending Propagating Ready/Suspended";
@@ -43,8 +44,8 @@ export function follows(finding: Finding, all: readonly Finding[]): boolean {
   });
 }
 
-export function isAlwaysShown(issue: Issue): boolean {
-  return isAmong(ALWAYS_SHOWN, issue);
+export function isAlwaysShown(finding: Finding): boolean {
+  return isAmong(ALWAYS_SHOWN, finding);
 }
 
 export function waitsForArchive(issue: Issue): boolean {
