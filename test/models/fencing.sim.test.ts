@@ -27,7 +27,11 @@ async function within(limitMs: number, isMet: () => boolean): Promise<boolean> {
   return isMet();
 }
 
-function recovery(cluster: Cluster): Promise<boolean> {
+async function recovery(cluster: Cluster): Promise<boolean> {
+  return (await resumption(cluster)) && (await within(600_000, () => cluster.isRolledOut)) && resumption(cluster);
+}
+
+function resumption(cluster: Cluster): Promise<boolean> {
   return within(180_000, () => {
     const { state, ordinal, fencing, unmerged } = cluster.record;
     const isSettled = state === "Active" && fencing?.acknowledgedBy !== undefined && unmerged === undefined;
@@ -105,6 +109,7 @@ test.each<[string, (cluster: Cluster) => unknown]>([
   ["with the leader", (cluster) => cluster.powerOff(cluster.lease.holder)],
   ["and its pod is deleted", (cluster) => cluster.deletePod("alpha-0")],
   ["and is tainted", (cluster) => cluster.clock.after(60_000, () => cluster.replacePod("alpha-0"))],
+  ["before a change with a wrong image", (cluster) => cluster.clock.after(16_000, () => cluster.change("lacksImage"))],
   [
     "during a planned promotion",
     (cluster) => cluster.annotate(ANNOTATIONS.promote, `${cluster.members.at(-1)?.name}@0`),
@@ -135,6 +140,51 @@ test("writes pause without both the operator and the successor, and resume with 
   cluster.network.off.delete(API_SERVER);
   await delay(5_000);
   expect(cluster.writers).toEqual(["alpha-0"]);
+});
+
+/** @returns the longest time without a writer, until the condition is met */
+async function longestPauseMs(cluster: Cluster, isOver: () => boolean): Promise<number> {
+  let [longestMs, wroteMs] = [0, Date.now()];
+  for (const endMs = Date.now() + 600_000; !isOver() && Date.now() < endMs; ) {
+    await delay(500);
+    if (cluster.writers.length > 0) wroteMs = Date.now();
+    longestMs = Math.max(longestMs, Date.now() - wroteMs);
+  }
+  return longestMs;
+}
+
+test.each<Defect>(["lacksImage", "crashes"])(
+  "a change after which a pod %s pauses no write, wherever the primary is, and its revert heals the archive",
+  async (defect) => {
+    for (let seed = 0; seed < 6; seed += 1) {
+      using cluster = await settled(seed, 20_000);
+      cluster.annotate(ANNOTATIONS.promote, `alpha-${seed % cluster.members.length}@0`);
+      await delay(60_000);
+      const revert = cluster.change(defect);
+      expect(await longestPauseMs(cluster, () => false), `seed ${seed}`).toBe(0);
+      revert();
+      expect(await longestPauseMs(cluster, () => cluster.isRolledOut), `seed ${seed}`).toBe(0);
+      expect(cluster.isRolledOut).toBe(true);
+    }
+  },
+);
+
+test("each good change reaches all pods with one switchover", async () => {
+  for (const seed of [0, 1]) {
+    using cluster = await settled(seed, 120_000);
+    for (const term of [1, 2, 3]) {
+      cluster.change();
+      expect(await longestPauseMs(cluster, () => cluster.isRolledOut)).toBeLessThan(10_000);
+      expect([cluster.isRolledOut, cluster.record]).toMatchObject([true, { term, isSwitchover: true }]);
+    }
+  }
+});
+
+test("a primary that is told to stop hands its role over, although its pod is not deleted", async () => {
+  using cluster = await settled(1, 120_000);
+  cluster.tellToStop("alpha-0");
+  expect(await longestPauseMs(cluster, () => false)).toBeLessThan(10_000);
+  expect(cluster.record).toMatchObject({ term: 1, isSwitchover: true });
 });
 
 function afflict(cluster: Cluster, defect: Defect, pod = "alpha-0"): void {
@@ -207,6 +257,14 @@ test("the time in which all pods were stopped does not count", async () => {
   await delay(80_000);
   expect(cluster.objects.promoted?.reason).toBe("FailoverPending");
   expect(await within(75_000, () => cluster.writers.includes("alpha-1"))).toBe(true);
+});
+
+test("a restart of the only replica interrupts the delay, and does not begin it again", async () => {
+  using cluster = await settled(0, 300_000);
+  cluster.powerOff("alpha-0");
+  await delay(250_000);
+  cluster.deletePod("alpha-1");
+  expect(await within(50_000 + 75_000, () => cluster.writers.includes("alpha-1"))).toBe(true);
 });
 
 test("a restart of the successor changes neither the record nor the document", async () => {

@@ -19,6 +19,8 @@ const OutageSchema = Type.Object({
   since: Time,
   /** The id of the first container that started in it. */
   firstStart: Type.Optional(Type.String({ maxLength: 80 })),
+  /** When the last replica stopped too, if the operator saw that. The time until then counts for the delay. */
+  replicasStoppedAt: Type.Optional(Time),
   /** The primary's container ended on a machine that runs. */
   hasCrashed: Type.Optional(Type.Literal(true)),
 });

@@ -7,6 +7,7 @@ import { type Defect, KUBELET_PERIOD_MS, Kubelet } from "./kubelet.ts";
 import { Member } from "./member.ts";
 import { Network, Process } from "./network.ts";
 import { API_SERVER, type Guard, type Objects, Operator } from "./operator.ts";
+import { firstSet, isComplete, REVISION_LABEL, revisionOf, revisionOfNewPod } from "./stateful-set.ts";
 
 export class Cluster implements Disposable {
   readonly random: () => number;
@@ -21,19 +22,28 @@ export class Cluster implements Disposable {
   conflict: string | undefined;
   readonly defects = new Set<{ readonly defect: Defect; readonly affects: (member: Member) => boolean }>();
   #createdPods = 0;
+  #changes = 0;
 
   constructor(spec: ArchiveNodeSpec, random: () => number, without?: Guard) {
     this.random = random;
     this.without = without;
     this.network = new Network(random);
     this.members = Array.from({ length: spec.replicas ?? 1 }, (_none, at) => new Member(`alpha-${at}`, this));
-    this.objects = { archive: archiveNode({ spec }), pods: [], claim: { metadata: {} } };
+    this.objects = {
+      archive: archiveNode({ spec }),
+      set: firstSet(this.members.length),
+      pods: [],
+      claim: { metadata: {} },
+    };
     this.write({ pods: this.members.map(({ name }) => this.#newPod(name)) });
     const kubelets = this.members.map((member) => new Kubelet(member, this));
     for (const kubelet of kubelets) kubelet.tick();
     this.operators = ["operator-a", "operator-b"].map((host) => new Operator(host, this));
     this.clock.every(KUBELET_PERIOD_MS, () => {
       for (const kubelet of kubelets) kubelet.tick();
+      const { set } = this.objects;
+      if (set.currentRevision !== set.updateRevision && this.isRolledOut)
+        this.write({ set: { ...set, currentRevision: set.updateRevision } });
       this.operators = this.operators.map((one) => (one.process.isAlive ? one : new Operator(one.process.host, this)));
     });
   }
@@ -51,12 +61,39 @@ export class Cluster implements Disposable {
     return [...this.members, ...this.operators].map(({ process }) => process);
   }
 
+  get isRolledOut(): boolean {
+    return isComplete(this.objects.set, this.objects.pods);
+  }
+
+  /**
+   * Changes the template of the pods.
+   *
+   * @param defect - of the pods that get the change
+   * @returns a function that reverts it
+   */
+  change(defect?: Defect): () => void {
+    this.#changes += 1;
+    const change = ` ${defect ?? "good"}(${this.#changes})`;
+    const setRevision = (updateRevision: string) => this.write({ set: { ...this.objects.set, updateRevision } });
+    setRevision(this.objects.set.updateRevision + change);
+    return () => setRevision(this.objects.set.updateRevision.replace(change, ""));
+  }
+
+  /** As the kubelet does when its machine shuts down. The pod is not deleted. */
+  tellToStop(name: string): void {
+    const { process } = this.member(name);
+    process.isStopping = true;
+    for (const operator of this.operators) operator.hearStop(this.pod(name));
+    process.after(8_000, () => this.kill(name));
+  }
+
   checkWriters(): void {
     const names = this.members.filter(({ mayWrite }) => mayWrite).map(({ name }) => name);
     if (names.length > 1) this.conflict ??= `${names.join(" and ")}: ${JSON.stringify(this.record)}`;
   }
 
   hasDefect(member: Member, defect: Defect): boolean {
+    if (revisionOf(this.pod(member.name)).includes(defect)) return true;
     return [...this.defects].some((one) => one.defect === defect && one.affects(member));
   }
 
@@ -113,7 +150,8 @@ export class Cluster implements Disposable {
   #newPod(name: string): PodObject {
     this.#createdPods += 1;
     const [uid, creationTimestamp] = [`pod-${this.#createdPods}`, new Date().toISOString()];
-    const metadata = { name, uid, creationTimestamp, labels: { [LABELS.node]: "alpha" } };
+    const labels = { [LABELS.node]: "alpha", [REVISION_LABEL]: revisionOfNewPod(this.objects.set, name) };
+    const metadata = { name, uid, creationTimestamp, labels };
     return {
       apiVersion: "v1",
       kind: "Pod",

@@ -93,6 +93,13 @@ const FAULTS = {
     }
   },
   eviction: ({ cluster, pod }) => cluster.deletePod(pod),
+  shutdown: ({ cluster, lengthMs, pod }) => {
+    cluster.tellToStop(pod);
+    cluster.clock.after(8_000, () => sceneOf(cluster, Math.max(0, lengthMs - 8_000)).powerOff(pod));
+  },
+  goodChange: ({ cluster, atEnd }) => atEnd(cluster.change()),
+  wrongImage: ({ cluster, atEnd }) => atEnd(cluster.change("lacksImage")),
+  lowMemoryLimit: ({ cluster, atEnd }) => atEnd(cluster.change("crashes")),
   request: ({ cluster, pick }) => {
     const { members, record } = cluster;
     cluster.annotate(ANNOTATIONS.promote, `${pick(...members).name}@${record.term}${pick("", ACCEPT_LOSS)}`);

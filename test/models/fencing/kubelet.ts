@@ -9,9 +9,11 @@ const UNREADY_AFTER_MS = 45_000;
 /** These two are shorter than in a real cluster, so that they happen during the faults. */
 const EVICTED_AFTER_MS = 100_000;
 const LONGEST_BACK_OFF_MS = 40_000;
+/** A primary whose pod is deleted waits for a switchover until this long before the end of its grace period. */
+const LAST_OF_GRACE_MS = 50_000;
 
 /** What is wrong with a pod. `lacksFencing` applies to pods that begin meanwhile, and stays with them. */
-export type Defect = "crashes" | "waitsForDisk" | "opensSlowly" | "lacksFencing";
+export type Defect = "crashes" | "waitsForDisk" | "lacksImage" | "opensSlowly" | "lacksFencing";
 
 interface Surroundings {
   readonly network: Network;
@@ -29,6 +31,7 @@ interface Surroundings {
 /** The pod that has begun on this machine. */
 interface Sandbox {
   readonly uid: string | undefined;
+  readonly startTime: string;
   restarts: number;
   /** Absent while the container does not run. */
   startedAt: string | undefined;
@@ -70,18 +73,25 @@ export class Kubelet {
 
   #acceptPod(): void {
     const [cluster, member] = [this.#cluster, this.#member];
-    if (cluster.pod(member.name).metadata.deletionTimestamp !== undefined) cluster.replacePod(member.name);
+    const { deletionTimestamp } = cluster.pod(member.name).metadata;
+    if (deletionTimestamp !== undefined && !this.#awaitsSwitchover(deletionTimestamp)) cluster.replacePod(member.name);
     const { uid } = cluster.pod(member.name).metadata;
     const isNew = this.#sandbox?.uid !== uid;
     if (isNew) {
       cluster.kill(member.name);
       this.#sandbox = undefined;
-      if (this.#has("waitsForDisk")) return;
-      this.#sandbox = { uid, restarts: -1, startedAt: undefined, backOffMs: 0, nextStartMs: 0 };
+      if (this.#has("waitsForDisk") || this.#has("lacksImage")) return;
+      const startTime = new Date().toISOString();
+      this.#sandbox = { uid, startTime, restarts: -1, startedAt: undefined, backOffMs: 0, nextStartMs: 0 };
       member.hasFencing = !this.#has("lacksFencing");
     }
     const { document } = cluster.objects;
     if (document !== undefined && (isNew || cluster.random() < 0.1)) member.take(document);
+  }
+
+  #awaitsSwitchover(endsBefore: string): boolean {
+    const { process, lease } = this.#member;
+    return process.isListening && lease !== undefined && Date.now() < Date.parse(endsBefore) - LAST_OF_GRACE_MS;
   }
 
   #keepRunning(): void {
@@ -102,7 +112,9 @@ export class Kubelet {
     sandbox.startedAt = new Date().toISOString();
     member.restart();
     const { process } = member;
-    if (!this.#has("opensSlowly") && !(this.#has("crashes") && random() < 0.9)) return;
+    // A container that keeps crashing is sometimes ready for a moment, but not at its pod's first start.
+    const crashesEarly = this.#has("crashes") && (sandbox.restarts === 0 || random() < 0.9);
+    if (!this.#has("opensSlowly") && !crashesEarly) return;
     process.isOpening = true;
     const open = (): void => {
       if (this.#has("opensSlowly") || this.#has("crashes")) process.after(KUBELET_PERIOD_MS, open);
@@ -114,11 +126,12 @@ export class Kubelet {
   #report(): void {
     const { name, process } = this.#member;
     const pod = this.#cluster.pod(name);
-    const { restarts = 0, startedAt } = this.#sandbox ?? {};
-    const reason = this.#sandbox === undefined ? "ContainerCreating" : "CrashLoopBackOff";
+    const { restarts = 0, startedAt, startTime } = this.#sandbox ?? {};
+    const beforeStart = this.#has("lacksImage") ? "ImagePullBackOff" : "ContainerCreating";
+    const reason = this.#sandbox === undefined ? beforeStart : "CrashLoopBackOff";
     const state = startedAt === undefined ? { waiting: { reason } } : { running: { startedAt } };
     const status = {
-      ...(this.#sandbox && { podIP: name }),
+      ...(this.#sandbox && { podIP: name, startTime }),
       ...readiness(pod, process.isListening),
       containerStatuses: [{ name: "archive-node", restartCount: restarts, state }],
     };

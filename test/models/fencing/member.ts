@@ -71,7 +71,15 @@ export class Member {
     const { term, state } = this.#assignment;
     const { sequence, digest } = this.#document;
     const fencing = this.hasFencing && { fencing: this.successor.report() };
-    const role = { term, state, ...fencing, ...(state !== "Active" && { journalBytes: 0 }) };
+    const stopping = this.process.isStopping && { isStopping: true as const };
+    const role = {
+      term,
+      state,
+      hasSwitchover: true as const,
+      ...stopping,
+      ...fencing,
+      ...(state !== "Active" && { journalBytes: 0 }),
+    };
     const member = this.lease ? ({ member: "primary" } as const) : ({ member: "replica", behind: 0 } as const);
     return { ...POD_STATUS, ...member, role, federation: { sequence, digest } };
   }

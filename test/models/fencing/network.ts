@@ -10,6 +10,8 @@ export class Process implements Clock {
   isAlive = true;
   /** It opens its data, and refuses connections until then. */
   isOpening = false;
+  /** It was told to stop. */
+  isStopping = false;
   frozenUntilMs = 0;
 
   /** @param rate - of its monotonic clock */

@@ -9,6 +9,7 @@ import type { PodObject } from "../../../operator/src/cluster/workload-objects.t
 import { type EffectiveNode, effectiveNode } from "../../../operator/src/controllers/archive-node/effective.ts";
 import { observe } from "../../../operator/src/controllers/archive-node/observe.ts";
 import {
+  type ObservedPod,
   type ObservedState,
   podResponses,
   primaryResponse,
@@ -20,6 +21,7 @@ import {
   promotedCondition,
 } from "../../../operator/src/controllers/archive-node/promotion/promotion-status.ts";
 import { assignmentOf } from "../../../operator/src/controllers/archive-node/resources/node-config.ts";
+import { planRollout } from "../../../operator/src/controllers/archive-node/rollout/pod-order.ts";
 import type { AdminClient, AdminTarget } from "../../../operator/src/documents/delivery/client.ts";
 import { Confirmer } from "../../../operator/src/documents/delivery/confirmer.ts";
 import { AdminError } from "../../../operator/src/documents/delivery/errors.ts";
@@ -32,6 +34,7 @@ import { type PrimaryRecord, recordAnnotations, revised } from "../../../operato
 import { SETTINGS } from "../../testkit/operator/archive-node-status.ts";
 import type { AssigningDocument, Member } from "./member.ts";
 import { type Network, Process } from "./network.ts";
+import { type ModelledSet, setObject } from "./stateful-set.ts";
 
 export const API_SERVER = "api-server";
 
@@ -48,6 +51,7 @@ export type Guard = (typeof GUARDS)[number];
 
 export interface Objects {
   readonly archive: ArchiveNode;
+  readonly set: ModelledSet;
   readonly pods: readonly PodObject[];
   /** Stands for all claims. */
   readonly claim: { readonly metadata: { readonly annotations?: Readonly<Record<string, string>> } };
@@ -133,6 +137,11 @@ export class Operator {
     this.#enqueue();
   }
 
+  /** Stands for the stop listener, which has the primary polled at once. */
+  hearStop({ metadata: { name, uid = "" } }: PodObject): void {
+    if (this.#around.network.connects(name, this.process.host)) this.process.after(20, () => this.#poller.pollNow(uid));
+  }
+
   get isInformed(): boolean {
     return this.#reachesApi && Date.now() >= this.staleUntilMs;
   }
@@ -185,11 +194,11 @@ export class Operator {
   /** The steps of `reconciler.ts` that concern the primary, in the same order. */
   #reconcile(archive: ArchiveNode): void {
     const around = this.#around;
-    const { pods, document, claim } = this.#cached;
+    const { set, pods, document, claim } = this.#cached;
     const [key, now] = [keyText(archive.metadata), new Date()];
     this.#confirmer.update(key);
     const node = effectiveNode(archive, SETTINGS);
-    const observed = observe(archive, cachesWith(pods), this.#facts);
+    const observed = observe(archive, cachesWith(set, pods), this.#facts);
     if (around.without === "the acknowledgement") forgeAcknowledgement(node, observed);
     if (around.without === "the deletion of a pod that has not acknowledged") trustPresentPod(node, observed);
     const annotations = recordAnnotations(node.primary);
@@ -204,14 +213,25 @@ export class Operator {
     const [request, stored] = [archive.metadata.annotations?.[ANNOTATIONS.promote], archive.status?.primary];
     const step = planPromotion({ node, observed, request, stored, unfitSinceMs: this.#unfitSinceMs, now });
     this.#unfitSinceMs = step.unfitSinceMs;
+    if (step.replace !== undefined) this.#delete(step.replace);
+    const rollout = planRollout({ node, observed, now });
+    if (set === around.objects.set) {
+      const { strategy, replace } = rollout;
+      if (!isDeepStrictEqual(strategy, set.strategy)) around.write({ set: { ...set, strategy } });
+      if (replace !== undefined && step.next === undefined) this.#delete(replace);
+    }
+    const recheckMs = Math.min(step.recheckMs ?? Infinity, rollout.recheckMs ?? Infinity);
     this.#cancelRecheck?.();
-    this.#cancelRecheck = step.recheckMs ? this.process.after(step.recheckMs, () => this.#enqueue()) : undefined;
-    if (step.replace !== undefined) around.deletePod(step.replace.name);
+    this.#cancelRecheck = recheckMs < Infinity ? this.process.after(recheckMs, () => this.#enqueue()) : undefined;
     if (step.next === undefined) this.#writeStatus({ node, observed, promotion: step }, stored);
     else this.#record(archive, revised(node.primary, step.next));
     const federation = { sequence: issued.sequence, text: JSON.stringify(content) };
     const documents = { trust: { sequence: 0, text: "" }, federation };
     this.#poller.setPods(key, polledPods(archive, pods, { port: 0, nodeID: undefined, documents }));
+  }
+
+  #delete({ name, uid }: ObservedPod): void {
+    if (this.#around.objects.pods.some(({ metadata }) => metadata.uid === uid)) this.#around.deletePod(name);
   }
 
   #writeStatus(input: Parameters<typeof primaryStatus>[0], stored: ArchiveNodeStatus["primary"]): void {
@@ -255,8 +275,9 @@ function trustPresentPod({ primary: { fencing, ordinal } }: EffectiveNode, { pod
   if (fencing?.isRevoked && pod !== undefined) fencing.acknowledgedBy = pod.uid;
 }
 
-function cachesWith(pods: readonly PodObject[]): Caches {
+function cachesWith(set: ModelledSet, pods: readonly PodObject[]): Caches {
   const empty = { get: () => undefined, numbered: () => [] };
-  const others = { statefulSets: empty, claims: empty, services: empty, secrets: empty, of: () => undefined };
+  const statefulSets = { get: ({ name }: { name: string }) => (name === "alpha" ? setObject(set) : undefined) };
+  const others = { statefulSets, claims: empty, services: empty, secrets: empty, of: () => undefined };
   return { ...others, pods: { numbered: () => pods } } as unknown as Caches; // all that `observe` reads
 }

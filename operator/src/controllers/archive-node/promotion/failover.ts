@@ -11,6 +11,7 @@ import { type Outage, type PrimaryRecord, primaryPod, type RecordedFencing } fro
 import { earliest, hasSecondWitness, isInFirstStart, isServing, outageOf } from "./outage.ts";
 import {
   candidatesOf,
+  contactOf,
   isLost,
   isNearlyCurrent,
   type Member,
@@ -86,9 +87,20 @@ export function withOutage(input: PromotionInput): PrimaryRecord | undefined {
   if (outage === undefined) return recorded && isServing(input) ? { ...primary, fencing: choice } : undefined;
   if (recorded === undefined && !hasSecondWitness(input)) return undefined;
   const isCurrent = currentSuccessor(input, primary.fencing, outage) !== undefined;
-  const fencing = { ...primary.fencing, outage, ...(isCurrent && { wasCurrentAt: outage.since }) };
+  const fencing = {
+    ...primary.fencing,
+    outage: withStopOfReplicas(input, outage),
+    ...(isCurrent && { wasCurrentAt: outage.since }),
+  };
   const next = { ...primary, fencing, ...(isAtCrashLimit(primary, outage) && { crashLimitAt: outage.since }) };
   return isDeepStrictEqual(next, primary) ? undefined : next;
+}
+
+/** Only a process that has watched the whole outage can tell when the last replica stopped. */
+function withStopOfReplicas({ node, observed, now }: PromotionInput, outage: Outage): Outage {
+  const hasSeenOne = contactOf(node, observed)?.hasServed && node.primary.fencing?.wasCurrentAt === outage.since;
+  const haveStopped = hasSeenOne && candidatesOf(node, observed).length === 0;
+  return haveStopped ? { replicasStoppedAt: wholeSeconds(now), ...outage } : outage;
 }
 
 /**
@@ -156,17 +168,18 @@ function crashLimit({ node }: PromotionInput, problem: string, outage: Outage): 
 function delayed(
   input: PromotionInput,
   problem: string,
-  { since }: Outage,
+  { since, replicasStoppedAt = since }: Outage,
   { pod }: Member,
 ): PromotionStep | undefined {
-  // If every replica has started during the outage, all pods may have been stopped until then, as in a power cut. The primary
-  // then gets the whole delay to start too.
+  // If every replica has started during the outage, all pods may have been stopped until then, as in a power cut. That time
+  // does not count, so that the primary can start too.
   const starts = candidatesOf(input.node, input.observed).map((one) => one.pod.container?.startedAt ?? since);
   const runningSince = earliest(...starts) ?? since;
-  const wereStopped = Date.parse(runningSince) > Date.parse(since);
-  const dueMs = Date.parse(wereStopped ? runningSince : since) + delayMs(input);
+  const stoppedMs = Math.max(0, Date.parse(runningSince) - Date.parse(replicasStoppedAt));
+  const dueMs = Date.parse(since) + stoppedMs + delayMs(input);
   const recheckMs = dueMs - input.now.getTime();
-  const stop = wereStopped ? `, and the delay counts from ${runningSince}, when the first replica ran again` : "";
+  const stop =
+    stoppedMs > 0 ? `, and the delay was interrupted until ${runningSince}, when the first replica ran again` : "";
   const message = `${problem}${stop}; unless it returns, a failover to pod ${pod.name} begins at ${wholeSeconds(new Date(dueMs))}`;
   return recheckMs > 0 ? { ...waitingStep("FailoverPending", message), recheckMs } : undefined;
 }

@@ -16,7 +16,7 @@ import {
   reportOf,
   type UpdateStrategy,
 } from "../observed.ts";
-import { candidatesOf, isNearlyCurrent } from "../promotion/promotion-candidates.ts";
+import { candidatesOf, contactOf, isNearlyCurrent } from "../promotion/promotion-candidates.ts";
 
 export interface RolloutInput {
   readonly node: EffectiveNode;
@@ -29,7 +29,15 @@ export interface RolloutInput {
 }
 
 export interface RolloutWait {
-  readonly reason: "NewSpecFails" | "PodNotReady" | "MinReadySeconds" | "Promotion" | "CatchingUp" | "OnDelete";
+  readonly reason:
+    | "NewSpecFails"
+    | "PodNotReady"
+    | "PrimarySilent"
+    | "Restarted"
+    | "MinReadySeconds"
+    | "Promotion"
+    | "CatchingUp"
+    | "OnDelete";
   /** The pod that the rollout waits for. */
   readonly pod: string;
   /** The outdated pod that is replaced after the wait. */
@@ -50,6 +58,8 @@ type Move = Omit<RolloutStep, "strategy">;
 
 /** How long after a replica became ready the primary waits for it to catch up. It then restarts without a switchover. */
 const CATCH_UP_MS = 300_000;
+/** How long a pod whose container has restarted must be ready. One that keeps crashing may be ready for a moment. */
+const STEADY_MS = 60_000;
 /** How long a new pod may start before a restriction takes the next one down too. */
 const START_MS = 60_000;
 
@@ -112,8 +122,14 @@ function whenOthersAreReady(input: RolloutInput, set: ObservedStatefulSet, next:
   const absent = names.find((name) => !observed.pods.some((pod) => pod.name === name && pod.ready));
   if (absent !== undefined) return wait("PodNotReady", absent);
   if (node.primary.state !== "Active") return wait("Promotion", primary);
+  // The pod of a dead machine counts as ready for almost a minute, and a failover needs the successor as it is.
+  if (next.name !== primary && contactOf(node, observed)?.downSince !== undefined)
+    return wait("PrimarySilent", primary);
 
   const others = observed.pods.filter(({ name }) => name !== next.name && names.includes(name));
+  const restarted = others.filter((pod) => pod.restarted);
+  const unsteady = readyForLessThan(STEADY_MS, restarted, input.now);
+  if (unsteady !== undefined) return { ...wait("Restarted", unsteady.pod), recheckMs: unsteady.leftMs };
   const minReadyMs = node.minReadySeconds * 1_000;
   const fresh = minReadyMs > 0 ? readyForLessThan(minReadyMs, others, input.now) : undefined;
   if (fresh !== undefined) return { ...wait("MinReadySeconds", fresh.pod), recheckMs: fresh.leftMs };

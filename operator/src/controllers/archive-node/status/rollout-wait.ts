@@ -28,6 +28,10 @@ function waitText({ reason, pod, next }: RolloutWait): string {
       return pod === next
         ? `the rollout waits for pod ${pod}, which has the previous spec and is not ready`
         : `the rollout waits until pod ${pod} is ready, and then replaces pod ${next}; to go on at the risk of an outage: kubectl delete pod ${next}`;
+    case "PrimarySilent":
+      return `the rollout waits until the primary, pod ${pod}, responds to the operator, and then replaces pod ${next}; to go on at the risk of an outage: kubectl delete pod ${next}`;
+    case "Restarted":
+      return `the rollout waits until pod ${pod}, whose container has restarted, has been ready for a minute; ${override}`;
     case "MinReadySeconds":
       return `the rollout waits until pod ${pod} has been ready for spec.updateStrategy.minReadySeconds; ${override}`;
     case "Promotion":
