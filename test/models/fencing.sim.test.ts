@@ -169,7 +169,7 @@ test.each<Defect>(["lacksImage", "crashes"])(
   },
 );
 
-test("each good change reaches all pods with one switchover", async () => {
+test("each good change reaches all pods with one switchover, and then nothing is written", async () => {
   for (const seed of [0, 1]) {
     using cluster = await settled(seed, 120_000);
     for (const term of [1, 2, 3]) {
@@ -177,6 +177,11 @@ test("each good change reaches all pods with one switchover", async () => {
       expect(await longestPauseMs(cluster, () => cluster.isRolledOut)).toBeLessThan(10_000);
       expect([cluster.isRolledOut, cluster.record]).toMatchObject([true, { term, isSwitchover: true }]);
     }
+    await delay(120_000);
+    const { objects } = cluster;
+    expect(objects.set.currentRevision).toBe(objects.set.updateRevision);
+    await delay(600_000);
+    expect(cluster.objects).toBe(objects);
   }
 });
 

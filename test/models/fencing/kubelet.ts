@@ -126,12 +126,12 @@ export class Kubelet {
   #report(): void {
     const { name, process } = this.#member;
     const pod = this.#cluster.pod(name);
-    const { restarts = 0, startedAt, startTime } = this.#sandbox ?? {};
+    const { restarts = 0, startedAt } = this.#sandbox ?? {};
     const beforeStart = this.#has("lacksImage") ? "ImagePullBackOff" : "ContainerCreating";
     const reason = this.#sandbox === undefined ? beforeStart : "CrashLoopBackOff";
     const state = startedAt === undefined ? { waiting: { reason } } : { running: { startedAt } };
     const status = {
-      ...(this.#sandbox && { podIP: name, startTime }),
+      ...(this.#sandbox && { podIP: name, startTime: this.#sandbox.startTime }),
       ...readiness(pod, process.isListening),
       containerStatuses: [{ name: "archive-node", restartCount: restarts, state }],
     };

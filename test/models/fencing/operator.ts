@@ -20,8 +20,9 @@ import {
   primaryStatus,
   promotedCondition,
 } from "../../../operator/src/controllers/archive-node/promotion/promotion-status.ts";
+import type { PromotionStep } from "../../../operator/src/controllers/archive-node/promotion/promotion-step.ts";
 import { assignmentOf } from "../../../operator/src/controllers/archive-node/resources/node-config.ts";
-import { planRollout } from "../../../operator/src/controllers/archive-node/rollout/pod-order.ts";
+import { planRollout, type RolloutStep } from "../../../operator/src/controllers/archive-node/rollout/pod-order.ts";
 import type { AdminClient, AdminTarget } from "../../../operator/src/documents/delivery/client.ts";
 import { Confirmer } from "../../../operator/src/documents/delivery/confirmer.ts";
 import { AdminError } from "../../../operator/src/documents/delivery/errors.ts";
@@ -215,11 +216,7 @@ export class Operator {
     this.#unfitSinceMs = step.unfitSinceMs;
     if (step.replace !== undefined) this.#delete(step.replace);
     const rollout = planRollout({ node, observed, now });
-    if (set === around.objects.set) {
-      const { strategy, replace } = rollout;
-      if (!isDeepStrictEqual(strategy, set.strategy)) around.write({ set: { ...set, strategy } });
-      if (replace !== undefined && step.next === undefined) this.#delete(replace);
-    }
+    this.#advanceRollout(set, rollout, step);
     const recheckMs = Math.min(step.recheckMs ?? Infinity, rollout.recheckMs ?? Infinity);
     this.#cancelRecheck?.();
     this.#cancelRecheck = recheckMs < Infinity ? this.process.after(recheckMs, () => this.#enqueue()) : undefined;
@@ -228,6 +225,12 @@ export class Operator {
     const federation = { sequence: issued.sequence, text: JSON.stringify(content) };
     const documents = { trust: { sequence: 0, text: "" }, federation };
     this.#poller.setPods(key, polledPods(archive, pods, { port: 0, nodeID: undefined, documents }));
+  }
+
+  #advanceRollout(set: ModelledSet, { strategy, replace }: RolloutStep, promotion: PromotionStep): void {
+    if (set !== this.#around.objects.set) return;
+    if (!isDeepStrictEqual(strategy, set.strategy)) this.#around.write({ set: { ...set, strategy } });
+    if (replace !== undefined && promotion.next === undefined) this.#delete(replace);
   }
 
   #delete({ name, uid }: ObservedPod): void {
