@@ -25,7 +25,7 @@ import { balancerHosts, type ServiceObject } from "../cluster/service-addresses.
 import { hasProvisionalId, lossOf } from "../model/archive-loss.ts";
 import { nodeOfCollection } from "../model/collection-index.ts";
 import { collectionsOf } from "../model/collections.ts";
-import { hasPeeringOutage } from "../model/peering-outage.ts";
+import { hasPeeringOutage, lacksReadyPrimary } from "../model/peering-outage.ts";
 
 const CHILD_KINDS = [
   "Secret",
@@ -118,12 +118,12 @@ export function progressSources(
   return caches.reflectorsOf("ArchiveNode").map((reflector) => source({ reflector, keysOf, predicate }));
 }
 
-/** Fires for the objects that an ArchiveNode affects when its last pod stops being ready, or its first one becomes so. */
+/** Fires for the objects that an ArchiveNode affects when its primary or its last pod stops being ready, or becomes so. */
 export function outageSources(
   caches: Caches,
   affected: (node: ObjectKey) => readonly ObjectKey[],
 ): readonly BoundSource[] {
-  const predicate = differsIn(({ status }) => [status?.readyReplicas === 0]);
+  const predicate = differsIn(({ status }) => [status?.readyReplicas === 0, lacksReadyPrimary(status)]);
   const keysOf = (node: KubeObject) => affected(keyOf(node));
   return caches.reflectorsOf("ArchiveNode").map((reflector) => source({ reflector, keysOf, predicate }));
 }

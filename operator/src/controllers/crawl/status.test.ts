@@ -1,8 +1,10 @@
-import type { Crawl, CrawlStatus } from "@archivestream/crds";
+import type { ArchiveNode, Crawl, CrawlStatus } from "@archivestream/crds";
 import type { AdminCrawl } from "@archivestream/node/contract";
 import { expect, test } from "vitest";
+import type { Placement } from "../../model/crawl-placement.ts";
+import { FactBoard } from "../../model/facts.ts";
 import { crawlStatus } from "./status.ts";
-import type { AtNode } from "./view.ts";
+import { type AtNode, crawlViewOf } from "./view.ts";
 
 const NAME = "k8s_joint";
 
@@ -56,4 +58,14 @@ test.each([
   const report = { ...reportOf("Complete", 9, 5), ...times, message: "no page was captured of 2 of 9 sites" };
   const { conditions } = next(undefined, node("a", report));
   expect(conditions?.find(({ type }) => type === "Complete")?.message).toBe(said);
+});
+
+test.each([
+  [{ pod: "library-0", term: 0 }, false],
+  [{ pod: "library-0", term: 0, unreadySince: "2026-11-24T00:00:00Z" }, true],
+])("an owner with a ready replica and the primary %j is down: %s", (primary, isDown) => {
+  const metadata = { namespace: "archives", name: "library", uid: "u" };
+  const archive = { metadata, spec: {}, status: { readyReplicas: 1, primary } } as ArchiveNode;
+  const placement = { owner: { name: "library", node: archive }, others: [] } as unknown as Placement;
+  expect(crawlViewOf({ metadata, spec: {} } as Crawl, placement, new FactBoard(), []).owner?.isDown).toBe(isDown);
 });

@@ -97,7 +97,9 @@ function unreportedRun(stored: CrawlStatus, { owner }: CrawlView, applied: Crawl
     return { phase, verdicts: verdicts as readonly CrawlVerdict[] };
   }
   if (owner === undefined) return pendingRun("no ArchiveNode runs the crawl");
-  return pendingRun(`ArchiveNode ${owner.name} ${owner.isDown ? "has no ready pod" : "has not applied the spec yet"}`);
+  return pendingRun(
+    `ArchiveNode ${owner.name} ${owner.isDown ? "has no ready primary" : "has not applied the spec yet"}`,
+  );
 }
 
 /** A campaign is bound to its owner once that has reported it. Only then do the other ArchiveNodes join. */

@@ -5,6 +5,7 @@ import { type AdminCrawl, type Scheduled, zoneOf } from "@archivestream/node/con
 import type { CrawlRefusal, Member, Placement } from "../../model/crawl-placement.ts";
 import { type FactBoard, federationReports } from "../../model/facts.ts";
 import { groupReportsOf } from "../../model/group-reports.ts";
+import { lacksReadyPrimary } from "../../model/peering-outage.ts";
 import { isApproved, peersOf, type ResolvedPeer } from "../../model/resolved-peers.ts";
 
 export interface AtNode {
@@ -57,7 +58,7 @@ export function crawlViewOf(
       refusal: member.refusal ?? releaseRefusal(facts, key, name, member === owner ? crawl.spec : {}) ?? refusal,
       version,
       report: reports.find((one) => one.name === entryName && version !== undefined && one.version === version),
-      isDown: node?.status?.readyReplicas === 0,
+      isDown: lacksReadyPrimary(node?.status),
       hasResponded: facts.of("pod", key).size > 0,
       distrust: pair ? (distrustOf(pair[0], pair[1], peers) ?? distrustOf(pair[1], pair[0], peers)) : undefined,
     };

@@ -19,7 +19,7 @@ const run = (state: SyncTarget["state"], rest: Partial<SyncTarget> = {}): SyncTa
 function statusAfter(
   runsOfNodes: readonly PolicyAtNode["runs"][],
   stored: SyncPolicyStatus = {},
-  { hasSuspendedPeer = false, winners = [] as string[], interval = "1h", isIssued = true } = {},
+  { hasSuspendedPeer = false, winners = [] as string[], interval = "1h", isIssued = true, hasOutage = false } = {},
 ) {
   const object = {
     metadata: { namespace: "archives", name: "nightly", uid: "u", generation: 1 },
@@ -36,6 +36,7 @@ function statusAfter(
       sequence: 1,
       observed: 1,
       isIssued,
+      hasOutage,
       runs,
       dryRun: undefined,
     }),
@@ -91,6 +92,13 @@ test("a policy that copies at some node, or has not run yet, is ready", () => {
   expect(readyAfter("Failed", "Synced")?.status).toBe("True");
   expect(readyAfter("Failed", "Incomplete")?.status).toBe("True");
   expect(readyAfter("Pending")?.status).toBe("True");
+});
+
+test("a policy does not stay ready while the primary of an archive is down", () => {
+  const before = statusAfter([[run("Synced")]]);
+  const during = statusAfter([undefined], before, { hasOutage: true });
+  expect(readyOf(during)).toMatchObject({ status: "Unknown", message: expect.stringContaining("node-0") as unknown });
+  expect(readyOf(statusAfter([[run("Synced")]], during))?.status).toBe("True");
 });
 
 test("a policy that selects no archive is not ready", () => {

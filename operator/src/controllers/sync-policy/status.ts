@@ -264,8 +264,8 @@ function readyOf(
   if (of("Programmed")?.status === "False") return no("NotProgrammed", "Programmed");
   if (of("Programmed")?.status !== "True")
     return verdict("Ready", "Unknown", "Pending", of("Programmed")?.message ?? "waiting");
-  const ofMirror = policy.mirror && mirrorProblem(input, targets);
-  if (ofMirror !== undefined) return ofMirror;
+  const problem = problemAtNodes(input, targets);
+  if (problem !== undefined) return problem;
   if (selectsNothing(input)) {
     const message =
       "the peers offer none of the selected collections; give the ArchiveNodes collections with the peers' names, or correct spec.collections";
@@ -278,6 +278,13 @@ function readyOf(
   const copies = of("CopiesSufficient");
   const tooFew = copies?.status === "False" ? `, but ${copies.message}` : "";
   return verdict("Ready", "True", "Ready", `every matched node runs the policy${incompleteMessage(targets)}${tooFew}`);
+}
+
+/** The last reports of an archive whose primary is down are no evidence. */
+function problemAtNodes(input: PolicyStatusInput, targets: readonly Target[]): PolicyVerdict | undefined {
+  const down = input.nodes.find(({ hasOutage }) => hasOutage);
+  if (down === undefined) return input.policy.mirror && mirrorProblem(input, targets);
+  return verdict("Ready", "Unknown", "Pending", `the primary of ArchiveNode ${down.node} does not report`);
 }
 
 /** Announcements succeed whether or not the policy can copy anything. */

@@ -8,6 +8,7 @@ import type { NodeFacts } from "../../model/facts.ts";
 import type { FederationReports } from "../../model/federation-facts.ts";
 import { predatesGroups } from "../../model/group-reports.ts";
 import type { Neighbourhood } from "../../model/neighbourhoods.ts";
+import { hasPeeringOutage } from "../../model/peering-outage.ts";
 import {
   mirrorEntries,
   ownerOf,
@@ -49,6 +50,8 @@ export interface PolicyAtNode {
   readonly hasResponded?: boolean;
   /** None of its pods is ready, or one cannot be reached. */
   readonly isDown?: boolean;
+  /** Its primary is down or silent, so nothing is copied. */
+  readonly hasOutage?: boolean;
   /** A pod that runs a release without mirrors and copy maps. */
   readonly releasedPod?: string | undefined;
   /** The mirror has a quota, and the primary runs a release without quotas. */
@@ -148,6 +151,7 @@ function atNode(node: ArchiveNode, policy: ResolvedPolicy, input: PolicyViewInpu
     isIssued: document !== undefined,
     dryRun: counted.find(({ uid }) => uid === policy.uid),
     isDown: node.status?.readyReplicas === 0 || hasUnreachablePod,
+    hasOutage: hasPeeringOutage(node.status),
     hasResponded: answered.length > 0,
     releasedPod,
     notConnected: policy.mirror && whyNotConnected(policy, node, input.neighbourhood.peers),
