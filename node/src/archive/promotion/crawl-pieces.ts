@@ -23,20 +23,27 @@ interface PrimaryAccess {
 const EXTENSION = ".warc.gz";
 const REST = `-rest${EXTENSION}`;
 
-/** The name that a crawl gave to the file while it wrote it. `undefined` if no crawl of this archive did. */
+/**
+ * The name that a crawl gave to the file while it wrote it. `undefined` if no crawl of this archive is known to have done so: a
+ * file of an early release has no origin, and may be an upload, which must stay whole.
+ */
 export function crawlFileName({ filename, origin }: Pick<JournalEntry, "filename" | "origin">): string | undefined {
+  return origin?.kind === "crawl" ? withoutEnding(filename) : undefined;
+}
+
+function withoutEnding(filename: string | undefined): string | undefined {
   const ending = [REST, EXTENSION].find((one) => filename?.endsWith(one));
-  return ending !== undefined && (origin?.kind ?? "crawl") === "crawl" ? filename?.slice(0, -ending.length) : undefined;
+  return ending && filename?.slice(0, -ending.length);
 }
 
 /** The file name of the piece that begins at this position. */
 export const pieceName = (name: string, start: number): string => `${name}${start === 0 ? EXTENSION : REST}`;
 
-/** The pieces that a journal has ever added, oldest first, by {@link crawlFileName}. */
+/** The pieces that a journal has ever added, oldest first, by {@link crawlFileName}. Any file without an origin may be one. */
 export async function crawlPieces(journal: Readable): Promise<ReadonlyMap<string, readonly Piece[]>> {
   const pieces = new Map<string, Piece[]>();
   for await (const { entry } of parsedLines(journal, ONLY_FILES)) {
-    const name = entry && crawlFileName(entry);
+    const name = entry && (entry.origin === undefined ? withoutEnding(entry.filename) : crawlFileName(entry));
     if (entry === undefined || name === undefined) continue;
     const { collection, hash, size } = entry;
     pieces.set(name, [...(pieces.get(name) ?? []), { collection, hash, size }]);
