@@ -1,6 +1,6 @@
 /**
- * Measures a member's absence: the time for which it did not run since it last had the primary's restrictions. A read replica
- * with a long absence may lack many takedowns, so it serves no readers. A replica that merely loses its primary keeps serving.
+ * Measures a member's absence: the time for which it was stopped or frozen since it last had the primary's restrictions. A read
+ * replica with a long absence may lack many takedowns, so it serves no readers. One that merely loses its primary keeps serving.
  */
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
@@ -9,14 +9,16 @@ import { dataFiles } from "../../platform/config/data-files.ts";
 import { writeDurably } from "../../platform/files/durable-file.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
-import type { NodeState, Report } from "../../platform/lifecycle/node-state.ts";
+import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
 
 const LONG_MS = 5 * 60_000;
-/** After a kill, the absence seems longer by up to this time. */
+/** After a kill or a freeze, the absence seems longer by up to this time. */
 const NOTE_MS = 20_000;
+/** A longer gap between two readings of the clock means that the process was frozen, or that the clock was set forward. */
+const FROZEN_MS = 3 * NOTE_MS;
 const STALE =
   "this read replica was down for over five minutes and has not caught up with a primary, so it may lack takedowns and serves no readers";
 
@@ -50,21 +52,31 @@ interface AbsenceParts {
 export class Absence implements Component {
   readonly name = "absence";
   readonly #parts: AbsenceParts;
-  readonly #report: Report;
   readonly #writing = new Semaphore();
   readonly #lifetime = new AbortController();
   #noting: Promise<void> = Promise.resolve();
   #absentMs = 0;
+  #runningAtMs = Date.now();
+  #nextFreeze = new AbortController();
+  /** The length of the primary's journal, as it first reported it after the last absence. */
+  #goal: number | undefined;
   #hasFailed = false;
 
   constructor(parts: AbsenceParts) {
     this.#parts = parts;
-    this.#report = parts.state.reporter("replica-stale");
+    // Measured for each request, because the first one after a freeze may come before any timer.
+    parts.state.check("replica-stale", () => (this.#measure() > LONG_MS ? STALE : undefined));
+  }
+
+  /** Aborts after the next freeze. The response to an earlier request may have waited throughout, so it proves nothing. */
+  get nextFreeze(): AbortSignal {
+    this.#measure();
+    return this.#nextFreeze.signal;
   }
 
   async start(): Promise<void> {
     if (this.#parts.member === "replica") this.#absentMs = await absenceAtStart(this.#parts.dataDir);
-    if (this.#absentMs > LONG_MS) this.#report(STALE);
+    this.#runningAtMs = Date.now();
     await this.#save();
     this.#noting = this.#keepNoting(this.#lifetime.signal);
   }
@@ -74,14 +86,40 @@ export class Absence implements Component {
     await this.#noting;
   }
 
-  /** Call it when the replica has caught up, or a person lets it serve. @returns whether it had refused readers */
+  /**
+   * Ends the absence once the replica has what the primary had at its return.
+   *
+   * @param bytes - the length of the replica's journal
+   * @param end - that of the primary's
+   * @param freeze - {@link nextFreeze} before the primary was asked
+   */
+  async followed(bytes: number, end: number, freeze: AbortSignal): Promise<void> {
+    if (freeze !== this.nextFreeze) return;
+    this.#goal ??= end;
+    if (bytes >= this.#goal) await this.end();
+  }
+
+  /** Call it when a person lets the replica serve. @returns whether it had refused readers */
   async end(): Promise<boolean> {
-    if (this.#absentMs === 0) return false;
+    if (this.#measure() === 0) return false;
     const wasLong = this.#absentMs > LONG_MS;
     this.#absentMs = 0;
-    this.#report(undefined);
     await this.#save();
     return wasLong;
+  }
+
+  /** @returns the absence so far */
+  #measure(): number {
+    const gapMs = Date.now() - this.#runningAtMs;
+    this.#runningAtMs += gapMs;
+    if (gapMs > FROZEN_MS && this.#parts.member === "replica") {
+      this.#absentMs += gapMs;
+      this.#goal = undefined;
+      const ended = this.#nextFreeze;
+      this.#nextFreeze = new AbortController();
+      ended.abort();
+    }
+    return this.#absentMs;
   }
 
   /** Its last note is that of the stop. */
@@ -95,7 +133,7 @@ export class Absence implements Component {
   /** A full or read-only volume is still served. The next start then finds a longer absence. */
   async #save(): Promise<void> {
     using _turn = await this.#writing.acquire();
-    const stored: Static<typeof StoredSchema> = { runningAtMs: Date.now(), absentMs: this.#absentMs };
+    const stored: Static<typeof StoredSchema> = { runningAtMs: Date.now(), absentMs: this.#measure() };
     try {
       await writeDurably(dataFiles(this.#parts.dataDir).absence, `${JSON.stringify(stored)}\n`);
       this.#hasFailed = false;

@@ -4,6 +4,7 @@
  */
 
 import { messageOf } from "../../contract/coded-error.ts";
+import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState, Report } from "../../platform/lifecycle/node-state.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
@@ -24,7 +25,7 @@ export interface FollowerParts {
   readonly primary: Primary;
   readonly memory: ReplicaProgress;
   readonly restrictions: PendingRestrictions;
-  readonly absence: Pick<Absence, "end">;
+  readonly absence: Pick<Absence, "nextFreeze" | "followed">;
   readonly state: NodeState;
   readonly logger: Pick<Logger, "info" | "warn">;
   readonly monotonicMs: () => number;
@@ -160,10 +161,19 @@ export class Follower implements Component {
 
   /** @returns false when the primary has a different journal */
   async #step(signal: AbortSignal): Promise<boolean> {
-    const { journal, primary, restrictions } = this.#parts;
+    const { journal, primary, restrictions, absence, state } = this.#parts;
     const place = await journal.place(signal);
     this.#isAsking = true;
-    const page = await primary.page(place, this.#behind === 0 && this.#problem === undefined, signal);
+    const freeze = absence.nextFreeze;
+    const waits = this.#behind === 0 && this.#problem === undefined && !state.isStale;
+    let page: JournalPage | undefined;
+    try {
+      page = await primary.page(place, waits, anySignal([signal, freeze]));
+    } catch (error) {
+      // Readers may get 503 until the primary has responded to a new request.
+      if (freeze.aborted) return true;
+      throw error;
+    }
     if (page === undefined) {
       // A primary recovers only from a longer journal. Otherwise it goes on, and its restrictions never arrive here.
       const other = await primary.page(JOURNAL_START, false, signal);
@@ -182,10 +192,10 @@ export class Follower implements Component {
     else await this.#ingestMissing(signal);
     this.#reportProblem(undefined);
     const end = place.bytes + page.lines.length;
+    await absence.followed(end, page.end, freeze);
     if (end >= this.#goal) {
       // Not earlier: a later line may withdraw a file that the primary could not serve.
       this.#reportMissing();
-      await this.#parts.absence.end();
       await this.#becomeReady();
     }
     if (end >= page.end) {
