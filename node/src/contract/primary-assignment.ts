@@ -23,6 +23,8 @@ export const PrimaryAssignmentSchema = Type.Object({
   url: Type.String({ pattern: "^https://[^/?#@]+$", maxLength: 512 }),
   /** While `Starting`: the named member has the whole journal of the former primary. */
   isLossless: Type.Optional(Type.Boolean()),
+  /** While `Starting`: the operator has chosen the named member by itself, so that one was nearly current when the primary failed. */
+  isFailover: Type.Optional(Type.Boolean()),
   /** The promotion began because the primary is about to stop. Members change their roles quickly, and stop only after it. */
   isSwitchover: Type.Optional(Type.Boolean()),
   fencing: Type.Optional(FencingSchema),

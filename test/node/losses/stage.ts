@@ -207,7 +207,7 @@ async function promote(member: Member): Promise<void> {
     digest: _digest,
     ...stored
   } = JSON.parse(await readFile(path, "utf8")) as FederationDocument;
-  const content = { ...stored, primary: { term: 1, state: "Starting", name: "owner-1", url } };
+  const content = { ...stored, primary: { term: 1, state: "Starting", name: "owner-1", url, isFailover: true } };
   await writeFile(
     path,
     JSON.stringify({ ...content, sequence: sequence + 1, issuedAt, digest: documentDigest(content) }),

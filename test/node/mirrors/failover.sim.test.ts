@@ -43,12 +43,11 @@ async function archiveWithHolder(cleanUp: AsyncDisposableStack) {
     await zero.place.ask("collection-save", { name: "town", access: "Public", embargoSeconds: 0, exclude: [excluded] });
     for (const url of RESTRICTED) await holder.untilShown("town", url, false);
   };
-  const assign = (state: "Starting" | "Active") =>
-    archive.publish({ primary: { term: 1, state, name: one.name, url: one.url } });
-  const promote = async () => {
-    await assign("Starting");
+  const primary = { term: 1, name: one.name, url: one.url };
+  const promote = async (how: "automatic" | "forced" = "automatic") => {
+    await archive.publish({ primary: { ...primary, state: "Starting", isFailover: how === "automatic" } });
     await one.until("to be the primary", ({ member, phase }) => member === "primary" && phase === "Serving");
-    await assign("Active");
+    await archive.publish({ primary: { ...primary, state: "Active" } });
   };
   /** In Kubernetes, the Service leads peers to the new primary. */
   const redirect = ({ place }: MirrorArchive) => place.addPeer(one.place);
@@ -141,6 +140,20 @@ test("a replica that was down for long opens the collection only when a holder h
   await world.skip("6m");
   await one.start();
   await promote();
+  await world.pass("60s");
+  expect((await get(one, `/town/cdx?url=${kept}`)).status).toBe(401);
+  await holder.start();
+  await holder.until("the collection to open", async () => (await shownAt(one, [kept])).length === 1);
+  expect(await shownAt(one, RESTRICTED)).toEqual([]);
+});
+
+test("after a forced promotion, the collection opens only when a holder has responded", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { holder, zero, one, restrict, promote } = await archiveWithHolder(cleanUp);
+  world.partition([zero.place], [one.place]);
+  await restrict();
+  await Promise.all([zero.place.kill(), holder.stop()]);
+  await promote("forced");
   await world.pass("60s");
   expect((await get(one, `/town/cdx?url=${kept}`)).status).toBe(401);
   await holder.start();

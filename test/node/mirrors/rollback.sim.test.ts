@@ -166,7 +166,7 @@ test("a failover takes the record of a late holder, and a planned promotion wait
   await Promise.all([zero.place.kill(), holder.stop()]);
 
   const starting = { state: "Starting", name: one.name, url: one.url } as const;
-  await archive.publish({ primary: { ...starting, term: 1 } });
+  await archive.publish({ primary: { ...starting, term: 1, isFailover: true } });
   const promoted = await one.start();
   await holder.start();
   await holder.until("the takedown", async () => (await promoted.cdx(hidden, "town")).length === 0);

@@ -3,8 +3,9 @@
  * versions they have. The journal notes in which file and term it was written, so a restored backup, a copied data
  * folder and a promoted replica all notice the change. A snapshot of a whole file system does not.
  *
- * A promoted replica that served readers a moment before asks each holder only once. Opening without a response shows nothing
- * that it did not show, and a mirror must not make an archive less available.
+ * After an automatic failover, a replica that served readers a moment before asks each holder only once. Opening without a
+ * response shows nothing that it did not show, and a mirror must not make an archive less available. A replica that a person
+ * promotes may have been cut off for days, so it needs a response.
  */
 import { existsSync } from "node:fs";
 import type { ArchiveServices } from "../../../archive/archive.ts";
@@ -73,7 +74,7 @@ export class RollbackCheck implements Component {
       const held = records.filter((record) => knownHolders(record).length > 0);
       const holders = new Map(held.map((record) => [record.collection, knownHolders(record)]));
       if (cause === "restore") await marks.awaitAfterRestore([...holders.keys()]);
-      else await marks.awaitAfterPromotion(holders, wasServing);
+      else await marks.awaitAfterPromotion(holders, wasServing && assignment?.isFailover === true);
       if (records.length > 0) await services.edits.write(...records.map((record) => unconfirmedEdit(record)));
     }
     this.#unsaved = origin;

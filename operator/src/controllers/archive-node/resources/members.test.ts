@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { type ArchiveNodeParts, archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
 import { SETTINGS } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import { effectiveNode } from "../effective.ts";
-import { nodeConfig } from "./node-config.ts";
+import { assignmentOf, nodeConfig } from "./node-config.ts";
 import { podTemplate } from "./pod-template.ts";
 import { clientService, readService } from "./services.ts";
 import { podDisruptionBudget } from "./stateful-set.ts";
@@ -51,4 +51,13 @@ test("name and address of a pod in its environment are the cluster's to say", ()
 test("a drain takes one ready pod at a time, and is not blocked by pods that crash", () => {
   const { spec } = podDisruptionBudget(nodeOf({ replicas: 3 }));
   expect(spec).toMatchObject({ minAvailable: 1, unhealthyPodEvictionPolicy: "AlwaysAllow" });
+});
+
+test.each([
+  ["Failover", true],
+  ["Requested", undefined],
+  ["ScaleDown", undefined],
+] as const)("the new primary learns whether its promotion is an automatic failover: %s", (cause, isFailover) => {
+  const primary = { term: 1, state: "Starting", ordinal: 1, cause } as const;
+  expect(assignmentOf({ ...nodeOf({ replicas: 2 }), primary }).primary?.isFailover).toBe(isFailover);
 });

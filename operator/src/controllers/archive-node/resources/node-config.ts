@@ -75,9 +75,10 @@ export function omitsPublicUrl({ entriesIn, spec }: EffectiveNode): boolean {
  * overrides it.
  */
 export function assignmentOf(node: EffectiveNode): Pick<FederationDocument, "primary"> {
-  const { term, state, ordinal, fencing, risk } = node.primary;
+  const { term, state, ordinal, fencing, risk, cause } = node.primary;
   const switchover = node.primary.isSwitchover && { isSwitchover: true };
   const lossless = state === "Starting" && risk === NO_RISK && { isLossless: true };
+  const failover = state === "Starting" && cause === "Failover" && { isFailover: true };
   const fenced = fencing && {
     fencing: {
       choice: fencing.choice,
@@ -87,7 +88,7 @@ export function assignmentOf(node: EffectiveNode): Pick<FederationDocument, "pri
   };
   return term === 0 && state === "Active" && fenced === undefined
     ? {}
-    : { primary: { term, state, ...memberAt(node, ordinal), ...lossless, ...switchover, ...fenced } };
+    : { primary: { term, state, ...memberAt(node, ordinal), ...lossless, ...failover, ...switchover, ...fenced } };
 }
 
 /** The node reads the namespace for its backups from this URL. */
