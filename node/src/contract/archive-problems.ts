@@ -176,7 +176,7 @@ export const PROBLEM_KINDS = {
   "holder-unanswered": warning(
     "federation",
     "a collection has opened after a failover without the response of a holder",
-    "Bring the holder back, or remove it. Until then, repeat the takedowns of the last minutes before the failover.",
+    "Bring the holder back, or remove it. Until then, repeat the takedowns whose response warned of a lacking replica.",
   ),
   "group-not-joined": error("federation", "a group has refused or removed this archive", "Ask its coordinator."),
   "group-member-waiting": warning("federation", "a member of a group waits for approval", "Approve or decline it."),
