@@ -1,7 +1,9 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { REPLICA_WAIT_MS } from "../../contract/lacking-replicas.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { StorageError } from "../storage/errors.ts";
@@ -97,6 +99,28 @@ test("a replica is closed if the primary goes on with another journal", async ()
   );
   await replica.follower.start(signal);
   expect(replica.state.isOutdated).toBe(true);
+});
+
+test("a restriction is confirmed in time, even if the primary returns just after a failed request", async () => {
+  const returned = Promise.withResolvers<void>();
+  let [failures, confirmed] = [0, 0];
+  await using replica = await following(
+    async (after, ...rest) => {
+      if (failures < 10) {
+        if (++failures === 10) returned.resolve();
+        throw new Error("the connection was refused");
+      }
+      if (after.isProbe !== true) confirmed = after.bytes;
+      return journalOf(BLOCK)(after, ...rest);
+    },
+    () => delay(1_000),
+  );
+  const started = replica.follower.start(signal);
+  await returned.promise;
+  await delay(REPLICA_WAIT_MS);
+  const inTime = confirmed;
+  await started;
+  expect(inTime).toBe(BLOCK.length);
 });
 
 test("no file is left out because the volume of the replica is full", async () => {

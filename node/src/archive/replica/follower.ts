@@ -4,6 +4,7 @@
  */
 
 import { messageOf } from "../../contract/coded-error.ts";
+import { REPLICA_WAIT_MS } from "../../contract/lacking-replicas.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState, Report } from "../../platform/lifecycle/node-state.ts";
@@ -32,7 +33,8 @@ export interface FollowerParts {
   readonly now: () => Date;
 }
 
-const RETRY = { firstMs: 250, maxMs: 5_000 } as const;
+/** A primary that has just returned must hear from this replica within the time that a restriction waits for it. */
+const RETRY = { firstMs: 250, maxMs: REPLICA_WAIT_MS / 2 } as const;
 /**
  * After this many attempts a file is skipped, so that later ones can proceed. It is retried whenever the follower is
  * idle.
