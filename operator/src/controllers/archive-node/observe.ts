@@ -196,8 +196,8 @@ function observedPod({ metadata, spec, status = {} }: PodObject, program: Progra
       restarted: status.containerStatuses?.some(({ restartCount = 0 }) => restartCount > 0) ?? false,
       ...runningContainer({ metadata, status }),
       problem: podProblem(status, metadata.name, program),
-      ...((status.phase === "Failed" || status.phase === "Succeeded") && { hasEnded: true }),
-      ...(isUnscheduled ? { isUnscheduled } : {}),
+      ...(ENDED_PHASES.has(status.phase) && { hasEnded: true }),
+      ...(isUnscheduled && { isUnscheduled }),
       ...(status.podIP === undefined && { lacksAddress: true }),
       ...(spec?.nodeName === undefined ? {} : { machine: spec.nodeName }),
       ...(isMachineDown(status.conditions) && { isMachineDown: true }),
@@ -216,6 +216,8 @@ function runningContainer({
   const isStarting = readiness?.status !== "True" && !changedAfterStart(readiness?.lastTransitionTime, startedAt);
   return { container: { id: `${metadata.uid}/${restartCount}`, startedAt, isStarting } };
 }
+
+const ENDED_PHASES: ReadonlySet<string | undefined> = new Set(["Failed", "Succeeded"]);
 
 /** A service mesh may add other containers. */
 const CONTAINER = "archive-node";
