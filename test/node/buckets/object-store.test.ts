@@ -62,7 +62,9 @@ test.skipIf(S3_PROGRAM === undefined)("files are evicted from the volume and rea
   const withdrawn = await runCommandInProcess("withdraw", unwanted.sha256, "--data", world.dataDir);
   expect(withdrawn).toMatchObject({
     exitCode: 0,
-    stderr: "archive-node: warning: promised and last copies were not checked, because the node is stopped\n",
+    stderr:
+      "archive-node: warning: promised and last copies were not checked, because the node is stopped\n" +
+      "archive-node: warning: read replicas, if there are any, lack this change until the node runs again\n",
   });
   const rebuilt = await runNodeCommand("rebuild", "--data", world.dataDir, "--config", world.configured.configFile);
   expect(rebuilt.exitCode).toBe(0);
