@@ -65,7 +65,7 @@ function printConsequences(name: string, primary: Primary, pod: string, risk: st
   print(`${pod} will replace ${primary.pod} as the primary of ${name}.`);
   print(
     risk === undefined
-      ? `Nothing is lost: uploads pause until ${pod} has everything from ${primary.pod}.`
+      ? `Nothing is lost: uploads pause until ${pod} has everything from ${primary.pod}.\nThat assumes that ${primary.pod} still runs: Kubernetes needs up to a minute to notice a dead machine.`
       : `${primary.pod} ${primary.silentSince === undefined ? "is not ready" : "does not respond"}, so data could be lost: ${risk}.\nIf ${primary.pod} returns with its volume, it hands over what is missing. Keep its claim until then.`,
   );
   if (primary.silentSince !== undefined && ![primary.pod, primary.successor ?? pod].includes(pod)) {
