@@ -24,7 +24,7 @@ import {
 import { ASFP_LIMITS } from "../../../protocol/limits.ts";
 import type { PeerEditor } from "../../settings/peer-editor.ts";
 import { WITHOUT_WAITING } from "../follow/stored-files.ts";
-import { isKnownVersion, restoredEdit, unconfirmedEdit } from "../owner/known-versions.ts";
+import { isKnownVersion, restoredEdit, unconfirmedEdit, versionEdit } from "../owner/known-versions.ts";
 import type { Publisher } from "../owner/publisher.ts";
 import { RecordError } from "../records/errors.ts";
 import type { FeedState } from "../records/feed-state.ts";
@@ -419,6 +419,8 @@ export class CollectionRestorer {
       const edits = [
         editOf("collections", collection, null, ""),
         restoredEdit(collection, deletedIn),
+        // Its notice must not close the collection after a recovery.
+        versionEdit(collection, deletedIn),
         unconfirmedEdit(record),
       ];
       // An earlier record may lack the last restrictions, and a stored one of the trash would be signed as erased.

@@ -25,6 +25,7 @@ import type { PublishOptions } from "../owner/publisher.ts";
 import type { FeedState } from "../records/feed-state.ts";
 import type { RecordCalls } from "../records/record-calls.ts";
 import { ownRef, type RecordStore } from "../records/record-store.ts";
+import { fileChanges, mergedFiles } from "./feed-files.ts";
 import { type ReturningFiles, returningEdit } from "./returning-files.ts";
 import { type RestrictionParts, takeRestrictions } from "./take-restrictions.ts";
 
@@ -206,17 +207,28 @@ export class LostRecords {
     const { services, store, isBlocked, changes } = this.#parts;
     const { name, owner, peer } = claim;
     if (this.#isLeftAlone(claim, record)) return true;
+    let isDisputed = false;
     // The marks of a blocked former owner only become known, so that holders follow this archive.
     if (claim.untilMs === undefined || !isBlocked(owner)) {
       const feed = await this.#restrict(claim, peer, record, signal);
       if (!(await this.#listFiles(claim, local, record, feed, signal))) return false;
+      isDisputed = await this.#isDisputed(claim, feed, signal);
       const subject = `${name}: took the restrictions of ${new Date(record.version).toISOString()} from a holder`;
       await changes.record("", { action: "restore", collection: name, subject });
     }
     await services.edits.write(...store.lineages.editsFor(name, record));
     const signed = store.own(name) !== undefined && (await this.#owner.sign(name)) ? store.own(name) : undefined;
-    if (signed !== undefined) await services.edits.write(unconfirmedEdit(signed));
+    if (signed === undefined) return true;
+    await services.edits.write(unconfirmedEdit(signed));
+    // No record has this version, so an administrator decides.
+    if (isDisputed) await services.collectionList.overrides.marks.awaitRecord(name, signed.version + 1);
     return true;
+  }
+
+  /** Whether a lost record has brought back files that are erased here. Its holder may have their last copies. */
+  async #isDisputed({ name, untilMs, takesFiles }: Claim, lost: FeedState, signal: AbortSignal): Promise<boolean> {
+    if (!takesFiles || untilMs !== undefined) return false;
+    return (await mergedFiles(this.#parts.services, name, fileChanges(lost, false), signal)).disputed.length > 0;
   }
 
   /** The marks of such a record of a former owner stay unknown, because another holder may have an earlier one among them. */
