@@ -7,7 +7,11 @@ export function lacksReadyPrimary({ readyReplicas, primary }: ArchiveNodeStatus 
 }
 
 /** True while its primary is down or silent, so that nothing is known about its connections. A restart of the operator or an ordinary one of the pod does not count. */
-export function hasPeeringOutage({ conditions = [] }: ArchiveNodeStatus = {}): boolean {
+export function hasPeeringOutage(status: ArchiveNodeStatus = {}): boolean {
+  const { conditions = [], primary } = status;
   const statusOf = (wanted: string) => conditions.find(({ type }) => type === wanted)?.status;
-  return statusOf("PeersReachable") === "Unknown" && statusOf("Ready") !== "True";
+  // A new peer also makes both conditions wait for a moment.
+  const isSilent = primary?.silentSince !== undefined || conditions.some(({ reason }) => reason === "PodsUnreachable");
+  const isDown = isSilent || lacksReadyPrimary(status);
+  return isDown && statusOf("PeersReachable") === "Unknown" && statusOf("Ready") !== "True";
 }
