@@ -83,7 +83,10 @@ export class RecordWatches {
       isSupportedBy: async (from, signal) => (await client.offers(from, signal)) !== undefined,
       owner: () => presentId(ref.owner),
       candidates: () => this.#candidates(ref),
-      pull: (from, signal) => client.pull(from, ref, { ...this.#asHolder(name, kind), signal }),
+      pull: async (from, signal) => {
+        if (kind === "newOwner" && from === presentId(ref.owner)) await this.#showDisplaced(name, from, signal);
+        return client.pull(from, ref, { ...this.#asHolder(name, kind), signal });
+      },
       requested: (isConfirmed, signal) => {
         watched.isConfirmed = isConfirmed;
         // A newer record stops the copying until it is applied.
@@ -94,6 +97,14 @@ export class RecordWatches {
     });
     const watched: Watched = { ref, watch, isConfirmed: false };
     return watched;
+  }
+
+  /** A former owner merges nothing any more. The new one does if it is asked for the collection under its former name. */
+  async #showDisplaced(name: string, newOwner: string, signal: AbortSignal): Promise<void> {
+    const { services, records, client } = this.#parts;
+    const state = services.mirrorStates.all.get(name);
+    if (state !== undefined && (records.get(refOf(state))?.displaced ?? []).length > 0)
+      await client.pull(newOwner, refOf(state), { signal });
   }
 
   /** An owner lists whoever tells a name among its holders. That is wrong before the consent to it, and for an index. */
