@@ -190,7 +190,7 @@ export class Gathering implements MirrorSource {
     if ((sources.length > 0 || record !== undefined) && this.#parts.records.get(ref) === undefined) return false;
     const awaited = this.#possibleHolders(group, name, ref).filter((id) => !sources.some(({ peer }) => peer === id));
     await this.#update(name, { isPending: false, seen, awaited, ...counted }, signal);
-    // A newest record that decides nothing counts as known from now on.
+    // The merge skips records newer than `seen`. Now it can note those of a blocked owner as known, so that their holders follow.
     if (record === undefined) await this.#merge(former, sources);
     return isCopied && sources.length === this.#holdersOf(group, ref).length;
   }
