@@ -20,14 +20,14 @@ const NODE_LAYERS = [
 ];
 /** The features that the core can run without. */
 const OUTER_FEATURES =
-  "^node/src/features/(archive-copies|attestations|campaigns|checks|citations|coverage|exports|groups|notifications|sources|thumbnails|watches)/";
+  "^node/src/features/[^/]+/(copy-from-archives|attestations|campaigns|checks|citations|coverage|exports|groups|notifications|sources|thumbnails|watches)/";
 const operator = (folders) => `^operator/src/(${folders})/`;
 const OPERATOR_LAYERS = ["config", "observability", "cluster", "model", "documents", "wiring", "controllers", "start"];
 const forbid = (name, comment, from, to) => ({ name, severity: "error", comment, from, to });
 const TESTS = "\\.(test|bench)\\.ts$";
 /** The files that render pages. */
 const WEB_PAGES =
-  "^node/src/(web/ui/|features/[^/]+/(pages|paths|forms|timeline|commands|archive-state|.*-(page|items|forms))\\.ts$)";
+  "^node/src/(web/ui/|features/.+/(pages|paths|limits|forms|timeline|commands|archive-state|.*-(page|items|forms))\\.ts$)";
 
 /** One rule per folder: it cannot import from the folders that come after it. */
 function layerRules(program, layers, pathOf) {
@@ -147,7 +147,7 @@ export default {
       "peers-answer-locally",
       "a peer's query is answered from the local index and never forwarded",
       {
-        path: "^node/src/(features/federation/(search|captures)|search/(leaf|local)-search|start/archive/full-text)\\.ts$",
+        path: "^node/src/(features/federate/peer-api/(search|captures)|search/(leaf|local)-search|start/archive/full-text)\\.ts$",
       },
       {
         path: "^node/src/federation/(search/(federated|fan-out|peer-client)|peers/(?!peer-calls))",
@@ -197,7 +197,7 @@ export default {
       "sqlite-in-storage",
       "only storage, the indexes and the stores that have a database of their own may import SQLite",
       {
-        path: "^node/src/(?!archive/(storage|catalog|history/history-table|journal-fixity)|search/(index|query|sites)|federation/(sync/wanted|copy-map/store)|collect/crawl/frontier|features/watches/watch-store)",
+        path: "^node/src/(?!archive/(storage|catalog|history/history-table|journal-fixity)|search/(index|query|sites)|federation/(sync/wanted|copy-map/store)|collect/crawl/frontier|features/read/watches/watch-store)",
         pathNot: TESTS,
       },
       { path: "^node:sqlite$" },

@@ -1,6 +1,6 @@
 /** Styles and scripts of pages. They are inline, and the content security policy allows them by digest, so nothing else can run. */
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { withoutComments } from "../../contract/script-text.ts";
 import { Html } from "./html.ts";
 
@@ -16,13 +16,12 @@ const styleOf = (files: readonly URL[]): Html =>
 export const STYLE = styleOf([
   new URL("navigation.css", UI),
   new URL("staff.css", UI),
-  ...readdirSync(FEATURES)
+  ...globSync("**/styles.css", { cwd: FEATURES })
     .sort()
-    .map((feature) => new URL(`${feature}/styles.css`, FEATURES))
-    .filter((file) => existsSync(file)),
+    .map((file) => new URL(file, FEATURES)),
 ]);
 /** For the frame around an archived page, which would otherwise be larger than most pages in it. */
-export const FRAMING_STYLE = styleOf([new URL("replay/styles.css", FEATURES)]);
+export const FRAMING_STYLE = styleOf([new URL("read/replay/styles.css", FEATURES)]);
 const STYLE_DIGESTS = `${digestOf(STYLE.text)} ${digestOf(FRAMING_STYLE.text)}`;
 const scriptDigests = new Set<string>();
 
