@@ -17,7 +17,7 @@ import { createCopyMetrics } from "../../node/src/features/copies/metrics.ts";
 import { createGroupMetrics } from "../../node/src/features/groups/metrics.ts";
 import { createSourceMetrics } from "../../node/src/features/sources/metrics.ts";
 import { createProblemMetrics } from "../../node/src/features/status/metrics.ts";
-import { createThumbnailMetrics } from "../../node/src/features/thumbnails/metrics.ts";
+import { createThumbnailMetrics } from "../../node/src/features/read/thumbnails/metrics.ts";
 import { createCoordinationMetrics } from "../../node/src/federation/coordination/metrics.ts";
 import { countDiscoveries, createGossipMetrics } from "../../node/src/federation/gossip/metrics.ts";
 import { createOtherArchiveMetrics } from "../../node/src/federation/other-archives/metrics.ts";

@@ -31,7 +31,7 @@ import type { SentRequests } from "../federation/withdrawals/sent-requests.ts";
 import type { ReportReaders } from "../operations/report-readers.ts";
 import type { LastingWarnings } from "../platform/lifecycle/lasting-warnings.ts";
 import type { ArchiveCopies } from "./archive-copies/archive-copies.ts";
-import type { AttestationService } from "./attestations/service.ts";
+import type { AttestationService } from "./read/attestations/service.ts";
 import type { CampaignConsole } from "./campaigns/console/campaign-console.ts";
 import type { Comparisons } from "./checks/comparisons.ts";
 import type { MissingFetches } from "./checks/missing-fetches.ts";
@@ -45,8 +45,8 @@ import type { NotificationService } from "./notifications/service.ts";
 import type { SourceService } from "./sources/source-service.ts";
 import type { ArchiveState } from "./status/archive-state.ts";
 import type { ProblemList } from "./status/problem-list.ts";
-import type { Thumbnails } from "./thumbnails/thumbnails.ts";
-import type { Watches } from "./watches/service.ts";
+import type { Thumbnails } from "./read/thumbnails/thumbnails.ts";
+import type { Watches } from "./read/watches/service.ts";
 
 /** Has every member, and throws when it is called. */
 const absent = new Proxy(() => {}, {

@@ -67,7 +67,7 @@ test("no thread of a plain archive loads the code of features that it does not u
   expect(await statusOf(`${FEDERATION_PATH}${HANDSHAKE_PATH}`, { method: "OPTIONS" })).toBe(204);
   expect(await forUsers()).toEqual([]);
   expect(await statusOf("/api/v1/collections")).toBe(200);
-  expect(await forUsers()).toContain("/src/features/watches/operations.ts");
+  expect(await forUsers()).toContain("/src/features/read/watches/operations.ts");
 });
 
 test("the files of the bundle that every node loads are small, and take one byte per character", async () => {

@@ -4,7 +4,7 @@ import { messageOf } from "../../contract/coded-error.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { isSha256Hex } from "../../contract/sha256-hex.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
-import type { CaptureFacts, HolderFacts } from "../../features/attestations/schemas.ts";
+import type { CaptureFacts, HolderFacts } from "../../features/read/attestations/schemas.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import type { CheckedEvidence } from "../../protocol/evidence.ts";
 import { archiveCommand } from "../archive-command.ts";

@@ -1,7 +1,7 @@
 /** `archive-node export`: prints the rows of a collection or a search, as fast as they are read. */
 
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
-import type { Shortfall } from "../../features/exports/json-lines.ts";
+import type { Shortfall } from "../../features/read/exports/json-lines.ts";
 import type { OperationInput } from "../../features/operations.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { dateOrderOf } from "../../protocol/search-messages.ts";

@@ -5,7 +5,7 @@ import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { collectionPath, copiesPath } from "../../web/ui/paths.ts";
 import { shownName } from "../../web/ui/slots.ts";
-import { accessMark, collectionTitle, type ShownCollection, summary } from "../collections/home-page.ts";
+import { accessMark, collectionTitle, type ShownCollection, summary } from "../read/collection-pages/home-page.ts";
 import { COLLECTION_SETTINGS_PATH, collectionSettingsPath, TEXTS } from "./pages.ts";
 
 interface ListedCollection extends ShownCollection {

@@ -3,7 +3,7 @@ import type { FastifyPluginAsync } from "fastify";
 import { hasRole } from "../../archive/caller.ts";
 import { pageRoute } from "../../web/requests/page-routes.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
-import { shownCollections } from "../collections/home-routes.ts";
+import { shownCollections } from "../read/collection-pages/home-routes.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
 import { collectionListPage } from "./list-page.ts";
 import { COLLECTION_SETTINGS_PATH, TEXTS } from "./pages.ts";

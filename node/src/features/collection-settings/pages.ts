@@ -19,7 +19,7 @@ import { COLLECTION_IMAGE_PATH, collectionImagePath, viewLink } from "../../web/
 import { type HolderEffects, holderEffects, holdersLink } from "../holders/pages.ts";
 import { effectsSection, type ShownEffects } from "../previews/effect-items.ts";
 import { REVIEW } from "../previews/pages.ts";
-import { notesPath } from "../site-list/paths.ts";
+import { notesPath } from "../read/site-list/paths.ts";
 import { importPath } from "../site-table/paths.ts";
 import { type CustodySection, custodyForm, custodySummary } from "./custody-forms.ts";
 import { fieldsOf, QUOTA_PATTERN } from "./forms.ts";

@@ -11,7 +11,7 @@ import { campaignItems } from "../campaigns/list-page.ts";
 import { CRAWL_TEXTS, crawlItem } from "../crawls/pages.ts";
 import { crawlLevel } from "../crawls/state-items.ts";
 import { SITE_CARE_TEXTS } from "../site-care/evidence-items.ts";
-import { notesPath } from "../site-list/paths.ts";
+import { notesPath } from "../read/site-list/paths.ts";
 
 const TEXTS = catalog("manage");
 const SHOWN = { current: 6, others: 3 } as const;

@@ -13,7 +13,7 @@ import type { SiteStatus } from "../../contract/site-status.ts";
 import { html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import type { DecisionSource } from "../decisions/decision.ts";
-import { notesPath } from "../site-list/paths.ts";
+import { notesPath } from "../read/site-list/paths.ts";
 import { SITE_CARE_TEXTS } from "./evidence-items.ts";
 
 /**

@@ -4,7 +4,7 @@ import { pageRoute } from "../../web/requests/page-routes.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { call } from "../calls.ts";
 import type { Routes } from "../feature.ts";
-import { SITE_REPORT_PATH } from "../site-list/paths.ts";
+import { SITE_REPORT_PATH } from "../read/site-list/paths.ts";
 import { siteReportPage } from "./pages.ts";
 import { ReportQuery } from "./schemas.ts";
 

@@ -8,8 +8,8 @@ import { hiddenFields } from "../../web/ui/form-controls.ts";
 import { html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
-import { notesPath } from "../site-list/paths.ts";
-import { shownAddress } from "../site-list/site-items.ts";
+import { notesPath } from "../read/site-list/paths.ts";
+import { shownAddress } from "../read/site-list/site-items.ts";
 import { CHANGE_PATH, tablePath } from "./paths.ts";
 import { type StaffPlace, TABLE_TEXTS } from "./state-items.ts";
 

@@ -9,7 +9,7 @@ import { pageOf } from "../../web/ui/layout.ts";
 import { shownName } from "../../web/ui/slots.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import { REVIEW } from "../previews/pages.ts";
-import { trail } from "../site-list/site-page.ts";
+import { trail } from "../read/site-list/site-page.ts";
 import { IMPORT_PATH, importPath } from "./paths.ts";
 import type { ImportedRow, ImportReport } from "./schemas.ts";
 import { frequencyOptions, readableAddress, TABLE_TEXTS } from "./state-items.ts";

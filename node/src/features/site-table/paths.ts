@@ -1,5 +1,5 @@
 /** The paths of the staff's pages about sites. Pure. */
-import { NOTES_PATH } from "../site-list/paths.ts";
+import { NOTES_PATH } from "../read/site-list/paths.ts";
 
 export const LISTS_PATH = "/_site/lists";
 export const IMPORT_PATH = "/_site/import";

@@ -16,8 +16,8 @@ import { calendarPath, pagePath } from "../../web/ui/paths.ts";
 import { exclusionsField, foldedFields } from "../crawls/forms.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import { REVIEW } from "../previews/pages.ts";
-import { NOTES_PATH, notesPath } from "../site-list/paths.ts";
-import { SITE_TEXTS, shownAddress } from "../site-list/site-items.ts";
+import { NOTES_PATH, notesPath } from "../read/site-list/paths.ts";
+import { SITE_TEXTS, shownAddress } from "../read/site-list/site-items.ts";
 import type { Cells, Column } from "./cells.ts";
 import { REMOVE_PATH } from "./paths.ts";
 import {

@@ -20,7 +20,7 @@ import type { Routes } from "../feature.ts";
 import type { FeatureOptions } from "../options.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { sendReview } from "../previews/send-review.ts";
-import { NOTES_PATH, notesPath } from "../site-list/paths.ts";
+import { NOTES_PATH, notesPath } from "../read/site-list/paths.ts";
 import { acceptancePage } from "./acceptance-page.ts";
 import { type Cells, COLUMNS, cellsOf, patchOf, siteUrlOf } from "./cells.ts";
 import { CHANGE_PATH, FROM_CRAWL_PATH, LISTS_PATH, REMOVE_PATH, tablePath } from "./paths.ts";

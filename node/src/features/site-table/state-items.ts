@@ -13,7 +13,7 @@ import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { evidenceOf, SITE_CARE_TEXTS } from "../site-care/evidence-items.ts";
-import { shownAddress } from "../site-list/site-items.ts";
+import { shownAddress } from "../read/site-list/site-items.ts";
 import { withdrawnPagesPath } from "../withdrawn-pages/pages.ts";
 import { CHANGE_PATH } from "./paths.ts";
 import type { TableRow, TableView } from "./schemas.ts";

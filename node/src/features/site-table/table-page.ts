@@ -13,9 +13,9 @@ import { shownName } from "../../web/ui/slots.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { SITE_CARE_TEXTS } from "../site-care/evidence-items.ts";
-import { dublinCorePath, NOTES_PATH, notesPath, siteReportPath } from "../site-list/paths.ts";
-import { pageLinks, SITE_TEXTS } from "../site-list/site-items.ts";
-import { trail } from "../site-list/site-page.ts";
+import { dublinCorePath, NOTES_PATH, notesPath, siteReportPath } from "../read/site-list/paths.ts";
+import { pageLinks, SITE_TEXTS } from "../read/site-list/site-items.ts";
+import { trail } from "../read/site-list/site-page.ts";
 import { CHANGE_PATH, exportPath, IMPORT_PATH, importPath, REMOVE_PATH, tablePath } from "./paths.ts";
 import type { SiteTable, TableRow, TableView } from "./schemas.ts";
 import {

@@ -2,7 +2,7 @@
 import { SITE_FREQUENCIES } from "../../contract/settings/site-care.ts";
 import { SITE_STATES } from "../../contract/site-history.ts";
 import type { SiteRecord } from "../../contract/site-record.ts";
-import { shownAddress } from "../site-list/site-items.ts";
+import { shownAddress } from "../read/site-list/site-items.ts";
 import type { TableRow, TableView } from "./schemas.ts";
 
 export interface RecordRow {

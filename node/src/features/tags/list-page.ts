@@ -5,7 +5,7 @@ import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { calendarPath } from "../../web/ui/paths.ts";
 import { shownName } from "../../web/ui/slots.ts";
-import { type CollectionHead, collectionHead } from "../collections/pages.ts";
+import { type CollectionHead, collectionHead } from "../read/collection-pages/pages.ts";
 import { fileLink, type TaggedItems, TEXTS, tagSearchPath, tagsPath } from "./pages.ts";
 
 export interface TagsPage {

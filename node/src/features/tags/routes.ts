@@ -11,7 +11,7 @@ import { deadlineSignal } from "../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { call } from "../calls.ts";
-import { headOf } from "../collections/head.ts";
+import { headOf } from "../read/collection-pages/head.ts";
 import type { Routes } from "../feature.ts";
 import { tagsPage } from "./list-page.ts";
 import { distinctTags, subjectOf, TaggedSchema } from "./operations.ts";

@@ -9,7 +9,7 @@ import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { filesPath, viewLink } from "../../web/ui/paths.ts";
-import { originText } from "../collections/origin-items.ts";
+import { originText } from "../read/collection-pages/origin-items.ts";
 import { effectsSection, PREVIEW_TEXTS, removedCopiesSection, type ShownEffects } from "../previews/effect-items.ts";
 import { trashChoice } from "../trash/pages.ts";
 

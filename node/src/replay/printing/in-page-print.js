@@ -1,7 +1,7 @@
 /**
  * Runs in the browser inside an archived page, which the archive shows in a frame. Browsers print only the visible part of a
  * frame. So this script prints the page by itself on request, and reports its height to the surrounding page
- * (`features/replay/replay-print.js`), which enlarges the frame for printing. Used on the replay host and in rewritten
+ * (`features/read/replay/replay-print.js`), which enlarges the frame for printing. Used on the replay host and in rewritten
  * pages.
  */
 /**

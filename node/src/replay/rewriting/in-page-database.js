@@ -1,6 +1,6 @@
 /**
  * Gives scripts an IndexedDB in memory, because browsers deny theirs to an opaque origin. It is loaded on first use
- * (`features/replay/memory-database.ts`). Runs in pages and workers after `in-page-requests.js`.
+ * (`features/read/replay/memory-database.ts`). Runs in pages and workers after `in-page-requests.js`.
  */
 
 const DATABASE_GLOBALS =

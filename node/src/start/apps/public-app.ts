@@ -49,7 +49,7 @@ import { returnedTrashRoutes } from "../../features/replicas/returned-trash-api.
 import { returnedWithdrawalRoutes } from "../../features/replicas/returned-withdrawals-api.ts";
 import { secretRoutes } from "../../features/replicas/secrets-api.ts";
 import { type SnapshotRoutesOptions, snapshotRoutes } from "../../features/replicas/snapshots-api.ts";
-import { addRobotTags } from "../../features/robots/routes.ts";
+import { addRobotTags } from "../../features/read/robots-txt/routes.ts";
 import { shownNames } from "../../federation/names/collection-names.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { type AppOptions, createApp } from "../../web/app.ts";

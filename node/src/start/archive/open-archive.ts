@@ -51,7 +51,7 @@ import { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { WrittenEntries } from "../../contract/settings/kinds.ts";
-import { ContentReader } from "../../features/exports/content-reader.ts";
+import { ContentReader } from "../../features/read/exports/content-reader.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { syncFolder } from "../../platform/files/folder-sync.ts";
 import { withReserve } from "../../platform/files/space-reserve.ts";

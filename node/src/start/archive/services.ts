@@ -59,10 +59,10 @@ import type { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-coun
 import type { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
-import type { ContentReader } from "../../features/exports/content-reader.ts";
-import { createExportService } from "../../features/exports/export-service.ts";
-import { UpgradeTime } from "../../features/watches/upgrade-time.ts";
-import { createWatchService } from "../../features/watches/watch-service.ts";
+import type { ContentReader } from "../../features/read/exports/content-reader.ts";
+import { createExportService } from "../../features/read/exports/export-service.ts";
+import { UpgradeTime } from "../../features/read/watches/upgrade-time.ts";
+import { createWatchService } from "../../features/read/watches/watch-service.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Logger } from "../../platform/observability/logging.ts";

@@ -1,0 +1,65 @@
+/** The page that lists a collection's URLs with a given prefix. Pure. */
+
+import type { ListedAddress } from "../../../web/responses/listed-addresses.ts";
+import { catalog } from "../../../web/ui/catalog.ts";
+import { table, urlText } from "../../../web/ui/elements.ts";
+import { FORMATS } from "../../../web/ui/formats.ts";
+import { type Html, html } from "../../../web/ui/html.ts";
+import type { Language } from "../../../web/ui/language.ts";
+import { pageOf } from "../../../web/ui/layout.ts";
+import { calendarPath, pagePath, viewLink } from "../../../web/ui/paths.ts";
+import { holdersNotice } from "../../../web/ui/problem-page.ts";
+
+const TEXTS = catalog("addresses");
+
+export interface AddressesPage {
+  readonly collection: string;
+  /** Ends with `*`. */
+  readonly prefix: string;
+  readonly addresses: readonly ListedAddress[];
+  /** Number of addresses before the first one. */
+  readonly offset: number;
+  /** Offset of the next page; absent at the end. */
+  readonly next: number | undefined;
+  /** Set if the list ends because no more than this many captures are read. */
+  readonly endsAfter?: number;
+  /** A holder of the collection did not answer. */
+  readonly isIncomplete?: boolean;
+  /** Only pages, without their images, styles and scripts. */
+  readonly isPagesOnly: boolean;
+}
+
+export function addressesPage(page: AddressesPage, language: Language): string {
+  const t = TEXTS[language];
+  const { collection, prefix, addresses, isPagesOnly } = page;
+  const path = calendarPath(collection, prefix);
+  const toggle = isPagesOnly
+    ? html`<a href="${path}?show=all">${t.showAll}</a>`
+    : html`<a href="${path}">${t.showPages}</a>`;
+  const main = html`<h1>${t.heading(urlText(prefix.replace(/\*$/, "")))}</h1>
+<p class="actions">${viewLink(collection, language)}${toggle}</p>
+${holdersNotice(page.isIncomplete, language)}
+${page.endsAfter === undefined ? undefined : html`<p class="notice">${t.endsAfter(FORMATS[language].number(page.endsAfter))}</p>`}
+${addresses.length === 0 ? html`<p class="empty">${t.empty}</p>` : addressTable(page, language)}
+${paging(page, path, language)}`;
+  return pageOf({ language, title: prefix, main, query: "" });
+}
+
+function addressTable({ collection, addresses }: AddressesPage, language: Language): Html {
+  const t = TEXTS[language];
+  const { date } = FORMATS[language];
+  const row = ({ url, mime, captures, first, last }: ListedAddress) =>
+    html`<tr><td class="url"><a href="${pagePath(collection, last, url)}">${url}</a></td><td>${mime ?? ""}</td>
+<td class="nowrap"><a href="${calendarPath(collection, url)}">${t.captures(captures)}</a></td><td>${date(first)}</td><td>${date(last)}</td></tr>`;
+  const { columns } = t;
+  return table(t.table, [columns.url, columns.type, columns.captures, columns.first, columns.last], addresses.map(row));
+}
+
+function paging({ offset, next, isPagesOnly }: AddressesPage, path: string, language: Language): Html | undefined {
+  const t = TEXTS[language];
+  if (offset === 0 && next === undefined) return undefined;
+  const show = isPagesOnly ? "" : "show=all&";
+  return html`<nav class="paging" aria-label="${t.paging}">
+${offset === 0 ? undefined : html`<a href="${path}?${show}from=0">← ${t.first}</a>`}
+${next === undefined ? undefined : html`<a rel="next" href="${path}?${show}from=${next}">${t.next} →</a>`}</nav>`;
+}

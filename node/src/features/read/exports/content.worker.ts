@@ -1,0 +1,47 @@
+/** The thread that extracts texts and links for exports, with the parsers of the indexer and of the crawler. */
+
+import { isDocument } from "../../../archive/captures/document-formats.ts";
+import { readHtml } from "../../../collect/crawl/links/links.ts";
+import { threadMain } from "../../../platform/threads/this-thread.ts";
+import { handleCalls } from "../../../platform/threads/worker-calls.ts";
+import { createDocumentReader } from "../../../search/documents/document-reader.ts";
+import { isDocumentFile } from "../../../search/index/capture-body.ts";
+import { threadCpuMs } from "../../../search/index/thread-time.ts";
+import { decodeText } from "../../../search/text/charset.ts";
+import { DEFAULT_CAPS } from "../../../search/text/extraction-caps.ts";
+import { detectLanguage } from "../../../search/text/language.ts";
+import { type ExtractionInput, extractText, type PageText, pageOfDocument } from "../../../search/text/text-extractor.ts";
+import type { ContentCalls } from "./content-reader.ts";
+
+/** The size of a body already limits its text. */
+const PAGE_CAPS = { ...DEFAULT_CAPS, bodyChars: Number.MAX_SAFE_INTEGER };
+
+export const main = await threadMain(() => {
+  const documents = createDocumentReader();
+
+  async function pageOf(input: ExtractionInput): Promise<PageText> {
+    if (!isDocument(input.mime)) return extractText(input, PAGE_CAPS, threadCpuMs);
+    if (!isDocumentFile(input.body)) throw new Error("the format of the document is not supported");
+    return pageOfDocument(input.url, await documents.read(input.body, new AbortController().signal));
+  }
+
+  const calls: ContentCalls = {
+    text: async (input) => {
+      const { title, shownTitle, body, concealed = "", declaredLanguage, omission } = await pageOf(input);
+      return {
+        language: body === "" ? undefined : detectLanguage(`${title}\n${body}`, declaredLanguage),
+        title: shownTitle ?? title,
+        text: body.trim(),
+        hiddenText: concealed.trim(),
+        isCut: omission !== undefined,
+      };
+    },
+    links: ({ url, contentType, body }) => {
+      const { text, charset } = decodeText(body, contentType, true);
+      const { pages, embedded, omissions } = readHtml(text, url, charset);
+      return { pages, embedded, isCut: omissions.length > 0 };
+    },
+  };
+
+  handleCalls(() => calls, { name: "export reader", close: () => void documents.end() });
+});

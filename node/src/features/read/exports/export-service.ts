@@ -1,0 +1,183 @@
+/** Selects the visible captures of a collection or a search, and turns them into rows as these are requested. */
+import type { SearchService } from "../../../archive/archive.ts";
+import { surt } from "../../../archive/captures/surt.ts";
+import { type AccessScope, isVisible } from "../../../archive/catalog/access.ts";
+import type { CaptureReader, StoredCapture } from "../../../archive/catalog/stored-capture.ts";
+import { AccessError } from "../../../archive/errors.ts";
+import type { FileIntegrity } from "../../../archive/integrity/file-integrity.ts";
+import { preferringIntact } from "../../../archive/integrity/intact-captures.ts";
+import type { ExportBatch, ExportContent, ExportRow, ExportService } from "../../../archive/services/export-service.ts";
+import type { OriginalSources } from "../../../archive/services/raw-capture-service.ts";
+import { digestKey } from "../../../archive/warc/digest.ts";
+import { timestampText } from "../../../contract/timestamp.ts";
+import { openScope } from "../../../replay/cdx/joined-captures.ts";
+import { ReplayError } from "../../../replay/errors.ts";
+import { EarlierContents, type HeldCapture, lookUpOf, readableOriginal } from "../../../replay/originals.ts";
+import { openCapture } from "../../../replay/raw-capture.ts";
+import { allHits } from "../../../search/all-hits.ts";
+import type { MatchListing } from "../../../search/match-listing.ts";
+import type { ListedMatch } from "../../../search/query/index-query.ts";
+import type { ContentReader } from "./content-reader.ts";
+
+export interface ExportParts {
+  readonly index: CaptureReader;
+  readonly integrity: Pick<FileIntegrity, "open" | "damaged">;
+  readonly scopeOf: (collection: string) => AccessScope | undefined;
+  readonly matches: MatchListing;
+  readonly search: SearchService;
+  readonly reader: ContentReader;
+}
+
+interface Run extends ExportParts {
+  readonly content: ExportContent;
+  readonly sources: OriginalSources;
+  readonly signal: AbortSignal;
+}
+
+const EVERYTHING = { keyFrom: "", keyTo: "\u{10ffff}", timeFrom: undefined, timeTo: undefined, descending: false };
+
+export function createExportService(parts: ExportParts): ExportService {
+  const runOf = (content: ExportContent, sources: OriginalSources, signal: AbortSignal): Run => {
+    const index = preferringIntact(parts.index, parts.integrity.damaged);
+    return { ...parts, index, content, sources, signal };
+  };
+  return {
+    async *ofCollection(collection, content, sources, signal) {
+      const run = runOf(content, sources, signal);
+      for await (const batch of run.index.scan(collection, EVERYTHING, signal))
+        yield* batchesOf(run, collection, batch);
+    },
+    async *ofSearch(search, content, sources, signal) {
+      const run = runOf(content, sources, signal);
+      for await (const { matches, isCut, isPrefixCut, isInexact } of parts.matches(search, signal)) {
+        if (isInexact) yield { rows: [], isInexact };
+        if (isCut || isPrefixCut) yield { rows: [], lacksMatches: true };
+        yield* batchesOfMatches(run, matches);
+      }
+    },
+    hitsOf: (search, needsAllWords, signal) => allHits(parts, search, needsAllWords, signal),
+  };
+}
+
+/** Captures that are looked up at once. More would delay the look-ups of other readers. */
+const LOOK_UPS = 16;
+
+/** Keeps the order of the matches. */
+async function* batchesOfMatches(run: Run, matches: readonly ListedMatch[]): AsyncGenerator<ExportBatch, void> {
+  for (let at = 0; at < matches.length; ) {
+    const collection = matches[at]?.collection ?? "";
+    const next = matches.slice(at, at + LOOK_UPS);
+    const end = next.findIndex((match) => match.collection !== collection);
+    const found = await Promise.all((end < 0 ? next : next.slice(0, end)).map((match) => captureOf(run, match)));
+    const captures = found.filter((capture) => capture !== undefined);
+    if (captures.length < found.length) yield { rows: [], lacksMatches: true };
+    yield* batchesOf(run, collection, captures);
+    at += found.length;
+  }
+}
+
+/** The rules are read for each batch, because an export can take hours. */
+async function* batchesOf(
+  run: Run,
+  collection: string,
+  captures: readonly StoredCapture[],
+): AsyncGenerator<ExportBatch, void> {
+  const { index, integrity, scopeOf, reader, content, signal } = run;
+  const scope = scopeOf(collection);
+  if (scope === undefined) throw new AccessError("COLLECTION_UNKNOWN", { collection });
+  const visible = captures.filter((capture) => isVisible(scope, capture));
+  if (content === "captures") {
+    yield { rows: await captureRows(run, collection, visible) };
+    return;
+  }
+  // Loaded on demand, with the parsers that it needs.
+  const { textRows, linkRows } = await import("./content-rows.ts");
+  const rowsOf = content === "texts" ? textRows : linkRows;
+  const files = { captures: index, open: (hash: string) => integrity.open(hash) };
+  for (const capture of visible) {
+    let confirm = (): void => {};
+    const open = () =>
+      openCapture(files, scope, capture, signal).catch(async (error: unknown) => {
+        if (!(error instanceof ReplayError && error.code === "ORIGINAL_MISSING")) throw error;
+        const readable = run.sources();
+        const original = await originalOf(run, collection, capture, readable.collections);
+        if (original === undefined) throw error;
+        confirm = () => readable.confirm(original.collection);
+        return openCapture({ ...files, captures: only(original) }, openScope(collection), capture, signal);
+      });
+    const rows = await rowsOf({ collection, capture, open, reader, signal });
+    confirm();
+    yield { rows };
+  }
+}
+
+const only = (capture: StoredCapture): CaptureReader => ({
+  async *scan() {
+    yield [capture];
+  },
+});
+
+async function originalOf(run: Run, collection: string, revisit: StoredCapture, readable: readonly string[]) {
+  return readableOriginal(run, await lookUpOf(run, revisit, run.signal), { collection, readable }, run.signal);
+}
+
+async function captureRows(run: Run, collection: string, captures: readonly StoredCapture[]): Promise<ExportRow[]> {
+  const { collections: readable, confirm } = run.sources();
+  const contents = new EarlierContents();
+  const rows: ExportRow[] = [];
+  const named = new Set<string>();
+  for (const capture of captures) {
+    const [row, earlier] = [captureRow(collection, capture), contents.pass(capture)];
+    if (capture.type !== "revisit") {
+      rows.push(row);
+      continue;
+    }
+    const original = earlier ? { ...earlier, collection } : await originalOf(run, collection, capture, readable);
+    if (original !== undefined) named.add(original.collection);
+    rows.push({ ...row, original: original === undefined ? null : placeOf(original) });
+  }
+  for (const name of named) confirm(name);
+  return rows;
+}
+
+function placeOf({ collection, url, timestamp, hash, place }: HeldCapture) {
+  return { collection, url, timestamp, file: hash, offset: place.offset };
+}
+
+/** The record that has the text of a match: the page itself, or what a browser showed of it. */
+async function captureOf({ index, signal }: Run, match: ListedMatch): Promise<StoredCapture | undefined> {
+  const timestamp = timestampText(match.timestamp);
+  const keys = [match.urlkey, surt(`urn:text:${match.url}`), surt(`urn:textFinal:${match.url}`)];
+  let other: StoredCapture | undefined;
+  for (const keyFrom of keys) {
+    const range = { keyFrom, keyTo: undefined, timeFrom: timestamp, timeTo: timestamp, descending: false };
+    for await (const batch of index.scan(match.collection, range, signal)) {
+      const same = batch.find(({ digest }) => digestKey(digest) === match.digest);
+      if (same !== undefined) return same;
+      // A revisit need not have the digest of its original.
+      other ??= batch.find(({ type }) => type === "revisit");
+    }
+  }
+  return other;
+}
+
+const known = (value: string): string | null => (value === "-" || value === "" ? null : value);
+
+function captureRow(collection: string, capture: StoredCapture): Extract<ExportRow, { kind: "capture" }> {
+  const { url, timestamp, urlkey, type, method = "GET", status = null, redirect = null, hash, place } = capture;
+  return {
+    kind: "capture",
+    collection,
+    url,
+    timestamp,
+    urlkey,
+    record: type,
+    method,
+    status,
+    mime: known(capture.mime),
+    digest: known(capture.digest),
+    redirect,
+    file: hash,
+    offset: place.offset,
+  };
+}

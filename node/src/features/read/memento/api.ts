@@ -1,0 +1,184 @@
+/**
+ * Routes for clients of Memento (RFC 7089), which request a page as it was at a given time. `/{collection}/timegate/{url}`,
+ * or the URL directly after the collection, redirects to the nearest capture. `/{collection}/timemap/{format}/{url}`
+ * lists all captures of the URL. The paths are those of pywb, the formats those of MemGator.
+ *
+ * With `memento` as the collection, or without one, they cover all archives: this one and its peers.
+ */
+
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import type { FastifyReply, FastifyRequest } from "fastify";
+import Type from "typebox";
+import type { ViewReader } from "../../../archive/reader.ts";
+import { ALL_ARCHIVES, isViewOfArchives } from "../../../contract/replay-path.ts";
+import { timestampOf } from "../../../contract/timestamp.ts";
+import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
+import { keepLocation, originOf } from "../../../web/links.ts";
+import { acceptedTime } from "../../../web/requests/accept-datetime.ts";
+import { archivedUrl } from "../../../web/requests/archived-url.ts";
+import { PUBLIC_VIEW } from "../../../web/requests/declarations.ts";
+import { deadlineSignal } from "../../../web/requests/request-signal.ts";
+import { requestedView, type ViewOptions } from "../../../web/requests/requested-view.ts";
+import { isDated, timeGateHeaders } from "../../../web/responses/capture-headers.ts";
+import { ARCHIVES_HEADER, coverageText, reportHolders } from "../../../web/responses/holder-coverage.ts";
+import { HttpProblem } from "../../../web/responses/problem.ts";
+import { allowCaching, describeChoice } from "../../../web/responses/replay-caching.ts";
+import { CollectionName, ProblemReplies, textReply } from "../../../web/responses/schemas.ts";
+import { sendText } from "../../../web/responses/stream-reply.ts";
+import { TIME_MAP_TYPES, type TimeMapFormat, timeMapPath, writeTimeMap } from "../../../web/responses/time-map.ts";
+
+/** Maximum captures per list. Some clients fail on longer ones. */
+const LIST_ROWS = 10_000;
+const Format = Type.Union([Type.Literal("link"), Type.Literal("json"), Type.Literal("cdxj")]);
+const GATE = {
+  description: "`Accept-Datetime` gives the time as an HTTP date. Default: the latest capture.",
+  response: { "3xx": textReply("Redirect to the capture", "*/*"), ...ProblemReplies },
+};
+const MAP = {
+  description:
+    "At most 10000, oldest first. If there are more, the response links to the next list, whose path has a " +
+    "timestamp before the URL.",
+  response: { 200: textReply("The list", ...Object.values(TIME_MAP_TYPES)), ...ProblemReplies },
+};
+
+export const mementoRoutes: FastifyPluginAsyncTypebox<ViewOptions> = async (app, options) => {
+  const viewOf = (request: FastifyRequest, name: string) => requestedView(request, name, options);
+  app.get(
+    "/:collection/timegate/*",
+    {
+      config: PUBLIC_VIEW,
+      schema: {
+        summary: "The capture nearest to a time (Memento TimeGate)",
+        ...GATE,
+        params: Type.Object({ collection: CollectionName, "*": Type.String() }),
+      },
+    },
+    async (request, reply) =>
+      redirectToNearest(request, reply, { view: viewOf(request, request.params.collection), slashes: 3 }, options),
+  );
+
+  app.get(
+    "/timegate/*",
+    {
+      config: { role: "anyone", runsOn: "primary-if-reachable", ...COSTLY },
+      schema: {
+        summary: "The capture nearest to a time, of this archive or a peer",
+        ...GATE,
+        params: Type.Object({ "*": Type.String() }),
+      },
+    },
+    async (request, reply) =>
+      redirectToNearest(request, reply, { view: viewOf(request, ALL_ARCHIVES), slashes: 2 }, options),
+  );
+
+  app.get(
+    "/:collection/timemap/:format/*",
+    {
+      config: { ...PUBLIC_VIEW, ...COSTLY },
+      schema: {
+        summary: "All captures of a URL (Memento TimeMap)",
+        ...MAP,
+        params: Type.Object({ collection: CollectionName, format: Format, "*": Type.String() }),
+      },
+    },
+    async (request, reply) => {
+      const { collection, format } = request.params;
+      return sendTimeMap(request, reply, { view: viewOf(request, collection), slashes: 4, format }, options);
+    },
+  );
+
+  app.get(
+    "/timemap/:format/*",
+    {
+      config: { role: "anyone", runsOn: "primary-if-reachable", ...COSTLY },
+      schema: {
+        summary: "All captures of a URL, of this archive and its peers",
+        ...MAP,
+        params: Type.Object({ format: Format, "*": Type.String() }),
+      },
+    },
+    async (request, reply) => {
+      const wantedMap = { view: viewOf(request, ALL_ARCHIVES), slashes: 3, format: request.params.format };
+      return sendTimeMap(request, reply, wantedMap, options);
+    },
+  );
+};
+
+interface MementoRequest {
+  readonly view: ViewReader;
+  /** Number of slashes in the path before the URL. */
+  readonly slashes: number;
+}
+
+export async function redirectToNearest(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  { view, slashes }: MementoRequest,
+  options: ViewOptions,
+): Promise<FastifyReply> {
+  const url = archivedUrl(request.originalUrl, slashes);
+  reply.header("Vary", "accept-datetime");
+  const wanted = wantedTime(request.headers["accept-datetime"]);
+  const found = await view.nearest(wanted, url, deadlineSignal(request, options.deadlineMs));
+  const isIncomplete = reportHolders(reply, view);
+  if (found === undefined) throw notHeld(view, isIncomplete);
+  await found[Symbol.asyncDispose]();
+  keepLocation(reply);
+  const place = { collection: view.name, pathPrefix: request.pathPrefix };
+  for (const [name, value] of timeGateHeaders(place, found)) reply.header(name, value);
+  // Peers may take seconds, and what was withdrawn meanwhile must not get a new lifetime.
+  const choice = { view, status: 302, vary: ["accept-datetime"], isPage: true };
+  if (!view.hasNewRestriction()) describeChoice(reply, found, choice, options);
+  return reply.code(302).send(null);
+}
+
+/** 14 digits. */
+function wantedTime(header: string | string[] | undefined): string {
+  const time = header === undefined ? timestampOf(new Date()) : acceptedTime(header);
+  if (time === undefined) {
+    throw new HttpProblem("bad-request", "Accept-Datetime: expected a date such as Thu, 31 May 2007 20:35:00 GMT");
+  }
+  return time;
+}
+
+/** A timestamp before the URL is the start of the list. */
+const FROM = /^(\d{14})\/(?=.)/;
+
+async function sendTimeMap(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  { view, slashes, format }: MementoRequest & { readonly format: TimeMapFormat },
+  options: ViewOptions,
+): Promise<FastifyReply> {
+  const rest = request.originalUrl.split("/").slice(slashes).join("/");
+  const from = FROM.exec(rest)?.[1];
+  const url = archivedUrl(request.originalUrl, from === undefined ? slashes : slashes + 1);
+  const signal = deadlineSignal(request, options.deadlineMs);
+  const found = await view.listAll(url, { from, limit: LIST_ROWS }, signal);
+  const isIncomplete = reportHolders(reply, view);
+  if (found.captures.length === 0) throw notHeld(view, isIncomplete);
+  // Captures without a valid date cannot be listed in a TimeMap.
+  const dated = found.captures.filter(({ timestamp }) => isDated(timestamp));
+  const parts = { origin: originOf(request), view: view.name, url, captures: dated, next: found.next };
+  reply.type(TIME_MAP_TYPES[format]).header("X-Memento-Count", dated.length);
+  if (found.next !== undefined) reply.header("Link", `<${timeMapPath(parts, format, found.next)}>; rel="next"`);
+  const { spansArchives } = view;
+  if (spansArchives) reply.header(ARCHIVES_HEADER, coverageText(found.archives));
+  if (found.archives.every(({ hasAnswered }) => hasAnswered) && !view.hasNewRestriction()) {
+    // Without a public address, the links in the list are built from the headers of the request.
+    const isForBrowserOnly = request.publicUrl === undefined;
+    allowCaching(reply, { view, status: 200, vary: [], isForBrowserOnly }, options);
+  }
+  if (format !== "cdxj" || spansArchives) return reply.send(writeTimeMap(format, parts));
+  // For a single collection, pywb returns index lines, so this does too.
+  const lines = new URLSearchParams({ url, matchType: "exact", limit: String(found.captures.length) });
+  if (from !== undefined) lines.set("from", from);
+  const result = await view.cdx(lines, signal, request.pathPrefix);
+  return sendText(reply, result.lines);
+}
+
+function notHeld({ name }: ViewReader, isIncomplete: boolean): HttpProblem {
+  const where =
+    isViewOfArchives(name) || isIncomplete ? "in none of the archives that responded" : "not in the collection";
+  return new HttpProblem("capture-unknown", `this URL is ${where}`);
+}

@@ -1,0 +1,28 @@
+/** Gathers what the toolbar of a page on its own host shows. */
+
+import type { FastifyRequest } from "fastify";
+import type { ViewReader } from "../../../archive/reader.ts";
+import type { SiteToolbar } from "../../../archive/services/page-service.ts";
+import type { RawCapture } from "../../../archive/services/raw-capture-service.ts";
+import { appearanceOf } from "../../../web/requests/appearance.ts";
+import { neighboursOf } from "../../../web/responses/neighbour-captures.ts";
+import { byTag } from "../../../web/ui/replay-texts.ts";
+
+/** It never fails: the page is more important than its toolbar, whose links work without knowing the neighbours. */
+export async function siteToolbar(
+  request: FastifyRequest,
+  { view, capture, isFramed }: { readonly view: ViewReader; readonly capture: RawCapture; readonly isFramed: boolean },
+  signal: AbortSignal,
+): Promise<SiteToolbar> {
+  const appearance = appearanceOf(request);
+  // The page must not wait for the other holders of a divided collection.
+  const isSkipped = isFramed || view.holderOutcomes().length > 0;
+  const beside = isSkipped ? undefined : await neighboursOf(view, capture, signal).catch(() => undefined);
+  return {
+    name: byTag(appearance, appearance.name),
+    color: appearance.color,
+    holder: view.otherArchives().find(({ id }) => id === capture.heldBy)?.name,
+    isFirst: beside !== undefined && beside.previous === undefined,
+    isLast: beside !== undefined && beside.next === undefined,
+  };
+}

@@ -1,0 +1,398 @@
+/**
+ * `GET /{collection}/{timestamp}id_/{url}`: the capture as it was recorded. With `mp_` or another modifier in place of
+ * `id_`, it is rewritten so that a browser replays it from this archive.
+ *
+ * Archived content is untrusted: it runs in a sandboxed origin and cannot set cookies. Its headers are returned with
+ * the prefix `X-Archive-Orig-`, as in the Wayback Machine and pywb; only those that describe the body keep their names.
+ * A redirect leads to the archived target, never to the live web.
+ */
+
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
+import Type from "typebox";
+import { ANONYMOUS, type Caller, grantsOf } from "../../../archive/caller.ts";
+import type { ViewReader } from "../../../archive/reader.ts";
+import type { PageService } from "../../../archive/services/page-service.ts";
+import type { RawCapture } from "../../../archive/services/raw-capture-service.ts";
+import { fieldOf } from "../../../contract/header-field.ts";
+import {
+  CAPTURE_PUBLIC_HEADER,
+  CAPTURE_REPLAY_HEADER,
+  CAPTURE_USE_HEADER,
+  REQUESTED_URL_HEADER,
+  SAME_URL,
+} from "../../../contract/member-api.ts";
+import { archivedPath, PEER_ARCHIVES, type Purpose } from "../../../contract/replay-path.ts";
+import { SUBSTITUTE_HEADER } from "../../../contract/substitution.ts";
+import { chooseCoding } from "../../../replay/accepted-coding.ts";
+import { findRequestedCapture, findResponse, outcomeOf, sentIn } from "../../../replay/lookup/find-requested-capture.ts";
+import { takeSlot } from "../../../web/limits/caller-slots.ts";
+import type { UntrustedLimits } from "../../../web/limits/untrusted-slots.ts";
+import { keepLocation } from "../../../web/links.ts";
+import type { Logins } from "../../../web/login/logins.ts";
+import { appearanceOf } from "../../../web/requests/appearance.ts";
+import { archivedUrl } from "../../../web/requests/archived-url.ts";
+import { PUBLIC, PUBLIC_VIEW } from "../../../web/requests/declarations.ts";
+import { deadlineSignal, requestSignal } from "../../../web/requests/request-signal.ts";
+import { requestedView, type ViewOptions } from "../../../web/requests/requested-view.ts";
+import { PRIVATE } from "../../../web/responses/cache-control.ts";
+import { replayHeaders, replayPolicy, type ShownAs } from "../../../web/responses/capture-headers.ts";
+import { fitsHeader } from "../../../web/responses/header-budget.ts";
+import { reportHolders } from "../../../web/responses/holder-coverage.ts";
+import { sendMissingPage } from "../../../web/responses/missing-page.ts";
+import { countPageView } from "../../../web/responses/page-views.ts";
+import { HttpProblem } from "../../../web/responses/problem.ts";
+import { describeChoice, sendNotModified, validate, varyByCoding } from "../../../web/responses/replay-caching.ts";
+import { isConfined, needsPeerView, widerView } from "../../../web/responses/restricted-page.ts";
+import { CollectionName, ProblemReplies, textReply } from "../../../web/responses/schemas.ts";
+import { requireStillShown, sendCaptureBody, whileCaptureAllowed } from "../../../web/responses/send-capture.ts";
+import { needsRefreshPage, sendRedirect } from "../../../web/responses/send-redirect.ts";
+import { wholeCapture } from "../../../web/responses/whole-capture.ts";
+import { CAPTURE_PATH, pagePath, TICKET_PATH } from "../../../web/ui/paths.ts";
+import { replayTexts } from "../../../web/ui/replay-texts.ts";
+import type { Lookup } from "../../checks/failed-requests.ts";
+import { redirectToNearest } from "../memento/api.ts";
+import { memoryDatabaseRoutes } from "./memory-database.ts";
+
+export interface CaptureRoutesOptions extends ViewOptions {
+  readonly pages: Pick<PageService, "browsable" | "build" | "requestUrl">;
+  readonly logins?: Pick<Logins, "collectionOf"> | undefined;
+  readonly untrusted: Pick<UntrustedLimits, "peerCaptures" | "longPages">;
+  /** Default: that of the listener. */
+  readonly pathPrefix?: string;
+  /** Bytes that the headers of a capture may take. Default: what proxies accept. */
+  readonly headerBudgetBytes?: number;
+  /** Tells the quality check what a replayed page requested. */
+  readonly onLookup?: ((lookup: Lookup) => void) | undefined;
+}
+
+/**
+ * A body in memory up to this size takes no slot. Otherwise a page with many images and styles would take all slots.
+ */
+const SHORT_BYTES = 1024 ** 2;
+/** Bytes per slot for a larger body. Rewriting all URLs can triple the size of a page. */
+const BYTES_PER_SLOT = 16 * 1024 ** 2;
+/** The redirect that keeps method and body. */
+const SAME_REQUEST = 307;
+const STAMP = /^(\d{1,14})([a-z]{2,3})_$/;
+/** The stamps of requests that may have a body. The router tells this from other patterns by the `_` after the parameter. */
+const SENT_STAMP = ":stamp(^\\d{1,14}(?:mp|if|xhr))_";
+/** Modifiers, including aliases that other archives use. */
+const PURPOSES: Readonly<Record<string, Purpose | "id">> = {
+  id: "id",
+  mp: "mp",
+  if: "if",
+  cs: "cs",
+  js: "js",
+  im: "im",
+  oe: "oe",
+  wkr: "wkr",
+  xhr: "xhr",
+  fr: "if",
+  fw: "if",
+  ce: "cs",
+  sw: "wkr",
+};
+
+export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = async (app, options) => {
+  /** Number of slashes in the path before the collection. */
+  const slashes = app.prefix.split("/").length;
+  const sendOfCollection = async (request: RequestWith<"collection">, reply: FastifyReply) => {
+    const { stamp, collection } = request.params;
+    const { timestamp, purpose } = parseStamp(stamp);
+    const isBareUrl = /^https?:$/i.test(stamp);
+    if (purpose === undefined && !isBareUrl) return refuseStamp(reply, stamp);
+    const isForPublic = request.headers[CAPTURE_PUBLIC_HEADER] !== undefined;
+    const view = requestedView(request, collection, isForPublic ? { ...options, callerOf: () => ANONYMOUS } : options);
+    if (purpose === undefined) return redirectToNearest(request, reply, { view, slashes: slashes + 1 }, options);
+    // A top-level navigation is redirected to the reader's view of the page. Programs and frames get the page itself.
+    if (purpose === "mp" && request.body === undefined && options.sites?.areFor(request) === true) {
+      return sendRedirect(reply, pagePath(collection, timestamp, archivedUrl(request.originalUrl, slashes + 2)));
+    }
+    return sendCapture(
+      request,
+      reply,
+      { view, collection: view.name, timestamp, purpose, slashes: slashes + 2 },
+      options,
+    );
+  };
+  const sendOfTicket = async (request: RequestWith<"ticket">, reply: FastifyReply) => {
+    const { stamp, ticket } = request.params;
+    const { timestamp, purpose } = parseStamp(stamp);
+    if (purpose === undefined) return refuseStamp(reply, stamp);
+    const collection = options.logins?.collectionOf(ticket);
+    if (collection === undefined || !options.access.has(collection)) {
+      throw new HttpProblem("auth-required", "this page has been open for too long: reload it");
+    }
+    const url = archivedUrl(request.originalUrl, slashes + 2);
+    // Opened in its own window, for example from a link: redirect to the reader's view, which needs a login.
+    if (request.headers["sec-fetch-dest"] === "document")
+      return sendRedirect(reply, pagePath(collection, timestamp, url));
+    const holder: Caller = { kind: "token", grants: grantsOf("reader", collection) };
+    // URLs in the page also carry the ticket.
+    const view = requestedView(request, collection, { ...options, callerOf: () => holder }).narrowed({
+      name: `~${ticket}`,
+    });
+    reply.header("cache-control", PRIVATE);
+    return sendCapture(request, reply, { view, collection, timestamp, purpose, slashes: slashes + 2 }, options);
+  };
+
+  app.get(
+    CAPTURE_PATH,
+    {
+      config: PUBLIC_VIEW,
+      schema: {
+        summary: "A capture as it was recorded",
+        description:
+          "`stamp` is 1 to 14 digits and `id_`; the nearest capture is returned. With `mp_`, the page is " +
+          "rewritten for replay in a browser, and its resources use `cs_`, `js_`, `im_`, `if_`, `oe_` or `wkr_`. " +
+          "Requests of its scripts use `xhr_`. With `mp_`, `if_` and `xhr_`, a request with another method gets the " +
+          "response that was recorded for the same method and body. " +
+          "A URL without a stamp redirects to the capture nearest to `Accept-Datetime`.",
+        params: Type.Object({ collection: CollectionName, stamp: Type.String(), "*": Type.String() }),
+        response: { "2xx": textReply("As recorded", "*/*"), "3xx": textReply("As recorded", "*/*"), ...ProblemReplies },
+      },
+    },
+    sendOfCollection,
+  );
+
+  app.get(TICKET_PATH, { config: PUBLIC, schema: { hide: true, params: TicketParams } as const }, sendOfTicket);
+
+  // Peers ask only for recorded captures.
+  if (app.prefix !== "") return;
+  await app.register(memoryDatabaseRoutes);
+  await app.register(async (withBodies) => {
+    acceptBodies(withBodies);
+    const method = ["DELETE", "OPTIONS", "PATCH", "POST", "PUT"];
+    const shape = { method, schema: { hide: true } as object };
+    const config = { ...PUBLIC_VIEW, extendsPath: true };
+    withBodies.route({ ...shape, url: `/:collection/${SENT_STAMP}/*`, config, handler: sendOfCollection });
+    withBodies.route({ ...shape, url: `/~:ticket/${SENT_STAMP}/*`, config, handler: sendOfTicket });
+  });
+};
+
+/** Forms and scripts of a rewritten page send requests with a body. These change nothing: they only look up a response. */
+function acceptBodies(app: FastifyInstance): void {
+  app.removeAllContentTypeParsers();
+  app.addContentTypeParser("*", { parseAs: "buffer" }, (_request, body, done) => done(null, body));
+  app.addHook("onRequest", async (request, reply) => {
+    reply.headers({
+      "access-control-allow-origin": "*",
+      "access-control-allow-headers": "Accept, Accept-Datetime, Content-Type, Range",
+      "access-control-allow-methods": "DELETE, GET, HEAD, PATCH, POST, PUT",
+    });
+    (request.params as { stamp: string }).stamp += "_";
+    return request.method === "OPTIONS" ? reply.code(204).send() : undefined;
+  });
+}
+
+type RequestWith<Name extends string> = FastifyRequest<{ Params: Record<Name | "stamp", string> }>;
+
+const TicketParams = Type.Object({ ticket: Type.String(), stamp: Type.String(), "*": Type.String() });
+
+function parseStamp(stamp: string): { readonly timestamp: string; readonly purpose: Purpose | "id" | undefined } {
+  const [, timestamp = "", modifier = ""] = STAMP.exec(stamp) ?? [];
+  return { timestamp, purpose: Object.hasOwn(PURPOSES, modifier) ? PURPOSES[modifier] : undefined };
+}
+
+/** Every otherwise unmatched path with three segments ends up here, so it may not be meant as a capture. */
+function refuseStamp(reply: FastifyReply, stamp: string): FastifyReply {
+  if (!/^\d/.test(stamp)) {
+    reply.callNotFound();
+    return reply;
+  }
+  throw new HttpProblem("not-found", "expected /{collection}/{timestamp}mp_/{url}, or id_ for the page as recorded");
+}
+
+interface CaptureRequest {
+  readonly view: ViewReader;
+  /** The collection name that is shown to users. */
+  readonly collection: string;
+  readonly timestamp: string;
+  readonly purpose: Purpose | "id";
+  /** Number of slashes in the path before the URL. */
+  readonly slashes: number;
+}
+
+async function sendCapture(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  { view, collection, timestamp, purpose, slashes }: CaptureRequest,
+  options: CaptureRoutesOptions,
+): Promise<FastifyReply> {
+  const { pages, deadlineMs, pathPrefix = request.pathPrefix } = options;
+  const url = archivedUrl(request.originalUrl, slashes);
+  const use = purpose === "mp" || purpose === "if" ? "page" : "resource";
+  const recorded = recordedChoice(request, reply);
+  const { accept } = request.headers;
+  const find = async (signal: AbortSignal): Promise<RawCapture | undefined> => {
+    if (purpose === "id") return openRecorded(view, { url, timestamp, accept, ...recorded }, signal);
+    const response = await findResponse(pages, view, { url, timestamp, use, accept, sent: sentIn(request) }, signal);
+    return response && wholeCapture(response);
+  };
+  const texts = replayTexts(appearanceOf(request));
+  const show = async (one: RawCapture, signal: AbortSignal): Promise<RawCapture> => {
+    // Only a read replica that asks on behalf of a browser gets a recorded capture with echoes.
+    if (purpose === "id" && one.echoes === undefined) return one;
+    const shown = { collection: view.name, pathPrefix, requested: { url, timestamp } };
+    const coding = chooseCoding(one, purpose, request);
+    return pages.browsable(one, { ...shown, texts, coding, purpose: purpose === "id" ? "xhr" : purpose }, signal);
+  };
+  const open = async (): Promise<RawCapture | undefined> => {
+    const signal = deadlineSignal(request, deadlineMs);
+    const again = await find(signal);
+    return again && show(again, signal);
+  };
+  const deadline = deadlineSignal(request, deadlineMs);
+  const found = await find(deadline);
+  options.onLookup?.({ method: request.method, url, headers: request.headers, ...outcomeOf(found) });
+  const isIncomplete = reportHolders(reply, view);
+  if (found === undefined) {
+    if (use !== "page") throw notFound(isIncomplete);
+    return sendMissingPage(reply, { collection, timestamp, url, isIncomplete, wider: widerView(view) });
+  }
+  if (await leavesView(request, found, { view, purpose }, options)) {
+    const path = archivedPath(PEER_ARCHIVES, `${timestamp}${purpose}_`, url);
+    return reply.header("cache-control", "no-store").redirect(path, SAME_REQUEST);
+  }
+  countPageView(request, { collection, status: found.status, isPage: purpose === "mp" }, options);
+  whileCaptureAllowed(request, found, open);
+  const shownAs = { collection: view.name, purpose, pathPrefix, isConfined: isConfined(view) };
+  const vary = purpose === "mp" ? ["Sec-Fetch-Dest"] : [];
+  describeChoice(reply, found, { view, vary, isPage: use === "page", isExact: found.timestamp === timestamp }, options);
+  const coding = chooseCoding(found, purpose, request);
+  if (coding !== undefined) varyByCoding(reply);
+  if (validate(reply, found, [pages.build, texts.digest, shownAs, replayPolicy(shownAs), coding]))
+    return sendNotModified(reply, found);
+  return sendShown(reply, { capture: await show(found, deadline), shownAs, use, open }, options);
+}
+
+/** The only headers of an image or a script that its page can read (`in-page-requests.js`). That page has an opaque origin. */
+const TOLD_TO_PAGE = { "server-timing": SUBSTITUTE_HEADER, "timing-allow-origin": "*" } as const;
+
+interface ShownCapture {
+  readonly capture: RawCapture;
+  readonly shownAs: Required<ShownAs>;
+  readonly use: "page" | "resource";
+  readonly open: () => Promise<RawCapture | undefined>;
+}
+
+async function sendShown(
+  reply: FastifyReply,
+  { capture, shownAs, use, open }: ShownCapture,
+  options: CaptureRoutesOptions,
+): Promise<FastifyReply> {
+  const { request } = reply;
+  await requireStillShown(request, capture);
+  // A cache would take a recorded 304 as a confirmation of its own copy, which may have been withdrawn.
+  if (
+    capture.status === 304 &&
+    (request.headers["if-none-match"] ?? request.headers["if-modified-since"]) !== undefined
+  ) {
+    await capture[Symbol.asyncDispose]();
+    throw new HttpProblem("capture-unknown", "the nearest capture of this URL has no content");
+  }
+  const headers = replayHeaders(capture, shownAs, options.headerBudgetBytes);
+  const isPageRedirect = use === "page" && capture.status >= 300 && capture.status < 400;
+  const target = isPageRedirect ? fieldOf(headers, "location") : undefined;
+  // The response then depends on `Accept`.
+  if (target !== undefined && !fitsHeader(target)) reply.header("cache-control", PRIVATE);
+  if (target !== undefined && needsRefreshPage(reply, target)) {
+    await capture[Symbol.asyncDispose]();
+    return sendRedirect(reply, target.slice(shownAs.pathPrefix.length));
+  }
+  await takeCaptureSlots(request, reply, capture, options);
+  if (use === "resource" && shownAs.purpose !== "id" && reply.hasHeader(SUBSTITUTE_HEADER)) reply.headers(TOLD_TO_PAGE);
+  keepLocation(reply);
+  setStatus(reply, capture.status);
+  for (const [name, value] of headers) appendHeader(reply, name, value);
+  return sendCaptureBody(request, reply, capture, open);
+}
+
+/** Whether the client would make further requests for a restricted capture. The capture is then disposed of. */
+async function leavesView(
+  request: FastifyRequest,
+  capture: RawCapture,
+  { view, purpose }: Pick<CaptureRequest, "view" | "purpose">,
+  options: CaptureRoutesOptions,
+): Promise<boolean> {
+  const isForProgram = purpose === "id" && request.headers.accept?.includes("text/html") !== true;
+  const isRedirect = fieldOf(capture.headers, "location") !== undefined;
+  if (!view.mayAskOtherArchives || (isForProgram && !isRedirect)) return false;
+  await using unused = new AsyncDisposableStack();
+  unused.use(capture);
+  if (await needsPeerView(view, capture, options.access, requestSignal(request))) return true;
+  unused.move();
+  return false;
+}
+
+interface RecordedChoice {
+  readonly requestedUrl: string | undefined;
+  readonly use: "page" | "resource";
+  /** Set if it is chosen as for a browser. */
+  readonly replayed: string | string[] | undefined;
+}
+
+/** A read replica or a peer says in headers what it needs a recorded capture for. */
+function recordedChoice({ headers }: FastifyRequest, reply: FastifyReply): RecordedChoice {
+  const use = headers[CAPTURE_USE_HEADER] === "resource" ? "resource" : "page";
+  const replayed = headers[CAPTURE_REPLAY_HEADER];
+  // A cache would send this choice to those who ask for the exact time.
+  if (use === "resource" || replayed !== undefined) reply.header("cache-control", "no-store");
+  const encoded = headers[REQUESTED_URL_HEADER];
+  return { use, replayed, requestedUrl: encoded && Buffer.from(String(encoded), "base64").toString() };
+}
+
+function openRecorded(
+  view: ViewReader,
+  wanted: RecordedChoice & { readonly url: string; readonly timestamp: string; readonly accept: string | undefined },
+  signal: AbortSignal,
+): Promise<RawCapture | undefined> {
+  const { replayed, accept = "*/*", timestamp, url, use } = wanted;
+  if (replayed === undefined) return view.nearest(timestamp, url, signal, use);
+  const shown = view.accepting(accept).inPlaceOf(wanted.requestedUrl);
+  if (replayed === SAME_URL) return shown.nearest(timestamp, url, signal, use);
+  // The sender could not tell its reader of a page with another URL.
+  if (use === "page") return shown.withAllHolders().nearest(timestamp, url, signal, use);
+  return findRequestedCapture(shown, wanted, signal);
+}
+
+function notFound(isIncomplete: boolean): HttpProblem {
+  const where = isIncomplete ? "in none of the archives that responded" : "not in the archive";
+  return new HttpProblem("capture-unknown", `this URL is ${where}`);
+}
+
+/**
+ * Takes concurrency slots for a large capture, or one that is streamed from a peer, while it is sent. Disposes of the capture if it is rejected.
+ */
+export async function takeCaptureSlots(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  capture: RawCapture,
+  { callerOf, untrusted }: CaptureRoutesOptions,
+): Promise<void> {
+  const { heldBy, bytesInMemory = 0 } = capture;
+  const isLong = bytesInMemory > SHORT_BYTES;
+  if (!isLong && (heldBy === undefined || capture.bytesInMemory !== undefined)) return;
+  const slots = { untrusted: isLong ? untrusted.longPages : untrusted.peerCaptures };
+  const slotCount = isLong ? Math.ceil(bytesInMemory / BYTES_PER_SLOT) : 1;
+  try {
+    for (let taken = 0; taken < slotCount; taken += 1) takeSlot(request, reply, callerOf(request), slots);
+  } catch (error) {
+    await capture[Symbol.asyncDispose]();
+    throw error;
+  }
+}
+
+/** Sets any status that can be sent. Fastify itself accepts only standard ones. */
+function setStatus(reply: FastifyReply, status: number): void {
+  reply.code(200);
+  if (status >= 200 && status <= 999) reply.raw.statusCode = status;
+  else reply.header("X-Archive-Orig-Status", String(status));
+}
+
+function appendHeader(reply: FastifyReply, name: string, value: string): void {
+  const existing = reply.getHeader(name);
+  if (existing === undefined) reply.header(name, value);
+  else reply.header(name, [...(Array.isArray(existing) ? existing : [String(existing)]), value]);
+}

@@ -1,0 +1,173 @@
+/** Shows an archived page in a frame, with a toolbar that describes it. */
+
+import type { FastifyReply, FastifyRequest } from "fastify";
+import { hasRole } from "../../../archive/caller.ts";
+import type { ViewReader } from "../../../archive/reader.ts";
+import type { RawCapture } from "../../../archive/services/raw-capture-service.ts";
+import { fieldOf } from "../../../contract/header-field.ts";
+import { PEER_ARCHIVES } from "../../../contract/replay-path.ts";
+import { policySource } from "../../../contract/site-host.ts";
+import { isTruncated } from "../../../contract/truncation.ts";
+import { DOCUMENT_SUFFIXES } from "../../../protocol/file-suffixes.ts";
+import { findInView } from "../../../replay/lookup/find-requested-capture.ts";
+import { isOtherUrl, substituteNotes } from "../../../replay/notice/notices.ts";
+import { reportHolders } from "../../../web/responses/holder-coverage.ts";
+import { neighboursOf } from "../../../web/responses/neighbour-captures.ts";
+import { needsPeerView } from "../../../web/responses/restricted-page.ts";
+import { sendPage } from "../../../web/responses/send-page.ts";
+import { sendRedirect } from "../../../web/responses/send-redirect.ts";
+import { catalog } from "../../../web/ui/catalog.ts";
+import { perLanguage } from "../../../web/ui/language.ts";
+import { pagePath } from "../../../web/ui/paths.ts";
+import type { CalendarRequest } from "../calendar/routes.ts";
+import type { ConsoleRoutesOptions } from "../../options.ts";
+import { sendNotArchived } from "./not-archived.ts";
+import { type Frame, type ReplayPage, replayPage, type SiteHost } from "./pages.ts";
+
+const DOCUMENT_TYPES: ReadonlySet<string> = new Set(DOCUMENT_SUFFIXES.values());
+
+export async function sendFramed(
+  reply: FastifyReply,
+  { view: requested, url, asked }: CalendarRequest,
+  options: ConsoleRoutesOptions,
+  signal: AbortSignal,
+): Promise<FastifyReply> {
+  const capture = await findInView(requested, { url, timestamp: asked, use: "page" }, signal);
+  if (capture === undefined) return sendNotArchived(reply, { view: requested, url }, options, signal);
+  await capture[Symbol.asyncDispose]();
+  const view = await viewOfPage(requested, capture, options, signal);
+  const { timestamp, heldBy } = capture;
+  // The index ignores the order and case of parameters, but the page's scripts may not.
+  const address = url.includes("?") ? capture.url.replace(/\?.*/s, "") + url.slice(url.indexOf("?")) : capture.url;
+  const collection = view.name;
+  // Redirect, so that the browser's URL always identifies the capture shown, for example when it is bookmarked.
+  // A substitute keeps the time of the capture that it stands in for, so that the toolbar can say so.
+  const askedAt = capture.insteadOf?.timestamp ?? timestamp;
+  if (askedAt !== asked) return sendRedirect(reply, pagePath(collection, askedAt, address));
+  const neighbours = await neighboursOf(view, capture, signal);
+  const holder = heldBy === undefined ? undefined : options.peerName(heldBy);
+  const isIncomplete = reportHolders(reply, view);
+  const isToolbarOnly = reply.request.headers["archive-part"] === "toolbar";
+  if (isToolbarOnly) reply.header("vary", "Archive-Part");
+  const shown = {
+    isToolbarOnly,
+    collection,
+    url: capture.url,
+    address,
+    isOtherUrl: isOtherUrl(address, capture.url),
+    timestamp,
+    askedAt,
+    notes: notesOn(capture),
+    holder,
+    isIncomplete,
+    isTruncated: isTruncated(capture),
+    neighbours,
+  };
+  // The page checks that the browser can reach the site's host.
+  const siteHosts = options.sites?.policySources;
+  const restricted = await restrictedCollection(view, capture, options, signal);
+  if (restricted !== undefined) {
+    const place = options.logins.ticketFor(restricted);
+    const site = withCode(await hostOf(restricted, shown, options, signal), restricted, reply.request, options);
+    return sendPage(
+      reply,
+      (language) => replayPage({ ...shown, place, isRestricted: true, site }, language),
+      siteHosts,
+    );
+  }
+  // A peer may show the page to members of the federation only. Only its public resources are found.
+  if (heldBy !== undefined && view.audience === "member") {
+    return sendPage(reply, (language) => replayPage({ ...shown, isRestricted: true, site: undefined }, language));
+  }
+  const site = await hostOf(collection, shown, options, signal);
+  const replayHost = options.sites?.shared;
+  const frameSources = replayHost && [policySource(replayHost)];
+  return sendPage(reply, (language) => replayPage({ ...shown, site, replayHost }, language), siteHosts, frameSources);
+}
+
+/** `document`: browsers show no PDF or office file in a sandboxed frame. */
+export type NoFrame = "unavailable" | "document";
+
+/** A page in a frame of the archive leaves its notices to the page around it. */
+export interface DescribedFrame extends Frame, Pick<ReplayPage, "isTruncated" | "notes"> {}
+
+/** The frame that replay shows for exactly this time, for another page of the archive. */
+export async function frameOf(
+  requested: ViewReader,
+  { url, timestamp }: Pick<RawCapture, "url" | "timestamp">,
+  options: ConsoleRoutesOptions,
+  signal: AbortSignal,
+): Promise<DescribedFrame | NoFrame> {
+  const capture = await requested.accepting("*/*").nearest(timestamp, url, signal);
+  await capture?.[Symbol.asyncDispose]();
+  const askedAt = capture?.insteadOf?.reason === "variant" ? capture.insteadOf.timestamp : capture?.timestamp;
+  if (capture === undefined || askedAt !== timestamp) return "unavailable";
+  const [type = ""] = fieldOf(capture.headers, "content-type")?.split(";", 1) ?? [];
+  if (DOCUMENT_TYPES.has(type.trim().toLowerCase())) return "document";
+  const view = await viewOfPage(requested, capture, options, signal);
+  const restricted = await restrictedCollection(view, capture, options, signal);
+  const place = restricted === undefined ? view.name : options.logins.ticketFor(restricted);
+  const isRestricted = restricted !== undefined || (capture.heldBy !== undefined && view.audience === "member");
+  const notices = { isTruncated: isTruncated(capture), notes: notesOn(capture) };
+  return { place: place ?? view.name, timestamp, address: capture.url, isRestricted, ...notices };
+}
+
+/** The view for its resources and links. Those of a page of a Memento or CDX archive come from the same archive. */
+async function viewOfPage(
+  requested: ViewReader,
+  capture: RawCapture,
+  { access }: ConsoleRoutesOptions,
+  signal: AbortSignal,
+): Promise<ViewReader> {
+  const other = requested.otherArchives().find(({ id }) => id === capture.heldBy);
+  if (other !== undefined) return requested.reader.view(other.view);
+  const isRestricted = await needsPeerView(requested, capture, access, signal);
+  return isRestricted ? requested.reader.view(PEER_ARCHIVES) : requested;
+}
+
+/**
+ * Scripts of an archived page can read the collection that its images come from. So it is the one that has the page,
+ * also for a reader who sees all archives.
+ *
+ * @returns `undefined` for public content
+ */
+async function restrictedCollection(
+  view: ViewReader,
+  { url, timestamp, heldBy }: Pick<RawCapture, "url" | "timestamp" | "heldBy">,
+  { access }: ConsoleRoutesOptions,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  if (view.isPublic || (heldBy !== undefined && view.audience !== undefined)) return undefined;
+  if (!view.spansArchives) return view.name;
+  const held = await view.bestLocal(url, timestamp, signal);
+  return held === undefined || access.isPublic({ collections: [held.collection] }) ? undefined : held.collection;
+}
+
+async function hostOf(
+  collection: string,
+  { url, askedAt: timestamp }: { readonly url: string; readonly askedAt: string },
+  { sites, readerFor }: ConsoleRoutesOptions,
+  signal: AbortSignal,
+): Promise<SiteHost | undefined> {
+  const origin = URL.parse(url)?.origin;
+  if (sites === undefined || origin === undefined) return undefined;
+  const label = await sites.labelOf({ collection, timestamp, origin }, { readerFor }, signal);
+  return label === undefined ? undefined : { label, space: sites.configured };
+}
+
+/** @returns `undefined` for a caller with a token in a header: it has no session with which its access there could end */
+function withCode(
+  host: SiteHost | undefined,
+  collection: string,
+  request: FastifyRequest,
+  { callerOf, logins }: ConsoleRoutesOptions,
+): SiteHost | undefined {
+  if (host === undefined || request.headers.authorization !== undefined) return undefined;
+  const login = hasRole(callerOf(request), "reader", collection) ? logins.loginOf(request, collection) : undefined;
+  const code = logins.sites.newCode(host.label, login === undefined ? { readingRoom: true } : { login });
+  return code === undefined ? undefined : { ...host, code };
+}
+
+function notesOn(capture: Parameters<typeof substituteNotes>[0]) {
+  return perLanguage((language) => substituteNotes(capture, catalog("toolbar")[language]));
+}

@@ -1,0 +1,45 @@
+/**
+ * `GET /{collection}/{timestamp}/{url}` shows an archived page, and its list of captures if `*` follows or replaces the
+ * digits. The paths are those of the Wayback Machine and pywb. It is one route, because the router tells patterns apart
+ * by their shape only.
+ */
+
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import Type, { type Static } from "typebox";
+import { archivedUrl } from "../../../web/requests/archived-url.ts";
+import { PUBLIC_VIEW } from "../../../web/requests/declarations.ts";
+import { pageRoute } from "../../../web/requests/page-routes.ts";
+import { deadlineSignal } from "../../../web/requests/request-signal.ts";
+import { requestedView } from "../../../web/requests/requested-view.ts";
+import { CollectionName } from "../../../web/responses/schemas.ts";
+import { ChangeMeter } from "../calendar/changes.ts";
+import { sendCaptures } from "../calendar/routes.ts";
+import type { ConsoleRoutesOptions } from "../../options.ts";
+import { sendFramed } from "./framed.ts";
+
+const Params = Type.Object({ collection: CollectionName, time: Type.String(), "*": Type.String() });
+
+export const capturePageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = async (app, options) => {
+  const calendarOptions = { ...options, meter: new ChangeMeter() };
+  app.get(
+    "/:collection/:time(^\\d{1,14}[*]?|[*]$)/*",
+    pageRoute(
+      { ...PUBLIC_VIEW, isCostly: ({ params }) => isList(params as Static<typeof Params>) },
+      { params: Params },
+    ),
+    async (request, reply) => {
+      const view = requestedView(request, request.params.collection, options);
+      const { time } = request.params;
+      const requested = { view, url: archivedUrl(request.originalUrl, 3), asked: time.replace("*", "") };
+      const signal = deadlineSignal(request, options.deadlineMs);
+      return isList(request.params)
+        ? sendCaptures(reply, requested, calendarOptions, signal)
+        : sendFramed(reply, requested, options, signal);
+    },
+  );
+};
+
+/** Whether a request asks for the list of captures instead of one of them. */
+function isList({ time }: Static<typeof Params>): boolean {
+  return time.endsWith("*");
+}

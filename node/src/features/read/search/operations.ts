@@ -1,0 +1,23 @@
+/** The operation with which a command searches. Other clients use the public route of `api.ts`. */
+
+import Type from "typebox";
+import { SearchQuery, searchArchives, searchOf } from "../../../web/requests/search-request.ts";
+import { operation } from "../../declare.ts";
+import { matchingSites } from "./matching-sites.ts";
+import { withReading } from "./reading-notice.ts";
+import { SearchResultSchema } from "./schemas.ts";
+
+export const SEARCH_OPERATIONS = {
+  search: operation.readOnly({
+    summary: "Search the text of the archived pages that the caller may read",
+    input: Type.Object(SearchQuery.properties),
+    output: SearchResultSchema,
+    role: "reader",
+    in: "any-collection",
+    run: async ({ readerFor }, query, { caller, signal }) => {
+      const search = searchOf(query, readerFor(caller));
+      const [result, sites] = await Promise.all([searchArchives(search, signal), matchingSites(search, signal)]);
+      return { ...withReading(result, query.q), ...sites };
+    },
+  }),
+};

@@ -1,0 +1,46 @@
+/** `/_site`: the page of a site. */
+
+import Type from "typebox";
+import { plainHost } from "../../../contract/settings/sites.ts";
+import { parseSite } from "../../../contract/site-address.ts";
+import { typedHost } from "../../../contract/typed-host.ts";
+import { PUBLIC } from "../../../web/requests/declarations.ts";
+import { pageRoute } from "../../../web/requests/page-routes.ts";
+import { deadlineSignal } from "../../../web/requests/request-signal.ts";
+import { CollectionName } from "../../../web/responses/schemas.ts";
+import { sendPage } from "../../../web/responses/send-page.ts";
+import { sendRedirect } from "../../../web/responses/send-redirect.ts";
+import { searchPath } from "../../../web/ui/paths.ts";
+import type { Routes } from "../../feature.ts";
+import { SITE_PATH, sitePath } from "./paths.ts";
+import { sitePage, unknownSitePage } from "./site-page.ts";
+
+const Site = { collection: CollectionName, host: Type.String({ minLength: 1, maxLength: 2048 }) };
+const SiteQuery = Type.Object({ ...Site, q: Type.Optional(Type.String({ maxLength: 700 })) });
+
+export const siteListPageRoutes: Routes = async (app, options) => {
+  const { access, callerOf, readerFor, deadlineMs } = options;
+
+  app.get(
+    SITE_PATH,
+    pageRoute({ ...PUBLIC, isDescription: true }, { querystring: SiteQuery }),
+    async (request, reply) => {
+      const caller = callerOf(request);
+      const { name } = access.readable(caller, request.query.collection);
+      const [host, { q }] = [typedHost(request.query.host), request.query];
+      if (q !== undefined) {
+        const filter = `host:${plainHost(host).replace(/:\d+$/, "")}`;
+        return sendRedirect(reply, searchPath({ q: `${filter} ${q}`, collection: [name] }));
+      }
+      const path = parseSite(request.query.host).site?.path ?? "";
+      const { site, isUpdating } = await readerFor(caller).site(name, host + path, deadlineSignal(request, deadlineMs));
+      // A whole URL may be any page of a host. The permanent link of a prefix has no scheme, and leads to no other site.
+      if (site === undefined && path !== "" && /^https?:\/\//i.test(request.query.host))
+        return sendRedirect(reply, sitePath(name, host));
+      if (site === undefined)
+        return sendPage(reply.code(404), (language) => unknownSitePage({ collection: name }, isUpdating, language));
+      const page = { collection: name, site, isWritable: access.isWritable(caller, name) };
+      return sendPage(reply, (language) => sitePage(page, language));
+    },
+  );
+};
