@@ -6,8 +6,8 @@ import { closeSync, ftruncateSync, futimesSync, mkdirSync, openSync, renameSync,
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { InPlaceFiles } from "../../node/src/archive/locations/in-place/in-place-files.ts";
-import { KnownFiles } from "../../node/src/features/sources/in-place/known-files.ts";
-import { scan } from "../../node/src/features/sources/in-place/scan.ts";
+import { KnownFiles } from "../../node/src/features/collect/sources/in-place/known-files.ts";
+import { scan } from "../../node/src/features/collect/sources/in-place/scan.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { table } from "./table.ts";
 

@@ -2,7 +2,7 @@
 
 import type { Language } from "../web/ui/language.ts";
 import { copyProblems } from "./copies/status-items.ts";
-import { crawlProblems } from "./crawls/problems.ts";
+import { crawlProblems } from "./collect/crawls/problems.ts";
 import { erasureProblems } from "./erasures/attention.ts";
 import { holderProblems } from "./holders/problems.ts";
 import { hollowRevisitProblems } from "./hollow-revisits/hollow-items.ts";

@@ -8,7 +8,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { CAMPAIGN_LIMITS } from "../../../node/src/contract/settings/campaign.ts";
-import { type ListSites, sitesInBatches } from "../../../node/src/features/campaigns/downloads.ts";
+import { type ListSites, sitesInBatches } from "../../../node/src/features/collect/campaigns/downloads.ts";
 import { nodeClient } from "../../testkit/clients/node-client.ts";
 import { type SyncNode, startNodePair, startSyncProcess, stopNodes } from "../../testkit/federation/sync-nodes.ts";
 import { officeFile } from "../../testkit/samples/document-builder.ts";

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { cp, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { screenshotDifference, textDifference } from "../../../node/src/features/checks/page-difference.ts";
+import { screenshotDifference, textDifference } from "../../../node/src/features/collect/checks/page-difference.ts";
 import type { Crawled } from "./crawl-site.ts";
 import { MODES, type Mode, type Step } from "./job.ts";
 import { type Observation, START_SCREENSHOT } from "./observe.ts";

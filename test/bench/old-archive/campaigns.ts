@@ -1,9 +1,9 @@
 /** Writes the definitions, files and signed logs of campaigns, as their owner does when it crawls all sites itself. */
 import type { ArchiveServices } from "../../../node/src/archive/archive.ts";
 import type { AuditLog } from "../../../node/src/archive/edits/audit-log.ts";
-import { connectCampaigns } from "../../../node/src/features/campaigns/campaigns.ts";
-import { keyOf, ownRef } from "../../../node/src/features/campaigns/definitions/definition-store.ts";
-import { ReportStore } from "../../../node/src/features/campaigns/reports/report-store.ts";
+import { connectCampaigns } from "../../../node/src/features/collect/campaigns/campaigns.ts";
+import { keyOf, ownRef } from "../../../node/src/features/collect/campaigns/definitions/definition-store.ts";
+import { ReportStore } from "../../../node/src/features/collect/campaigns/reports/report-store.ts";
 import type { NodeKeys } from "../../../node/src/federation/identity/key-files.ts";
 import { keyed, signBatch } from "../../../node/src/protocol/campaign-report-signatures.ts";
 import { keptRuns, type SiteEntry } from "../../../node/src/protocol/campaign-reports.ts";

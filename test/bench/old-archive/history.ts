@@ -4,7 +4,7 @@ import { mock } from "node:test";
 import type { ArchiveServices } from "../../../node/src/archive/archive.ts";
 import { AuditLog } from "../../../node/src/archive/edits/audit-log.ts";
 import { PACK } from "../../../node/src/archive/storage/packs.ts";
-import { Reviews } from "../../../node/src/features/checks/reviews.ts";
+import { Reviews } from "../../../node/src/features/collect/checks/reviews.ts";
 import { readNodeKeys } from "../../../node/src/federation/identity/key-files.ts";
 import { embeddedConfig } from "../../../node/src/platform/config/config.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";

@@ -6,7 +6,7 @@
 import { existsSync, globSync, mkdirSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { expect, test } from "vitest";
-import { ComparisonStore } from "../../../node/src/features/checks/comparison-store.ts";
+import { ComparisonStore } from "../../../node/src/features/collect/checks/comparison-store.ts";
 import { NodeArchive, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { archiveMembers } from "../../testkit/nodes/archive-members.ts";

@@ -7,7 +7,7 @@ import { randomBytes } from "node:crypto";
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { keyDigest } from "../../../node/src/features/sources/imported-files.ts";
+import { keyDigest } from "../../../node/src/features/collect/sources/imported-files.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { runCommandInProcess, runNodeCommand } from "../../testkit/clients/node-command.ts";
 import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";

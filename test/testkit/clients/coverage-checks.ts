@@ -1,7 +1,7 @@
 /** Coverage checks through the HTTP API of a real node. */
 import type { Static } from "typebox";
-import type { CheckMessage } from "../../../node/src/features/coverage/exports.ts";
-import type { SiteSchema } from "../../../node/src/features/coverage/schemas.ts";
+import type { CheckMessage } from "../../../node/src/features/collect/coverage/exports.ts";
+import type { SiteSchema } from "../../../node/src/features/collect/coverage/schemas.ts";
 import type { TestNode } from "../nodes/test-node.ts";
 import { waitUntil } from "../wait-until.ts";
 

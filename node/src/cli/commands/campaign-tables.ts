@@ -8,8 +8,8 @@ import {
   SITE_STATES,
 } from "../../contract/campaign-view.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
-import { limitAdvice } from "../../features/campaigns/continuation.ts";
-import { problemsText } from "../../features/campaigns/downloads.ts";
+import { limitAdvice } from "../../features/collect/campaigns/continuation.ts";
+import { problemsText } from "../../features/collect/campaigns/downloads.ts";
 import type { CampaignTerms } from "../../protocol/campaign.ts";
 import type { CampaignStatus, Offer, Offers } from "../../protocol/campaign-status.ts";
 import { FORMATS } from "../../web/ui/formats.ts";

@@ -7,9 +7,9 @@ import { type CampaignCommand, SEED_LIST_BYTES } from "../../contract/campaign-r
 import { type CampaignSite, SITE_STATES } from "../../contract/campaign-view.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import type { Accepted } from "../../contract/schema-fields.ts";
-import type { SeedChange } from "../../features/campaigns/campaign-service.ts";
-import { continuationOf, limitAdvice } from "../../features/campaigns/continuation.ts";
-import { type ListSites, sitesCsv, sitesInBatches } from "../../features/campaigns/downloads.ts";
+import type { SeedChange } from "../../features/collect/campaigns/campaign-service.ts";
+import { continuationOf, limitAdvice } from "../../features/collect/campaigns/continuation.ts";
+import { type ListSites, sitesCsv, sitesInBatches } from "../../features/collect/campaigns/downloads.ts";
 import type { Call, OperationInput } from "../../features/operations.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import type { CampaignStatus } from "../../protocol/campaign-status.ts";

@@ -2,8 +2,8 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { CheckScope, SiteFilter } from "../../contract/coverage.ts";
-import type { CheckedArchive, CheckStatus, SiteResult } from "../../features/coverage/schemas.ts";
-import type { ListedSite, SiteList } from "../../features/coverage/site-list.ts";
+import type { CheckedArchive, CheckStatus, SiteResult } from "../../features/collect/coverage/schemas.ts";
+import type { ListedSite, SiteList } from "../../features/collect/coverage/site-list.ts";
 import type { Call } from "../../features/operations.ts";
 import { OperationError } from "../../operations/errors.ts";
 import type { CommandIo } from "../command-io.ts";

@@ -4,7 +4,7 @@ import { firstMoment } from "../../contract/address-in-time.ts";
 import { CHECK_SCOPES, SITE_FILTERS, START_PAGES } from "../../contract/coverage.ts";
 import { dateProblemText, parseDate } from "../../contract/date-input.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
-import { CoverageError } from "../../features/coverage/errors.ts";
+import { CoverageError } from "../../features/collect/coverage/errors.ts";
 import {
   CSV_HEADER,
   checkMessage,
@@ -12,9 +12,9 @@ import {
   holdersText,
   seedLineOf,
   siteMessage,
-} from "../../features/coverage/exports.ts";
-import type { CheckedArchive, CheckStatus } from "../../features/coverage/schemas.ts";
-import { readSiteList, type SiteList } from "../../features/coverage/site-list.ts";
+} from "../../features/collect/coverage/exports.ts";
+import type { CheckedArchive, CheckStatus } from "../../features/collect/coverage/schemas.ts";
+import { readSiteList, type SiteList } from "../../features/collect/coverage/site-list.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { skippedText } from "../../platform/url-lists/url-list.ts";
 import { archiveCommand } from "../archive-command.ts";

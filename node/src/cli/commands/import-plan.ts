@@ -1,6 +1,6 @@
 /** The plan of an import, for a terminal. Pure. */
-import type { Note } from "../../features/pywb-import/notes.ts";
-import type { Plan, PlannedCollection } from "../../features/pywb-import/plan.ts";
+import type { Note } from "../../features/collect/pywb-import/notes.ts";
+import type { Plan, PlannedCollection } from "../../features/collect/pywb-import/plan.ts";
 import { printable } from "../printable.ts";
 
 /** More rules than this are only in the written entries. */

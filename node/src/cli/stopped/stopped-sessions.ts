@@ -1,6 +1,6 @@
 /** Opens the saved logins in the folder of a stopped node. */
 import { SavedSessions } from "../../collect/sessions/saved-sessions.ts";
-import type { SessionNeeds } from "../../features/crawl-sessions/operations.ts";
+import type { SessionNeeds } from "../../features/collect/crawls/sessions/operations.ts";
 import { openStoppedSecrets } from "../../start/secrets.ts";
 import { ensureNodeId } from "./stopped-identity.ts";
 

@@ -20,7 +20,7 @@ import { type HolderEffects, holderEffects, holdersLink } from "../holders/pages
 import { effectsSection, type ShownEffects } from "../previews/effect-items.ts";
 import { REVIEW } from "../previews/pages.ts";
 import { notesPath } from "../read/site-list/paths.ts";
-import { importPath } from "../site-table/paths.ts";
+import { importPath } from "../collect/sites/table/paths.ts";
 import { type CustodySection, custodyForm, custodySummary } from "./custody-forms.ts";
 import { fieldsOf, QUOTA_PATTERN } from "./forms.ts";
 import type { CollectionView } from "./schemas.ts";

@@ -11,7 +11,7 @@ import { sendPage } from "../../web/responses/send-page.ts";
 import { copiesPath } from "../../web/ui/paths.ts";
 import { call } from "../calls.ts";
 import type { Routes } from "../feature.ts";
-import { lackingDescriptions } from "../site-records/mirror-notice.ts";
+import { lackingDescriptions } from "../collect/sites/records/mirror-notice.ts";
 import { fetchFile } from "./api.ts";
 import { COPY_TEXTS } from "./map-items.ts";
 import { found, OVERSIGHT, overseenSummaries } from "./oversight.ts";

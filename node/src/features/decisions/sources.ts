@@ -1,7 +1,7 @@
 /** The sources of the list of decisions, the urgent ones first. */
 
 import type { FastifyRequest } from "fastify";
-import { campaignDecisions } from "../campaigns/decisions.ts";
+import { campaignDecisions } from "../collect/campaigns/decisions.ts";
 import { inheritedRuleDecisions } from "../collection-settings/decisions.ts";
 import { erasureDecisions } from "../erasures/attention.ts";
 import { groupDecisions } from "../groups/decision-items.ts";
@@ -10,7 +10,7 @@ import { mirrorDecisions } from "../mirrors/decisions.ts";
 import type { FeatureOptions } from "../options.ts";
 import { peerDecisions } from "../peers/decisions.ts";
 import { newRuleDecisions, reopeningDecisions } from "../restore/decisions.ts";
-import { siteDecisions } from "../site-care/attention.ts";
+import { siteDecisions } from "../collect/sites/care/attention.ts";
 import { warningDecisions } from "../status/decisions.ts";
 import { trashDecisions } from "../trash/decisions.ts";
 import { unknownFileDecisions } from "../unknown-files/decisions.ts";

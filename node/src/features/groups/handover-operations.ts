@@ -6,7 +6,7 @@ import { NAME } from "../../contract/settings/fields.ts";
 import { operationsWith, type Previewed } from "../../operations/operation.ts";
 import { Named, NoResult } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
-import { siteHandoverNotes } from "../site-records/handover-notes.ts";
+import { siteHandoverNotes } from "../collect/sites/records/handover-notes.ts";
 
 const operation = operationsWith<Pick<FeatureOptions, "groups" | "settings">>();
 

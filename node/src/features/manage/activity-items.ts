@@ -6,11 +6,11 @@ import type { CampaignStatus } from "../../protocol/campaign-status.ts";
 import { catalog } from "../../web/ui/catalog.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
-import { isActive } from "../campaigns/campaign-items.ts";
-import { campaignItems } from "../campaigns/list-page.ts";
-import { CRAWL_TEXTS, crawlItem } from "../crawls/pages.ts";
-import { crawlLevel } from "../crawls/state-items.ts";
-import { SITE_CARE_TEXTS } from "../site-care/evidence-items.ts";
+import { isActive } from "../collect/campaigns/campaign-items.ts";
+import { campaignItems } from "../collect/campaigns/list-page.ts";
+import { CRAWL_TEXTS, crawlItem } from "../collect/crawls/pages.ts";
+import { crawlLevel } from "../collect/crawls/state-items.ts";
+import { SITE_CARE_TEXTS } from "../collect/sites/care/evidence-items.ts";
 import { notesPath } from "../read/site-list/paths.ts";
 
 const TEXTS = catalog("manage");

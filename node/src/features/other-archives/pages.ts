@@ -9,7 +9,7 @@ import { inputField, selectField } from "../../web/ui/form-controls.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
-import { withoutCredentials } from "../crawls/forms.ts";
+import { withoutCredentials } from "../collect/crawls/forms.ts";
 import { type Refusal, refusalNotice } from "../peers/forms.ts";
 import { REVIEW } from "../previews/pages.ts";
 

@@ -8,7 +8,7 @@ import { perform } from "../../web/requests/perform.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { BACKUP_OPERATIONS } from "../backups/operations.ts";
-import { allListed } from "../campaigns/listed.ts";
+import { allListed } from "../collect/campaigns/listed.ts";
 import { otherProblems } from "../decisions/decision-list.ts";
 import { readDecisions } from "../decisions/sources.ts";
 import { readMirrors } from "../mirrors/status-items.ts";

@@ -8,7 +8,7 @@ import { isForProvider } from "../../contract/settings/roles.ts";
 import { type UserSetting, UserSettingSchema } from "../../contract/user-settings.ts";
 import { operation } from "../declare.ts";
 import type { FeatureOptions } from "../options.ts";
-import { hasQuery } from "../sources/saved-queries.ts";
+import { hasQuery } from "../collect/sources/saved-queries.ts";
 
 export const USER_SETTING_OPERATIONS = {
   "settings-list": operation.readOnly({

@@ -12,9 +12,9 @@ import { FLASH_PLAYER_PATH } from "../../contract/flash-player.ts";
 import type { ReplayMode } from "../../contract/replay-mode.ts";
 import { archivedPath, MEMORY_DATABASE_PATH } from "../../contract/replay-path.ts";
 import { siteRoot } from "../../contract/site-host.ts";
-import type { OpenReplay } from "../../features/checks/comparisons.ts";
-import type { Lookup } from "../../features/checks/failed-requests.ts";
-import type { PageRef } from "../../features/checks/page-ref.ts";
+import type { OpenReplay } from "../../features/collect/checks/comparisons.ts";
+import type { Lookup } from "../../features/collect/checks/failed-requests.ts";
+import type { PageRef } from "../../features/collect/checks/page-ref.ts";
 import { SiteHosts } from "../../web/requests/site-request.ts";
 import { captureOptions, type PublicAppOptions } from "./public-app.ts";
 

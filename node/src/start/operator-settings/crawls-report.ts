@@ -14,7 +14,7 @@ import {
   CRAWLS_REPORT_LIMITS as LIMITS,
 } from "../../contract/crawls-report.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
-import type { ListedCampaign } from "../../features/campaigns/campaign-service.ts";
+import type { ListedCampaign } from "../../features/collect/campaigns/campaign-service.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 
 interface Parts {

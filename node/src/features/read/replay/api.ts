@@ -50,7 +50,7 @@ import { needsRefreshPage, sendRedirect } from "../../../web/responses/send-redi
 import { wholeCapture } from "../../../web/responses/whole-capture.ts";
 import { CAPTURE_PATH, pagePath, TICKET_PATH } from "../../../web/ui/paths.ts";
 import { replayTexts } from "../../../web/ui/replay-texts.ts";
-import type { Lookup } from "../../checks/failed-requests.ts";
+import type { Lookup } from "../../collect/checks/failed-requests.ts";
 import { redirectToNearest } from "../memento/api.ts";
 import { memoryDatabaseRoutes } from "./memory-database.ts";
 

@@ -1,7 +1,7 @@
 /** Calls of the two threads that make thumbnails. Their results are JPEG images, or absent if there can be none. */
 
 import type { BrowserPod } from "../../../platform/config/env.ts";
-import type { PagePlace, ReplaySource } from "../../checks/compare-calls.ts";
+import type { PagePlace, ReplaySource } from "../../collect/checks/compare-calls.ts";
 
 // Types, not interfaces: they must fit the index signature of the calls.
 export type ScaleCalls = { readonly scale: (screenshot: Uint8Array) => Uint8Array | undefined };

@@ -6,7 +6,7 @@ import type { Component } from "../../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { background } from "../../../platform/scheduling/background.ts";
-import type { PageRef } from "../../checks/page-ref.ts";
+import type { PageRef } from "../../collect/checks/page-ref.ts";
 import type { Thumbnails, ThumbnailsParts } from "./thumbnails.ts";
 
 export interface FrontPageParts extends Pick<ThumbnailsParts, "mayRender"> {

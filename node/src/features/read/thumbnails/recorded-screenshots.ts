@@ -5,7 +5,7 @@ import { surt } from "../../../archive/captures/surt.ts";
 import { ruleSetOf } from "../../../archive/catalog/rule-set.ts";
 import { localView } from "../../../archive/services/view.ts";
 import { epochSecondsOf } from "../../../contract/timestamp.ts";
-import { MAX_SCREENSHOT_DELAY_SECONDS } from "../../checks/page-ref.ts";
+import { MAX_SCREENSHOT_DELAY_SECONDS } from "../../collect/checks/page-ref.ts";
 import type { Restrictions } from "./restriction-stamp.ts";
 
 export type ScreenshotServices = Pick<ArchiveServices, "captures" | "captureLists" | "withdrawals" | "withdrawnPages">;

@@ -7,8 +7,8 @@ import { repeatAfterPause } from "../../../platform/lifecycle/pauses.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { background } from "../../../platform/scheduling/background.ts";
 import { WorkerCalls } from "../../../platform/threads/worker-calls.ts";
-import type { OpenReplay } from "../../checks/comparisons.ts";
-import { pageKey } from "../../checks/page-ref.ts";
+import type { OpenReplay } from "../../collect/checks/comparisons.ts";
+import { pageKey } from "../../collect/checks/page-ref.ts";
 import type { RenderCalls, RenderData } from "./calls.ts";
 import type { ThumbnailKey } from "./thumbnail-store.ts";
 

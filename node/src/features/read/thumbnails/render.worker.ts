@@ -5,8 +5,8 @@ import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { lowerThreadPriority } from "../../../platform/threads/low-priority.ts";
 import { threadMain } from "../../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../../platform/threads/worker-calls.ts";
-import { ReplayBrowser } from "../../checks/replay-browser.ts";
-import { replayProxy } from "../../checks/replay-proxy.ts";
+import { ReplayBrowser } from "../../collect/checks/replay-browser.ts";
+import { replayProxy } from "../../collect/checks/replay-proxy.ts";
 import type { RenderCalls, RenderData } from "./calls.ts";
 import { thumbnailOf } from "./scale-image.ts";
 

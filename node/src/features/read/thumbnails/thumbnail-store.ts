@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import { mkdir, open, readdir, rm, stat, statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { writeDurably } from "../../../platform/files/durable-file.ts";
-import type { PageRef } from "../../checks/page-ref.ts";
+import type { PageRef } from "../../collect/checks/page-ref.ts";
 import type { ThumbnailSource } from "./metrics.ts";
 
 export interface ThumbnailKey extends PageRef {

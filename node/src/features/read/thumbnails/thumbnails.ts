@@ -14,7 +14,7 @@ import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { unlessAborted, untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { background, type Timer } from "../../../platform/scheduling/background.ts";
-import { type PageRef, pageKey } from "../../checks/page-ref.ts";
+import { type PageRef, pageKey } from "../../collect/checks/page-ref.ts";
 import { createThumbnailMetrics, type ThumbnailMetrics } from "./metrics.ts";
 import { readScreenshot, type ScreenshotServices, screenshotOf } from "./recorded-screenshots.ts";
 import { type RenderParts, RenderQueue } from "./render-queue.ts";

@@ -1,0 +1,44 @@
+/** Joins the terms of a campaign with those that this archive has set for itself. Pure. */
+
+import type { SiteCrawlSettings } from "../../../../collect/crawl/sites/site-source.ts";
+import { CAMPAIGN_DEFAULTS } from "../../../../contract/settings/campaign.ts";
+import type { Participation } from "../../../../contract/settings/participations.ts";
+import type { HeldCampaign } from "../definitions/interfaces.ts";
+import { withoutUndefined } from "../owner-changes.ts";
+
+export interface OwnTerms {
+  readonly capacity: number;
+  readonly takesBrowserSites: boolean;
+  readonly isSuspended: boolean;
+}
+
+/** The owner's `suspend` pauses the whole campaign, through its definition. */
+export function ownTermsOf(held: HeldCampaign): OwnTerms {
+  const own: Pick<Participation, "capacity" | "browser" | "suspend"> =
+    held.role === "owner" ? held.crawl.campaign : held.participation;
+  const { capacity = CAMPAIGN_DEFAULTS.capacity, browser = true, suspend = false } = own;
+  return { capacity, takesBrowserSites: browser, isSuspended: suspend };
+}
+
+export function crawlSettingsOf(held: HeldCampaign, collection: string): SiteCrawlSettings {
+  const { scope, depth, exclude, steps, interact, limits, host_limits, delay_ms, per_host } = held.definition.terms;
+  const { linked_pages: linkedPages } = held.definition.terms;
+  const { session, headers, proxy, ignoreRobots, userAgent, contact, networks } =
+    held.role === "owner" ? held.crawl : held.participation;
+  const own = { session, headers, proxy, ignoreRobots, userAgent, contact, networks };
+  const settings = {
+    ...{ collection, scope, limits, delayMs: delay_ms, perHost: per_host },
+    ...withoutUndefined({ ...own, depth, linkedPages, exclude, steps, interact, hostLimits: host_limits }),
+  };
+  // It is not a term: no archive can make another one send `POST` requests.
+  if (held.role === "owner") return { ...settings, ...withoutUndefined({ readOnlyPosts: held.crawl.readOnlyPosts }) };
+  const { minDelayMs = 0, limits: ownLimits = {} } = held.participation;
+  return {
+    ...settings,
+    // Without a list, a crawl may reach private networks.
+    networks: networks ?? "public",
+    delayMs: Math.max(delay_ms, minDelayMs),
+    // The owner would refuse the files beyond its own limit.
+    limits: { ...limits, ...ownLimits, bytes: Math.min(limits.bytes, ownLimits.bytes ?? limits.bytes) },
+  };
+}

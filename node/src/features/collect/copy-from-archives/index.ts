@@ -1,0 +1,26 @@
+/** Copies of captures from archives that speak Memento or CDX. */
+import { dataFiles } from "../../../platform/config/data-files.ts";
+import type { Core, Feature } from "../../feature.ts";
+import { ArchiveCopies } from "./archive-copies.ts";
+import { CopyStore } from "./copy-store.ts";
+import { archiveCopyProblems } from "./problems.ts";
+
+type Needs = Pick<Core, "config" | "services" | "intake" | "withheld" | "search" | "logger">;
+
+export const ARCHIVE_COPIES = {
+  pages: async () => [(await import("./routes.ts")).archiveCopyPageRoutes],
+  apis: async () => [(await import("./api.ts")).archiveCopyRoutes],
+  problems: { "archive-copies": archiveCopyProblems },
+  create({ config, services, intake, withheld, search, logger }: Needs) {
+    const files = dataFiles(config.dataDir);
+    const archiveCopies = new ArchiveCopies({
+      ...{ intake, withheld, logger },
+      collections: services.collectionList.allAsWritten,
+      archives: search.otherArchives,
+      holdings: services.holdings,
+      incoming: files.incoming,
+      store: new CopyStore(files.archiveCopies),
+    });
+    return { services: { archiveCopies }, component: archiveCopies };
+  },
+} satisfies Feature;

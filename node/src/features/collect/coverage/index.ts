@@ -1,0 +1,41 @@
+/** Coverage checks: which sites of a list this archive, its peers and other archives have. */
+import { SiteReader } from "../../../archive/catalog/sites/site-reader.ts";
+import { dataFiles } from "../../../platform/config/data-files.ts";
+import type { Component } from "../../../platform/lifecycle/component.ts";
+import type { Core, Feature, PeerRoutes } from "../../feature.ts";
+import { CoverageChecks } from "./coverage-checks.ts";
+import { siteSummaryRoutes } from "./peer-api.ts";
+
+type Needs = Pick<Core, "config" | "services" | "access" | "withheld" | "nodeId" | "peers" | "gossip" | "search">;
+
+export const COVERAGE = {
+  pages: async () => [(await import("./routes.ts")).coveragePageRoutes],
+  apis: async () => [(await import("./api.ts")).coverageRoutes],
+  create({ config, services, access, withheld, nodeId, peers, gossip, search }: Needs) {
+    const { withdrawnPages } = services;
+    const collections = services.collectionList.all;
+    const summaries = new SiteReader({
+      database: dataFiles(config.dataDir).catalog,
+      collections: services.hiddenCollections.withKnown,
+      withdrawnPages,
+    });
+    const coverage = new CoverageChecks({
+      ...{ summaries, access, withheld },
+      directory: gossip.currentDirectory,
+      otherArchives: search.otherArchives,
+      collections: () => collections().map(({ name }) => name),
+      calls: peers.links,
+      self: () => ({ nodeId: nodeId(), name: config.name }),
+      peerName: peers.names.of,
+    });
+    const stop = async () => {
+      await coverage.close();
+      await summaries.close();
+    };
+    const component: Component = { name: "coverage checks", start: async () => {}, stop };
+    const peerRoutes: PeerRoutes = async (app, options) => {
+      await app.register(siteSummaryRoutes, { ...options, siteSummaries: summaries });
+    };
+    return { services: { coverage }, component, peerRoutes };
+  },
+} satisfies Feature;

@@ -1,0 +1,62 @@
+/** `/crawls/sessions`: saves logins for crawls, lists and deletes them. No response contains a cookie. */
+
+import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import Type from "typebox";
+import { CrawlError } from "../../../../collect/crawl/errors.ts";
+import { formRoute, pageRoute } from "../../../../web/requests/page-routes.ts";
+import { sendPage } from "../../../../web/responses/send-page.ts";
+import { call, previewCall } from "../../../calls.ts";
+import { type CrawlPagesOptions, crawlRefusal } from "../options.ts";
+import { LOGIN_ROLE } from "../permissions.ts";
+import { REVIEW } from "../../../previews/pages.ts";
+import { sendReview } from "../../../previews/send-review.ts";
+import { sessionsPage } from "./pages.ts";
+
+const PATH = "/crawls/sessions";
+const Removal = Type.Object({ remove: Type.String() });
+const Wanted = Type.Union([
+  Removal,
+  Type.Object({ name: Type.String(), login: Type.String(), site: Type.Optional(Type.String({ maxLength: 2048 })) }),
+]);
+
+export const sessionPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = async (app, options) => {
+  const { sessions } = options.crawls;
+
+  app.get(PATH, pageRoute({ role: LOGIN_ROLE, runsOn: "primary" }), async (request, reply) => {
+    const { formToken } = request;
+    const page = { sessions: await sessions.list(), formToken };
+    return sendPage(reply, (language) => sessionsPage(page, language));
+  });
+
+  app.post(
+    `${PATH}${REVIEW}`,
+    formRoute({ role: LOGIN_ROLE, runsOn: "primary" }, { body: Removal }),
+    async (request, reply) => {
+      const { remove: name } = request.body;
+      const effects = await previewCall(options, request, "session-remove", { name });
+      return sendReview(reply, { effects, question: "remove", subject: name, back: PATH });
+    },
+  );
+
+  app.post(PATH, formRoute({ role: LOGIN_ROLE, runsOn: "primary" }, { body: Wanted }), async (request, reply) => {
+    const { body, formToken } = request;
+    if ("remove" in body) {
+      await call(options, request, "session-remove", { name: body.remove }).catch(unlessGone);
+      return reply.redirect(PATH, 303);
+    }
+    const { name, login: exported, site = "" } = body;
+    try {
+      const login = { exported, site: site || undefined };
+      await call(options, request, "session-save", { name, login });
+    } catch (error) {
+      const page = { refusal: crawlRefusal(error, request), sessions: await sessions.list(), formToken, name, site };
+      return sendPage(reply.code(400), (language) => sessionsPage(page, language));
+    }
+    return reply.redirect(PATH, 303);
+  });
+};
+
+/** The form may have been sent twice. */
+function unlessGone(error: unknown): void {
+  if (!(error instanceof CrawlError && error.code === "SESSION_UNKNOWN")) throw error;
+}

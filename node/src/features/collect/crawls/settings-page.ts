@@ -1,0 +1,127 @@
+/**
+ * The settings of a crawl: forms for one that a user created, and the YAML of one that the configuration defines. Pure.
+ */
+
+import type { CrawlChange, CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
+import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
+import { stepName } from "../../../contract/step-texts.ts";
+import { formTokenField, minorButtonClass } from "../../../web/ui/elements.ts";
+import type { FormValues } from "../../../web/ui/form-controls.ts";
+import { type Html, html, type Part } from "../../../web/ui/html.ts";
+import type { Language } from "../../../web/ui/language.ts";
+import { collectionPath } from "../../../web/ui/paths.ts";
+import { shownName } from "../../../web/ui/slots.ts";
+import type { CollectionOwner } from "../../collection-settings/pages.ts";
+import { REVIEW } from "../../previews/pages.ts";
+import { seedsToSitesForm } from "../sites/table/crawl-forms.ts";
+import { exclusionsField, scheduleFields, scheduleValues } from "./forms.ts";
+import { CRAWL_TEXTS, crawlPath, editCrawlPath } from "./pages.ts";
+
+export interface CrawlSettingsPart {
+  readonly crawl: CrawlStatus;
+  /** Who manages the configuration. */
+  readonly owner: CollectionOwner;
+  /** Whether the user could have created this crawl. Others may only pause and stop it. */
+  readonly mayRun: boolean;
+  /** Whether its seeds can join the list of sites. */
+  readonly canBecomeSites: boolean;
+  readonly formToken: string;
+  /** What was entered in a form that was refused. */
+  readonly entered?: FormValues | undefined;
+}
+
+const SHOWN_SEEDS = 10;
+
+export function crawlSettings(part: CrawlSettingsPart, language: Language): Html {
+  const t = CRAWL_TEXTS[language].crawl;
+  const { crawl, owner, mayRun } = part;
+  const editing = (status: CrawlStatus) => (mayRun ? forms(status, part, language) : html`<p>${t.restricted}</p>`);
+  return html`<section aria-labelledby="settings"><h2 id="settings">${t.settings}</h2>${overview(crawl.settings, language)}
+${crawl.owner === "user" ? editing(crawl) : definition(crawl.settings, owner, language)}</section>`;
+}
+
+function overview(settings: CrawlConfig, language: Language): Html {
+  const { crawl: t, form: labels, scopes, moreSeeds } = CRAWL_TEXTS[language];
+  const { seeds, scope, collection, depth, limits, browser, session } = settings;
+  const row = (label: string, value: Part) =>
+    value === undefined ? undefined : html`<dt>${label}</dt><dd>${value}</dd>`;
+  const withBrowser = settings.interact === false ? t.withoutControls : t.yes;
+  const shortList = (items: readonly string[]) => [
+    items.slice(0, SHOWN_SEEDS).map((item) => html`<div>${item}</div>`),
+    items.length > SHOWN_SEEDS ? moreSeeds(items.length - SHOWN_SEEDS) : undefined,
+  ];
+  return html`<dl class="crawl-settings">${[
+    row(labels.seeds, seeds.length === 0 ? undefined : shortList(seeds)),
+    row(labels.scope, scopes[scope]),
+    row(labels.collection, html`<a href="${collectionPath(collection)}">${shownName(collection)}</a>`),
+    row(labels.depth, depth),
+    row(t.linkedPages, settings.linkedPages === true ? t.yes : undefined),
+    row(t.limits, t.limitsOf(limits.pages, limits.bytes, limits.seconds / 3_600)),
+    row(t.browser, browser === true ? withBrowser : t.no),
+    row(
+      labels.readOnlyPosts,
+      settings.readOnlyPosts?.map((url) => html`<div>${url}</div>`),
+    ),
+    row(
+      labels.steps,
+      settings.steps?.flatMap((group) => group.do.map((step) => html`<div>${stepName(step)}</div>`)),
+    ),
+    row(labels.ignoreRobots, settings.ignoreRobots?.length ? shortList(settings.ignoreRobots) : undefined),
+    row(labels.session, session),
+    row(labels.proxy, settings.proxy?.url),
+  ]}</dl>`;
+}
+
+function forms(
+  crawl: CrawlStatus,
+  { formToken, entered, canBecomeSites }: CrawlSettingsPart,
+  language: Language,
+): Html {
+  const t = CRAWL_TEXTS[language].crawl;
+  const { exclude = [] } = crawl.settings;
+  const values = { exclude: exclude.join("\n"), ...scheduleValues(crawl.settings), ...entered };
+  const path = crawlPath(crawl.id);
+  const form = (action: CrawlChange["action"], fields: Part, button: string, hint?: string) =>
+    html`<div><form class="fields" method="post" action="${action === "delete" ? path.replace("?", `${REVIEW}?`) : path}">${formTokenField(formToken)}${fields}
+<button class="${minorButtonClass(action)}" name="action" value="${action}">${button}</button>${hint && html`<p class="hint">${hint}</p>`}</form></div>`;
+  return html`<p><a href="${editCrawlPath(crawl.id)}">${CRAWL_TEXTS[language].edit.title}</a></p>
+<div class="crawl-columns">${form("exclude", exclusionsField(values, language), t.saveExclusions, t.exclusionsHint)}
+${form("schedule", scheduleFields(values, language), t.saveSchedule)}
+${canBecomeSites ? seedsToSitesForm(crawl, formToken, language) : undefined}
+${crawl.isOver ? form("delete", undefined, t.delete, t.deleteHint) : undefined}</div>`;
+}
+
+/** Headers and steps are left out: they can hold secrets. */
+function definition(settings: CrawlConfig, { kind, archive }: CollectionOwner, language: Language): Html {
+  const t = CRAWL_TEXTS[language].crawl;
+  const { name, collection, seeds, seedsFile, scope, depth, schedule, browser, session, exclude } = settings;
+  const { timeZone, linkedPages, interact, readOnlyPosts, networks, suspend } = settings;
+  const shownSeeds = seeds.length > 0 && seeds.length <= SHOWN_SEEDS ? seeds : undefined;
+  const members = {
+    collection,
+    seeds: shownSeeds,
+    seedsFile,
+    scope,
+    depth,
+    linkedPages,
+    schedule,
+    timeZone,
+    browser,
+    interact,
+    readOnlyPosts,
+    session,
+    exclude,
+    networks,
+    suspend,
+  };
+  const entry = [
+    `  - name: ${JSON.stringify(name)} # ${t.excerpt}`,
+    ...Object.entries(members).flatMap(([key, value]) =>
+      value === undefined ? [] : `    ${key}: ${JSON.stringify(value)}`,
+    ),
+  ];
+  const isKubernetes = kind === "kubernetes";
+  const yaml = isKubernetes ? ["spec:", "  crawl:", ...entry.map((line) => `  ${line}`)] : ["crawls:", ...entry];
+  return html`<p>${isKubernetes ? t.inKubernetes(`kubectl edit archivenode ${archive}`) : t.inFile}</p>
+<pre class="crawl-config" tabindex="0">${yaml.join("\n")}</pre>`;
+}

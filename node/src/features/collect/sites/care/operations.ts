@@ -1,0 +1,235 @@
+/**
+ * The operations with which a curator responds to what crawls have found about sites: crawl again, use a browser, follow a
+ * move, stop crawling, or accept the state. Another one turns the seeds of a crawl into entries of the list of sites.
+ */
+
+import Type from "typebox";
+import { requireRole } from "../../../../archive/access.ts";
+import type { SiteChange } from "../../../../archive/collections/site-changes.ts";
+import type { ChangeAction } from "../../../../archive/edits/audit-log.ts";
+import { CrawlError } from "../../../../collect/crawl/errors.ts";
+import { crawlName } from "../../../../contract/crawl-requests.ts";
+import { SITE_FREQUENCIES } from "../../../../contract/settings/site-care.ts";
+import { addressOfSite, parseSite, plainHost, SITE_URL, siteFinder } from "../../../../contract/site-address.ts";
+import { lastFindingOf, withAcceptance } from "../../../../contract/site-history.ts";
+import { MAX_SITES, needsAdministrator, type SitePatch, type SiteRecord } from "../../../../contract/site-record.ts";
+import { SiteStatusSchema, staysCrawled } from "../../../../contract/site-status.ts";
+import { OperationError } from "../../../../operations/errors.ts";
+import { type Call, contributorOf } from "../../../../operations/operation.ts";
+import { TypedName } from "../../../collection-settings/schemas.ts";
+import { changeableCrawl, OF_CONTRIBUTORS } from "../../crawls/permissions.ts";
+import { CrawlId } from "../../crawls/schemas.ts";
+import { operation } from "../../../declare.ts";
+import type { FeatureOptions } from "../../../options.ts";
+import { adoptionRefusal, frequencyOf, sitesOfSeeds } from "./crawl-seeds.ts";
+import { evidenceOf } from "./evidence-items.ts";
+import { browserSeeds } from "./remembered-browser.ts";
+
+type Needs = Pick<FeatureOptions, "siteRecords" | "siteHistories" | "siteRuns" | "changes">;
+type Records = readonly SiteRecord[];
+
+interface Selection {
+  readonly collection: string;
+  readonly records: Records;
+}
+
+interface SiteAction {
+  /** The last segment of the operation's HTTP path. */
+  readonly name: string;
+  readonly summary: string;
+  readonly description: string;
+  /**
+   * The name under which the operation is recorded in the audit log. Leave it out if the operation only changes the records
+   * of sites, because each such change is logged anyway.
+   */
+  readonly loggedAs?: ChangeAction;
+  /** Applies the action to the selected sites, and returns those that it has changed or added. */
+  readonly run: (needs: Needs, selection: Selection, call: Call) => Promise<Records>;
+}
+
+const addresses = (description: string) => Type.Array(Type.String(), { description });
+
+function onSites({ name, summary, description, loggedAs: action, run }: SiteAction) {
+  return operation({
+    summary,
+    description,
+    input: Type.Object({
+      collection: TypedName,
+      sites: Type.Array(Type.String(SITE_URL), { minItems: 1, maxItems: MAX_SITES, description: "Their addresses" }),
+    }),
+    output: Type.Object({ sites: addresses("The addresses of the sites that were changed or added") }),
+    ...contributorOf("collection"),
+    maxInputBytes: 8 * 1024 ** 2,
+    run: async (needs, { collection, sites }, call) => {
+      const found = sites.map((address, at) => recordAt(needs, collection, address, `/sites/${at}`));
+      const records = [...new Map(found.map((record) => [record.address, record])).values()];
+      const changed = await run(needs, { collection, records }, call);
+      return { sites: [...new Set(changed.map(({ address }) => address))] };
+    },
+    audit: ({ collection }, { sites: [first, ...more] }) =>
+      action && first ? { action, collection, subject: more[0] ? `${first} (+${more.length})` : first } : undefined,
+    http: `POST /api/v1/collections/:collection/site-records/${name}`,
+  });
+}
+
+function recordAt({ siteRecords }: Needs, collection: string, address: string, field: string): SiteRecord {
+  const { site, problem } = parseSite(address);
+  if (site === undefined) throw new OperationError("BAD_PARAMETERS", { field, problem });
+  const record = siteRecords.get(collection, site);
+  if (record === undefined) throw new OperationError("ENTRY_UNKNOWN", { noun: "site", name: addressOfSite(site) });
+  return record;
+}
+
+async function save(
+  { siteRecords, changes }: Needs,
+  collection: string,
+  wanted: readonly SiteChange[],
+  { author, caller }: Call,
+): Promise<Records> {
+  const effects = await siteRecords.change(collection, wanted, { author, caller, changes });
+  return effects.flatMap(({ before, after, changed }) => (before === undefined || changed.length > 0 ? after : []));
+}
+
+const onAll = (records: Records, set: SitePatch): readonly SiteChange[] => records.map((site) => ({ site, set }));
+
+async function requestRuns(needs: Needs, { collection, records }: Selection, call: Call): Promise<Records> {
+  if (!needs.siteRuns.crawlsInto(collection)) throw new CrawlError("COLLECTION_UNKNOWN", { collection });
+  if (records.some(needsAdministrator)) requireRole(call.caller, "administrator");
+  return needs.siteHistories.update(records, (history) => ({ ...history, requestedMs: Date.now() }), call.author);
+}
+
+const isCrawled = (histories: Needs["siteHistories"], record: SiteRecord | undefined): boolean =>
+  record !== undefined && staysCrawled(record, histories.of(record));
+
+/**
+ * For a site that has moved, returns the change that adds a site at the new address, with the old site's description and
+ * crawl settings. Ignoring robots.txt and scripted browser steps are not carried over, because an administrator allowed them
+ * only for the old site.
+ */
+function successorOf({ siteRecords, siteHistories }: Needs, record: SiteRecord): SiteChange {
+  const history = siteHistories.of(record);
+  const { site, url, problem } = parseSite(history.runs[0]?.movedTo ?? "");
+  const hasMoved = lastFindingOf(history).state === "moved";
+  if (!hasMoved || site === undefined) {
+    const reason = hasMoved ? problem : "its last crawl found no new address";
+    throw new OperationError("BAD_ADDRESS", { problem: `${record.address} cannot be followed: ${reason}` });
+  }
+  const known = siteRecords.get(record.collection, site);
+  if (isCrawled(siteHistories, known)) return { site, set: {} };
+  const { ignoreRobots: _ignoreRobots, steps: _steps, networks, ...kept } = record;
+  // Private networks stay allowed only on the same host, because whoever controls the old site chooses the new address, and
+  // could point it into the archive's own network.
+  const allowed = plainHost(site.host) === plainHost(record.host) ? { networks } : {};
+  return { site, set: { ...kept, ...allowed, url, ...known, frequency: record.frequency ?? "once" } };
+}
+
+export const SITE_CARE_OPERATIONS = {
+  "site-state": operation.readOnly({
+    summary: "The state of a site, with its evidence",
+    input: Type.Object({ collection: TypedName, address: Type.String({ ...SITE_URL, description: "Of the site" }) }),
+    output: Type.Object({ ...SiteStatusSchema.properties, evidence: Type.String({ description: "One sentence" }) }),
+    ...contributorOf("collection"),
+    run: async (needs, { collection, address }) => {
+      const status = needs.siteHistories.statusOf(recordAt(needs, collection, address, "/address"));
+      return { ...status, evidence: evidenceOf(status, "en") };
+    },
+    http: "GET /api/v1/collections/:collection/site-records/state",
+  }),
+  "site-crawl": onSites({
+    name: "crawl",
+    summary: "Crawl sites now",
+    description: "They go before the sites that are due, whatever their frequency.",
+    loggedAs: "crawl-site",
+    run: requestRuns,
+  }),
+  "site-use-browser": onSites({
+    name: "use-browser",
+    summary: "Crawl sites with a browser",
+    description: "Their records remember it, and a run begins now.",
+    loggedAs: "crawl-site",
+    run: async (needs, selection, call) => {
+      await needs.siteRuns.checkBrowser();
+      await save(needs, selection.collection, onAll(selection.records, { browser: true }), call);
+      return requestRuns(needs, selection, call);
+    },
+  }),
+  "site-follow": onSites({
+    name: "follow",
+    summary: "Follow sites that have moved",
+    description: "Each new address becomes a site with the same description. The old one is no longer crawled.",
+    run: (needs, { collection, records }, call) => {
+      const wanted = [...onAll(records, { frequency: "never" }), ...records.map((one) => successorOf(needs, one))];
+      const distinct = [...Map.groupBy(wanted, ({ site }) => addressOfSite(site)).values()];
+      return save(
+        needs,
+        collection,
+        distinct.flatMap(([first]) => first ?? []),
+        call,
+      );
+    },
+  }),
+  "site-stop": onSites({
+    name: "stop",
+    summary: "Stop crawling sites",
+    description: "Sets their frequency to `never`, and ends their runs. Records and captures stay.",
+    loggedAs: "stop-site",
+    run: async (needs, { collection, records }, call) => [
+      ...(await save(needs, collection, onAll(records, { frequency: "never" }), call)),
+      ...(await needs.siteHistories.update(
+        records,
+        (history) => (history.requestedMs === undefined ? history : { ...history, requestedMs: undefined }),
+        call.author,
+      )),
+    ],
+  }),
+  "site-accept": onSites({
+    name: "accept",
+    summary: "Accept the state of sites",
+    description: "They are still crawled, and need a person again only when a run finds something else.",
+    loggedAs: "accept-site",
+    run: ({ siteHistories }, { records }, { author }) => siteHistories.update(records, withAcceptance, author),
+  }),
+  "crawl-to-sites": operation({
+    ...OF_CONTRIBUTORS,
+    summary: "Turn the seeds of a crawl into sites",
+    description: "The crawl loses its schedule. Sites that are already crawled keep their settings.",
+    input: Type.Object({
+      id: CrawlId,
+      frequency: Type.Optional(
+        Type.Enum(SITE_FREQUENCIES, { description: "Default: the nearest to the crawl's schedule, or `never`" }),
+      ),
+    }),
+    output: Type.Object({ collection: Type.String(), sites: addresses("The addresses of the seeds' sites") }),
+    run: async (needs, { id, ...input }, call) => {
+      const { crawls, siteRecords, siteHistories, changes } = needs;
+      const crawl = await changeableCrawl(needs, id, "schedule", call.caller, call.isLocal);
+      const { collection, settings } = crawl;
+      const reason = adoptionRefusal(crawl);
+      if (reason !== undefined) throw new CrawlError("CHANGE_REFUSED", { reason });
+      if (!needs.siteRuns.crawlsInto(collection)) throw new CrawlError("COLLECTION_UNKNOWN", { collection });
+      const frequency = input.frequency ?? frequencyOf(crawl, Date.now());
+      const all = sitesOfSeeds(settings, frequency);
+      const { patched } = await browserSeeds(needs, crawl, call.signal);
+      const inBrowser = new Set(patched.map(siteFinder(all.map(({ site }) => site))));
+      const wanted = all
+        .filter(({ site }) => !isCrawled(siteHistories, siteRecords.get(collection, site)))
+        .map(({ site, set }) => ({ site, set: inBrowser.has(site) ? { ...set, browser: true } : set }));
+      const atMs = crawl.isOver ? crawl.begunMs : Date.now();
+      // Each new site first gets a history that says when this crawl last covered it, and only then its record. A site with a
+      // record but no history counts as never crawled, and would be crawled at once.
+      if (atMs !== undefined && siteRecords.plan(collection, wanted, call.caller).every(({ problem }) => !problem)) {
+        const sites = wanted.map(({ site }) => ({ ...site, collection }));
+        await siteHistories.update(sites, (history) => ({ ...history, crawled: { atMs, frequency } }), call.author);
+      }
+      await save(needs, collection, wanted, call);
+      if (settings.schedule !== undefined) await crawls.change(id, { action: "schedule" }, call.author);
+      // An idle crawl is also stopped. Without a schedule it is a one-time crawl, which would begin at once if it has not yet
+      // run with its present settings.
+      if (crawl.isOver) await crawls.change(id, { action: "stop" }, call.author);
+      await changes.record(call.author, { action: "crawl-to-sites", collection, subject: crawlName(crawl) });
+      return { collection, sites: all.map(({ site }) => addressOfSite(site)) };
+    },
+    audit: "by-service",
+    http: "POST /api/v1/crawls/:id/to-sites",
+  }),
+};

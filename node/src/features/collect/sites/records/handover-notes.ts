@@ -1,0 +1,23 @@
+/**
+ * Warns before the handover of a collection about what is lost of its sites' records. The new owner has only what its mirror
+ * received: no crawl settings or private notes, and only the descriptions that fit into the collection record. Pure.
+ */
+import type { SettingsView } from "../../../../archive/settings/settings.ts";
+import type { EffectNote } from "../../../../contract/effects.ts";
+import { PRIVATE_SITE_FIELDS } from "../../../../contract/site-record.ts";
+import { wireSites } from "../../../../protocol/record-sites.ts";
+
+export function siteHandoverNotes(settings: Pick<SettingsView, "list">, collection: string): readonly EffectNote[] {
+  const notes: EffectNote[] = [];
+  const cared = settings.list("siteCare").filter((site) => site.collection === collection);
+  if (cared.some((site) => PRIVATE_SITE_FIELDS.some((field) => field in site)))
+    notes.push({ code: "site-care-ends", subject: collection });
+  const { sites = [], more_sites: more, omitted_sites: omitted } = wireSites(settings.list("sites"), collection);
+  if (omitted !== undefined) notes.push({ code: "site-descriptions-lost", subject: collection });
+  // Earlier releases know neither `more_sites` nor a site's creator, subjects, language and rights. A new owner with such a
+  // release signs the collection record without them. This archive then mirrors that record, and loses them too.
+  const needsRelease =
+    more !== undefined || sites.some((one) => one.creator ?? one.subjects ?? one.language ?? one.rights);
+  if (needsRelease) notes.push({ code: "site-descriptions-need-release", subject: collection });
+  return notes;
+}

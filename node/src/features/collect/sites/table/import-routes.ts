@@ -1,0 +1,89 @@
+/** `/_site/import`: adds and changes sites from a spreadsheet, after a preview. */
+import type { FastifyReply } from "fastify";
+import Type, { type Static } from "typebox";
+import { hasRole } from "../../../../archive/caller.ts";
+import { SITE_FREQUENCIES } from "../../../../contract/settings/site-care.ts";
+import { MAX_IMPORT_BYTES } from "../../../../contract/site-table.ts";
+import { contributorIn } from "../../../../web/requests/declarations.ts";
+import { refusalOf } from "../../../../web/requests/entry-forms.ts";
+import { addMultipartForms } from "../../../../web/requests/multipart-forms.ts";
+import { formRoute, pageRoute } from "../../../../web/requests/page-routes.ts";
+import { CollectionName } from "../../../../web/responses/schemas.ts";
+import { sendPage } from "../../../../web/responses/send-page.ts";
+import { perLanguage } from "../../../../web/ui/language.ts";
+import { call } from "../../../calls.ts";
+import type { Routes } from "../../../feature.ts";
+import { REVIEW } from "../../../previews/pages.ts";
+import { type ImportForm, importPage, importPreviewPage } from "./import-forms.ts";
+import { IMPORT_PATH, tablePath } from "./paths.ts";
+import { TABLE_TEXTS } from "./state-items.ts";
+
+const CHOICES = {
+  collection: CollectionName,
+  frequency: Type.Enum(SITE_FREQUENCIES),
+  privateNetworks: Type.Boolean({ default: false }),
+};
+const Query = Type.Object({ collection: Type.Optional(CollectionName) });
+const Upload = Type.Object({ ...CHOICES, file: Type.Optional(Type.Unknown()), cells: Type.String({ default: "" }) });
+/**
+ * The form that confirms an import on the preview page. It sends the whole spreadsheet again, in base64, so that the archive
+ * need not store the upload between the preview and the confirmation.
+ */
+const Confirmed = Type.Object({ ...CHOICES, file: Type.String(), skipInvalid: Type.Boolean({ default: false }) });
+
+const ANYWHERE = contributorIn("any-collection");
+const UPLOADING = { ...ANYWHERE, isCheckedFirst: true } as const;
+const bodyLimit = 1.5 * MAX_IMPORT_BYTES;
+
+async function base64Of({ file, cells }: Static<typeof Upload>): Promise<string> {
+  const list = file instanceof Blob && file.size > 0 ? file : new Blob([cells]);
+  return Buffer.from(await list.arrayBuffer()).toString("base64");
+}
+
+export const siteImportRoutes: Routes = async (app, options) => {
+  const sendForm = (reply: FastifyReply, typed: ImportForm["typed"], refusal?: string) => {
+    const [caller, { formToken }] = [options.callerOf(reply.request), reply.request];
+    const collections = options.access.allWritable(caller).map(({ name }) => name);
+    const form = { typed, refusal, collections, formToken, isAdministrator: hasRole(caller, "administrator") };
+    return sendPage(reply, (language) => importPage(form, language));
+  };
+  addMultipartForms(app);
+
+  const texts = perLanguage((language) => {
+    const { title, introduction } = TABLE_TEXTS[language].import;
+    return { card: { title, text: introduction } };
+  });
+  const card = { texts, section: "import" } as const;
+  app.get(IMPORT_PATH, pageRoute({ ...ANYWHERE, card }, { querystring: Query }), async ({ query }, reply) =>
+    sendForm(reply, { collection: query.collection ?? "", frequency: "monthly", privateNetworks: false }),
+  );
+
+  app.post(
+    `${IMPORT_PATH}${REVIEW}`,
+    { ...formRoute(UPLOADING, { body: Upload }), bodyLimit },
+    async (request, reply) => {
+      const { collection, frequency, privateNetworks } = request.body;
+      const input = { collection, frequency, privateNetworks, file: await base64Of(request.body) };
+      const planning = call(options, request, "site-import-plan", input);
+      const refusal = await refusalOf(request, () => planning);
+      if (refusal !== undefined) return sendForm(reply.code(400), request.body, refusal);
+      const preview = { input, report: await planning, formToken: request.formToken };
+      return sendPage(reply, (language) => importPreviewPage(preview, language));
+    },
+  );
+
+  app.post(IMPORT_PATH, { ...formRoute(UPLOADING, { body: Confirmed }), bodyLimit }, async (request, reply) => {
+    const { collection, frequency, privateNetworks, file, skipInvalid } = request.body;
+    const importing = call(options, request, "site-import", {
+      collection,
+      frequency,
+      privateNetworks,
+      file,
+      skipInvalid,
+    });
+    const refusal = await refusalOf(request, () => importing);
+    if (refusal !== undefined) return sendForm(reply.code(400), request.body, refusal);
+    const { added, changed } = await importing;
+    return reply.redirect(tablePath(collection, { done: added + changed, after: "import" }), 303);
+  });
+};
