@@ -90,5 +90,5 @@ export function namingRemoved(io: Io, removed: () => RemovedCopies | undefined):
 }
 
 async function textOf(copies: RemovedCopies): Promise<string> {
-  return (await import("../features/previews/effect-items.ts")).removedCopiesText(copies);
+  return (await import("../features/curate/change-previews/effect-items.ts")).removedCopiesText(copies);
 }

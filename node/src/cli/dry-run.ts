@@ -45,6 +45,6 @@ function refuseUnsupported(error: Error): never {
 }
 
 async function show(effects: Effects, io: Io): Promise<number> {
-  const { effectsText } = await import("../features/previews/effect-items.ts");
+  const { effectsText } = await import("../features/curate/change-previews/effect-items.ts");
   return io.show(effects, `${effectsText(effects)}\nThis was a dry run: nothing was changed.`);
 }

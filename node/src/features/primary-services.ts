@@ -36,7 +36,7 @@ import type { CampaignConsole } from "./collect/campaigns/console/campaign-conso
 import type { Comparisons } from "./collect/checks/comparisons.ts";
 import type { MissingFetches } from "./collect/checks/missing-fetches.ts";
 import type { Reviews } from "./collect/checks/reviews.ts";
-import type { CollectionOwner } from "./collection-settings/pages.ts";
+import type { CollectionOwner } from "./curate/collection-settings/pages.ts";
 import type { CopyRemovals } from "./copies/copy-removals.ts";
 import type { CopyService } from "./copies/service.ts";
 import type { CoverageChecks } from "./collect/coverage/coverage-checks.ts";

@@ -3,9 +3,9 @@
 import type { Language } from "../web/ui/language.ts";
 import { copyProblems } from "./copies/status-items.ts";
 import { crawlProblems } from "./collect/crawls/problems.ts";
-import { erasureProblems } from "./erasures/attention.ts";
+import { erasureProblems } from "./curate/takedowns/erasures/attention.ts";
 import { holderProblems } from "./holders/problems.ts";
-import { hollowRevisitProblems } from "./hollow-revisits/hollow-items.ts";
+import { hollowRevisitProblems } from "./curate/files/hollow-revisits/hollow-items.ts";
 import { mirrorProblems } from "./mirrors/status-items.ts";
 import type { FeatureOptions } from "./options.ts";
 import { otherArchiveProblems } from "./other-archives/problems.ts";
@@ -24,7 +24,7 @@ import type { ProblemSource } from "./status/problems.ts";
 import { readDamage, readState } from "./status/read-state.ts";
 import { settingProblems, trashProblems, withdrawalProblems } from "./status/restriction-items.ts";
 import { tokenProblems } from "./tokens/problems.ts";
-import { translationProblems } from "./translations/problems.ts";
+import { translationProblems } from "./curate/languages/problems.ts";
 
 const SOURCES: Readonly<Record<string, ProblemSource<FeatureOptions>>> = {
   volume: (_needs, { state, language }) => volumeItems(state(), language),

@@ -12,7 +12,7 @@ import {
   type OperationName,
   type Operations,
 } from "../../../node/src/features/operations.ts";
-import { effectsText } from "../../../node/src/features/previews/effect-items.ts";
+import { effectsText } from "../../../node/src/features/curate/change-previews/effect-items.ts";
 import type { AnyOperation } from "../../../node/src/operations/operation.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { socketFile } from "../../../node/src/start/control/socket-path.ts";

@@ -1,5 +1,5 @@
 /** A translation that is made from the English catalog, with words as long as German or Welsh ones. */
-import { exportedCatalog } from "../../../node/src/features/translations/catalogs.ts";
+import { exportedCatalog } from "../../../node/src/features/curate/languages/catalogs.ts";
 
 /** The region XA is reserved for private use. */
 export const PSEUDO_TAG = "en-XA";

@@ -61,7 +61,7 @@ export const COMMANDS: Commands = {
 };
 
 async function statusText({ address, state, files, obstacles }: ErasureStatus): Promise<string> {
-  const { obstacleText } = await import("../../features/erasures/obstacle-items.ts");
+  const { obstacleText } = await import("../../features/curate/takedowns/erasures/obstacle-items.ts");
   const lines = [
     `${address}: ${state}`,
     ...obstacles.map((one) => obstacleText(one, "en")),

@@ -28,7 +28,7 @@ export const COMMANDS: Commands = {
     operands: ["COLLECTION", "ID"],
     run: async ({ collection, id }, { call, show }) => {
       const record = await call("takedown-record", { collection, id });
-      const { recordText } = await import("../../features/takedown-records/record-items.ts");
+      const { recordText } = await import("../../features/curate/takedowns/records/record-items.ts");
       return show(record, recordText(record));
     },
   }),

@@ -1,8 +1,8 @@
 /** Opens what the withdrawals of files and pages need of a stopped node. */
 
 import { collectionOf } from "../../archive/history/listed-names.ts";
-import type { FileWithdrawalNeeds } from "../../features/files/operations.ts";
-import type { PageWithdrawalNeeds } from "../../features/withdrawn-pages/operations.ts";
+import type { FileWithdrawalNeeds } from "../../features/curate/files/operations.ts";
+import type { PageWithdrawalNeeds } from "../../features/curate/takedowns/pages/operations.ts";
 import { WantedStore } from "../../federation/sync/wanted/store.ts";
 import type { InvokeServices } from "../../operations/invoke.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";

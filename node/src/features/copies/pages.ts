@@ -17,7 +17,7 @@ import { LIVE_SCRIPT, pageOf } from "../../web/ui/layout.ts";
 import { copiesPath } from "../../web/ui/paths.ts";
 import { naming } from "../../web/ui/slots.ts";
 import { transferProgress } from "../../web/ui/transfer-progress.ts";
-import { collectionSettingsPath } from "../collection-settings/pages.ts";
+import { collectionSettingsPath } from "../curate/collection-settings/pages.ts";
 import { holdersLink } from "../holders/pages.ts";
 import {
   banner,

@@ -2,7 +2,7 @@
 import type { Detail } from "../../web/ui/details.ts";
 import type { Part } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
-import type { Review } from "../previews/pages.ts";
+import type { Review } from "../curate/change-previews/pages.ts";
 import type { Problem } from "../status/problems.ts";
 
 export interface Choice {

@@ -5,7 +5,7 @@ import { errorNotice, formTokenField, joined, successNotice } from "../../web/ui
 import { type Html, html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
-import { REVIEW } from "../previews/pages.ts";
+import { REVIEW } from "../curate/change-previews/pages.ts";
 import type { Choice, Decision, ListedDecision } from "./decision.ts";
 import type { DecisionList } from "./decision-list.ts";
 

@@ -2,8 +2,8 @@
 
 import type { FastifyRequest } from "fastify";
 import { campaignDecisions } from "../collect/campaigns/decisions.ts";
-import { inheritedRuleDecisions } from "../collection-settings/decisions.ts";
-import { erasureDecisions } from "../erasures/attention.ts";
+import { inheritedRuleDecisions } from "../curate/collection-settings/decisions.ts";
+import { erasureDecisions } from "../curate/takedowns/erasures/attention.ts";
 import { groupDecisions } from "../groups/decision-items.ts";
 import { journalDecisions } from "../journal/decisions.ts";
 import { mirrorDecisions } from "../mirrors/decisions.ts";
@@ -12,9 +12,9 @@ import { peerDecisions } from "../peers/decisions.ts";
 import { newRuleDecisions, reopeningDecisions } from "../restore/decisions.ts";
 import { siteDecisions } from "../collect/sites/care/attention.ts";
 import { warningDecisions } from "../status/decisions.ts";
-import { trashDecisions } from "../trash/decisions.ts";
+import { trashDecisions } from "../curate/trash/decisions.ts";
 import { unknownFileDecisions } from "../unknown-files/decisions.ts";
-import { withdrawalDecisions } from "../withdrawal-requests/decisions.ts";
+import { withdrawalDecisions } from "../curate/takedowns/requests/decisions.ts";
 import type { DecisionSource } from "./decision.ts";
 import { type DecisionList, gatherDecisions, queryOf } from "./decision-list.ts";
 

@@ -1,5 +1,5 @@
 /** The buttons of a group: the operation that each calls, and the question that comes first. Pure. */
-import type { Review } from "../previews/pages.ts";
+import type { Review } from "../curate/change-previews/pages.ts";
 
 interface Action {
   readonly operation: string;

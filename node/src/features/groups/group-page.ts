@@ -15,11 +15,11 @@ import { type Html, html, type Part } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { shownName } from "../../web/ui/slots.ts";
-import type { CollectionOwner } from "../collection-settings/pages.ts";
+import type { CollectionOwner } from "../curate/collection-settings/pages.ts";
 import { banner } from "../copies/map-items.ts";
 import { ownerNote } from "../peers/forms.ts";
 import { live } from "../peers/pages.ts";
-import { REVIEW } from "../previews/pages.ts";
+import { REVIEW } from "../curate/change-previews/pages.ts";
 import { GROUP_ACTIONS, type GroupAction } from "./action-forms.ts";
 import { choiceInputs, type FormState, fieldsOf, form, graceInput, refusalNotice, spaceInput } from "./forms.ts";
 import {

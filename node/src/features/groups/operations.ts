@@ -13,7 +13,7 @@ import { OperationError } from "../../operations/errors.ts";
 import { type Call, operationsWith, type Previewed } from "../../operations/operation.ts";
 import { entryOf, Named, NoInput, NoResult, OwnerSchema } from "../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../options.ts";
-import { erasedNote } from "../previews/content-effects.ts";
+import { erasedNote } from "../curate/takedowns/content-effects.ts";
 import { siteHandoverNotes } from "../collect/sites/records/handover-notes.ts";
 import { ADOPTION_OPERATIONS } from "./adoption-operations.ts";
 import { HANDOVER_OPERATIONS } from "./handover-operations.ts";

@@ -11,8 +11,8 @@ import { requestSignal } from "../../web/requests/request-signal.ts";
 import { CollectionName } from "../../web/responses/schemas.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { call } from "../calls.ts";
-import { collectionSettingsPath } from "../collection-settings/pages.ts";
-import { trustedPeers } from "../collection-settings/trusted-peers.ts";
+import { collectionSettingsPath } from "../curate/collection-settings/pages.ts";
+import { trustedPeers } from "../curate/collection-settings/trusted-peers.ts";
 import type { Routes } from "../feature.ts";
 import { HOLDERS_PATH, type HoldersPage, holdersPage, holdersPath } from "./pages.ts";
 

@@ -8,7 +8,7 @@ import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
-import type { CollectionOwner } from "../collection-settings/pages.ts";
+import type { CollectionOwner } from "../curate/collection-settings/pages.ts";
 
 export const TEXTS = catalog("identity");
 export const IDENTITY_PATH = "/identity";

@@ -16,7 +16,7 @@ import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { naming, shownName } from "../../web/ui/slots.ts";
 import { live } from "../peers/pages.ts";
-import { REVIEW } from "../previews/pages.ts";
+import { REVIEW } from "../curate/change-previews/pages.ts";
 
 export const INVITATION_TEXTS = catalog("invitations");
 

@@ -19,7 +19,7 @@ import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { naming, shownName } from "../../web/ui/slots.ts";
 import type { TypedValues } from "../../web/ui/typed-values.ts";
-import { REVIEW } from "../previews/pages.ts";
+import { REVIEW } from "../curate/change-previews/pages.ts";
 import { TEXTS as TOKEN_TEXTS } from "../tokens/pages.ts";
 
 export const TEXTS = catalog("loginRoles");

@@ -10,7 +10,7 @@ import { pageRoute } from "../../web/requests/page-routes.ts";
 import { viewerOf } from "../../web/requests/viewer.ts";
 import { sendPage } from "../../web/responses/send-page.ts";
 import { visibleCampaigns } from "../collect/campaigns/listed.ts";
-import { trustedPeers } from "../collection-settings/trusted-peers.ts";
+import { trustedPeers } from "../curate/collection-settings/trusted-peers.ts";
 import { visibleCrawls } from "../collect/crawls/permissions.ts";
 import { otherProblems } from "../decisions/decision-list.ts";
 import { readDecisions } from "../decisions/sources.ts";

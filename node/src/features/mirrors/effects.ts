@@ -8,8 +8,8 @@ import { localRulesOf, type MirrorSetting } from "../../contract/settings/mirror
 import { MirrorError } from "../../federation/mirrors/follow/errors.ts";
 import type { Call, Previewed, Removal } from "../../operations/operation.ts";
 import type { FeatureOptions } from "../options.ts";
-import { combined, erasedNote } from "../previews/content-effects.ts";
-import { minutesNotes, shownEffects } from "../previews/shown-effects.ts";
+import { combined, erasedNote } from "../curate/takedowns/content-effects.ts";
+import { minutesNotes, shownEffects } from "../curate/change-previews/shown-effects.ts";
 
 export type MirrorEffectNeeds = Pick<
   FeatureOptions,

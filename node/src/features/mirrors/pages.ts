@@ -19,7 +19,7 @@ import type { Language } from "../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../web/ui/layout.ts";
 import { collectionPath, copiesPath, mirrorPath, peerPath } from "../../web/ui/paths.ts";
 import { transferProgress } from "../../web/ui/transfer-progress.ts";
-import type { CollectionOwner } from "../collection-settings/pages.ts";
+import type { CollectionOwner } from "../curate/collection-settings/pages.ts";
 import { banner } from "../copies/map-items.ts";
 import { safetyAdvice, safetyMark } from "../copies/safety-items.ts";
 import type { DecisionList } from "../decisions/decision-list.ts";
@@ -27,7 +27,7 @@ import { DECISION_TEXTS, decisionItems, decisionText, failureNotices } from "../
 import { groupPath } from "../groups/paths.ts";
 import { ownerNote } from "../peers/forms.ts";
 import { live } from "../peers/pages.ts";
-import { REVIEW } from "../previews/pages.ts";
+import { REVIEW } from "../curate/change-previews/pages.ts";
 import { consentDecision } from "./consent-items.ts";
 import { findingOf, type MirrorNames, mayBeOrphaned } from "./finding-items.ts";
 import { MIRROR_TEXTS, type MirrorRefusal, mirrorInputs, mirrorRefusalNotice } from "./forms.ts";

@@ -20,7 +20,7 @@ import { type Html, html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import type { TypedValues } from "../../web/ui/typed-values.ts";
-import { REVIEW } from "../previews/pages.ts";
+import { REVIEW } from "../curate/change-previews/pages.ts";
 import { DESTINATION_TYPES, type DestinationType } from "./forms.ts";
 import type { DestinationStatus } from "./service.ts";
 

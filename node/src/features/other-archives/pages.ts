@@ -11,7 +11,7 @@ import { inEnglish, type Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { withoutCredentials } from "../collect/crawls/forms.ts";
 import { type Refusal, refusalNotice } from "../peers/forms.ts";
-import { REVIEW } from "../previews/pages.ts";
+import { REVIEW } from "../curate/change-previews/pages.ts";
 
 export const TEXTS = catalog("otherArchives");
 export const PATHS = { list: "/other-archives", action: "/other-archives/action" } as const;

@@ -6,7 +6,7 @@ import type { EffectNote, PartnerEffect } from "../../contract/effects.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { Previewed } from "../../operations/operation.ts";
 import type { FeatureOptions } from "../options.ts";
-import { confirmedBy } from "../previews/content-effects.ts";
+import { confirmedBy } from "../curate/takedowns/content-effects.ts";
 
 type Standing = "blocked" | "refused" | "untrusted" | "unknown";
 

@@ -6,7 +6,7 @@ import { errorNotice } from "../../web/ui/elements.ts";
 import { ENTRY_TEXTS } from "../../web/ui/entries.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../web/ui/language.ts";
-import type { CollectionOwner } from "../collection-settings/pages.ts";
+import type { CollectionOwner } from "../curate/collection-settings/pages.ts";
 
 export const PEER_TEXTS = catalog("peers");
 

@@ -11,7 +11,7 @@ import { checkbox, textField } from "../../web/ui/form-controls.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../web/ui/layout.ts";
-import { REVIEW } from "../previews/pages.ts";
+import { REVIEW } from "../curate/change-previews/pages.ts";
 import { type FederationState, STATE_TEXTS } from "../status/archive-state.ts";
 import { peerRowItems } from "../status/federation-items.ts";
 import { itemDetails, itemSummary } from "../status/pages.ts";

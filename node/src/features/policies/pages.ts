@@ -11,7 +11,7 @@ import { pageOf, unsavedInputGuard } from "../../web/ui/layout.ts";
 import { policyPath } from "../../web/ui/paths.ts";
 import { ownerNote, PEER_TEXTS, type Refusal, refusalNotice } from "../peers/forms.ts";
 import { live } from "../peers/pages.ts";
-import { REVIEW } from "../previews/pages.ts";
+import { REVIEW } from "../curate/change-previews/pages.ts";
 import { type FederationState, STATE_TEXTS, type StateItem } from "../status/archive-state.ts";
 import { copyItems, stoppedPeerItems } from "../status/federation-items.ts";
 import { itemDetails, itemSummary } from "../status/pages.ts";

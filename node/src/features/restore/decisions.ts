@@ -1,7 +1,7 @@
 /** The collections that stay closed after a restore until their record is found, or a user reopens them or sets their rules. */
 
 import { inEnglish } from "../../web/ui/language.ts";
-import { collectionSettingsPath } from "../collection-settings/pages.ts";
+import { collectionSettingsPath } from "../curate/collection-settings/pages.ts";
 import type { Decision, DecisionSource } from "../decisions/decision.ts";
 import type { FeatureOptions } from "../options.ts";
 import { RESTORE_PATH, TEXTS } from "./pages.ts";

@@ -9,10 +9,10 @@ import { Sha256Hex } from "../../contract/sha256.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { type Call, operationsWith, type Previewed } from "../../operations/operation.ts";
 import { NoInput } from "../../operations/setting-operations.ts";
-import { TypedName } from "../collection-settings/schemas.ts";
+import { TypedName } from "../curate/collection-settings/schemas.ts";
 import type { FeatureOptions } from "../options.ts";
-import { atHolders, combined, ofWithdrawnFile } from "../previews/content-effects.ts";
-import { shownEffects } from "../previews/shown-effects.ts";
+import { atHolders, combined, ofWithdrawnFile } from "../curate/takedowns/content-effects.ts";
+import { shownEffects } from "../curate/change-previews/shown-effects.ts";
 import { checkNotErased, type ErasedNeeds, type ReasonNeeds, recoveryEffects } from "./recovery-effects.ts";
 
 type Needs = ErasedNeeds & Pick<FeatureOptions, "access" | "recovery" | "identityExports" | "nodeId">;

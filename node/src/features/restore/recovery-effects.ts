@@ -7,8 +7,8 @@ import type { EffectNote } from "../../contract/effects.ts";
 import { OperationError } from "../../operations/errors.ts";
 import type { Call, Previewed } from "../../operations/operation.ts";
 import type { FeatureOptions } from "../options.ts";
-import { combined } from "../previews/content-effects.ts";
-import { shownEffects } from "../previews/shown-effects.ts";
+import { combined } from "../curate/takedowns/content-effects.ts";
+import { shownEffects } from "../curate/change-previews/shown-effects.ts";
 
 export type ReasonNeeds = Pick<FeatureOptions, "history" | "withdrawals">;
 

@@ -16,8 +16,8 @@ import { sendPage } from "../../web/responses/send-page.ts";
 import { call } from "../calls.ts";
 import { spaceIn } from "../groups/forms.ts";
 import type { FeatureOptions } from "../options.ts";
-import { REVIEW } from "../previews/pages.ts";
-import { sendReview } from "../previews/send-review.ts";
+import { REVIEW } from "../curate/change-previews/pages.ts";
+import { sendReview } from "../curate/change-previews/send-review.ts";
 import { APPROVE_PATH, approvalField, type Rejoined } from "./group-items.ts";
 import { KEY_FILE_BYTES, RESTORE_OPERATIONS } from "./operations.ts";
 import {

@@ -14,7 +14,7 @@ import type { PolicyLine } from "../../federation/sync/report.ts";
 import type { ConfigProblem } from "../../platform/config/config-problems.ts";
 import { catalog } from "../../web/ui/catalog.ts";
 import { type Html, html, type Part } from "../../web/ui/html.ts";
-import type { CollectionOwner } from "../collection-settings/pages.ts";
+import type { CollectionOwner } from "../curate/collection-settings/pages.ts";
 
 export const STATE_TEXTS = catalog("status");
 

@@ -1,5 +1,5 @@
 /** The commands and manifests that change what the status page shows. Pure. */
-import type { CollectionOwner } from "../collection-settings/pages.ts";
+import type { CollectionOwner } from "../curate/collection-settings/pages.ts";
 
 /** Node ids are hexadecimal, so they are safe in a shell. Other values that peers choose never appear in a command. */
 export interface Commands {

@@ -8,9 +8,9 @@ import { shownOwner } from "../../web/ui/entries.ts";
 import { html } from "../../web/ui/html.ts";
 import { inEnglish } from "../../web/ui/language.ts";
 import type { FeatureOptions } from "../options.ts";
-import { TRASH_PATH } from "../trash/pages.ts";
-import { WITHDRAWAL_REQUESTS_PATH } from "../withdrawal-requests/pages.ts";
-import { withdrawnPagesPath } from "../withdrawn-pages/pages.ts";
+import { TRASH_PATH } from "../curate/trash/pages.ts";
+import { WITHDRAWAL_REQUESTS_PATH } from "../curate/takedowns/requests/pages.ts";
+import { withdrawnPagesPath } from "../curate/takedowns/pages/pages.ts";
 import { STATE_TEXTS, type StateItem, stepAt } from "./archive-state.ts";
 import type { ProblemSource } from "./problems.ts";
 

@@ -3,7 +3,7 @@
 import type { FastifyInstance } from "fastify";
 import { FEDERATION_PATH } from "../../contract/federation-url.ts";
 import { pathPrefixOf } from "../../contract/public-url.ts";
-import { logoRoutes } from "../../features/appearance/logo-routes.ts";
+import { logoRoutes } from "../../features/curate/appearance/logo-routes.ts";
 import { collectionRoutes } from "../../features/read/collection-pages/api.ts";
 import { featureRoutes } from "../../features/features.ts";
 import { flashPlayerRoutes } from "../../features/read/replay/flash-routes.ts";

@@ -5,8 +5,8 @@
 
 import { Erasures } from "../../archive/erasure/erasures.ts";
 import type { StepParts } from "../../archive/erasure/file-steps.ts";
-import { CopyWaits } from "../../features/erasures/copy-waits.ts";
-import { unstoredFilesIn } from "../../features/erasures/unstored-files.ts";
+import { CopyWaits } from "../../features/curate/takedowns/erasures/copy-waits.ts";
+import { unstoredFilesIn } from "../../features/curate/takedowns/erasures/unstored-files.ts";
 import { replicasOf } from "../primary-recovery.ts";
 import type { WithCopies } from "./copies.ts";
 

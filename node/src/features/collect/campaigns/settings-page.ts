@@ -10,7 +10,7 @@ import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../../web/ui/layout.ts";
 import { campaignPath } from "../../../web/ui/paths.ts";
 import { refusalNotice } from "../crawls/forms.ts";
-import { REVIEW } from "../../previews/pages.ts";
+import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { CAMPAIGN_TEXTS, partPath } from "./campaign-items.ts";
 import type { SeedChange } from "./campaign-service.ts";
 import { type CampaignForm, MULTIPART, optionFields, ownTermFields, seedFields } from "./forms.ts";

@@ -22,7 +22,7 @@ import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../../web/ui/layout.ts";
 import { naming, shownName } from "../../../web/ui/slots.ts";
 import type { TypedValues } from "../../../web/ui/typed-values.ts";
-import { REVIEW } from "../../previews/pages.ts";
+import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { SOURCE_TYPES, type SourceType, typeOf } from "./forms.ts";
 import { inPlaceAdvice, inPlaceFacts, inPlaceState } from "./in-place-items.ts";
 import type { SourceStatus } from "./source-service.ts";

@@ -13,9 +13,9 @@ import { LIVE_SCRIPT, pageOf } from "../../../web/ui/layout.ts";
 import { COMPARE_PATH, calendarPath, comparePath, pagePath } from "../../../web/ui/paths.ts";
 import { holdersNotice, placeName } from "../../../web/ui/problem-page.ts";
 import { COMPARE_TEXTS, pendingNote, phraseForm, shareBar, shareText } from "../compare/compare-items.ts";
-import { tagList, tagsPath } from "../../tags/pages.ts";
+import { tagList, tagsPath } from "../../curate/tags/pages.ts";
 import { feedOf, watchLink } from "../watches/watch-items.ts";
-import { withdrawnPagesPath } from "../../withdrawn-pages/pages.ts";
+import { withdrawnPagesPath } from "../../curate/takedowns/pages/pages.ts";
 import type { CalendarChanges } from "./changes.ts";
 import type { CaptureTimes, Period } from "./times.ts";
 

@@ -15,7 +15,7 @@ import { calendarPath, pagePath, type SearchLink, searchPath } from "../../../we
 import { searchExports } from "../exports/export-items.ts";
 import { omissionNote, partlyIndexedNote } from "./omissions/omission-items.ts";
 import { missingSitesNotice, siteMatches } from "../site-list/match-items.ts";
-import { fileLink, type TaggedFile } from "../../tags/pages.ts";
+import { fileLink, type TaggedFile } from "../../curate/tags/pages.ts";
 import { feedOf, watchLink } from "../watches/watch-items.ts";
 import {
   activeFilters,

@@ -21,7 +21,7 @@ import { toProblem } from "../../../web/responses/error-mapping.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { rowLimitOf } from "../exports/row-limit.ts";
 import type { ConsoleRoutesOptions } from "../../options.ts";
-import { taggedFiles } from "../../tags/tagged-files.ts";
+import { taggedFiles } from "../../curate/tags/tagged-files.ts";
 import { matchingSites } from "./matching-sites.ts";
 import { HITS, type SearchPage, searchPage } from "./pages.ts";
 

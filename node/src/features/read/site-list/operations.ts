@@ -7,7 +7,7 @@ import { typedHost } from "../../../contract/typed-host.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { contributorOf } from "../../../operations/operation.ts";
 import { entryRemoved } from "../../../operations/preview.ts";
-import { TypedName } from "../../collection-settings/schemas.ts";
+import { TypedName } from "../../curate/collection-settings/schemas.ts";
 import { operation } from "../../declare.ts";
 import { download } from "../../downloads.ts";
 import { openDublinCore } from "./downloads.ts";

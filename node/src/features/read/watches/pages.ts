@@ -20,7 +20,7 @@ import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
 import { shownName } from "../../../web/ui/slots.ts";
 import type { TypedValues } from "../../../web/ui/typed-values.ts";
-import { REVIEW } from "../../previews/pages.ts";
+import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { TICKED, type WatchKind } from "./forms.ts";
 import { WATCH_FORM_PATH, WATCHES_PATH, watchPath } from "./paths.ts";
 import type { WatchStatus } from "./service.ts";

@@ -8,8 +8,8 @@ import { sendPage } from "../../../../web/responses/send-page.ts";
 import { call, previewCall } from "../../../calls.ts";
 import { type CrawlPagesOptions, crawlRefusal } from "../options.ts";
 import { LOGIN_ROLE } from "../permissions.ts";
-import { REVIEW } from "../../../previews/pages.ts";
-import { sendReview } from "../../../previews/send-review.ts";
+import { REVIEW } from "../../../curate/change-previews/pages.ts";
+import { sendReview } from "../../../curate/change-previews/send-review.ts";
 import { sessionsPage } from "./pages.ts";
 
 const PATH = "/crawls/sessions";

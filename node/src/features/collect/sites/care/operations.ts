@@ -16,7 +16,7 @@ import { MAX_SITES, needsAdministrator, type SitePatch, type SiteRecord } from "
 import { SiteStatusSchema, staysCrawled } from "../../../../contract/site-status.ts";
 import { OperationError } from "../../../../operations/errors.ts";
 import { type Call, contributorOf } from "../../../../operations/operation.ts";
-import { TypedName } from "../../../collection-settings/schemas.ts";
+import { TypedName } from "../../../curate/collection-settings/schemas.ts";
 import { changeableCrawl, OF_CONTRIBUTORS } from "../../crawls/permissions.ts";
 import { CrawlId } from "../../crawls/schemas.ts";
 import { operation } from "../../../declare.ts";

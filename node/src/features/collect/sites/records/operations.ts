@@ -12,7 +12,7 @@ import { MAX_SITES, type SiteRecord, startUrlOf } from "../../../../contract/sit
 import { type Call, contributorOf } from "../../../../operations/operation.ts";
 import { entryRemoved } from "../../../../operations/preview.ts";
 import { wireSites } from "../../../../protocol/record-sites.ts";
-import { TypedName } from "../../../collection-settings/schemas.ts";
+import { TypedName } from "../../../curate/collection-settings/schemas.ts";
 import { operation } from "../../../declare.ts";
 import { Address, ChangeCounts, RecordChange, ShownRecord } from "./schemas.ts";
 

@@ -8,7 +8,7 @@ import { inEnglish, type Language } from "../../../../web/ui/language.ts";
 import { pageOf } from "../../../../web/ui/layout.ts";
 import { shownName } from "../../../../web/ui/slots.ts";
 import { CRAWL_TEXTS } from "../../crawls/pages.ts";
-import { REVIEW } from "../../../previews/pages.ts";
+import { REVIEW } from "../../../curate/change-previews/pages.ts";
 import { trail } from "../../../read/site-list/site-page.ts";
 import { IMPORT_PATH, importPath } from "./paths.ts";
 import type { ImportedRow, ImportReport } from "./schemas.ts";

@@ -13,7 +13,7 @@ import { sendPage } from "../../../../web/responses/send-page.ts";
 import { perLanguage } from "../../../../web/ui/language.ts";
 import { call } from "../../../calls.ts";
 import type { Routes } from "../../../feature.ts";
-import { REVIEW } from "../../../previews/pages.ts";
+import { REVIEW } from "../../../curate/change-previews/pages.ts";
 import { type ImportForm, importPage, importPreviewPage } from "./import-forms.ts";
 import { IMPORT_PATH, tablePath } from "./paths.ts";
 import { TABLE_TEXTS } from "./state-items.ts";

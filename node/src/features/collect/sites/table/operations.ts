@@ -8,7 +8,7 @@ import { IMPORT_TOO_LARGE, MAX_IMPORT_BYTES } from "../../../../contract/site-ta
 import { type Call, contributorOf } from "../../../../operations/operation.ts";
 import { anySignal } from "../../../../platform/lifecycle/any-signal.ts";
 import { type UrlTable, urlTablesOf } from "../../../../platform/url-lists/spreadsheets.ts";
-import { TypedName } from "../../../collection-settings/schemas.ts";
+import { TypedName } from "../../../curate/collection-settings/schemas.ts";
 import { operation } from "../../../declare.ts";
 import { download } from "../../../downloads.ts";
 import type { FeatureOptions } from "../../../options.ts";

@@ -15,7 +15,7 @@ import { pageOf, unsavedInputGuard } from "../../../../web/ui/layout.ts";
 import { calendarPath, pagePath } from "../../../../web/ui/paths.ts";
 import { exclusionsField, foldedFields } from "../../crawls/forms.ts";
 import { CRAWL_TEXTS } from "../../crawls/pages.ts";
-import { REVIEW } from "../../../previews/pages.ts";
+import { REVIEW } from "../../../curate/change-previews/pages.ts";
 import { NOTES_PATH, notesPath } from "../../../read/site-list/paths.ts";
 import { SITE_TEXTS, shownAddress } from "../../../read/site-list/site-items.ts";
 import type { Cells, Column } from "./cells.ts";

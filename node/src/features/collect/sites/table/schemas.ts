@@ -5,7 +5,7 @@ import type { ValueOf } from "../../../../contract/schema-fields.ts";
 import { SITE_FREQUENCIES } from "../../../../contract/settings/site-care.ts";
 import { SiteStatusSchema } from "../../../../contract/site-status.ts";
 import { SITE_TABLE_FILTERS, SITE_TABLE_ORDERS } from "../../../../contract/site-table.ts";
-import { TypedName } from "../../../collection-settings/schemas.ts";
+import { TypedName } from "../../../curate/collection-settings/schemas.ts";
 import { COLUMNS } from "./cells.ts";
 
 const frequency = (description: string) => Type.Enum(SITE_FREQUENCIES, { type: "string", description });

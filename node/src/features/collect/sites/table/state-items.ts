@@ -14,7 +14,7 @@ import { type Html, html, type Part } from "../../../../web/ui/html.ts";
 import type { Language } from "../../../../web/ui/language.ts";
 import { evidenceOf, SITE_CARE_TEXTS } from "../care/evidence-items.ts";
 import { shownAddress } from "../../../read/site-list/site-items.ts";
-import { withdrawnPagesPath } from "../../../withdrawn-pages/pages.ts";
+import { withdrawnPagesPath } from "../../../curate/takedowns/pages/pages.ts";
 import { CHANGE_PATH } from "./paths.ts";
 import type { TableRow, TableView } from "./schemas.ts";
 

@@ -11,7 +11,7 @@ import type { Language } from "../../../../web/ui/language.ts";
 import { pageOf } from "../../../../web/ui/layout.ts";
 import { shownName } from "../../../../web/ui/slots.ts";
 import { CRAWL_TEXTS } from "../../crawls/pages.ts";
-import { REVIEW } from "../../../previews/pages.ts";
+import { REVIEW } from "../../../curate/change-previews/pages.ts";
 import { SITE_CARE_TEXTS } from "../care/evidence-items.ts";
 import { dublinCorePath, NOTES_PATH, notesPath, siteReportPath } from "../../../read/site-list/paths.ts";
 import { pageLinks, SITE_TEXTS } from "../../../read/site-list/site-items.ts";

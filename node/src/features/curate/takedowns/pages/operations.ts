@@ -1,0 +1,221 @@
+/** The operations that withdraw pages by their URL, and restore them. */
+
+import Type from "typebox";
+import { hasRole } from "../../../../archive/caller.ts";
+import type { PageFiles } from "../../../../archive/erasure/page-files.ts";
+import type { PageWithdrawalService, WithdrawnPage } from "../../../../archive/services/withdrawal-service.ts";
+import { type AddressInTime, addressProblem, hasInvalidDate } from "../../../../contract/address-in-time.ts";
+import {
+  HiddenPreviewSchema,
+  PageWithdrawalSchema,
+  RelatedAddressesSchema,
+  TAKEDOWN_FIELDS,
+} from "../../../../contract/page-withdrawal.ts";
+import { OperationError } from "../../../../operations/errors.ts";
+import { adminOf, type Call, operationsWith } from "../../../../operations/operation.ts";
+import { untilAborted } from "../../../../platform/lifecycle/unless-aborted.ts";
+import { CollectionName } from "../../../../web/responses/schemas.ts";
+import type { FeatureOptions } from "../../../options.ts";
+import { combined, pageEffects } from "../content-effects.ts";
+import { shownEffects } from "../../change-previews/shown-effects.ts";
+import { LOST_REVISITS, lostRevisits } from "../lost-revisits.ts";
+import {
+  ASK_PEERS,
+  collectionsFor,
+  PEERS_ASKED,
+  type ReachNeeds,
+  requestSender,
+  withReach,
+} from "../reach.ts";
+
+export interface PageWithdrawalNeeds extends ReachNeeds {
+  readonly withdrawnPages: PageWithdrawalService;
+  readonly pageFiles: Pick<PageFiles, "attachOrphans">;
+}
+const operation = operationsWith<PageWithdrawalNeeds, FeatureOptions>();
+
+/**
+ * How long a withdrawal waits until the records that name its page by an id in another file are hidden too. The reading then goes
+ * on in the background, because a request that runs out of time would not start its erasure.
+ */
+const ORPHANS_MS = 10_000;
+
+export const WITHDRAWN_PAGES_API = "/api/v1/collections/:name/withdrawn-pages";
+const params = { name: "collection" };
+const { address, from, to } = PageWithdrawalSchema.properties;
+const WithdrawnPageSchema = Type.Object({
+  id: Type.String({ description: "Derived from the address and the time range" }),
+  ...PageWithdrawalSchema.properties,
+  ...TAKEDOWN_FIELDS,
+  author: Type.String({ description: "Who withdrew it, as given at the login" }),
+  withdrawnAt: Type.String({ description: "When it was withdrawn" }),
+  isDateUnknown: Type.Optional(
+    Type.Boolean({
+      description: "Set if it was restored from a mirror: `withdrawnAt` is then the latest possible time",
+    }),
+  ),
+  problem: Type.Optional(
+    Type.String({ description: "Set if a date is impossible or ambiguous: what is hidden, and what to do" }),
+  ),
+});
+const INVALID_DATE =
+  "a date is impossible or ambiguous, so its whole year is hidden, or all times if the year is unclear: withdraw " +
+  "the page with the right dates, then restore this withdrawal";
+
+export const WITHDRAWN_PAGE_OPERATIONS = {
+  "withdrawn-page-list": operation.readOnly({
+    summary: "Pages that were withdrawn from a collection, newest first",
+    input: Type.Object({ collection: CollectionName }),
+    output: Type.Array(WithdrawnPageSchema),
+    ...adminOf("collection"),
+    run: async ({ withdrawnPages }, { collection }) => withdrawnPages.of(collection).map(viewOf),
+    http: {
+      route: `GET ${WITHDRAWN_PAGES_API}`,
+      params,
+      list: { name: "pages", keyOf: ({ id }) => id },
+      isReleased: true,
+      runsOn: "any",
+    },
+  }),
+  "withdrawn-page-preview": operation.readOnly({
+    summary: "What a withdrawal would hide",
+    input: Type.Object({ collection: CollectionName, address, from, to }),
+    output: HiddenPreviewSchema,
+    ...adminOf("collection"),
+    run: async ({ withdrawnPages }, { collection, ...page }, call) => {
+      checkAddress(page, call);
+      return withdrawnPages.preview(collection, page, call.signal);
+    },
+  }),
+  "withdrawn-page-related": operationsWith<FeatureOptions>().readOnly({
+    summary: "Other addresses that may belong to a page",
+    description:
+      "The same path with other queries or `index.html`, the same content at other addresses, redirects to the page, " +
+      "its images, pages that quote it, and the page in other collections that the caller manages.",
+    input: Type.Object({ collection: CollectionName, address, from, to }),
+    output: RelatedAddressesSchema,
+    ...adminOf("collection"),
+    timeoutMs: 60_000,
+    run: async ({ withdrawnPages, collectionList }, { collection, ...page }, call) => {
+      checkAddress(page, call);
+      const { related, isCut } = await withdrawnPages.relatedTo(collection, page, call.signal);
+      const elsewhere = [];
+      for (const { name } of collectionList.own()) {
+        if (name === collection || !hasRole(call.caller, "administrator", name)) continue;
+        // Hidden captures count, because an erasure must reach them too.
+        if ((await withdrawnPages.covered(name, page, call.signal)).captures > 0)
+          elsewhere.push({ kind: "other-collection", collection: name, address: page.address } as const);
+      }
+      return { related: [...related, ...elsewhere], isCut };
+    },
+  }),
+  "withdraw-page": operation({
+    summary: "Withdraw a page",
+    description:
+      "Its captures are hidden in lists, searches and archived pages, including future captures and those of " +
+      "peers. The stored files keep them; only contributors, administrators and custodians get these files. " +
+      "Repeating the request updates the reason.",
+    input: Type.Object({
+      collection: CollectionName,
+      ...PageWithdrawalSchema.properties,
+      tellReaders: Type.Optional(PageWithdrawalSchema.properties.tellReaders),
+      ...TAKEDOWN_FIELDS,
+      askPeers: Type.Optional(Type.Boolean({ description: ASK_PEERS })),
+    }),
+    output: Type.Object({
+      ...WithdrawnPageSchema.properties,
+      captures: Type.Integer({
+        minimum: 0,
+        description: "Captures in the collection that it hides, also those already hidden",
+      }),
+      isCut: Type.Boolean({ description: "Whether there are more than were counted" }),
+      ...LOST_REVISITS,
+      stillIn: Type.Array(Type.String(), {
+        description: "Other collections that the caller may read and that still show such captures",
+      }),
+    }),
+    ...adminOf("collection"),
+    whenStopped: "withdrawals",
+    run: async (needs, { collection, askPeers, tellReaders = true, ...withdrawal }, call) => {
+      const { withdrawnPages } = needs;
+      const { author, signal } = call;
+      needs.collectionList.checkOwn(collection);
+      const peers = askPeers === true ? requestSender(needs, call) : undefined;
+      checkAddress(withdrawal, call);
+      const page = await withdrawnPages.withdraw(collection, { ...withdrawal, tellReaders }, author);
+      // Recorded here, because the page is hidden even if one of the next steps fails.
+      const subject = `${subjectOf(page)}: ${page.reason}${peers === undefined ? "" : PEERS_ASKED}`;
+      await needs.changes.record(author, { action: "withdraw", collection, subject });
+      const period = { ...(page.from && { since: page.from }), ...(page.to && { until: page.to }) };
+      await peers?.send({ address: page.address, ...period, reason: page.reason }, author);
+      await untilAborted(needs.pageFiles.attachOrphans(collection, signal), AbortSignal.timeout(ORPHANS_MS));
+      const { captures, isCut } = await withdrawnPages.covered(collection, page, signal);
+      const stillIn = await withdrawnPages.stillShownIn(collection, page, collectionsFor(needs, call), signal);
+      const lost = await lostRevisits(withdrawnPages.previewLoss(collection, { page, storedAs: page.id }, signal));
+      return { ...viewOf(page), captures, isCut, ...lost, stillIn };
+    },
+    preview: async (needs, { collection, askPeers, ...page }, call) => {
+      needs.collectionList.checkOwn(collection);
+      if (askPeers === true) requestSender(needs, call);
+      checkAddress(page, call);
+      const stillIn = await needs.withdrawnPages.stillShownIn(
+        collection,
+        page,
+        collectionsFor(needs, call),
+        call.signal,
+      );
+      const { notes = [], ...effects } = await pageEffects(needs, collection, page, call.signal);
+      // The result counts these, so that a repeated request gets the same one.
+      const all = await needs.withdrawnPages.covered(collection, page, call.signal);
+      const subject = `${all.captures}${all.isCut ? "+" : ""}`;
+      const overlap =
+        effects.isCut || all.captures === effects.captures ? [] : [{ code: "partly-hidden", subject } as const];
+      return withReach(needs, { ...effects, notes: [...overlap, ...notes] }, { askPeers, stillIn });
+    },
+    audit: "by-service",
+  }),
+  "withdrawn-page-restore": operation({
+    summary: "Restore a withdrawn page",
+    description: "Its captures are visible again.",
+    input: Type.Object({
+      collection: CollectionName,
+      id: Type.String({ pattern: "^[0-9a-f]{16}$", description: "`id` of the withdrawal" }),
+    }),
+    output: WithdrawnPageSchema,
+    ...adminOf("collection"),
+    run: async ({ withdrawnPages }, { collection, id }, { author }) => {
+      const page = await withdrawnPages.restore(collection, id, author);
+      if (page === undefined) throw new OperationError("WITHDRAWAL_UNKNOWN", { collection });
+      return viewOf(page);
+    },
+    preview: async (needs, { collection, id }, { caller, signal }) => {
+      if (!needs.withdrawnPages.of(collection).some((page) => page.id === id))
+        throw new OperationError("WITHDRAWAL_UNKNOWN", { collection });
+      const entry = needs.access.manageable(caller, collection);
+      const shown = await shownEffects(needs, { before: entry, after: entry, restored: id }, signal);
+      if (!needs.erasureStore.isActive({ collection, id })) return shown;
+      const subject = needs.erasureStore.get({ collection, id })?.reason ?? "";
+      return combined([{ notes: [{ code: "erasure-ends", subject }], canUndo: true }, shown]);
+    },
+    audit: ({ collection }, page) => ({ action: "restore", collection, subject: subjectOf(page) }),
+    http: { route: `DELETE ${WITHDRAWN_PAGES_API}/:id`, params, status: 204, isReleased: true },
+  }),
+};
+
+/** The commands of earlier releases may send an invalid date, which then hides all that it can have meant. */
+function checkAddress(page: AddressInTime, { isLocal }: Call): void {
+  const isBadDate = !isLocal && hasInvalidDate(page);
+  const problem = isBadDate ? "a date is impossible or ambiguous; write it like 20140531" : addressProblem(page);
+  if (problem !== undefined) throw new OperationError("BAD_ADDRESS", { problem });
+}
+
+/** For the audit log. */
+function subjectOf(page: AddressInTime): string {
+  const since = page.from === undefined ? "" : ` from ${page.from}`;
+  const until = page.to === undefined ? "" : ` to ${page.to}`;
+  return `${page.address}${since}${until}`;
+}
+
+function viewOf({ collection: _collection, first: _first, ...page }: WithdrawnPage) {
+  return { ...page, ...(hasInvalidDate(page) && { problem: INVALID_DATE }) };
+}
