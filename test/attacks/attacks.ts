@@ -104,7 +104,7 @@ export const ATTACKS: readonly Attack[] = [
   {
     name: "oversized requests",
     guard: {
-      file: "node/src/features/federation/handshake.ts",
+      file: "node/src/features/federate/peer-api/handshake.ts",
       text: "bodyLimit: ASFP_LIMITS.handshakeBodyBytes,",
       replacement: "",
     },

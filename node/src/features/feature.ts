@@ -26,7 +26,7 @@ import type { CollectionRecords } from "../federation/mirrors/records/interfaces
 import type { Sync } from "../federation/sync/sync.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";
 import type { Logger } from "../platform/observability/logging.ts";
-import type { LeafSearchRoutesOptions } from "./federation/search.ts";
+import type { LeafSearchRoutesOptions } from "./federate/peer-api/search.ts";
 import type { FeatureOptions } from "./options.ts";
 import type { ProblemSource } from "./status/problems.ts";
 

@@ -1,14 +1,14 @@
 /** The sources of the list of problems. An outer feature names its own in its `index.ts`. */
 
 import type { Language } from "../web/ui/language.ts";
-import { copyProblems } from "./copies/status-items.ts";
+import { copyProblems } from "./federate/copies/status-items.ts";
 import { crawlProblems } from "./collect/crawls/problems.ts";
 import { erasureProblems } from "./curate/takedowns/erasures/attention.ts";
-import { holderProblems } from "./holders/problems.ts";
+import { holderProblems } from "./federate/holders/problems.ts";
 import { hollowRevisitProblems } from "./curate/files/hollow-revisits/hollow-items.ts";
-import { mirrorProblems } from "./mirrors/status-items.ts";
+import { mirrorProblems } from "./federate/mirrors/status-items.ts";
 import type { FeatureOptions } from "./options.ts";
-import { otherArchiveProblems } from "./other-archives/problems.ts";
+import { otherArchiveProblems } from "./federate/other-archives/problems.ts";
 import { OUTER } from "./outer.ts";
 import type { FederationState } from "./status/archive-state.ts";
 import { copyItems, peerItems, withLostMembers } from "./status/federation-items.ts";

@@ -7,7 +7,7 @@
 import { cp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { groupPath } from "../../../node/src/features/groups/paths.ts";
+import { groupPath } from "../../../node/src/features/federate/groups/paths.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";

@@ -1,5 +1,5 @@
 /** Compares what the archives say they hold with the model and with their disks. Each function returns the differences. */
-import type { PolicyRow } from "../../../node/src/features/policies/policy-rows.ts";
+import type { PolicyRow } from "../../../node/src/features/federate/sync-policies/policy-rows.ts";
 import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { bodyOf, type Consortium, urlOf } from "./consortium.ts";
 import type { OnDisk } from "./member.ts";

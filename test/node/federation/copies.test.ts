@@ -5,7 +5,7 @@
  */
 import { afterEach, expect, test } from "vitest";
 import { federationUrl } from "../../../node/src/contract/federation-url.ts";
-import type { PolicyRow } from "../../../node/src/features/policies/policy-rows.ts";
+import type { PolicyRow } from "../../../node/src/features/federate/sync-policies/policy-rows.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { addPeer } from "../../testkit/clients/running-node.ts";

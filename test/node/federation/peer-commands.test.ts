@@ -10,7 +10,7 @@ import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import type { FederationDocument, TrustDocument } from "../../../node/src/contract/documents.ts";
 import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
-import type { PolicyRow } from "../../../node/src/features/policies/policy-rows.ts";
+import type { PolicyRow } from "../../../node/src/features/federate/sync-policies/policy-rows.ts";
 import { blobPath } from "../../../node/src/platform/config/data-files.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { logIn } from "../../testkit/clients/logged-in.ts";

@@ -7,7 +7,7 @@
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ROLES, type Role } from "../../../node/src/archive/caller.ts";
-import { GROUP_ACTIONS } from "../../../node/src/features/groups/action-forms.ts";
+import { GROUP_ACTIONS } from "../../../node/src/features/federate/groups/action-forms.ts";
 import { operationNamed } from "../../../node/src/features/operations.ts";
 import { REVIEW } from "../../../node/src/features/curate/change-previews/pages.ts";
 import { Administrator } from "../../testkit/federation/group-administrator.ts";

@@ -3,7 +3,7 @@ import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { readFileSync } from "node:fs";
 import { getCallSites } from "node:util";
 import ts from "typescript";
-import { GROUP_ACTIONS } from "../../../node/src/features/groups/action-forms.ts";
+import { GROUP_ACTIONS } from "../../../node/src/features/federate/groups/action-forms.ts";
 import { OPERATIONS } from "../../../node/src/features/operations.ts";
 import type { addOperationRoutes } from "../../../node/src/web/operation-routes.ts";
 import type { RouteDeclaration } from "../../../node/src/web/requests/declarations.ts";

@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { Registry } from "prom-client";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import type { FederationDocument, PolicyEntry } from "../../../node/src/contract/documents.ts";
-import type { PieceListSigner, ReconcileService } from "../../../node/src/features/federation/sync-options.ts";
+import type { PieceListSigner, ReconcileService } from "../../../node/src/features/federate/peer-api/sync-options.ts";
 import { Bans } from "../../../node/src/federation/peers/bans.ts";
 import { createSyncMetrics } from "../../../node/src/federation/sync/metrics.ts";
 import { OwnLists } from "../../../node/src/federation/sync/pieces/own-lists.ts";

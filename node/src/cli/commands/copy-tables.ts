@@ -8,8 +8,8 @@ import {
   type FileCopies,
 } from "../../contract/copy-map.ts";
 import { safetyIn } from "../../contract/read-safety.ts";
-import { safetyAdvice, safetyLabel } from "../../features/copies/safety-items.ts";
-import type { CollectionCopies } from "../../features/copies/service.ts";
+import { safetyAdvice, safetyLabel } from "../../features/federate/copies/safety-items.ts";
+import type { CollectionCopies } from "../../features/federate/copies/service.ts";
 import { catalog } from "../../web/ui/catalog.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { printable } from "../printable.ts";

@@ -4,7 +4,7 @@ import type { Consequence, GroupCollection, GroupView, WhatIf } from "../../cont
 import { type AdoptionStep, adoptionCommand, adoptionStepsOf } from "../../contract/lost-members.ts";
 import { shortId } from "../../contract/peer-name.ts";
 import { needsHelp, safetyIn } from "../../contract/read-safety.ts";
-import { riskOf, scopeOf } from "../../features/groups/finding-items.ts";
+import { riskOf, scopeOf } from "../../features/federate/groups/finding-items.ts";
 import { catalog } from "../../web/ui/catalog.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { plainText } from "../../web/ui/html.ts";

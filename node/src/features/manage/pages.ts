@@ -6,7 +6,7 @@ import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
 import { pageOf } from "../../web/ui/layout.ts";
 import { icon, NAVIGATION_TEXTS, type SectionPages, type StaffPage, sectionsOf } from "../../web/ui/navigation.ts";
-import { banner } from "../copies/map-items.ts";
+import { banner } from "../federate/copies/map-items.ts";
 import type { DecisionList } from "../decisions/decision-list.ts";
 import { DECISION_TEXTS, firstDecisions } from "../decisions/pages.ts";
 import { STATE_TEXTS } from "../status/archive-state.ts";

@@ -5,7 +5,7 @@ import type { ProblemKind } from "../../collect/crawl/report/crawl-report.ts";
 import { PROBLEM_KINDS, type ProblemCode } from "../../contract/archive-problems.ts";
 import { type CampaignProgress, type CampaignRun, isBlockedByLimit } from "../../contract/campaign-view.ts";
 import { beyondHostLimit, crawlName, hasFailed, isLimit } from "../../contract/crawl-requests.ts";
-import type { CopyEvent } from "../copies/copy-alert.ts";
+import type { CopyEvent } from "../federate/copies/copy-alert.ts";
 import type { Problem } from "../status/problems.ts";
 
 export interface Notice {

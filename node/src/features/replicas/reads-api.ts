@@ -6,9 +6,9 @@ import type { MemberState } from "../../archive/replica/member-state.ts";
 import { MEMBER_PATHS } from "../../contract/member-api.ts";
 import { requestSignal } from "../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../web/responses/problem.ts";
-import { CAPTURE_READS } from "../federation/captures.ts";
-import type { PeerRead } from "../federation/peer-read.ts";
-import { SEARCH_READ } from "../federation/search.ts";
+import { CAPTURE_READS } from "../federate/peer-api/captures.ts";
+import type { PeerRead } from "../federate/peer-api/peer-read.ts";
+import { SEARCH_READ } from "../federate/peer-api/search.ts";
 import { MEMBERS } from "./api.ts";
 import { type MemberCheck, requireMember } from "./member-check.ts";
 

@@ -7,7 +7,7 @@ import { hiddenFields } from "../../web/ui/form-controls.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type Html, html } from "../../web/ui/html.ts";
 import type { Language } from "../../web/ui/language.ts";
-import { groupPath } from "../groups/paths.ts";
+import { groupPath } from "../federate/groups/paths.ts";
 
 export const APPROVE_PATH = "/restore/approve";
 

@@ -8,13 +8,13 @@ import { timeText } from "../../web/ui/transfer-progress.ts";
 import { CAMPAIGN_TEXTS } from "../collect/campaigns/campaign-items.ts";
 import { campaignStateItems } from "../collect/campaigns/list-page.ts";
 import type { CampaignList } from "../collect/campaigns/listed.ts";
-import { COPY_TEXTS } from "../copies/map-items.ts";
-import { ownCopyItems } from "../copies/status-items.ts";
+import { COPY_TEXTS } from "../federate/copies/map-items.ts";
+import { ownCopyItems } from "../federate/copies/status-items.ts";
 import { DECISION_TEXTS, DECISIONS_PATH } from "../decisions/pages.ts";
-import { MIRROR_TEXTS } from "../mirrors/forms.ts";
-import { mirrorItems } from "../mirrors/status-items.ts";
-import { PEER_TEXTS } from "../peers/forms.ts";
-import { POLICY_TEXTS } from "../policies/forms.ts";
+import { MIRROR_TEXTS } from "../federate/mirrors/forms.ts";
+import { mirrorItems } from "../federate/mirrors/status-items.ts";
+import { PEER_TEXTS } from "../federate/peers/forms.ts";
+import { POLICY_TEXTS } from "../federate/sync-policies/forms.ts";
 import {
   type Damage,
   type FederationState,

@@ -4,7 +4,7 @@ import type { ArchiveServices } from "../../archive/archive.ts";
 import type { ConfiguredFolders } from "../../buckets/configured-folders.ts";
 import type { Sync } from "../../federation/sync/sync.ts";
 import type { CollectionOwner } from "../curate/collection-settings/pages.ts";
-import type { CopyService } from "../copies/service.ts";
+import type { CopyService } from "../federate/copies/service.ts";
 import type { ArchiveState, Damage, DamagedFile, FederationState } from "./archive-state.ts";
 
 interface StateNeeds {

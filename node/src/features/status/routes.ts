@@ -11,7 +11,7 @@ import { BACKUP_OPERATIONS } from "../backups/operations.ts";
 import { allListed } from "../collect/campaigns/listed.ts";
 import { otherProblems } from "../decisions/decision-list.ts";
 import { readDecisions } from "../decisions/sources.ts";
-import { readMirrors } from "../mirrors/status-items.ts";
+import { readMirrors } from "../federate/mirrors/status-items.ts";
 import type { FeatureOptions } from "../options.ts";
 import { STATE_TEXTS } from "./archive-state.ts";
 import { BACKUP_PATH, DRILL_PATH, statePage } from "./pages.ts";

@@ -8,11 +8,11 @@ import { ARCHIVE_COPIES } from "../../features/collect/copy-from-archives/index.
 import { ATTESTATIONS } from "../../features/read/attestations/index.ts";
 import { CAMPAIGNS } from "../../features/collect/campaigns/index.ts";
 import { CHECKS } from "../../features/collect/checks/index.ts";
-import { createCopyReporting } from "../../features/copies/create-copy-reporting.ts";
-import { LocalFactsReader } from "../../features/copies/local-facts.ts";
+import { createCopyReporting } from "../../features/federate/copies/create-copy-reporting.ts";
+import { LocalFactsReader } from "../../features/federate/copies/local-facts.ts";
 import { COVERAGE } from "../../features/collect/coverage/index.ts";
 import type { Core } from "../../features/feature.ts";
-import { GROUPS } from "../../features/groups/index.ts";
+import { GROUPS } from "../../features/federate/groups/index.ts";
 import { NOTIFICATIONS } from "../../features/notifications/index.ts";
 import { problemSources } from "../../features/problems.ts";
 import { siteNotices } from "../../features/collect/sites/care/attention.ts";

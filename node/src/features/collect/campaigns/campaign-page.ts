@@ -19,7 +19,7 @@ import { LIVE_SCRIPT, pageOf } from "../../../web/ui/layout.ts";
 import { CAMPAIGN_PATHS, campaignPath, collectionPath } from "../../../web/ui/paths.ts";
 import { shownName } from "../../../web/ui/slots.ts";
 import { timeText } from "../../../web/ui/transfer-progress.ts";
-import { note, stackedTable } from "../../copies/map-items.ts";
+import { note, stackedTable } from "../../federate/copies/map-items.ts";
 import { refusalNotice } from "../crawls/forms.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import { problemsOf } from "../crawls/results-page.ts";

@@ -16,7 +16,7 @@ import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { campaignPath } from "../../../web/ui/paths.ts";
-import { note, stackedTable } from "../../copies/map-items.ts";
+import { note, stackedTable } from "../../federate/copies/map-items.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import { problemsOf } from "../crawls/results-page.ts";
 import { CAMPAIGN_TEXTS, omissionsLink, partPath, timeOf } from "./campaign-items.ts";

@@ -13,8 +13,8 @@ import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
 import { calendarPath, collectionPath } from "../../../web/ui/paths.ts";
 import { shownName } from "../../../web/ui/slots.ts";
-import { refusalNotice } from "../../peers/forms.ts";
-import { live } from "../../peers/pages.ts";
+import { refusalNotice } from "../../federate/peers/forms.ts";
+import { live } from "../../federate/peers/pages.ts";
 import type { ArchiveCopyError } from "./errors.ts";
 
 export const TEXTS = catalog("archiveCopies");

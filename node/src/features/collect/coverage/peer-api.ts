@@ -13,7 +13,7 @@ import { strictBody } from "../../../web/requests/strict-body.ts";
 import { admitBeforeParsing } from "../../../web/requests/strict-json.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { ProblemReplies } from "../../../web/responses/schemas.ts";
-import { admitSearch, type LeafSearchRoutesOptions, readableFor } from "../../federation/search.ts";
+import { admitSearch, type LeafSearchRoutesOptions, readableFor } from "../../federate/peer-api/search.ts";
 
 export interface SiteSummaryRoutesOptions extends LeafSearchRoutesOptions {
   readonly siteSummaries: Pick<SiteReader, "of">;

@@ -10,7 +10,7 @@ import { Html, html } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../../web/ui/layout.ts";
 import { CAMPAIGN_PATHS, calendarPath } from "../../../web/ui/paths.ts";
-import { meter, note, stackedTable } from "../../copies/map-items.ts";
+import { meter, note, stackedTable } from "../../federate/copies/map-items.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import type { Filter } from "./downloads.ts";
 import { COVERAGE_PATHS, COVERAGE_TEXTS, resultsPath } from "./pages.ts";

@@ -8,7 +8,7 @@ import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
-import { stackedTable } from "../../copies/map-items.ts";
+import { stackedTable } from "../../federate/copies/map-items.ts";
 import { CRAWL_TEXTS, crawlPath, crawlTitle, dotted, resultsPath, runStateText } from "./pages.ts";
 import { runLevel } from "./state-items.ts";
 

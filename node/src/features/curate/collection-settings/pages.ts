@@ -16,7 +16,7 @@ import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../../web/ui/layout.ts";
 import { COLLECTION_IMAGE_PATH, collectionImagePath, viewLink } from "../../../web/ui/paths.ts";
-import { type HolderEffects, holderEffects, holdersLink } from "../../holders/pages.ts";
+import { type HolderEffects, holderEffects, holdersLink } from "../../federate/holders/pages.ts";
 import { effectsSection, type ShownEffects } from "../change-previews/effect-items.ts";
 import { REVIEW } from "../change-previews/pages.ts";
 import { notesPath } from "../../read/site-list/paths.ts";

@@ -25,7 +25,7 @@ import { sendPage } from "../../../web/responses/send-page.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { call, previewCall } from "../../calls.ts";
 import type { Routes } from "../../feature.ts";
-import { holderEffects } from "../../holders/pages.ts";
+import { holderEffects } from "../../federate/holders/pages.ts";
 import type { FeatureOptions } from "../../options.ts";
 import { hasEffects, type ShownEffects } from "../change-previews/effect-items.ts";
 import { REVIEW } from "../change-previews/pages.ts";

@@ -8,7 +8,7 @@ import type { CollectionHolder } from "../../../contract/collection-holders.ts";
 import type { EffectNote, PartnerEffect } from "../../../contract/effects.ts";
 import type { Holders } from "../../../federation/mirrors/owner/holders.ts";
 import type { Call, Previewed, Removal } from "../../../operations/operation.ts";
-import type { CopyService } from "../../copies/service.ts";
+import type { CopyService } from "../../federate/copies/service.ts";
 
 export interface ContentNeeds extends Pick<ArchiveServices, "blobs" | "withdrawnPages"> {
   readonly collectionHolders: Pick<Holders, "known" | "isCutOff">;

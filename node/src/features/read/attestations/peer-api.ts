@@ -9,7 +9,7 @@ import { deadlineSignal } from "../../../web/requests/request-signal.ts";
 import { strictBody } from "../../../web/requests/strict-body.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { ProblemReplies } from "../../../web/responses/schemas.ts";
-import type { LeafSearchRoutesOptions } from "../../federation/search.ts";
+import type { LeafSearchRoutesOptions } from "../../federate/peer-api/search.ts";
 import { type AttestParts, attest } from "./attest.ts";
 import { REQUEST_MS, REQUESTS_AT_ONCE } from "./limits.ts";
 

@@ -16,7 +16,7 @@ import { asPeer } from "../../../../web/requests/enforce-roles.ts";
 import { requestSignal } from "../../../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../../../web/responses/problem.ts";
 import { ProblemReplies } from "../../../../web/responses/schemas.ts";
-import { waitRoute } from "../../../federation/wait-route.ts";
+import { waitRoute } from "../../../federate/peer-api/wait-route.ts";
 import type { DefinitionServer } from "./definition-server.ts";
 
 export interface CampaignDefinitionRoutesOptions {

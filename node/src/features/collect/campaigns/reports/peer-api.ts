@@ -8,7 +8,7 @@ import { CAMPAIGN_REPORTS, LogQuerySchema, SummaryQuerySchema } from "../../../.
 import type { CallerOf } from "../../../../web/requests/authenticate.ts";
 import { asPeer } from "../../../../web/requests/enforce-roles.ts";
 import { ProblemReplies } from "../../../../web/responses/schemas.ts";
-import { waitRoute } from "../../../federation/wait-route.ts";
+import { waitRoute } from "../../../federate/peer-api/wait-route.ts";
 import { unknown } from "../definitions/peer-api.ts";
 import type { ReportServer } from "./report-server.ts";
 

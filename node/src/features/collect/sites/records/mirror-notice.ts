@@ -5,7 +5,7 @@
 import { wireSites } from "../../../../protocol/record-sites.ts";
 import { html, type Part } from "../../../../web/ui/html.ts";
 import type { Language } from "../../../../web/ui/language.ts";
-import { COPY_TEXTS } from "../../../copies/map-items.ts";
+import { COPY_TEXTS } from "../../../federate/copies/map-items.ts";
 import type { FeatureOptions } from "../../../options.ts";
 
 /**

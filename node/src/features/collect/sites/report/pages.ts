@@ -8,7 +8,7 @@ import { type Html, html } from "../../../../web/ui/html.ts";
 import type { Language } from "../../../../web/ui/language.ts";
 import { pageOf } from "../../../../web/ui/layout.ts";
 import { shownName } from "../../../../web/ui/slots.ts";
-import { findingOf } from "../../../copies/map-items.ts";
+import { findingOf } from "../../../federate/copies/map-items.ts";
 import { SITE_CARE_TEXTS } from "../care/evidence-items.ts";
 import { SITE_REPORT_PATH, siteReportPath } from "../../../read/site-list/paths.ts";
 import { shownAddress } from "../../../read/site-list/site-items.ts";

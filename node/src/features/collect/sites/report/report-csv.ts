@@ -3,7 +3,7 @@
  * archives, and for the period that the report covers. Pure.
  */
 import { csvLine } from "../../../../web/responses/csv.ts";
-import { findingOf } from "../../../copies/map-items.ts";
+import { findingOf } from "../../../federate/copies/map-items.ts";
 import type { SiteReport } from "./schemas.ts";
 
 const COLUMNS = ["type", "name", "title", "captures", "new_bytes", "added", "gone", "state", "detail"] as const;

@@ -1,0 +1,27 @@
+/** The holders that have stopped copying a collection of this archive because they lack room. */
+import { copiesPath } from "../../../web/ui/paths.ts";
+import { naming } from "../../../web/ui/slots.ts";
+import { COPY_TEXTS } from "../copies/map-items.ts";
+import type { FeatureOptions } from "../../options.ts";
+import type { StateItem } from "../../status/archive-state.ts";
+import type { ProblemSource } from "../../status/problems.ts";
+
+type Needs = Pick<FeatureOptions, "collectionHolders" | "collectionList">;
+
+export const holderProblems: ProblemSource<Needs> = ({ collectionHolders, collectionList }, { language }) => {
+  const { title, holders: t } = COPY_TEXTS[language];
+  const own = collectionList.all().filter(({ mirror }) => mirror === undefined);
+  return own.flatMap(({ name: collection }) =>
+    collectionHolders.full(collection).flatMap(({ name, shortage }): StateItem[] => {
+      if (shortage === undefined) return [];
+      const item = {
+        collection,
+        name: title(collection),
+        label: naming(title, collection),
+        path: copiesPath(collection),
+        state: t.stopped(name),
+      };
+      return [{ ...item, level: "holder-full", reason: t.shortages[shortage], nextStep: t.askForRoom }];
+    }),
+  );
+};
