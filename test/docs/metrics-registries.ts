@@ -16,7 +16,7 @@ import { createCampaignMetrics } from "../../node/src/features/collect/campaigns
 import { createCopyMetrics } from "../../node/src/features/federate/copies/metrics.ts";
 import { createGroupMetrics } from "../../node/src/features/federate/groups/metrics.ts";
 import { createSourceMetrics } from "../../node/src/features/collect/sources/metrics.ts";
-import { createProblemMetrics } from "../../node/src/features/status/metrics.ts";
+import { createProblemMetrics } from "../../node/src/features/operate/status/metrics.ts";
 import { createThumbnailMetrics } from "../../node/src/features/read/thumbnails/metrics.ts";
 import { createCoordinationMetrics } from "../../node/src/federation/coordination/metrics.ts";
 import { countDiscoveries, createGossipMetrics } from "../../node/src/federation/gossip/metrics.ts";

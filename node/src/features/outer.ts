@@ -9,7 +9,7 @@ import { COVERAGE } from "./collect/coverage/index.ts";
 import { EXPORTS } from "./read/exports/index.ts";
 import type { Feature } from "./feature.ts";
 import { GROUPS } from "./federate/groups/index.ts";
-import { NOTIFICATIONS } from "./notifications/index.ts";
+import { NOTIFICATIONS } from "./operate/notifications/index.ts";
 import { SOURCES } from "./collect/sources/index.ts";
 import { THUMBNAILS } from "./read/thumbnails/index.ts";
 import { WATCHES } from "./read/watches/index.ts";

@@ -41,10 +41,10 @@ import type { CopyRemovals } from "./federate/copies/copy-removals.ts";
 import type { CopyService } from "./federate/copies/service.ts";
 import type { CoverageChecks } from "./collect/coverage/coverage-checks.ts";
 import type { GroupService } from "./federate/groups/service.ts";
-import type { NotificationService } from "./notifications/service.ts";
+import type { NotificationService } from "./operate/notifications/service.ts";
 import type { SourceService } from "./collect/sources/source-service.ts";
-import type { ArchiveState } from "./status/archive-state.ts";
-import type { ProblemList } from "./status/problem-list.ts";
+import type { ArchiveState } from "./operate/status/archive-state.ts";
+import type { ProblemList } from "./operate/status/problem-list.ts";
 import type { Thumbnails } from "./read/thumbnails/thumbnails.ts";
 import type { Watches } from "./read/watches/service.ts";
 

@@ -10,8 +10,8 @@ import { mirrorProblems } from "./federate/mirrors/status-items.ts";
 import type { FeatureOptions } from "./options.ts";
 import { otherArchiveProblems } from "./federate/other-archives/problems.ts";
 import { OUTER } from "./outer.ts";
-import type { FederationState } from "./status/archive-state.ts";
-import { copyItems, peerItems, withLostMembers } from "./status/federation-items.ts";
+import type { FederationState } from "./operate/status/archive-state.ts";
+import { copyItems, peerItems, withLostMembers } from "./operate/status/federation-items.ts";
 import {
   backupItems,
   bucketItems,
@@ -19,11 +19,11 @@ import {
   damagedItems,
   identityItems,
   volumeItems,
-} from "./status/node-items.ts";
-import type { ProblemSource } from "./status/problems.ts";
-import { readDamage, readState } from "./status/read-state.ts";
-import { settingProblems, trashProblems, withdrawalProblems } from "./status/restriction-items.ts";
-import { tokenProblems } from "./tokens/problems.ts";
+} from "./operate/status/node-items.ts";
+import type { ProblemSource } from "./operate/status/problems.ts";
+import { readDamage, readState } from "./operate/status/read-state.ts";
+import { settingProblems, trashProblems, withdrawalProblems } from "./operate/status/restriction-items.ts";
+import { tokenProblems } from "./operate/tokens/problems.ts";
 import { translationProblems } from "./curate/languages/problems.ts";
 
 const SOURCES: Readonly<Record<string, ProblemSource<FeatureOptions>>> = {

@@ -4,7 +4,7 @@ import type { Registry } from "prom-client";
 import { AccessPolicy } from "../archive/access.ts";
 import type { ArchiveServices } from "../archive/archive.ts";
 import type { NodeConfig } from "../contract/config-schema.ts";
-import type { AdminRoutesOptions } from "../features/admin/api.ts";
+import type { AdminRoutesOptions } from "../features/operate/operator-api/api.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import { forwardersOf } from "../platform/config/forwarders.ts";

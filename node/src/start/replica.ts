@@ -21,8 +21,8 @@ import { createBucketReader } from "../buckets/offload/readers/create-reader.ts"
 import { ReadCounts } from "../buckets/offload/readers/read-counts.ts";
 import { CrawlFollower } from "../collect/crawl/failover/crawl-follower.ts";
 import { MEMBER_NAME_HEADER } from "../contract/member-api.ts";
-import { createProblemMetrics } from "../features/status/metrics.ts";
-import { ProblemList } from "../features/status/problem-list.ts";
+import { createProblemMetrics } from "../features/operate/status/metrics.ts";
+import { ProblemList } from "../features/operate/status/problem-list.ts";
 import { originsOf } from "../federation/names/collection-names.ts";
 import { createReplicaSearch } from "../federation/search/local-only-search.ts";
 import { withPendingText } from "../federation/search/pending-text.ts";

@@ -1,6 +1,6 @@
 /**
  * The node's phase, and the problems that its components report. Each registers once with a code; this file does not
- * depend on any of them. `features/status/problem-list.ts` joins these problems with those of the features.
+ * depend on any of them. `features/operate/status/problem-list.ts` joins these problems with those of the features.
  */
 import type { AdminStatus } from "../../contract/admin-api.ts";
 import type { ProblemCode } from "../../contract/archive-problems.ts";

@@ -1,7 +1,7 @@
 /** The `metrics` listener: probes and Prometheus metrics, without access to the archive. */
 
 import type { FastifyInstance } from "fastify";
-import { healthRoutes, type MetricsRoutesOptions, metricsRoutes } from "../../features/health/api.ts";
+import { healthRoutes, type MetricsRoutesOptions, metricsRoutes } from "../../features/operate/health/api.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { type AppOptions, createApp } from "../../web/app.ts";
 import { enforceRoles } from "../../web/requests/enforce-roles.ts";

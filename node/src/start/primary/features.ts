@@ -13,12 +13,12 @@ import { LocalFactsReader } from "../../features/federate/copies/local-facts.ts"
 import { COVERAGE } from "../../features/collect/coverage/index.ts";
 import type { Core } from "../../features/feature.ts";
 import { GROUPS } from "../../features/federate/groups/index.ts";
-import { NOTIFICATIONS } from "../../features/notifications/index.ts";
+import { NOTIFICATIONS } from "../../features/operate/notifications/index.ts";
 import { problemSources } from "../../features/problems.ts";
 import { siteNotices } from "../../features/collect/sites/care/attention.ts";
 import { SOURCES } from "../../features/collect/sources/index.ts";
-import { createProblemMetrics } from "../../features/status/metrics.ts";
-import { ProblemList } from "../../features/status/problem-list.ts";
+import { createProblemMetrics } from "../../features/operate/status/metrics.ts";
+import { ProblemList } from "../../features/operate/status/problem-list.ts";
 import { THUMBNAILS } from "../../features/read/thumbnails/index.ts";
 import { WATCHES } from "../../features/read/watches/index.ts";
 import { featureOptions, type PublicAppOptions } from "../apps/public-app.ts";

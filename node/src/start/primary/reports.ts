@@ -3,7 +3,7 @@
 import { polledTotals } from "../../archive/collections/collection-totals.ts";
 import type { AdminStatus } from "../../contract/admin-api.ts";
 import type { CopySummary } from "../../contract/copy-map.ts";
-import type { ArchiveState } from "../../features/status/archive-state.ts";
+import type { ArchiveState } from "../../features/operate/status/archive-state.ts";
 import { collectionStates } from "../collection-states.ts";
 import { collectionsReport, keepsCopies } from "../collections-report.ts";
 import { crawlStatus } from "../crawl-status.ts";

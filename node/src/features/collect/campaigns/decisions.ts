@@ -1,6 +1,6 @@
 /** The changes to campaigns of peers that wait for approval. An invitation is no decision: it may be ignored for good. */
 import { campaignPath } from "../../../web/ui/paths.ts";
-import type { Decision, DecisionSource } from "../../decisions/decision.ts";
+import type { Decision, DecisionSource } from "../../operate/decisions/decision.ts";
 import { CAMPAIGN_TEXTS } from "./campaign-items.ts";
 import type { CampaignLists } from "./listed.ts";
 

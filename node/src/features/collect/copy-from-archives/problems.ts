@@ -1,7 +1,7 @@
 /** Copies from other archives that have failed. They cannot be deleted, so they count for a week, or until they are repeated. */
 import { DAY_MS } from "../../../contract/time-units.ts";
 import { inEnglish } from "../../../web/ui/language.ts";
-import type { ProblemSource } from "../../status/problems.ts";
+import type { ProblemSource } from "../../operate/status/problems.ts";
 import type { ArchiveCopies } from "./archive-copies.ts";
 import { PATHS, TEXTS } from "./pages.ts";
 

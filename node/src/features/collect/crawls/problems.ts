@@ -4,8 +4,8 @@ import { failureCause } from "../../../collect/crawl/lifecycle/failed-crawls.ts"
 import { namedSeeds } from "../../../collect/crawl/report/crawl-report.ts";
 import { crawlName, hasFailed, isUnattended } from "../../../contract/crawl-requests.ts";
 import { inEnglish } from "../../../web/ui/language.ts";
-import { STATE_TEXTS, type StateItem, stepAt } from "../../status/archive-state.ts";
-import type { ProblemSource } from "../../status/problems.ts";
+import { STATE_TEXTS, type StateItem, stepAt } from "../../operate/status/archive-state.ts";
+import type { ProblemSource } from "../../operate/status/problems.ts";
 import { CRAWL_TEXTS, crawlPath } from "./pages.ts";
 
 export const crawlProblems: ProblemSource<{ readonly crawls: CrawlLifecycle }> = async ({ crawls }, { language }) => {

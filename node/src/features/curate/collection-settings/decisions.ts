@@ -1,7 +1,7 @@
 /** The collections that keep stricter rules than their settings have, until a user lifts them. */
 
 import { inEnglish } from "../../../web/ui/language.ts";
-import type { Decision, DecisionSource } from "../../decisions/decision.ts";
+import type { Decision, DecisionSource } from "../../operate/decisions/decision.ts";
 import type { FeatureOptions } from "../../options.ts";
 import { collectionSettingsPath, TEXTS } from "./pages.ts";
 

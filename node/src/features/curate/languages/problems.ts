@@ -3,8 +3,8 @@ import type { ArchiveServices } from "../../../archive/archive.ts";
 import { unknownLanguages } from "../../../archive/settings/appearance-fields.ts";
 import { inEnglish } from "../../../web/ui/language.ts";
 import { translationOf } from "../../../web/ui/texts/translation.ts";
-import { STATE_TEXTS, stepAt } from "../../status/archive-state.ts";
-import type { ProblemSource } from "../../status/problems.ts";
+import { STATE_TEXTS, stepAt } from "../../operate/status/archive-state.ts";
+import type { ProblemSource } from "../../operate/status/problems.ts";
 import { firstOf, PATHS, TEXTS } from "./pages.ts";
 
 export const translationProblems: ProblemSource<Pick<ArchiveServices, "settings">> = ({ settings }, { language }) => {

@@ -1,5 +1,5 @@
 /** The files that a takedown has moved into the trash, where they stay until a user decides. */
-import type { Decision, DecisionSource } from "../../decisions/decision.ts";
+import type { Decision, DecisionSource } from "../../operate/decisions/decision.ts";
 import type { FeatureOptions } from "../../options.ts";
 import { TEXTS, TRASH_PATH } from "./pages.ts";
 

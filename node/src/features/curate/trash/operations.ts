@@ -15,7 +15,7 @@ import { deletionEffects, type EffectNeeds } from "../collection-settings/effect
 import type { FeatureOptions } from "../../options.ts";
 import { combined } from "../takedowns/content-effects.ts";
 import { shownEffects } from "../change-previews/shown-effects.ts";
-import { type ReasonNeeds, reasonNotes } from "../../restore/recovery-effects.ts";
+import { type ReasonNeeds, reasonNotes } from "../../operate/restore/recovery-effects.ts";
 import { erasureEffects } from "./deletions.ts";
 
 type Needs = Pick<

@@ -8,7 +8,7 @@ import type { CopySummary } from "../../../contract/copy-map.ts";
 import { readIfExists, writeDurably } from "../../../platform/files/durable-file.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
-import type { Notice } from "../../notifications/notices.ts";
+import type { Notice } from "../../operate/notifications/notices.ts";
 import { alertText, COPY_EVENTS, isDue, type Trend, trendAfter } from "./copy-alert.ts";
 
 const Stored = Type.Array(

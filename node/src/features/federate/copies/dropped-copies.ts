@@ -8,7 +8,7 @@ import { filesText } from "../../../contract/files-text.ts";
 import { DAY_MS } from "../../../contract/time-units.ts";
 import type { DroppedCopies } from "../../../federation/copy-map/copy-map-service.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
-import type { Notice } from "../../notifications/notices.ts";
+import type { Notice } from "../../operate/notifications/notices.ts";
 
 const KIND = "copy-notice";
 const MAX_NOTICES = 100;

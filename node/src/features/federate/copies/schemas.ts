@@ -4,7 +4,7 @@ import { CopyMapSchema, FileCopiesSchema, nodeIds } from "../../../contract/copy
 import { count, list, text } from "../../../contract/schema-fields.ts";
 import { TransferProgressSchema } from "../../../contract/transfer-progress.ts";
 import { CollectionName, Hash } from "../../../web/responses/schemas.ts";
-import { JournalCheckSchema } from "../../journal/schemas.ts";
+import { JournalCheckSchema } from "../../operate/journal/schemas.ts";
 
 export const CopiesSchema = Type.Object({
   ...CopyMapSchema.properties,

@@ -1,7 +1,7 @@
 /** The tasks of a group that wait for this archive, for the list of decisions. Pure. */
 import type { GroupView } from "../../../contract/group-view.ts";
 import { html } from "../../../web/ui/html.ts";
-import type { Choice, Decision, DecisionQuery } from "../../decisions/decision.ts";
+import type { Choice, Decision, DecisionQuery } from "../../operate/decisions/decision.ts";
 import { GROUP_ACTIONS, type GroupAction } from "./action-forms.ts";
 import { groupPath } from "./paths.ts";
 import { GROUP_TEXTS, tasksOf } from "./task-items.ts";

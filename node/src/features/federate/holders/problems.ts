@@ -3,8 +3,8 @@ import { copiesPath } from "../../../web/ui/paths.ts";
 import { naming } from "../../../web/ui/slots.ts";
 import { COPY_TEXTS } from "../copies/map-items.ts";
 import type { FeatureOptions } from "../../options.ts";
-import type { StateItem } from "../../status/archive-state.ts";
-import type { ProblemSource } from "../../status/problems.ts";
+import type { StateItem } from "../../operate/status/archive-state.ts";
+import type { ProblemSource } from "../../operate/status/problems.ts";
 
 type Needs = Pick<FeatureOptions, "collectionHolders" | "collectionList">;
 

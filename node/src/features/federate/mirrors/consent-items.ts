@@ -9,7 +9,7 @@ import { html, type Part } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { mirrorPath } from "../../../web/ui/paths.ts";
 import { TEXTS as COLLECTION_TEXTS } from "../../curate/collection-settings/pages.ts";
-import type { Decision } from "../../decisions/decision.ts";
+import type { Decision } from "../../operate/decisions/decision.ts";
 import { type MirrorNames, partiesOf } from "./finding-items.ts";
 import { MIRROR_TEXTS } from "./forms.ts";
 

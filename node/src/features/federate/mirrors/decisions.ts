@@ -3,7 +3,7 @@
 import type { MirrorStatus } from "../../../contract/mirror-status.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { mirrorPath } from "../../../web/ui/paths.ts";
-import type { Decision, DecisionSource } from "../../decisions/decision.ts";
+import type { Decision, DecisionSource } from "../../operate/decisions/decision.ts";
 import type { FeatureOptions } from "../../options.ts";
 import { consentDecision } from "./consent-items.ts";
 import { findingOf, type MirrorNames, mirrorNames } from "./finding-items.ts";

@@ -6,8 +6,8 @@ import type { Texts } from "../../../web/ui/catalog.ts";
 import { joined } from "../../../web/ui/elements.ts";
 import { type Html, html, type Part } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
-import { isProblem, STATE_TEXTS } from "../../status/archive-state.ts";
-import { copyLevel } from "../../status/federation-items.ts";
+import { isProblem, STATE_TEXTS } from "../../operate/status/archive-state.ts";
+import { copyLevel } from "../../operate/status/federation-items.ts";
 import { MIRROR_TEXTS } from "./forms.ts";
 
 export interface MirrorNames<Title extends Part = string> {

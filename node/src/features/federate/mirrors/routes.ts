@@ -12,7 +12,7 @@ import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { shownNamesOf } from "../../../web/requests/shown-names.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { collectionPath, mirrorPath } from "../../../web/ui/paths.ts";
-import { readDecisions } from "../../decisions/sources.ts";
+import { readDecisions } from "../../operate/decisions/sources.ts";
 import { groupPath } from "../groups/paths.ts";
 import type { FeatureOptions } from "../../options.ts";
 import { hasEffects } from "../../curate/change-previews/effect-items.ts";

@@ -1,7 +1,7 @@
 /** Memento and CDX archives whose last requests failed, so that their captures are missing from results. */
 import type { OtherArchiveClients } from "../../../federation/other-archives/clients.ts";
 import { inEnglish } from "../../../web/ui/language.ts";
-import type { ProblemSource } from "../../status/problems.ts";
+import type { ProblemSource } from "../../operate/status/problems.ts";
 import { PATHS, TEXTS } from "./pages.ts";
 
 export const otherArchiveProblems: ProblemSource<{ readonly otherArchives: OtherArchiveClients }> = (

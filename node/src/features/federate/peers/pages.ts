@@ -12,9 +12,9 @@ import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../../web/ui/layout.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
-import { type FederationState, STATE_TEXTS } from "../../status/archive-state.ts";
-import { peerRowItems } from "../../status/federation-items.ts";
-import { itemDetails, itemSummary } from "../../status/pages.ts";
+import { type FederationState, STATE_TEXTS } from "../../operate/status/archive-state.ts";
+import { peerRowItems } from "../../operate/status/federation-items.ts";
+import { itemDetails, itemSummary } from "../../operate/status/pages.ts";
 import { type CheckSection, checkSection } from "./check-items.ts";
 import { ownerNote, PEER_TEXTS, type Refusal, refusalNotice } from "./forms.ts";
 

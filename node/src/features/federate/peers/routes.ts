@@ -16,7 +16,7 @@ import type { Routes } from "../../feature.ts";
 import type { FeatureOptions } from "../../options.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { sendReview } from "../../curate/change-previews/send-review.ts";
-import { readFederationState } from "../../status/read-state.ts";
+import { readFederationState } from "../../operate/status/read-state.ts";
 import { PEER_TEXTS, type Refusal } from "./forms.ts";
 import { confirmationPage, type FormState, type PeerPage, peerPage, peersPage } from "./pages.ts";
 import { refusalFor, refusalOf } from "./refusals.ts";

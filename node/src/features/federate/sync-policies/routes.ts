@@ -13,7 +13,7 @@ import type { Refusal } from "../peers/forms.ts";
 import { refusalOf } from "../peers/refusals.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { sendReview } from "../../curate/change-previews/send-review.ts";
-import { readFederationState } from "../../status/read-state.ts";
+import { readFederationState } from "../../operate/status/read-state.ts";
 import { POLICY_TEXTS, sentFields } from "./forms.ts";
 import { type PoliciesPage, type PolicyPage, policiesPage, policyPage } from "./pages.ts";
 

@@ -5,8 +5,8 @@
 import type { AccessPolicy } from "../../../archive/access.ts";
 import type { MatchedPage, WatchedItem, WatchedSearch, WatchService } from "../../../archive/services/watch-service.ts";
 import { DEFAULT_PAUSE_MINUTES, type WatchEntry } from "../../../contract/settings/watches.ts";
-import type { SentNotice } from "../../notifications/notices.ts";
-import type { NamedChannel } from "../../notifications/notifications.ts";
+import type { SentNotice } from "../../operate/notifications/notices.ts";
+import type { NamedChannel } from "../../operate/notifications/notifications.ts";
 import { changeNotice, matchNotice, NAMED_PAGES } from "./watch-notice.ts";
 import type { Round } from "./watch-store.ts";
 

@@ -1,7 +1,7 @@
 /** Watches whose last check failed, or that notify nobody. */
 import type { Settings } from "../../../archive/settings/settings.ts";
 import { inEnglish } from "../../../web/ui/language.ts";
-import type { ProblemSource } from "../../status/problems.ts";
+import type { ProblemSource } from "../../operate/status/problems.ts";
 import { WATCHES_PATH } from "./paths.ts";
 import type { Watches } from "./service.ts";
 import { TEXTS } from "./watch-items.ts";

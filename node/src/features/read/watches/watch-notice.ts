@@ -4,7 +4,7 @@
  */
 import type { Finding, Findings } from "../../../archive/services/watch-service.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
-import type { SentNotice } from "../../notifications/notices.ts";
+import type { SentNotice } from "../../operate/notifications/notices.ts";
 import { caveatsOf, responseFacts, timeText } from "./finding-items.ts";
 import { findingPath, WATCHES_PATH } from "./paths.ts";
 

@@ -12,7 +12,7 @@ import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { Scheduler } from "../../../platform/scheduling/scheduler.ts";
 import { parseQuery } from "../../../search/query-parser.ts";
-import type { NamedChannel } from "../../notifications/notifications.ts";
+import type { NamedChannel } from "../../operate/notifications/notifications.ts";
 import { type Check, type Checked, checkWatch, RETRY_MS, watchedCollections } from "./check-watch.ts";
 import type { Watches, WatchStatus } from "./service.ts";
 import { WatchStore } from "./watch-store.ts";

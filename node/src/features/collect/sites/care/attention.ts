@@ -12,7 +12,7 @@ import type { SiteRecord } from "../../../../contract/site-record.ts";
 import type { SiteStatus } from "../../../../contract/site-status.ts";
 import { html } from "../../../../web/ui/html.ts";
 import type { Language } from "../../../../web/ui/language.ts";
-import type { DecisionSource } from "../../../decisions/decision.ts";
+import type { DecisionSource } from "../../../operate/decisions/decision.ts";
 import { notesPath } from "../../../read/site-list/paths.ts";
 import { SITE_CARE_TEXTS } from "./evidence-items.ts";
 

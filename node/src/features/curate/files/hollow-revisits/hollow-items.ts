@@ -10,8 +10,8 @@ import { FORMATS } from "../../../../web/ui/formats.ts";
 import { type Html, html } from "../../../../web/ui/html.ts";
 import type { Language } from "../../../../web/ui/language.ts";
 import { calendarPath, filesPath } from "../../../../web/ui/paths.ts";
-import { stepAt } from "../../../status/archive-state.ts";
-import type { ProblemSource } from "../../../status/problems.ts";
+import { stepAt } from "../../../operate/status/archive-state.ts";
+import type { ProblemSource } from "../../../operate/status/problems.ts";
 
 const TEXTS = catalog("hollowRevisits");
 

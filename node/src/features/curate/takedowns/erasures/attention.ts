@@ -4,9 +4,9 @@
  */
 import type { ErasureStatus } from "../../../../contract/page-erasure.ts";
 import type { Language } from "../../../../web/ui/language.ts";
-import type { Decision, DecisionSource } from "../../../decisions/decision.ts";
+import type { Decision, DecisionSource } from "../../../operate/decisions/decision.ts";
 import type { FeatureOptions } from "../../../options.ts";
-import type { ProblemSource } from "../../../status/problems.ts";
+import type { ProblemSource } from "../../../operate/status/problems.ts";
 import { ERASURE_TEXTS, obstacleText } from "./obstacle-items.ts";
 
 type Needs = Pick<FeatureOptions, "erasures">;

@@ -1,5 +1,5 @@
 /** The withdrawal requests of peers that wait for a decision. */
-import type { Decision, DecisionSource } from "../../../decisions/decision.ts";
+import type { Decision, DecisionSource } from "../../../operate/decisions/decision.ts";
 import type { FeatureOptions } from "../../../options.ts";
 import { peerLink, sentAt, subject, TEXTS, WITHDRAWAL_REQUESTS_PATH } from "./pages.ts";
 

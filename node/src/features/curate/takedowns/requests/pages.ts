@@ -11,8 +11,8 @@ import { type Html, html } from "../../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../../web/ui/language.ts";
 import { pageOf } from "../../../../web/ui/layout.ts";
 import { peerPath } from "../../../../web/ui/paths.ts";
-import type { ListedDecision } from "../../../decisions/decision.ts";
-import { decisionItems } from "../../../decisions/pages.ts";
+import type { ListedDecision } from "../../../operate/decisions/decision.ts";
+import { decisionItems } from "../../../operate/decisions/pages.ts";
 
 export const TEXTS = catalog("withdrawalRequests");
 

@@ -6,7 +6,7 @@ import { ADMINISTRATION } from "../../../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../../web/responses/send-page.ts";
 import { call, previewCall } from "../../../calls.ts";
-import { queryOf, withId } from "../../../decisions/decision-list.ts";
+import { queryOf, withId } from "../../../operate/decisions/decision-list.ts";
 import type { Routes } from "../../../feature.ts";
 import { REVIEW } from "../../change-previews/pages.ts";
 import { sendOutcome, sendReview } from "../../change-previews/send-review.ts";
