@@ -4,6 +4,7 @@ const node = (folders) => `^node/src/(${folders})/`;
 const NODE_LAYERS = [
   "contract",
   "client",
+  "model",
   "protocol",
   "platform",
   "archive",
@@ -165,7 +166,7 @@ export default {
       "web calls services through the interfaces that it declares",
       { path: node("web"), pathNot: TESTS },
       {
-        path: "^node/src/(?!contract|protocol|platform|archive/(access|caller)\\.ts|operations|web|.*/errors\\.ts)",
+        path: "^node/src/(?!contract|model|protocol|platform|archive/(access|caller)\\.ts|operations|web|.*/errors\\.ts)",
         dependencyTypesNot: ["type-only"],
       },
     ),
@@ -173,7 +174,7 @@ export default {
       "console-pages",
       "pages are made of what they are given: they know the types of the archive, and no service",
       { path: WEB_PAGES, pathNot: TESTS },
-      { path: "^node/src/(?!contract)", pathNot: WEB_PAGES, dependencyTypesNot: ["type-only"] },
+      { path: "^node/src/(?!contract|model)", pathNot: WEB_PAGES, dependencyTypesNot: ["type-only"] },
     ),
     forbid(
       "kube-runtime-alone",

@@ -12,7 +12,7 @@ type SetterChange = (value: Patched, element: Patched) => unknown;
 /** The descriptor of a browser property that has a getter. */
 type NativeGetter = PropertyDescriptor & { get: PatchedMethod };
 
-/** `BrowserSettings` of `contract/browser-settings.ts`. */
+/** `BrowserSettings` of `model/replay/browser-settings.ts`. */
 interface CapturingBrowser {
   readonly timeZone?: string;
   readonly language?: string;

@@ -1,6 +1,6 @@
 /** The program of a browser pod: starts Chromium for the node that `ARCHIVE_NODE_ID` names. */
 import { startBrowserServer } from "./collect/browser/browser-server.ts";
-import { BROWSER_PORT } from "./contract/ports.ts";
+import { BROWSER_PORT } from "./contract/config/ports.ts";
 import { servedNode } from "./platform/config/env.ts";
 import { createLogger } from "./platform/observability/logging.ts";
 

@@ -3,7 +3,7 @@
  * unreachable. The member is a real node in its own process. The 49 others are simulated in this one.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { FEDERATION_PATH } from "../../node/src/contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../node/src/contract/identity/federation-url.ts";
 import type { OperationInput, OperationName } from "../../node/src/features/operations.ts";
 import { callRunningNode } from "../../node/src/start/control/control-client.ts";
 import { NodeArchive } from "../testkit/clients/uploads.ts";

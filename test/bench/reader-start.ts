@@ -4,7 +4,7 @@
  */
 import { cp, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { IndexSnapshot } from "../../node/src/contract/member-api.ts";
+import type { IndexSnapshot } from "../../node/src/model/replicas/member-api.ts";
 import { dataFiles } from "../../node/src/platform/config/data-files.ts";
 import { NodeArchive } from "../testkit/clients/uploads.ts";
 import type { SyncNode } from "../testkit/federation/sync-nodes.ts";

@@ -1,6 +1,6 @@
 /** Bench `shared-engines`: whether a busy archive slows down another one that uses the same OpenSearch, S3 service or Redis. */
 import { randomBytes } from "node:crypto";
-import type { NodeConfig } from "../../node/src/contract/config-schema.ts";
+import type { NodeConfig } from "../../node/src/contract/config/config-schema.ts";
 import { sampleFile } from "../testkit/clients/uploads.ts";
 import { offloaded } from "../testkit/nodes/archive-with-bucket.ts";
 import { type OpenSearchServer, startOpenSearch } from "../testkit/servers/opensearch-server.ts";

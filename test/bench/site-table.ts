@@ -1,7 +1,7 @@
 /** Bench `site-table`: the import and the staff's table of a collection with as many sites as it may have. */
 import { loadavg } from "node:os";
-import { MAX_SITES } from "../../node/src/contract/site-record.ts";
-import { SITE_TABLE_ORDERS } from "../../node/src/contract/site-table.ts";
+import { MAX_SITES } from "../../node/src/contract/collections/site-record.ts";
+import { SITE_TABLE_ORDERS } from "../../node/src/features/collect/sites/table/limits.ts";
 import { logIn } from "../testkit/clients/logged-in.ts";
 import { sendNodeCommand } from "../testkit/clients/running-node.ts";
 import { NodeArchive } from "../testkit/clients/uploads.ts";

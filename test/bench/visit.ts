@@ -6,7 +6,7 @@
 import { loadavg } from "node:os";
 import { brotliDecompressSync, gunzipSync } from "node:zlib";
 import { Pool } from "undici";
-import { siteLabel } from "../../node/src/contract/site-host.ts";
+import { siteLabel } from "../../node/src/model/replay/site-host.ts";
 import { startPywb } from "../interop/pywb-server.ts";
 import { NodeArchive } from "../testkit/clients/uploads.ts";
 import { startArchiveNode } from "../testkit/nodes/archive-node-process.ts";

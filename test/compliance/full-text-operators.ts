@@ -1,7 +1,7 @@
 /** Every full-text engine finds for random queries with operators and brackets what a simple evaluator finds. */
 import { expect, test } from "vitest";
 import { surt } from "../../node/src/archive/captures/surt.ts";
-import { SORT_ORDERS } from "../../node/src/contract/search-results.ts";
+import { SORT_ORDERS } from "../../node/src/model/search/search-results.ts";
 import { plainFormOf } from "../../node/src/search/syntax/plain-form.ts";
 import { understoodQuery } from "../../node/src/search/syntax/understood-query.ts";
 import { randomFrom, testSeed } from "../testkit/seeded-random.ts";

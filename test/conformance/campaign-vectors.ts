@@ -1,6 +1,6 @@
 /** The definition of a campaign with its notice, a block of seeds and the reports of a member, for the test vectors. */
 import type { KeyObject } from "node:crypto";
-import type { Delegation } from "../../node/src/contract/delegation.ts";
+import type { Delegation } from "../../node/src/contract/identity/delegation.ts";
 import { type CampaignDefinition, signDefinition } from "../../node/src/protocol/campaign.ts";
 import type { LogEntry, MemberStatus } from "../../node/src/protocol/campaign-reports.ts";
 import { lineText, seedBlockHash, seedBlocksOf } from "../../node/src/protocol/campaign-seeds.ts";

@@ -1,6 +1,6 @@
 /** A collection record with its notice, its feed and its excerpt, for the test vectors. */
 import type { KeyObject } from "node:crypto";
-import type { Delegation } from "../../node/src/contract/delegation.ts";
+import type { Delegation } from "../../node/src/contract/identity/delegation.ts";
 import { FeedState } from "../../node/src/federation/mirrors/records/feed-state.ts";
 import { blocksOf } from "../../node/src/protocol/collection-feed.ts";
 import { excerptOf, holderProof, signCollectionRecord, wireRules } from "../../node/src/protocol/collection-record.ts";

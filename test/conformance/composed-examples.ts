@@ -1,8 +1,8 @@
 /** Examples in the protocol reference that need no call between nodes. */
 
 import { surt } from "../../node/src/archive/captures/surt.ts";
-import { signRecovery } from "../../node/src/contract/recovery.ts";
-import { signSuccession } from "../../node/src/contract/succession.ts";
+import { signRecovery } from "../../node/src/contract/identity/recovery.ts";
+import { signSuccession } from "../../node/src/contract/identity/succession.ts";
 import { shareOf } from "../../node/src/federation/sync/pieces/share.ts";
 import { scoreOf } from "../../node/src/federation/sync/replication/rendezvous.ts";
 import { availabilityOf } from "../../node/src/protocol/availability.ts";

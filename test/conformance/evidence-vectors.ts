@@ -1,6 +1,6 @@
 /** Evidence that a checker must accept or refuse. The expected results are written by hand. */
 import { createPublicKey, hash, type KeyObject } from "node:crypto";
-import { signDelegation } from "../../node/src/contract/delegation.ts";
+import { signDelegation } from "../../node/src/contract/identity/delegation.ts";
 import { type Attestation, signAttestation } from "../../node/src/protocol/attestation.ts";
 import { listText } from "../../node/src/protocol/evidence.ts";
 

@@ -1,6 +1,6 @@
 /** Rules for the long poll for all documents, and for groups. Some need a group `conformance` that lists the visitor. */
 import Value from "typebox/value";
-import { sameId } from "../../node/src/contract/present-id.ts";
+import { sameId } from "../../node/src/contract/identity/present-id.ts";
 import { DOCUMENTS, WaitResponseSchema } from "../../node/src/protocol/document-messages.ts";
 import { isListed, listFlaw } from "../../node/src/protocol/group-list.ts";
 import { GROUP_EXCHANGE, ListResponseSchema, StatusResponseSchema } from "../../node/src/protocol/group-messages.ts";

@@ -1,7 +1,7 @@
 /** The first list of a group, the one that hands the coordinator's role over, and statuses of members, for the test vectors. */
 import type { KeyObject } from "node:crypto";
 import Value from "typebox/value";
-import type { Delegation } from "../../node/src/contract/delegation.ts";
+import type { Delegation } from "../../node/src/contract/identity/delegation.ts";
 import { signGroupList } from "../../node/src/protocol/group-list.ts";
 import { MemberStatusSchema } from "../../node/src/protocol/group-status.ts";
 

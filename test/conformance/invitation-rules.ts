@@ -1,5 +1,5 @@
 /** Rules for the inviter. Only the last one needs an invitation, and it uses it up. */
-import { newInvitationSecret } from "../../node/src/contract/invitation.ts";
+import { newInvitationSecret } from "../../node/src/contract/identity/invitation.ts";
 import { INVITATION_PROTOCOL } from "../../node/src/protocol/invitation-messages.ts";
 import { type ScriptedResponse, type SecondRoundChange, scriptedPeer } from "../testkit/federation/scripted-peer.ts";
 import { must, mustBeProblem, NotApplicable, type Rule, Visit } from "./rule.ts";

@@ -4,7 +4,7 @@ import {
   type Invitation,
   type InvitationTextProblem,
   parseInvitation,
-} from "../../node/src/contract/invitation.ts";
+} from "../../node/src/contract/identity/invitation.ts";
 
 /** What a reader makes of `text`. */
 export type InvitationVector = { readonly name: string; readonly text: string } & (

@@ -1,7 +1,7 @@
 /** Rules for the peer list and for gossip. */
 import { randomBytes } from "node:crypto";
 import Value from "typebox/value";
-import { FEDERATION_PATH } from "../../node/src/contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../node/src/contract/identity/federation-url.ts";
 import { checkPeerRecord } from "../../node/src/protocol/peer-record.ts";
 import { PEERS_PUSH, PeersPageSchema, peersDigest } from "../../node/src/protocol/peers-page.ts";
 import { PROBE } from "../../node/src/protocol/probe.ts";

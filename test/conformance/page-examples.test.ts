@@ -3,9 +3,9 @@ import { createPublicKey, hash } from "node:crypto";
 import type { TSchema } from "typebox";
 import Value from "typebox/value";
 import { expect, test } from "vitest";
-import { recoveryKeyHash } from "../../node/src/contract/delegation.ts";
-import { isRecoverySigned, type SignedRecovery } from "../../node/src/contract/recovery.ts";
-import { flawOfSuccession, type SignedSuccession } from "../../node/src/contract/succession.ts";
+import { recoveryKeyHash } from "../../node/src/contract/identity/delegation.ts";
+import { isRecoverySigned, type SignedRecovery } from "../../node/src/contract/identity/recovery.ts";
+import { flawOfSuccession, type SignedSuccession } from "../../node/src/contract/identity/succession.ts";
 import {
   AuditFindingsSchema,
   AuditRequestSchema,

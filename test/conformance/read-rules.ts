@@ -3,7 +3,7 @@ import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { get } from "node:https";
 import Value from "typebox/value";
-import { FEDERATION_PATH } from "../../node/src/contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../node/src/contract/identity/federation-url.ts";
 import { LineReader } from "../../node/src/federation/captures/line-reader.ts";
 import { LookupHeadSchema, READ, VersionLineSchema } from "../../node/src/protocol/read-messages.ts";
 import { must, mustBeProblem, NotApplicable, type Rule, type Visit } from "./rule.ts";

@@ -6,7 +6,7 @@ import { hash } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Agent, request } from "undici";
-import { FEDERATION_PATH } from "../../node/src/contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../node/src/contract/identity/federation-url.ts";
 import {
   type FirstResponse,
   type FirstRound,

@@ -1,7 +1,7 @@
 /** Rules for peer records: which a node accepts, and what its own must contain. */
 import { createPublicKey, generateKeyPairSync, X509Certificate } from "node:crypto";
-import { signDelegation } from "../../node/src/contract/delegation.ts";
-import { signSuccession } from "../../node/src/contract/succession.ts";
+import { signDelegation } from "../../node/src/contract/identity/delegation.ts";
+import { signSuccession } from "../../node/src/contract/identity/succession.ts";
 import { spkiDigest } from "../../node/src/platform/outgoing/spki.ts";
 import { ASFP_LIMITS } from "../../node/src/protocol/limits.ts";
 import { checkPeerRecord, type PeerRecord, type SignedPeerRecord } from "../../node/src/protocol/peer-record.ts";

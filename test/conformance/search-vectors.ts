@@ -1,6 +1,6 @@
 /** Test vectors of searches: the tie-breakers of hits, their order by date, and copy names. */
 
-import { copyNameOf } from "../../node/src/contract/copy-name.ts";
+import { copyNameOf } from "../../node/src/model/collections/copy-name.ts";
 import { hitNumberOf, tieBreakerOf } from "../../node/src/search/index/tie-breaker.ts";
 import { byDate } from "../../node/src/search/query/date-order.ts";
 

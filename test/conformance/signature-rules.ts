@@ -1,6 +1,6 @@
 /** Rules for signed requests, profile `sig`: each is valid once, for one node, path and body. */
 
-import { FEDERATION_PATH } from "../../node/src/contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../node/src/contract/identity/federation-url.ts";
 import { type Headers, SIGNATURES, signRequest, verifyResponse } from "../../node/src/protocol/message-signature.ts";
 import { checkPeerRecord } from "../../node/src/protocol/peer-record.ts";
 import { must, NotApplicable, type Rule, type Visit } from "./rule.ts";

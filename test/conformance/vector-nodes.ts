@@ -2,8 +2,8 @@
 import { createPublicKey, type KeyObject } from "node:crypto";
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { signDelegation } from "../../node/src/contract/delegation.ts";
-import { nodeIdOf } from "../../node/src/contract/node-id.ts";
+import { signDelegation } from "../../node/src/contract/identity/delegation.ts";
+import { nodeIdOf } from "../../node/src/contract/identity/node-id.ts";
 import { selfSigned } from "../../node/src/federation/identity/certificate.ts";
 import { type NodeClient, nodeClient } from "../testkit/clients/node-client.ts";
 import { runNodeCommand } from "../testkit/clients/node-command.ts";

@@ -3,7 +3,7 @@ import { createHash, createPublicKey, verify } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { DOMAINS } from "../../node/src/contract/domains.ts";
+import { DOMAINS } from "../../node/src/contract/cryptography/domains.ts";
 import { makeVectors, type Vectors } from "./vectors.ts";
 
 const written = JSON.parse(readFileSync(join(import.meta.dirname, "vectors/asfp-v1.json"), "utf8")) as Vectors;

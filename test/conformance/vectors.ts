@@ -5,13 +5,13 @@
 
 import { createHash, createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
 import { Readable } from "node:stream";
-import { canonicalJson } from "../../node/src/contract/canonical-json.ts";
-import { recoveryKeyHash, signDelegation } from "../../node/src/contract/delegation.ts";
-import { DOMAINS, type Domain } from "../../node/src/contract/domains.ts";
-import { nodeIdOf, spkiOf } from "../../node/src/contract/node-id.ts";
-import { signRecovery } from "../../node/src/contract/recovery.ts";
-import { signValue } from "../../node/src/contract/signature.ts";
-import { signSuccession } from "../../node/src/contract/succession.ts";
+import { canonicalJson } from "../../node/src/contract/cryptography/canonical-json.ts";
+import { recoveryKeyHash, signDelegation } from "../../node/src/contract/identity/delegation.ts";
+import { DOMAINS, type Domain } from "../../node/src/contract/cryptography/domains.ts";
+import { nodeIdOf, spkiOf } from "../../node/src/contract/identity/node-id.ts";
+import { signRecovery } from "../../node/src/contract/identity/recovery.ts";
+import { signValue } from "../../node/src/contract/cryptography/signature.ts";
+import { signSuccession } from "../../node/src/contract/identity/succession.ts";
 import { SiteIndex } from "../../node/src/features/collect/campaigns/definitions/site-index.ts";
 import { BatchLog, packBatch } from "../../node/src/features/collect/campaigns/reports/batch-log.ts";
 import { PackedEntries } from "../../node/src/features/collect/campaigns/reports/packed-entries.ts";

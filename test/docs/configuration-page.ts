@@ -1,5 +1,5 @@
 /** `docs/reference/configuration.md`, from the schema of the configuration file. Pure. */
-import { NodeConfigSchema } from "../../node/src/contract/config-schema.ts";
+import { NodeConfigSchema } from "../../node/src/contract/config/config-schema.ts";
 import { code, GENERATED, page, sentence, table } from "./markdown.ts";
 import { type DescribedSchema, schemaRows, typeName } from "./schema-rows.ts";
 

@@ -1,6 +1,6 @@
 /** `docs/reference/errors.md`, from the tables of problems, exit codes and reasons for missing files. Pure. */
-import { EXIT_CODE_MEANINGS, EXIT_CODES } from "../../node/src/contract/exit-codes.ts";
-import { MISSING_REASONS } from "../../node/src/contract/federation-reports.ts";
+import { EXIT_CODE_MEANINGS, EXIT_CODES } from "../../node/src/contract/config/exit-codes.ts";
+import { MISSING_REASONS } from "../../node/src/contract/reports/federation-reports.ts";
 import { PROBLEMS } from "../../node/src/web/responses/problem.ts";
 import { code, GENERATED, page, sentence, table } from "./markdown.ts";
 

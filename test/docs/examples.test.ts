@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Value } from "typebox/value";
 import { expect, it } from "vitest";
-import { NodeConfigSchema } from "../../node/src/contract/config-schema.ts";
+import { NodeConfigSchema } from "../../node/src/contract/config/config-schema.ts";
 import { SourceConfigSchema } from "../../node/src/contract/settings/sources.ts";
 import { withFileNames } from "../../node/src/platform/config/archive-node-names.ts";
 import { withDefaults } from "../../node/src/platform/config/config-file.ts";

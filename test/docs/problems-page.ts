@@ -1,6 +1,6 @@
 /** `docs/reference/problems.md`, from the table of the problems that an archive reports. Pure. */
 
-import { PROBLEM_KINDS } from "../../node/src/contract/archive-problems.ts";
+import { PROBLEM_KINDS } from "../../node/src/contract/admin/archive-problems.ts";
 import { catalog } from "../../node/src/web/ui/catalog.ts";
 import { code, GENERATED, page, sentence, table } from "./markdown.ts";
 

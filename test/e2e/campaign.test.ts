@@ -6,7 +6,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { API_VERSION, type Crawl, type CrawlSpec } from "@archivestream/crds";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { buildProgram } from "../../build/programs.mjs";
-import type { CampaignProgress, CampaignSite } from "../../node/src/contract/campaign-view.ts";
+import type { CampaignProgress, CampaignSite } from "../../node/src/model/crawls/campaign-view.ts";
 import { containersOf, inMachineNetwork } from "../../tools/cluster/kind.mjs";
 import { output } from "../../tools/scripts/command.mjs";
 import { nodeCommandJson, runNodeCommand } from "../testkit/clients/node-command.ts";

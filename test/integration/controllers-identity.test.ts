@@ -6,9 +6,9 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync } from "node:crypto";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { nodeIdOf } from "../../node/src/contract/node-id.ts";
-import { signRecovery } from "../../node/src/contract/recovery.ts";
-import { flawOfSuccession, type SignedSuccession } from "../../node/src/contract/succession.ts";
+import { nodeIdOf } from "../../node/src/contract/identity/node-id.ts";
+import { signRecovery } from "../../node/src/contract/identity/recovery.ts";
+import { flawOfSuccession, type SignedSuccession } from "../../node/src/contract/identity/succession.ts";
 import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
 import { put } from "../testkit/operator/operator-installation.ts";
 import type { RunningOperator } from "../testkit/operator/running-operator.ts";

@@ -6,9 +6,9 @@
 import { buffer } from "node:stream/consumers";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { fieldOf } from "../../node/src/contract/header-field.ts";
-import { REPLAY_MODES } from "../../node/src/contract/replay-mode.ts";
-import { timestampOf } from "../../node/src/contract/timestamp.ts";
+import { fieldOf } from "../../node/src/model/captures/header-field.ts";
+import { REPLAY_MODES } from "../../node/src/contract/config/replay-mode.ts";
+import { timestampOf } from "../../node/src/model/captures/timestamp.ts";
 import { hasBrowser, openBrowser } from "../testkit/clients/browser.ts";
 import { runCommandInProcess } from "../testkit/clients/node-command.ts";
 import { allListed, archiveClient } from "../testkit/federation/other-archives.ts";

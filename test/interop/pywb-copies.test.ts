@@ -9,7 +9,7 @@ import { createServer, request as forward } from "node:http";
 import type { AddressInfo } from "node:net";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { ArchiveCopy } from "../../node/src/contract/archive-copies.ts";
+import type { ArchiveCopy } from "../../node/src/model/crawls/archive-copies.ts";
 import { blobPath, dataFiles } from "../../node/src/platform/config/data-files.ts";
 import { checkCoverage } from "../testkit/clients/coverage-checks.ts";
 import { runCommandInProcess } from "../testkit/clients/node-command.ts";

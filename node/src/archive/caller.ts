@@ -2,7 +2,7 @@
  * Who sent a request, and in which role. A request is authenticated once, and all code behind the HTTP routes uses this
  * value.
  */
-import type { PresentNodeId } from "../contract/present-id.ts";
+import type { PresentNodeId } from "../contract/identity/present-id.ts";
 export type Caller =
   | ({ readonly kind: "anonymous" } & ClientAddress)
   | TokenCaller

@@ -3,9 +3,9 @@
  * the services below it hide what exclusions, embargoes and withdrawals hide. Routes and operations get only this.
  */
 
-import { withoutFullText } from "../contract/collection-costs.ts";
-import { searchNamesOf } from "../contract/copy-name.ts";
-import { ALL_ARCHIVES } from "../contract/replay-path.ts";
+import { withoutFullText } from "../contract/collections/collection-costs.ts";
+import { searchNamesOf } from "../model/collections/copy-name.ts";
+import { ALL_ARCHIVES } from "../contract/collections/replay-path.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
 import { type AccessPolicy, audienceOf, holdersFor } from "./access.ts";
 import type {

@@ -1,5 +1,5 @@
 /** The folders that the configuration names in place of buckets. Pure. */
-import type { NodeConfig } from "../contract/config-schema.ts";
+import type { NodeConfig } from "../contract/config/config-schema.ts";
 
 export type ConfiguredFolders = Readonly<Record<"backups" | "files", string | undefined>>;
 

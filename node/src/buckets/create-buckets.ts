@@ -3,8 +3,8 @@
 import type { Registry } from "prom-client";
 import type { ArchiveServices } from "../archive/archive.ts";
 import type { BackupSource } from "../archive/trash/backup-source.ts";
-import type { AdminStatus } from "../contract/admin-api.ts";
-import { missingKeyMessage } from "../contract/backup-messages.ts";
+import type { AdminStatus } from "../contract/admin/admin-api.ts";
+import { missingKeyMessage } from "./backup/backup-messages.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import type { LastingWarnings } from "../platform/lifecycle/lasting-warnings.ts";
 import { type Backups, type BackupsParts, createBackups } from "./backup/backups.ts";

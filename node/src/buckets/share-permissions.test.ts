@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { NodeConfig } from "../contract/config-schema.ts";
+import type { NodeConfig } from "../contract/config/config-schema.ts";
 import { permissionsWarning, watchSharePermissions } from "./share-permissions.ts";
 
 const owned = (user: number, group: number, mode: number) => ({ user, group, mode, isSetByMount: false });

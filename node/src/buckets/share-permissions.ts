@@ -7,7 +7,7 @@
  */
 import { callFolder } from "../archive/locations/folders/folder-access.ts";
 import type { Ownership } from "../archive/locations/folders/object-permissions.ts";
-import type { NodeConfig } from "../contract/config-schema.ts";
+import type { NodeConfig } from "../contract/config/config-schema.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";
 import { configuredFolders } from "./configured-folders.ts";

@@ -1,5 +1,5 @@
 /** How commands print. Text from an archive or a file is untrusted, so no control character reaches a terminal. */
-import { EXIT_CODES } from "../contract/exit-codes.ts";
+import { EXIT_CODES } from "../contract/config/exit-codes.ts";
 import { harmless, printable } from "./printable.ts";
 
 export interface CommandOutput {

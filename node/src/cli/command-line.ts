@@ -1,7 +1,7 @@
 /** Runs the command that the arguments name, and reports its failure. `commands/` declares the commands. */
 
 import packageJson from "../../package.json" with { type: "json" };
-import { EXIT_CODES } from "../contract/exit-codes.ts";
+import { EXIT_CODES } from "../contract/config/exit-codes.ts";
 import { type Io, jsonLine, processIo, warn } from "./command-io.ts";
 import type { Command } from "./declaration.ts";
 import { errorDocument, exitCodeOf, messageOf } from "./exit-code.ts";

@@ -3,9 +3,9 @@
 import type { ArchiveReport } from "../archive/captures/archive-report.ts";
 import { StorageError } from "../archive/storage/errors.ts";
 import { ArchiveError } from "../client/errors.ts";
-import { EXIT_CODES } from "../contract/exit-codes.ts";
-import { KeyExportError } from "../contract/key-export.ts";
-import type { RefusalFacts } from "../contract/member-api.ts";
+import { EXIT_CODES } from "../contract/config/exit-codes.ts";
+import { KeyExportError } from "../contract/identity/key-export.ts";
+import type { RefusalFacts } from "../model/replicas/member-api.ts";
 import { IdentityError } from "../federation/identity/errors.ts";
 import { OperationError } from "../operations/errors.ts";
 import { StartError } from "../platform/config/errors.ts";

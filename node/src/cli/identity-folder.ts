@@ -2,8 +2,8 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from "node:crypto";
 import { mkdir } from "node:fs/promises";
 import { lockDataFolder } from "../archive/storage/data-lock.ts";
-import { recoveryKeyHash } from "../contract/delegation.ts";
-import { parseHash } from "../contract/hash-input.ts";
+import { recoveryKeyHash } from "../contract/identity/delegation.ts";
+import { parseHash } from "../contract/input/hash-input.ts";
 import { IdentityError } from "../federation/identity/errors.ts";
 import { readDelegation } from "../federation/identity/key-damage.ts";
 import { readKeyFile } from "../federation/identity/key-files.ts";

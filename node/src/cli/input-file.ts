@@ -2,7 +2,7 @@
 
 import { readFile } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
-import { decodeSavedText } from "../contract/saved-text.ts";
+import { decodeSavedText } from "../contract/input/saved-text.ts";
 import { StartError } from "../platform/config/errors.ts";
 
 /** @param file - `-` for standard input. @throws {StartError} `BAD_USAGE` */

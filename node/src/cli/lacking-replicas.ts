@@ -1,5 +1,5 @@
 /** Tells the user of a command which read replicas have not confirmed its restrictions. */
-import { LACKING_REPLICAS_FIELD } from "../contract/lacking-replicas.ts";
+import { LACKING_REPLICAS_FIELD } from "../model/replicas/lacking-replicas.ts";
 import { type Io, warn } from "./command-io.ts";
 
 /** Adds the names to JSON output that is an object. */

@@ -1,6 +1,6 @@
 /** Configures `commander` from the declarations of the commands, to parse arguments and to write the help. */
 import { Command, CommanderError, type HelpConfiguration, InvalidArgumentError, Option } from "commander";
-import { parseBoolean } from "../contract/boolean-input.ts";
+import { parseBoolean } from "../platform/config/boolean-input.ts";
 import { badUsage, StartError } from "../platform/config/errors.ts";
 import {
   type Commands,

@@ -14,7 +14,7 @@ import { refuseDamage } from "../archive/journal-fixity/journal-fixity.ts";
 import { restateLostEnd } from "../archive/journal-fixity/lost-end.ts";
 import { decodeEntry } from "../archive/lifecycle/stored-entry.ts";
 import { lockDataFolder } from "../archive/storage/data-lock.ts";
-import { EXIT_CODES } from "../contract/exit-codes.ts";
+import { EXIT_CODES } from "../contract/config/exit-codes.ts";
 import { acceptEntries } from "../contract/settings/accept-entries.ts";
 import { COLLECTIONS, DEFAULT_COLLECTION } from "../contract/settings/collections.ts";
 import { type LoadedConfig, loadConfig } from "../platform/config/config.ts";

@@ -8,7 +8,7 @@ import { text } from "node:stream/consumers";
 import { type ConnectionOptions, checkServerIdentity, setDefaultCACertificates, TLSSocket } from "node:tls";
 import { type Client, createClient } from "../client/client.ts";
 import type { Fetch } from "../client/connection.ts";
-import { parseBoolean } from "../contract/boolean-input.ts";
+import { parseBoolean } from "../platform/config/boolean-input.ts";
 import { messageOf } from "../contract/coded-error.ts";
 import type { Operations } from "../features/operations.ts";
 import { commandVariables, outgoingVariables } from "../platform/config/env.ts";

@@ -1,6 +1,6 @@
 /** Sends requests with a token to one archive, and turns its refusals into errors. */
 import { messageOf } from "../contract/coded-error.ts";
-import { isLoopbackUrl } from "../contract/federation-url.ts";
+import { isLoopbackUrl } from "../contract/identity/federation-url.ts";
 import { ArchiveError } from "./errors.ts";
 
 export interface ApiRequest {

@@ -2,7 +2,7 @@
 import type { RawCapture } from "../archive/services/raw-capture-service.ts";
 import { WarcError } from "../archive/warc/errors.ts";
 import { decodeContent } from "../archive/warc/index.ts";
-import { fieldOf } from "../contract/header-field.ts";
+import { fieldOf } from "../model/captures/header-field.ts";
 import { decodeText } from "../search/text/charset.ts";
 import { type PageLinks, readHtml, styleLinks } from "./crawl/links/links.ts";
 import { crawlableUrl } from "./crawl/scope/scope.ts";

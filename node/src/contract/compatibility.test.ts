@@ -9,9 +9,9 @@ import {
   SAMPLE_DOCUMENTS,
   SAMPLE_STATUS,
 } from "../../../test/testkit/operator/contract-samples.ts";
-import { AdminStatusSchema } from "./admin-api.ts";
-import { NodeConfigSchema } from "./config-schema.ts";
-import { DOCUMENTS } from "./sequenced-documents.ts";
+import { AdminStatusSchema } from "./admin/admin-api.ts";
+import { NodeConfigSchema } from "./config/config-schema.ts";
+import { DOCUMENTS } from "./documents/sequenced-documents.ts";
 
 type Released = Readonly<Record<"config" | "trust" | "federation" | "adminStatus", TSchema>>;
 const RECORDED = join(import.meta.dirname, "../../released");

@@ -2,7 +2,7 @@
 
 import type { FastifyRequest, FastifySchema } from "fastify";
 import type { Static, TObject } from "typebox";
-import type { Accepted } from "../contract/schema-fields.ts";
+import type { Accepted } from "../contract/schemas/schema-fields.ts";
 import type { AnyOperation } from "../operations/operation.ts";
 import { previewOf } from "../operations/preview.ts";
 import type { RouteDeclaration } from "../web/requests/declarations.ts";

@@ -1,6 +1,6 @@
 /** The trust document determines from which peers copies can be fetched. */
 import { expect, test } from "vitest";
-import type { TrustDocument } from "../contract/documents.ts";
+import type { TrustDocument } from "../contract/documents/documents.ts";
 import { copySites } from "./copy-sites.ts";
 import { Trust } from "./peers/trust.ts";
 

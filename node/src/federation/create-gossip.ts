@@ -3,7 +3,7 @@
  * them.
  */
 import type { Registry } from "prom-client";
-import type { PeerFailure } from "../contract/federation-reports.ts";
+import type { PeerFailure } from "../contract/reports/federation-reports.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";

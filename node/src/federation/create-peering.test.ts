@@ -8,7 +8,7 @@ import { configOf } from "../../../test/testkit/components/archive-in-process.ts
 import { recordSigner } from "../../../test/testkit/federation/signed-records.ts";
 import { tempDir } from "../../../test/testkit/temp-dir.ts";
 import { waitUntil } from "../../../test/testkit/wait-until.ts";
-import { signSuccession } from "../contract/succession.ts";
+import { signSuccession } from "../contract/identity/succession.ts";
 import { NodeState } from "../platform/lifecycle/node-state.ts";
 import { createLogger } from "../platform/observability/logging.ts";
 import { signRevocation } from "../protocol/revocation.ts";

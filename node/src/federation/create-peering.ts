@@ -6,7 +6,7 @@ import { hostname } from "node:os";
 import type { Registry } from "prom-client";
 import packageJson from "../../package.json" with { type: "json" };
 import { FreeSpace } from "../archive/storage/free-space.ts";
-import { movesTo } from "../contract/moves.ts";
+import { movesTo } from "../contract/identity/moves.ts";
 import { type AddressSources, advertisedAddresses } from "../platform/config/advertised-addresses.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import { dataFiles } from "../platform/config/data-files.ts";

@@ -12,7 +12,7 @@ import type {
 import type { CaptureRange } from "../archive/catalog/stored-capture.ts";
 import type { DividedCollection, DividedOf } from "../archive/services/divided-collections.ts";
 import { hasRestrictions, type Withheld } from "../archive/withdrawals/withheld.ts";
-import { maxSearchPeers } from "../contract/search-peers.ts";
+import { maxSearchPeers } from "../contract/documents/search-peers.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
 import { activeOtherArchives, type OtherArchiveSetting } from "../contract/settings/other-archives.ts";
 import type { Component } from "../platform/lifecycle/component.ts";

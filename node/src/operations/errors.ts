@@ -1,6 +1,6 @@
 /** Errors of operations, and of the ways to reach them. Codes appear in logs: add new ones, never rename. */
 import { errorKind } from "../contract/coded-error.ts";
-import type { AdmissionProblem } from "../contract/collection-holders.ts";
+import type { AdmissionProblem } from "../model/collections/collection-holders.ts";
 
 export const OperationError = errorKind("OperationError", {
   /** The folder is that of a stopped node of the operator. */

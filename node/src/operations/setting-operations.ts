@@ -4,7 +4,7 @@ import Type, { type Static, type TObject, type TSchema } from "typebox";
 import type { ChangeAction, ChangeDetails } from "../archive/edits/audit-log.ts";
 import { SettingsError } from "../archive/errors.ts";
 import type { Entry, Settings } from "../archive/settings/settings.ts";
-import type { Accepted } from "../contract/schema-fields.ts";
+import type { Accepted } from "../contract/schemas/schema-fields.ts";
 import { SETTING_OWNERS, type SettingKind, type SettingValue } from "../contract/settings/kinds.ts";
 import { OperationError } from "./errors.ts";
 import type { Call, Operation } from "./operation.ts";

@@ -5,7 +5,7 @@
  */
 import { createHash } from "node:crypto";
 import Type, { type Static } from "typebox";
-import { Sha256Hex } from "../contract/sha256.ts";
+import { Sha256Hex } from "../contract/cryptography/sha256.ts";
 
 export const AUDIT = {
   path: "/audit",

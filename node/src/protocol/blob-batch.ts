@@ -4,7 +4,7 @@
  * of the file.
  */
 import Type from "typebox";
-import { Sha256Hex } from "../contract/sha256.ts";
+import { Sha256Hex } from "../contract/cryptography/sha256.ts";
 import { BatchError } from "./errors.ts";
 
 export const BLOB_BATCH = {

@@ -1,6 +1,6 @@
 /** Requests and responses by which the members of a campaign exchange their reports. */
 import Type, { type Static } from "typebox";
-import { NodeIdSchema } from "../contract/documents.ts";
+import { NodeIdSchema } from "../contract/documents/documents.ts";
 import { CAMPAIGN_LIMITS } from "../contract/settings/campaign.ts";
 import { CAMPAIGN_OF_REPORTS } from "./campaign-report-signatures.ts";
 import { Count, REPORT_LIMITS, Time } from "./campaign-reports.ts";

@@ -1,12 +1,12 @@
 /** The signed forms of a status and of a batch of log entries. Members pass them on unchanged. Pure. */
 import { hash, type KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
-import { canonicalJson } from "../contract/canonical-json.ts";
-import { DelegationSchema } from "../contract/delegation.ts";
-import { NodeIdSchema } from "../contract/documents.ts";
-import { DOMAINS } from "../contract/domains.ts";
+import { canonicalJson } from "../contract/cryptography/canonical-json.ts";
+import { DelegationSchema } from "../contract/identity/delegation.ts";
+import { NodeIdSchema } from "../contract/documents/documents.ts";
+import { DOMAINS } from "../contract/cryptography/domains.ts";
 import { NAME } from "../contract/settings/fields.ts";
-import { signValue } from "../contract/signature.ts";
+import { signValue } from "../contract/cryptography/signature.ts";
 import { MemberStatusSchema, REPORT_LIMITS, Time } from "./campaign-reports.ts";
 import { ownerStatementFlaw } from "./owner-statement.ts";
 

@@ -4,7 +4,7 @@
  */
 
 import { hash } from "node:crypto";
-import { withScheme } from "../contract/with-scheme.ts";
+import { withScheme } from "../model/input/with-scheme.ts";
 
 export const SEED_BLOCK_BYTES = 96 * 1024;
 

@@ -1,6 +1,6 @@
 /** Adoptions: a member claims the collection of a lost owner. The owner has signed nothing, so a claim grants nothing. */
 import Type, { type Static } from "typebox";
-import { recordedId } from "../contract/recorded-id.ts";
+import { recordedId } from "../contract/identity/recorded-id.ts";
 import { NAME } from "../contract/settings/fields.ts";
 
 /** An adopter leaves out earlier ones. */

@@ -5,8 +5,8 @@
 import { hash } from "node:crypto";
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
-import { canonicalJson, canonicalSize } from "../contract/canonical-json.ts";
-import { Sha256Hex } from "../contract/sha256.ts";
+import { canonicalJson, canonicalSize } from "../contract/cryptography/canonical-json.ts";
+import { Sha256Hex } from "../contract/cryptography/sha256.ts";
 
 export const FEED_LIMITS = { blockBytes: 192 * 1024, blocks: 100_000, files: 1_000 } as const;
 

@@ -1,8 +1,8 @@
 import { createPublicKey, generateKeyPairSync } from "node:crypto";
 import { expect, test } from "vitest";
-import { signDelegation } from "../contract/delegation.ts";
-import { nodeIdOf } from "../contract/node-id.ts";
-import { sameId } from "../contract/present-id.ts";
+import { signDelegation } from "../contract/identity/delegation.ts";
+import { nodeIdOf } from "../contract/identity/node-id.ts";
+import { sameId } from "../contract/identity/present-id.ts";
 import { handoverBetween, isStanding, type SignedHandover, signHandover } from "./collection-handover.ts";
 
 const NOW = 1_764_000_000_000;

@@ -4,7 +4,7 @@
  */
 import Type from "typebox";
 import Value from "typebox/value";
-import { canonicalJson } from "../contract/canonical-json.ts";
+import { canonicalJson } from "../contract/cryptography/canonical-json.ts";
 import {
   type Attestation,
   attestationFlaw,

@@ -4,7 +4,7 @@
  */
 import Type, { type Static } from "typebox";
 import { NAME } from "../contract/settings/fields.ts";
-import { Sha256Hex } from "../contract/sha256.ts";
+import { Sha256Hex } from "../contract/cryptography/sha256.ts";
 import { CaptureSchema } from "./capture-messages.ts";
 
 export const FILE_INDEX = {

@@ -1,8 +1,8 @@
 import { createPublicKey, generateKeyPairSync } from "node:crypto";
 import { expect, test } from "vitest";
-import { signDelegation } from "../contract/delegation.ts";
-import { nodeIdOf } from "../contract/node-id.ts";
-import { type PresentId, sameId } from "../contract/present-id.ts";
+import { signDelegation } from "../contract/identity/delegation.ts";
+import { nodeIdOf } from "../contract/identity/node-id.ts";
+import { type PresentId, sameId } from "../contract/identity/present-id.ts";
 import {
   coordinatorOf,
   isRemovedBy,

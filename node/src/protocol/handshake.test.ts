@@ -1,6 +1,6 @@
 import { generateKeyPairSync } from "node:crypto";
 import { describe, expect, test } from "vitest";
-import { canonicalJson } from "../contract/canonical-json.ts";
+import { canonicalJson } from "../contract/cryptography/canonical-json.ts";
 import {
   firstRoundHash,
   type HandshakeContext,

@@ -1,6 +1,6 @@
 /** The exchange in which an invitee presents the secret of an invitation. It replaces the second round of a handshake. */
 import Type, { type Static } from "typebox";
-import { InvitationSecretSchema } from "../contract/invitation.ts";
+import { InvitationSecretSchema } from "../contract/identity/invitation.ts";
 
 export const INVITATION_PROTOCOL = {
   feature: "invite",

@@ -1,6 +1,6 @@
 import { createPublicKey, generateKeyPairSync, webcrypto } from "node:crypto";
 import { expect, test } from "vitest";
-import { signDelegation } from "../contract/delegation.ts";
+import { signDelegation } from "../contract/identity/delegation.ts";
 import { checkPackage, packageOwner, signPackage } from "./package-signature.ts";
 
 const DAY_MS = 24 * 3_600_000;

@@ -1,7 +1,7 @@
 import { generateKeyPairSync } from "node:crypto";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { signDelegation } from "../contract/delegation.ts";
+import { signDelegation } from "../contract/identity/delegation.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 import { checkPeerRecord, type PeerRecord, recordHash, signPeerRecord } from "./peer-record.ts";
 

@@ -5,13 +5,13 @@
 import { createHash, type KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
-import { canonicalJson, canonicalSize } from "../contract/canonical-json.ts";
-import { checkDelegation, DELEGATION_LIFETIME_MS, DelegationSchema } from "../contract/delegation.ts";
-import { NodeIdSchema } from "../contract/documents.ts";
-import { DOMAINS } from "../contract/domains.ts";
-import { Sha256Digest } from "../contract/sha256.ts";
-import { isSignedBy, signValue } from "../contract/signature.ts";
-import { flawOfSuccession, type SignedSuccession, SignedSuccessionSchema } from "../contract/succession.ts";
+import { canonicalJson, canonicalSize } from "../contract/cryptography/canonical-json.ts";
+import { checkDelegation, DELEGATION_LIFETIME_MS, DelegationSchema } from "../contract/identity/delegation.ts";
+import { NodeIdSchema } from "../contract/documents/documents.ts";
+import { DOMAINS } from "../contract/cryptography/domains.ts";
+import { Sha256Digest } from "../contract/cryptography/sha256.ts";
+import { isSignedBy, signValue } from "../contract/cryptography/signature.ts";
+import { flawOfSuccession, type SignedSuccession, SignedSuccessionSchema } from "../contract/identity/succession.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 
 const Time = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });

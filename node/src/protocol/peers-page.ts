@@ -5,7 +5,7 @@
  */
 import { createHash } from "node:crypto";
 import Type, { type Static } from "typebox";
-import { NodeIdSchema } from "../contract/documents.ts";
+import { NodeIdSchema } from "../contract/documents/documents.ts";
 import { SignedRevocationSchema } from "./revocation.ts";
 import { SignedSuspicionSchema } from "./suspicion.ts";
 

@@ -1,6 +1,6 @@
 /** `POST /probe`, feature `probe`: a node asks another one whether it reaches a third. */
 import Type from "typebox";
-import { NodeIdSchema } from "../contract/documents.ts";
+import { NodeIdSchema } from "../contract/documents/documents.ts";
 
 export const PROBE = {
   feature: "probe",

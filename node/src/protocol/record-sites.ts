@@ -5,7 +5,7 @@
  */
 import Type, { type Static } from "typebox";
 import { type SiteNote, SiteNoteSchema, type SiteSetting, sitePathProblem } from "../contract/settings/sites.ts";
-import { addressOfSite, SITE_HOST, SITE_PATH } from "../contract/site-address.ts";
+import { addressOfSite, SITE_HOST, SITE_PATH } from "../contract/collections/site-address.ts";
 
 /**
  * The largest number and total size of the site notes in each of the two lists of a collection record. They are limited because

@@ -4,7 +4,7 @@
  */
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
-import { NodeIdSchema } from "../contract/documents.ts";
+import { NodeIdSchema } from "../contract/documents/documents.ts";
 
 export const REVERSE = {
   feature: "reverse",

@@ -4,11 +4,11 @@
  */
 import { createPublicKey, type KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
-import { canonicalSize } from "../contract/canonical-json.ts";
-import { NodeIdSchema } from "../contract/documents.ts";
-import { DOMAINS } from "../contract/domains.ts";
-import { nodeIdOf, spkiOf } from "../contract/node-id.ts";
-import { ed25519Key, isSignedBy, signValue } from "../contract/signature.ts";
+import { canonicalSize } from "../contract/cryptography/canonical-json.ts";
+import { NodeIdSchema } from "../contract/documents/documents.ts";
+import { DOMAINS } from "../contract/cryptography/domains.ts";
+import { nodeIdOf, spkiOf } from "../contract/identity/node-id.ts";
+import { ed25519Key, isSignedBy, signValue } from "../contract/cryptography/signature.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 
 export const SignedRevocationSchema = Type.Object({

@@ -4,7 +4,7 @@
  * that support only the original can take part. Unknown fields are ignored.
  */
 import Type, { type Static } from "typebox";
-import { MAX_PAGED_HITS, type SORT_ORDERS } from "../contract/search-results.ts";
+import { MAX_PAGED_HITS, type SORT_ORDERS } from "../model/search/search-results.ts";
 import { DOCUMENT_SAMPLE } from "./document-samples.ts";
 import { base64Chars } from "./name-filter.ts";
 import { PAGE_HASHES } from "./page-hashes.ts";

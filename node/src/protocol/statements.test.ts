@@ -1,8 +1,8 @@
 /** Suspicions and revocations are relayed verbatim in every exchange, so an oversized one would break them all. */
 import { generateKeyPairSync } from "node:crypto";
 import { expect, test } from "vitest";
-import { DOMAINS } from "../contract/domains.ts";
-import { signValue } from "../contract/signature.ts";
+import { DOMAINS } from "../contract/cryptography/domains.ts";
+import { signValue } from "../contract/cryptography/signature.ts";
 import { isRevocationSigned, signRevocation } from "./revocation.ts";
 import { isSuspicionSigned, signSuspicion } from "./suspicion.ts";
 

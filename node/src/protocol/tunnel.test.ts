@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { NO_ADDRESS, preferredAddress } from "../contract/federation-url.ts";
+import { NO_ADDRESS, preferredAddress } from "../contract/identity/federation-url.ts";
 import { tunnelEndpointOf } from "./tunnel.ts";
 
 const TUNNEL_ENDPOINT = "https://example.org/wayback/api/v1/federation";

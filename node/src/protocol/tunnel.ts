@@ -1,5 +1,5 @@
 /** The tunnel: a peer's TLS connection inside a WebSocket at the archive's web address. Pure. */
-import { FEDERATION_PATH } from "../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../contract/identity/federation-url.ts";
 
 export const TUNNEL = {
   feature: "tunnel",

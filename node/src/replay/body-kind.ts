@@ -1,8 +1,8 @@
 /** Decides whether and how a body is rewritten for replay. Pure. */
 import { isPlaylist } from "../archive/captures/playlist.ts";
 import type { RawCapture } from "../archive/services/raw-capture-service.ts";
-import type { Purpose } from "../contract/replay-path.ts";
-import type { SiteView } from "../contract/site-host.ts";
+import type { Purpose } from "../contract/collections/replay-path.ts";
+import type { SiteView } from "../model/replay/site-host.ts";
 import type { BodyKind } from "./rewriting/rewrite.ts";
 
 /** A site on its own host needs only its pages and scripts rewritten. */

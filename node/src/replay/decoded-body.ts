@@ -4,7 +4,7 @@ import { gunzipSync } from "node:zlib";
 import type { RawCapture } from "../archive/services/raw-capture-service.ts";
 import { WarcError } from "../archive/warc/errors.ts";
 import { decodeContent } from "../archive/warc/index.ts";
-import { fieldOf } from "../contract/header-field.ts";
+import { fieldOf } from "../model/captures/header-field.ts";
 
 /** Decoding this much blocks the thread for about a millisecond, which costs less than a stream. */
 const SHORT = { codedBytes: 64 * 1024, decodedBytes: 512 * 1024 } as const;

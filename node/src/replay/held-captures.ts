@@ -14,7 +14,7 @@ import type { HeldCapture, HeldCaptureService, HeldRecord } from "../archive/ser
 import type { RawCapture } from "../archive/services/raw-capture-service.ts";
 import type { View } from "../archive/services/view.ts";
 import { type ArchiveRecord, type FileSource, readArchive } from "../archive/warc/index.ts";
-import { fieldOf } from "../contract/header-field.ts";
+import { fieldOf } from "../model/captures/header-field.ts";
 import { ReplayError } from "./errors.ts";
 import { isUnreadable, openCapture, sameBytes } from "./raw-capture.ts";
 

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
-import { browserFieldOf, browserHeaders, browserSettingsOf } from "../contract/browser-settings.ts";
+import { browserFieldOf, browserHeaders, browserSettingsOf } from "../model/replay/browser-settings.ts";
 
 const SCRIPTS = ["in-page-patches.js", "in-page-browser.js"].map((name) =>
   readFileSync(new URL(name, import.meta.url), "utf8"),

@@ -13,7 +13,7 @@ import { withoutSession } from "../archive/captures/session-ids.ts";
 import { surt } from "../archive/captures/surt.ts";
 import { type AccessScope, isVisible } from "../archive/catalog/access.ts";
 import type { CaptureRange, CaptureReader, StoredCapture } from "../archive/catalog/stored-capture.ts";
-import { earliestTimestamp } from "../contract/timestamp.ts";
+import { earliestTimestamp } from "../model/captures/timestamp.ts";
 
 /** Maximum captures of one URL that are examined; more than any archive has of one page in a year. */
 const MAX_CANDIDATES = 10_000;

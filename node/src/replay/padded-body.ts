@@ -3,7 +3,7 @@
  * state their own size, such as WOFF and WebAssembly, are invalid with them.
  */
 import type { RawCapture } from "../archive/services/raw-capture-service.ts";
-import { fieldOf } from "../contract/header-field.ts";
+import { fieldOf } from "../model/captures/header-field.ts";
 
 const PADDINGS = [Buffer.from("\r\n"), Buffer.from("\r\n\r\n")];
 

@@ -3,7 +3,7 @@ import type { PageDescription } from "../archive/services/page-service.ts";
 import type { RawCapture } from "../archive/services/raw-capture-service.ts";
 import { WarcError } from "../archive/warc/errors.ts";
 import { decodeContent } from "../archive/warc/index.ts";
-import { fieldOf } from "../contract/header-field.ts";
+import { fieldOf } from "../model/captures/header-field.ts";
 import { threadCpuMs } from "../search/index/thread-time.ts";
 import { decodeText } from "../search/text/charset.ts";
 import { DEFAULT_CAPS } from "../search/text/extraction-caps.ts";

@@ -13,8 +13,8 @@ import type { OriginalRef, OriginalService, PlannedRevisit } from "../archive/se
 import { digestKey, toBase32 } from "../archive/warc/digest.ts";
 import { endingWith, openPayload, readRecordAt } from "../archive/warc/index.ts";
 import type { WithdrawnPages } from "../archive/withdrawals/withdrawn-pages.ts";
-import { fieldOf } from "../contract/header-field.ts";
-import { holdsResults } from "../contract/site-search.ts";
+import { fieldOf } from "../model/captures/header-field.ts";
+import { holdsResults } from "../model/crawls/site-search.ts";
 import { unlessAborted } from "../platform/lifecycle/unless-aborted.ts";
 import { RecentValues } from "../platform/limits/recent-values.ts";
 import type { Logger } from "../platform/observability/logging.ts";

@@ -1,6 +1,6 @@
 /** What the node needs from a full-text engine, and the progress that engines report. */
 
-import type { TextBacklog } from "../contract/text-backlog.ts";
+import type { TextBacklog } from "../model/search/text-backlog.ts";
 import { unlessAborted } from "../platform/lifecycle/unless-aborted.ts";
 import type { BacklogState } from "./index/backlog-state.ts";
 import type { OmissionReader } from "./index/omission-reader.ts";

@@ -5,7 +5,7 @@
 
 import type { LeafQuery, LeafSearchService } from "../archive/archive.ts";
 import type { Facet } from "../archive/services/search-services.ts";
-import { timestampText } from "../contract/timestamp.ts";
+import { timestampText } from "../model/captures/timestamp.ts";
 import { lazyValidator } from "../platform/lazy-validator.ts";
 import { type Clock, Deadline } from "../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../platform/lifecycle/unless-aborted.ts";

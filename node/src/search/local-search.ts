@@ -3,7 +3,7 @@
  * each collection. A collection without rules is not searched.
  */
 import type { SearchHit, SearchRequest, SearchService } from "../archive/archive.ts";
-import { timestampText } from "../contract/timestamp.ts";
+import { timestampText } from "../model/captures/timestamp.ts";
 import { SEARCH_LIMITS } from "../protocol/search-messages.ts";
 import { badQuery, isTimeout, SearchError, toSearchError } from "./errors.ts";
 import type { SearchMetrics, SearchOutcome } from "./metrics.ts";

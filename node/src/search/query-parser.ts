@@ -7,7 +7,7 @@
 
 import { surt } from "../archive/captures/surt.ts";
 import type { TimeSpan } from "../archive/services/search-services.ts";
-import { earliestTimestamp, latestTimestamp } from "../contract/timestamp.ts";
+import { earliestTimestamp, latestTimestamp } from "../model/captures/timestamp.ts";
 import { dateOrderOf, SEARCH_LIMITS, type SearchFilters, type SortOrder } from "../protocol/search-messages.ts";
 import { badQuery } from "./errors.ts";
 import { YEAR_UNIT } from "./index/year-unit.ts";

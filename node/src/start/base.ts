@@ -1,7 +1,7 @@
 /** The first stage of a primary and of a read replica: its identity, its archive, its settings and its logins. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { endsOf } from "../contract/moves.ts";
+import { endsOf } from "../contract/identity/moves.ts";
 import { createCoordination } from "../federation/coordination/create-coordination.ts";
 import { fenceKey } from "../federation/identity/fenced-key.ts";
 import { IDENTITY_KEY_FILE } from "../federation/identity/key-files.ts";

@@ -3,9 +3,9 @@ import type { CollectionTotals } from "../archive/collections/collection-totals.
 import { areRulesInDoubt } from "../archive/lifecycle/closing-reasons.ts";
 import type { Lifecycle } from "../archive/lifecycle/describe-collection.ts";
 import type { Settings } from "../archive/settings/settings.ts";
-import { PROBLEM_KINDS, type ProblemSummary, SUMMARY_LIMITS } from "../contract/archive-problems.ts";
-import { type CollectionReport, COLLECTIONS_REPORT_LIMITS as LIMITS } from "../contract/collections-report.ts";
-import type { CopySummary } from "../contract/copy-map.ts";
+import { PROBLEM_KINDS, type ProblemSummary, SUMMARY_LIMITS } from "../contract/admin/archive-problems.ts";
+import { type CollectionReport, COLLECTIONS_REPORT_LIMITS as LIMITS } from "../contract/reports/collections-report.ts";
+import type { CopySummary } from "../contract/reports/copy-map.ts";
 import { NAME } from "../contract/settings/fields.ts";
 
 export interface CollectionFacts {

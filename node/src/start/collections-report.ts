@@ -4,9 +4,9 @@ import {
   type CollectionReport,
   COLLECTIONS_REPORT_LIMITS as LIMITS,
   type MirrorReport,
-} from "../contract/collections-report.ts";
-import type { CopyState, CopySummary } from "../contract/copy-map.ts";
-import type { TransferProgress } from "../contract/transfer-progress.ts";
+} from "../contract/reports/collections-report.ts";
+import type { CopyState, CopySummary } from "../contract/reports/copy-map.ts";
+import type { TransferProgress } from "../contract/reports/transfer-progress.ts";
 import type { CopyMapService } from "../federation/copy-map/copy-map-service.ts";
 import type { ListedMirror, Mirrors } from "../federation/mirrors/follow/mirrors.ts";
 import type { MirrorFiles } from "../federation/sync/mirrors/mirror-source.ts";

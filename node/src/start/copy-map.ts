@@ -1,8 +1,8 @@
 /** Connects the copy map to the archive, the peers, the policies and the mirrors. */
 import { AccessPolicy } from "../archive/access.ts";
 import type { ArchiveServices } from "../archive/archive.ts";
-import { isRestricted } from "../contract/collection-rules.ts";
-import type { FederationDocument } from "../contract/documents.ts";
+import { isRestricted } from "../contract/collections/collection-rules.ts";
+import type { FederationDocument } from "../contract/documents/documents.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
 import { type CopyMapComponents, createCopyMap } from "../federation/copy-map/create-copy-map.ts";
 import type { CopyMapParts, CopyPolicy } from "../federation/copy-map/parts.ts";

@@ -3,7 +3,7 @@
 import { AccessPolicy } from "../archive/access.ts";
 import type { ArchiveServices } from "../archive/archive.ts";
 import type { AuditLogService } from "../archive/edits/audit-log.ts";
-import { endsOf } from "../contract/moves.ts";
+import { endsOf } from "../contract/identity/moves.ts";
 import type { Peering } from "../federation/create-peering.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import type { CollectionLoop } from "../federation/mirrors/loop/collection-loop.ts";

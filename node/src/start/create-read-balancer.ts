@@ -4,7 +4,7 @@ import type { ArchiveServices } from "../archive/archive.ts";
 import { createPeerReadMetrics } from "../archive/replica/metrics.ts";
 import { ReadBalancer } from "../archive/replica/read-balancer.ts";
 import { urlsOfMember } from "../archive/replica/replica-urls.ts";
-import type { NodeConfig } from "../contract/config-schema.ts";
+import type { NodeConfig } from "../contract/config/config-schema.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import type { Logger } from "../platform/observability/logging.ts";
 import { MemberConnection } from "../platform/outgoing/member-connection.ts";

@@ -7,8 +7,8 @@ import type { CaptureRange, CaptureReader } from "../archive/catalog/stored-capt
 import type { CdxService } from "../archive/services/cdx-service.ts";
 import type { DividedCollection, DividedOf, HolderCapture } from "../archive/services/divided-collections.ts";
 import { type MirrorLimit, periodOf, showsOfHolder } from "../archive/withdrawals/shown-of-holders.ts";
-import type { FederationDocument } from "../contract/documents.ts";
-import type { PresentNodeId } from "../contract/present-id.ts";
+import type { FederationDocument } from "../contract/documents/documents.ts";
+import type { PresentNodeId } from "../contract/identity/present-id.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
 import { dividedIn } from "../federation/captures/divided-view.ts";
 import type { FollowedMirrors } from "../federation/mirrors/follow/mirrors.ts";

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { type CallOptions, nodeClient } from "../../../test/testkit/clients/node-client.ts";
 import { startArchiveNode } from "../../../test/testkit/nodes/archive-node-process.ts";
 import { tempDir } from "../../../test/testkit/temp-dir.ts";
-import { FEDERATION_PATH } from "../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../contract/identity/federation-url.ts";
 import { HANDSHAKE_PATH } from "../protocol/handshake.ts";
 
 /** Parts of module paths, by the feature that needs them. */

@@ -3,7 +3,7 @@
 import type { Registry } from "prom-client";
 import { AccessPolicy } from "../archive/access.ts";
 import type { ArchiveServices } from "../archive/archive.ts";
-import type { NodeConfig } from "../contract/config-schema.ts";
+import type { NodeConfig } from "../contract/config/config-schema.ts";
 import type { AdminRoutesOptions } from "../features/operate/operator-api/api.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";

@@ -1,8 +1,8 @@
 /** Builds the status that the admin port serves: facts about the node that rarely change. */
 
 import packageJson from "../../package.json" with { type: "json" };
-import type { AdminStatus } from "../contract/admin-api.ts";
-import { wholeSeconds } from "../contract/whole-seconds.ts";
+import type { AdminStatus } from "../contract/admin/admin-api.ts";
+import { wholeSeconds } from "../model/whole-seconds.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";

@@ -3,10 +3,10 @@
  * that it does not prevent startup: readers then get the next mode. Pure.
  */
 import { siteOf } from "../collect/crawl/scope/scope.ts";
-import { archivedSitesProblem } from "../contract/archived-sites-check.ts";
-import type { NodeConfig } from "../contract/config-schema.ts";
-import { pathPrefixOf } from "../contract/public-url.ts";
-import { type ReplayMode, replayHostProblem } from "../contract/replay-mode.ts";
+import { archivedSitesProblem } from "../contract/config/archived-sites-check.ts";
+import type { NodeConfig } from "../contract/config/config-schema.ts";
+import { pathPrefixOf } from "../contract/config/public-url.ts";
+import { type ReplayMode, replayHostProblem } from "../contract/config/replay-mode.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import { isLocalHost, SiteHosts } from "../web/requests/site-request.ts";
 

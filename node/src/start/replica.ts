@@ -20,7 +20,7 @@ import { withSecrets } from "../archive/secrets/secret-replication.ts";
 import { createBucketReader } from "../buckets/offload/readers/create-reader.ts";
 import { ReadCounts } from "../buckets/offload/readers/read-counts.ts";
 import { CrawlFollower } from "../collect/crawl/failover/crawl-follower.ts";
-import { MEMBER_NAME_HEADER } from "../contract/member-api.ts";
+import { MEMBER_NAME_HEADER } from "../model/replicas/member-api.ts";
 import { createProblemMetrics } from "../features/operate/status/metrics.ts";
 import { ProblemList } from "../features/operate/status/problem-list.ts";
 import { originsOf } from "../federation/names/collection-names.ts";

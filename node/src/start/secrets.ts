@@ -4,7 +4,7 @@ import type { ArchiveServices } from "../archive/archive.ts";
 import { lockedSecretsMessage } from "../archive/secrets/locked-secrets.ts";
 import { announceSecrets } from "../archive/secrets/secret-replication.ts";
 import { SecretStore } from "../archive/secrets/secret-store.ts";
-import { parseSealingKeys } from "../contract/sealing-keys.ts";
+import { parseSealingKeys } from "../contract/cryptography/sealing-keys.ts";
 import { AccessToken } from "../federation/identity/access-token.ts";
 import { readSealingKeys } from "../federation/identity/key-files.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";

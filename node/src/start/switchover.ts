@@ -6,8 +6,8 @@
  */
 import { addAbortListener } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
-import type { PrimaryAssignment } from "../contract/primary-assignment.ts";
-import { STOP_QUESTION_MS, type StopQuestion, type StopResponse } from "../contract/stop-notice.ts";
+import type { PrimaryAssignment } from "../contract/admin/primary-assignment.ts";
+import { STOP_QUESTION_MS, type StopQuestion, type StopResponse } from "../contract/admin/stop-notice.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import { anySignal } from "../platform/lifecycle/any-signal.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";

@@ -2,7 +2,7 @@
 import { AccessPolicy } from "../archive/access.ts";
 import type { ArchiveServices } from "../archive/archive.ts";
 import type { WithdrawalService } from "../archive/services/withdrawal-service.ts";
-import { isAmong } from "../contract/present-id.ts";
+import { isAmong } from "../contract/identity/present-id.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
 import type { Peering } from "../federation/create-peering.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";

@@ -7,7 +7,7 @@ import { constants, randomUUID } from "node:crypto";
 import { type IncomingMessage, STATUS_CODES } from "node:http";
 import type { Socket } from "node:net";
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
-import { pathPrefixOf } from "../contract/public-url.ts";
+import { pathPrefixOf } from "../contract/config/public-url.ts";
 import type { ForwardedBy } from "../platform/config/forwarders.ts";
 import type { RunningWork } from "../platform/lifecycle/running-work.ts";
 import type { Logger } from "../platform/observability/logging.ts";

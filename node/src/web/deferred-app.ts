@@ -1,7 +1,7 @@
 /** Leaves the routes that a listener may never need to a second app, which is created at the first request for one. */
 import type { IncomingMessage, RequestListener } from "node:http";
 import type { FastifyInstance } from "fastify";
-import { pathPrefixOf } from "../contract/public-url.ts";
+import { pathPrefixOf } from "../contract/config/public-url.ts";
 import { type AppOptions, createApp } from "./app.ts";
 import { routedUrl } from "./links.ts";
 import type { SiteHosts } from "./requests/site-request.ts";

@@ -6,7 +6,7 @@
  */
 import type { IncomingMessage } from "node:http";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import { READER_PROTOCOL_HEADER } from "../contract/member-api.ts";
+import { READER_PROTOCOL_HEADER } from "../model/replicas/member-api.ts";
 import { requestState } from "./requests/request-state.ts";
 
 declare module "fastify" {

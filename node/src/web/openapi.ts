@@ -5,7 +5,7 @@ import {
   LACKING_REPLICAS_DESCRIPTION,
   LACKING_REPLICAS_FIELD,
   LACKING_REPLICAS_HEADER,
-} from "../contract/lacking-replicas.ts";
+} from "../model/replicas/lacking-replicas.ts";
 
 /**
  * The document is rarely requested, so the library is loaded at the first request. It must see each route as it is

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import { type KubeObject, keyOf, keyText } from "@archivestream/kube-runtime/client/objects.ts";
-import { wholeSeconds } from "../../../node/src/contract/whole-seconds.ts";
+import { wholeSeconds } from "../../../node/src/model/whole-seconds.ts";
 import { RESOURCES } from "../../../operator/src/cluster/resource-types.ts";
 import { type PodCaches, startPodCaches } from "../../testkit/operator/pod-caches.ts";
 import type { PodSimulatorReader } from "../../testkit/operator/pod-mounts.ts";

@@ -1,7 +1,7 @@
 /** Starts a node and pywb, each with one collection for each capture. */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import type { NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import { output } from "../../../tools/scripts/command.mjs";
 import { PYTHON_PINS, pythonEnv } from "../../interop/python-env.ts";
 import { startPywb } from "../../interop/pywb-server.ts";

@@ -8,7 +8,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { catalogFiles } from "../../../node/src/archive/catalog/calls.ts";
 import { MIGRATIONS } from "../../../node/src/archive/catalog/schema.ts";
 import { openForWriting } from "../../../node/src/archive/storage/database.ts";
-import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../node/src/contract/identity/federation-url.ts";
 import { ItemSet } from "../../../node/src/federation/sync/reconcile/item-set.ts";
 import { firstMessage } from "../../../node/src/federation/sync/reconcile/reconcile.ts";
 import { ID_BYTES, RECONCILE_TYPE } from "../../../node/src/protocol/reconcile-message.ts";

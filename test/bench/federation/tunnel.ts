@@ -1,5 +1,5 @@
 /** Bench `tunnel`: large files through a tunnel behind nginx, next to a direct connection to the same node. */
-import { federationUrl } from "../../../node/src/contract/federation-url.ts";
+import { federationUrl } from "../../../node/src/contract/identity/federation-url.ts";
 import { targetOf } from "../../../node/src/federation/peers/routes.ts";
 import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { nginx } from "../../testkit/servers/nginx.ts";

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Frame } from "playwright-core";
-import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import type { NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import { output } from "../../../tools/scripts/command.mjs";
 import { NodeArchive } from "../../testkit/clients/uploads.ts";
 import { freePort } from "../../testkit/free-port.ts";

@@ -1,6 +1,6 @@
 /** What the simulated members of the bench `group` know: the list, all collections, and who keeps which. */
 import { randomBytes } from "node:crypto";
-import type { Placement } from "../../../node/src/contract/placement.ts";
+import type { Placement } from "../../../node/src/contract/collections/placement.ts";
 import { blocksOf, type FeedBlock, fileLists } from "../../../node/src/protocol/collection-feed.ts";
 import { type SignedCollectionRecord, signCollectionRecord } from "../../../node/src/protocol/collection-record.ts";
 import { type SignedGroupList, signGroupList } from "../../../node/src/protocol/group-list.ts";

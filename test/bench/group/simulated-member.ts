@@ -6,7 +6,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { text } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
-import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../node/src/contract/identity/federation-url.ts";
 import { pathOf } from "../../../node/src/federation/documents/document-calls.ts";
 import { DocumentFollower } from "../../../node/src/federation/documents/document-follower.ts";
 import { PeerWatches } from "../../../node/src/federation/documents/peer-watches.ts";

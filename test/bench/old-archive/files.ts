@@ -1,7 +1,7 @@
 /** The files of one week of an old archive. They are tiny, so the bench measures what their number costs. Pure. */
 import type { SmallFile } from "../../../node/src/archive/ingest/ingest-small-files.ts";
 import { DAY_MS } from "../../../node/src/contract/time-units.ts";
-import { wholeSeconds } from "../../../node/src/contract/whole-seconds.ts";
+import { wholeSeconds } from "../../../node/src/model/whole-seconds.ts";
 import { sha256Of } from "../../testkit/clients/uploads.ts";
 import { httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 

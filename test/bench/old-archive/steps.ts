@@ -4,7 +4,7 @@ import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileKey } from "../../../node/src/buckets/backup/bucket-layout.ts";
-import { isSha256Hex } from "../../../node/src/contract/sha256-hex.ts";
+import { isSha256Hex } from "../../../node/src/contract/cryptography/sha256-hex.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { logIn } from "../../testkit/clients/logged-in.ts";
 import { sendNodeCommand } from "../../testkit/clients/running-node.ts";

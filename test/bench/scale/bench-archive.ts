@@ -1,7 +1,7 @@
 /** A node with a kept data folder, and the requests that the benches send to it. */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import type { NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import { embeddedConfig } from "../../../node/src/platform/config/config.ts";
 import { type NodeClient, nodeClient } from "../../testkit/clients/node-client.ts";
 import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";

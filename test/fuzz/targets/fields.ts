@@ -1,6 +1,6 @@
 /** HTTP header fields of requests to the node, and of replayed responses. One `Name: value` per line. */
 import { validateHeaderName, validateHeaderValue } from "node:http";
-import { earliestTimestamp } from "../../../node/src/contract/timestamp.ts";
+import { earliestTimestamp } from "../../../node/src/model/captures/timestamp.ts";
 import { parseRange } from "../../../node/src/web/requests/byte-range.ts";
 import { declaredSha256 } from "../../../node/src/web/requests/digest-fields.ts";
 import { replayHeaders } from "../../../node/src/web/responses/capture-headers.ts";

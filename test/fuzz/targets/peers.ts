@@ -2,7 +2,7 @@
 import type { KeyObject } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import Value from "typebox/value";
-import { signDelegation } from "../../../node/src/contract/delegation.ts";
+import { signDelegation } from "../../../node/src/contract/identity/delegation.ts";
 import {
   DocumentHandshakeSchema,
   FirstResponseSchema,

@@ -1,7 +1,7 @@
 /** URLs of captures and look-ups: sort keys, key ranges, hosts and words. */
 
 import { surt } from "../../../node/src/archive/captures/surt.ts";
-import { earliestTimestamp } from "../../../node/src/contract/timestamp.ts";
+import { earliestTimestamp } from "../../../node/src/model/captures/timestamp.ts";
 import { CdxError } from "../../../node/src/replay/cdx/errors.ts";
 import { keyRange, MATCH_TYPES } from "../../../node/src/replay/cdx/pywb/range.ts";
 import { hostOf, urlDepth, urlWords } from "../../../node/src/search/text/url-words.ts";

@@ -6,7 +6,7 @@
 
 import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
-import { PEER_ARCHIVES } from "../../../node/src/contract/replay-path.ts";
+import { PEER_ARCHIVES } from "../../../node/src/contract/collections/replay-path.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";

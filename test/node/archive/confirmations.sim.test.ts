@@ -1,7 +1,7 @@
 /** A primary with a successor is confirmed by that successor, by the operator, or by an administrator. */
 import { expect, test } from "vitest";
-import { ADMIN_PATHS } from "../../../node/src/contract/admin-api.ts";
-import type { ConfirmationResponse } from "../../../node/src/contract/fencing.ts";
+import { ADMIN_PATHS } from "../../../node/src/contract/admin/admin-api.ts";
+import type { ConfirmationResponse } from "../../../node/src/contract/admin/fencing.ts";
 import { type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
 
 test("a primary that has lost both the operator and its successor waits for one of them, or for an administrator", async () => {

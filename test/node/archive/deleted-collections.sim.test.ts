@@ -1,7 +1,7 @@
 /** Administrators delete collections: the files are freed everywhere, and the name is never used again. */
 import { readdir } from "node:fs/promises";
 import { expect, test } from "vitest";
-import { DELETED_COLLECTION } from "../../../node/src/contract/collection-rules.ts";
+import { DELETED_COLLECTION } from "../../../node/src/contract/collections/collection-rules.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { logIn } from "../../testkit/clients/logged-in.ts";
 import { makeCollection, publicCollections, returnCollection } from "../../testkit/clients/made-collection.ts";

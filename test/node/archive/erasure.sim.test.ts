@@ -7,7 +7,7 @@
 import { mkdir, readdir, rm, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { ErasureStatus } from "../../../node/src/contract/page-erasure.ts";
+import type { ErasureStatus } from "../../../node/src/model/takedowns/page-erasure.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { NodeArchive, type SampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
 import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";

@@ -6,7 +6,7 @@
 import { readFile, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { MEMBER_PATHS } from "../../../node/src/contract/member-api.ts";
+import { MEMBER_PATHS } from "../../../node/src/model/replicas/member-api.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { type NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
 import { type OperatedArchive, type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";

@@ -7,7 +7,7 @@
 import { cp, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
-import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import type { NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { NodeArchive, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";

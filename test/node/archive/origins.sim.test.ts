@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { grantsOf } from "../../../node/src/archive/caller.ts";
-import type { FileOrigin } from "../../../node/src/contract/file-origin.ts";
+import type { FileOrigin } from "../../../node/src/model/files/file-origin.ts";
 import type { Logins } from "../../../node/src/web/login/logins.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";

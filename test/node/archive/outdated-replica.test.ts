@@ -5,7 +5,7 @@
  */
 import { symlink } from "node:fs/promises";
 import { expect, test } from "vitest";
-import { DEFAULT_LIMITS } from "../../../node/src/contract/config-schema.ts";
+import { DEFAULT_LIMITS } from "../../../node/src/contract/config/config-schema.ts";
 import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
 import type { SyncNode } from "../../testkit/federation/sync-nodes.ts";
 import { archiveMembers } from "../../testkit/nodes/archive-members.ts";

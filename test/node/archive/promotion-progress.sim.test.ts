@@ -9,7 +9,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
-import { MEMBER_PATHS } from "../../../node/src/contract/member-api.ts";
+import { MEMBER_PATHS } from "../../../node/src/model/replicas/member-api.ts";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
 import { startSyncProcess, stopNodes, upload } from "../../testkit/federation/sync-nodes.ts";

@@ -19,7 +19,7 @@ import { join, resolve } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { exitCodeOf, messageOf } from "../../../node/src/cli/exit-code.ts";
-import { EXIT_CODES } from "../../../node/src/contract/exit-codes.ts";
+import { EXIT_CODES } from "../../../node/src/contract/config/exit-codes.ts";
 import { runCommandInProcess, runNodeCommand } from "../../testkit/clients/node-command.ts";
 import { NodeArchive, nothingIncoming, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
 import { openFolder } from "../../testkit/components/archive-in-process.ts";

@@ -8,7 +8,7 @@ import { rmSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { expect, test, vi } from "vitest";
 import { ArchiveParser } from "../../../node/src/archive/ingest/archive-parser.ts";
-import type { ErasureStatus } from "../../../node/src/contract/page-erasure.ts";
+import type { ErasureStatus } from "../../../node/src/model/takedowns/page-erasure.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { sha256Of } from "../../testkit/clients/uploads.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";

@@ -9,7 +9,7 @@
 import { cp, mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import type { ErasureStatus } from "../../../node/src/contract/page-erasure.ts";
+import type { ErasureStatus } from "../../../node/src/model/takedowns/page-erasure.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { releasesSince } from "../../../tools/cluster/releases.mjs";

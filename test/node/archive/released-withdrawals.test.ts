@@ -7,9 +7,9 @@
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { DOCUMENT_FILES } from "../../../node/src/contract/documents.ts";
-import { federationUrl } from "../../../node/src/contract/federation-url.ts";
-import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
+import { DOCUMENT_FILES } from "../../../node/src/contract/documents/documents.ts";
+import { federationUrl } from "../../../node/src/contract/identity/federation-url.ts";
+import { documentDigest } from "../../../node/src/contract/documents/sequenced-documents.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { LAST_RELEASE, releasesSince } from "../../../tools/cluster/releases.mjs";
 import type { SampleFile } from "../../testkit/clients/uploads.ts";

@@ -5,8 +5,8 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
-import { ADMIN_PATHS } from "../../../node/src/contract/admin-api.ts";
-import type { PrimaryAssignment } from "../../../node/src/contract/primary-assignment.ts";
+import { ADMIN_PATHS } from "../../../node/src/contract/admin/admin-api.ts";
+import type { PrimaryAssignment } from "../../../node/src/contract/admin/primary-assignment.ts";
 import { incoming, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
 import { keepReading } from "../../testkit/nodes/continuous-reads.ts";
 import { type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";

@@ -1,7 +1,7 @@
 /** Each way in which a file can leave a collection, and what readers get afterwards. */
 import { existsSync } from "node:fs";
 import { expect, vi } from "vitest";
-import { RETURNED_WITHDRAWALS_PATH } from "../../../node/src/contract/primary-assignment.ts";
+import { RETURNED_WITHDRAWALS_PATH } from "../../../node/src/contract/admin/primary-assignment.ts";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { logIn } from "../../testkit/clients/logged-in.ts";
 import { sendNodeCommand } from "../../testkit/clients/running-node.ts";

@@ -14,7 +14,7 @@ import { inspect } from "node:util";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
 import { FULL_ACCESS } from "../../../node/src/archive/bucket/access.ts";
 import { openBucket, openBucketOfSecret } from "../../../node/src/archive/bucket/open-bucket.ts";
-import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import type { NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import { runNodeCommand } from "../../testkit/clients/node-command.ts";
 import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
 import { archiveMembers, withoutReplicas } from "../../testkit/nodes/archive-members.ts";

@@ -4,7 +4,7 @@
  * @module-tag system
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { BackupRequests } from "../../../node/src/contract/backup-requests.ts";
+import type { BackupRequests } from "../../../node/src/contract/admin/backup-requests.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";

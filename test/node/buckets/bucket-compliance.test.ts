@@ -11,7 +11,7 @@ import { type Access, FULL_ACCESS, READ_ONLY } from "../../../node/src/archive/b
 import type { Bucket, StoredObject } from "../../../node/src/archive/bucket/bucket.ts";
 import type { BucketSettings } from "../../../node/src/archive/bucket/bucket-service.ts";
 import { initializeFolder, openBucket } from "../../../node/src/archive/bucket/open-bucket.ts";
-import type { BucketProvider } from "../../../node/src/contract/bucket-fields.ts";
+import type { BucketProvider } from "../../../node/src/contract/config/bucket-fields.ts";
 import { throttlingProxy } from "../../testkit/networks/throttling-proxy.ts";
 import { startAzurite } from "../../testkit/servers/azurite.ts";
 import { type S3Bucket, s3Bucket } from "../../testkit/servers/s3-bucket.ts";

@@ -16,7 +16,7 @@ import { SECRET_STATES } from "../../../node/src/archive/secrets/secret-states.t
 import { openForWriting } from "../../../node/src/archive/storage/database.ts";
 import { secretsKey } from "../../../node/src/buckets/backup/bucket-layout.ts";
 import { editsIn } from "../../../node/src/buckets/backup/journal-lines.ts";
-import { signSuccession } from "../../../node/src/contract/succession.ts";
+import { signSuccession } from "../../../node/src/contract/identity/succession.ts";
 import { DAY_MS } from "../../../node/src/contract/time-units.ts";
 import { exportIdentity, importIdentity } from "../../../node/src/federation/identity/identity-exports.ts";
 import { rotateIdentityKey } from "../../../node/src/federation/identity/rotate-identity.ts";

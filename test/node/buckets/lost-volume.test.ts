@@ -6,8 +6,8 @@
 import { cp, mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { DELETED_COLLECTION } from "../../../node/src/contract/collection-rules.ts";
-import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import { DELETED_COLLECTION } from "../../../node/src/contract/collections/collection-rules.ts";
+import type { NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { makeCollection, publicCollections, returnCollection } from "../../testkit/clients/made-collection.ts";
 import { runNodeCommand } from "../../testkit/clients/node-command.ts";

@@ -13,7 +13,7 @@ import { FULL_ACCESS } from "../../../node/src/archive/bucket/access.ts";
 import { openBucket } from "../../../node/src/archive/bucket/open-bucket.ts";
 import { createOffloadMetrics } from "../../../node/src/buckets/offload/metrics.ts";
 import { createOffloading } from "../../../node/src/buckets/offload/offloading.ts";
-import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import type { NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import { createLogger } from "../../../node/src/platform/observability/logging.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";

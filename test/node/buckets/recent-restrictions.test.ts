@@ -7,7 +7,7 @@ import { cp, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { fileKey, restrictionsKey, secretsKey } from "../../../node/src/buckets/backup/bucket-layout.ts";
-import { RETURNED_EDITS_PATH } from "../../../node/src/contract/primary-assignment.ts";
+import { RETURNED_EDITS_PATH } from "../../../node/src/contract/admin/primary-assignment.ts";
 import { logIn } from "../../testkit/clients/logged-in.ts";
 import { peersOf } from "../../testkit/clients/running-node.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { checkpointsIn, readRun } from "../../../node/src/collect/crawl/failover/crawl-folders.ts";
 import { FRONTIER_FILE } from "../../../node/src/collect/crawl/frontier/frontier-schema.ts";
-import { MEMBER_PATHS } from "../../../node/src/contract/member-api.ts";
+import { MEMBER_PATHS } from "../../../node/src/model/replicas/member-api.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import type { NodeArchive } from "../../testkit/clients/uploads.ts";
 import { type OperatedArchive, type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";

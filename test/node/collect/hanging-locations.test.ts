@@ -8,7 +8,7 @@ import { expect, test } from "vitest";
 import { hangingFoldersNote } from "../../../node/src/archive/locations/folders/folder-access.ts";
 import { openFolderFile } from "../../../node/src/archive/locations/folders/folder-file.ts";
 import type { SourceConfig } from "../../../node/src/contract/settings/sources.ts";
-import type { SourceView } from "../../../node/src/contract/source-view.ts";
+import type { SourceView } from "../../../node/src/model/files/source-view.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
 import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";

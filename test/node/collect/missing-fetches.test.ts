@@ -6,7 +6,7 @@
 import { rm } from "node:fs/promises";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { shortId } from "../../../node/src/contract/peer-name.ts";
+import { shortId } from "../../../node/src/contract/identity/peer-name.ts";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
 import { addPeer, peersOf } from "../../testkit/clients/running-node.ts";

@@ -4,7 +4,7 @@
  * @module-tag system
  */
 import { describe, expect, test } from "vitest";
-import type { ReplayMode } from "../../../node/src/contract/replay-mode.ts";
+import type { ReplayMode } from "../../../node/src/contract/config/replay-mode.ts";
 import { hasBrowser } from "../../testkit/clients/browser.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { startNodeInMode } from "../../testkit/nodes/replay-modes.ts";

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { appendFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import type { NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
 import { NodeArchive, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";

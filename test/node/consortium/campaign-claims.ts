@@ -8,7 +8,7 @@ import type {
   CampaignSite,
   CampaignSitePage,
   CampaignTotals,
-} from "../../../node/src/contract/campaign-view.ts";
+} from "../../../node/src/model/crawls/campaign-view.ts";
 import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { SITE_PATHS } from "../../testkit/federation/campaign-archives.ts";
 import { CAMPAIGN, takesPart } from "./campaign-steps.ts";

@@ -1,5 +1,5 @@
 /** Compares the copy maps of the archives with their disks. Each function returns the differences. */
-import type { CopyMap, FileCopies, FileCopiesPage } from "../../../node/src/contract/copy-map.ts";
+import type { CopyMap, FileCopies, FileCopiesPage } from "../../../node/src/contract/reports/copy-map.ts";
 import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import type { SampleFile } from "../../testkit/clients/uploads.ts";
 import type { Consortium } from "./consortium.ts";

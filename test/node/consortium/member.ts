@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { cp, open, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Agent, type Dispatcher, interceptors, request } from "undici";
-import type { CopyMap } from "../../../node/src/contract/copy-map.ts";
+import type { CopyMap } from "../../../node/src/contract/reports/copy-map.ts";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
 import { type LoggedIn, logIn } from "../../testkit/clients/logged-in.ts";
 import { peersOf, sendNodeCommand } from "../../testkit/clients/running-node.ts";

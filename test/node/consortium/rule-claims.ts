@@ -1,5 +1,5 @@
 /** Compares what the owner and the holders of a collection with changing rules show. Each function returns the differences. */
-import type { MirrorStatus } from "../../../node/src/contract/mirror-status.ts";
+import type { MirrorStatus } from "../../../node/src/contract/reports/mirror-status.ts";
 import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { closedCollections } from "./closed-collections.ts";
 import type { Consortium } from "./consortium.ts";

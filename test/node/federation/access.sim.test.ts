@@ -3,7 +3,7 @@
  * files, change lists, search hits, facets, totals and frequencies.
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import type { NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import type { SearchRequestMessage, SearchResponseMessage } from "../../../node/src/protocol/search-messages.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
 import { sha256Of } from "../../testkit/clients/uploads.ts";

@@ -7,7 +7,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { newInvitationSecret } from "../../../node/src/contract/invitation.ts";
+import { newInvitationSecret } from "../../../node/src/contract/identity/invitation.ts";
 import { readInvitation } from "../../../node/src/federation/invitations/errors.ts";
 import type { Subject, Wait } from "../../conformance/rule.ts";
 import { type Finding, findings, RULES } from "../../conformance/run.ts";

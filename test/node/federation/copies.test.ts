@@ -4,7 +4,7 @@
  * @module-tag full
  */
 import { afterEach, expect, test } from "vitest";
-import { federationUrl } from "../../../node/src/contract/federation-url.ts";
+import { federationUrl } from "../../../node/src/contract/identity/federation-url.ts";
 import type { PolicyRow } from "../../../node/src/features/federate/sync-policies/policy-rows.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";

@@ -1,6 +1,6 @@
 /** What `POST /federation/search` rejects and never reveals. For who finds which pages, see `access.test.ts`. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import type { NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import type { SearchResponseMessage } from "../../../node/src/protocol/search-messages.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
 import {

@@ -10,7 +10,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
-import { nodeIdOf } from "../../../node/src/contract/node-id.ts";
+import { nodeIdOf } from "../../../node/src/contract/identity/node-id.ts";
 import type { SearchResponseMessage } from "../../../node/src/protocol/search-messages.ts";
 import { SCORER } from "../../../node/src/search/query/ranking.ts";
 import { ANALYZER } from "../../../node/src/search/text/analyzer.ts";

@@ -7,7 +7,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, test } from "vitest";
-import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../node/src/contract/identity/federation-url.ts";
 import { type ScriptedPeer, scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
 import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";

@@ -8,7 +8,7 @@ import { once } from "node:events";
 import { get, type IncomingMessage, type ServerResponse } from "node:http";
 import { promisify } from "node:util";
 import { afterEach, expect, test } from "vitest";
-import type { PolicyEntry } from "../../../node/src/contract/documents.ts";
+import type { PolicyEntry } from "../../../node/src/contract/documents/documents.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
 import { sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
 import { CALLERS, storeFile } from "../../testkit/components/archive-in-process.ts";

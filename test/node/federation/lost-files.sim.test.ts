@@ -7,7 +7,7 @@ import { randomBytes } from "node:crypto";
 import { cp, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { EXIT_CODES } from "../../../node/src/contract/exit-codes.ts";
+import { EXIT_CODES } from "../../../node/src/contract/config/exit-codes.ts";
 import { blobPath } from "../../../node/src/platform/config/data-files.ts";
 import { runNodeCommand } from "../../testkit/clients/node-command.ts";
 import { NodeArchive, type SampleFile, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";

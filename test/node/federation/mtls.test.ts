@@ -4,7 +4,7 @@ import type { IncomingMessage } from "node:http";
 import { request } from "node:https";
 import { connect } from "node:tls";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../node/src/contract/identity/federation-url.ts";
 import { HTTP_LIMITS } from "../../../node/src/web/app.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { type ScriptedPeer, scriptedPeer } from "../../testkit/federation/scripted-peer.ts";

@@ -7,7 +7,7 @@ import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { MirrorLimit } from "../../../node/src/archive/withdrawals/shown-of-holders.ts";
 import { createWithheld } from "../../../node/src/archive/withdrawals/withheld.ts";
-import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import type { NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import { createFederatedCaptures } from "../../../node/src/federation/captures/federated-captures.ts";
 import { scanHolders } from "../../../node/src/federation/captures/holder-index.ts";
 import { PeerCaptures } from "../../../node/src/federation/captures/peer-capture.ts";

@@ -5,7 +5,7 @@
  */
 import { readFile } from "node:fs/promises";
 import { expect, test } from "vitest";
-import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../node/src/contract/identity/federation-url.ts";
 import { messagesOf, readExamples } from "../../conformance/page-examples.ts";
 import { recordExamples } from "../../conformance/record-examples.ts";
 import { startVectorNodes } from "../../conformance/vector-nodes.ts";

@@ -6,11 +6,11 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
-import { DOCUMENT_FILES } from "../../../node/src/contract/documents.ts";
-import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
-import { MEMBER_PATHS } from "../../../node/src/contract/member-api.ts";
-import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
+import type { NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
+import { DOCUMENT_FILES } from "../../../node/src/contract/documents/documents.ts";
+import { FEDERATION_PATH } from "../../../node/src/contract/identity/federation-url.ts";
+import { MEMBER_PATHS } from "../../../node/src/model/replicas/member-api.ts";
+import { documentDigest } from "../../../node/src/contract/documents/sequenced-documents.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { nodeClient } from "../../testkit/clients/node-client.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";

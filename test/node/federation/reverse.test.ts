@@ -8,7 +8,7 @@ import { writeFile } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
-import { NO_ADDRESS } from "../../../node/src/contract/federation-url.ts";
+import { NO_ADDRESS } from "../../../node/src/contract/identity/federation-url.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { REVERSE_RULES } from "../../conformance/reverse-rules.ts";
 import { Visit } from "../../conformance/rule.ts";

@@ -5,7 +5,7 @@
  */
 import { expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
-import { searchPeersMembers } from "../../../node/src/contract/search-peers.ts";
+import { searchPeersMembers } from "../../../node/src/contract/documents/search-peers.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";

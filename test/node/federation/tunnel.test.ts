@@ -5,7 +5,7 @@ import { text } from "node:stream/consumers";
 import { connect } from "node:tls";
 import { afterEach, describe, expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
-import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import type { NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import { embeddedConfig } from "../../../node/src/platform/config/config.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { nodeClient } from "../../testkit/clients/node-client.ts";

@@ -6,7 +6,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { DEFAULT_LIMITS } from "../../../node/src/contract/config-schema.ts";
+import { DEFAULT_LIMITS } from "../../../node/src/contract/config/config-schema.ts";
 import { logIn } from "../../testkit/clients/logged-in.ts";
 import { nodeClient } from "../../testkit/clients/node-client.ts";
 import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";

@@ -1,6 +1,6 @@
 /** What a member of a group gets before it is approved, on every route of peers. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../node/src/contract/identity/federation-url.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { GROUP, untilGroup } from "../../testkit/federation/group-archives.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";

@@ -2,7 +2,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { federationUrl } from "../../../node/src/contract/federation-url.ts";
+import { federationUrl } from "../../../node/src/contract/identity/federation-url.ts";
 import { GROUP, untilGroup, untilMember, untilNoMember } from "../../testkit/federation/group-archives.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";

@@ -1,7 +1,7 @@
 /** The life of a group's list among real archives. The tests build on each other. */
 import { rm } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { formatInvitation } from "../../../node/src/contract/invitation.ts";
+import { formatInvitation } from "../../../node/src/contract/identity/invitation.ts";
 import { readInvitation } from "../../../node/src/federation/invitations/errors.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";

@@ -5,7 +5,7 @@
  * @module-tag system
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { parseInvitation } from "../../../node/src/contract/invitation.ts";
+import { parseInvitation } from "../../../node/src/contract/identity/invitation.ts";
 import { nodeClient } from "../../testkit/clients/node-client.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { formGroup, GROUP, untilGroup, untilMember } from "../../testkit/federation/group-archives.ts";

@@ -4,7 +4,7 @@
  * @module-tag system
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { GroupCollection } from "../../../node/src/contract/group-view.ts";
+import type { GroupCollection } from "../../../node/src/contract/reports/group-view.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { formGroup, GROUP, joinGroup, untilMember } from "../../testkit/federation/group-archives.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";

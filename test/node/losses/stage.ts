@@ -5,8 +5,8 @@
 import { copyFile, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect } from "vitest";
-import type { FederationDocument } from "../../../node/src/contract/documents.ts";
-import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
+import type { FederationDocument } from "../../../node/src/contract/documents/documents.ts";
+import { documentDigest } from "../../../node/src/contract/documents/sequenced-documents.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { formGroup, GROUP } from "../../testkit/federation/group-archives.ts";

@@ -5,7 +5,7 @@
  */
 import { appendFile, readFile } from "node:fs/promises";
 import { expect, test } from "vitest";
-import { CLOSED_RULES } from "../../../node/src/contract/collection-rules.ts";
+import { CLOSED_RULES } from "../../../node/src/contract/collections/collection-rules.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { formGroup, GROUP } from "../../testkit/federation/group-archives.ts";

@@ -7,7 +7,7 @@ import { cp, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { ALL_ARCHIVES } from "../../../node/src/contract/replay-path.ts";
+import { ALL_ARCHIVES } from "../../../node/src/contract/collections/replay-path.ts";
 import { checkCoverage } from "../../testkit/clients/coverage-checks.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";

@@ -7,9 +7,9 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { DOCUMENT_FILES } from "../../../node/src/contract/documents.ts";
-import { federationUrl } from "../../../node/src/contract/federation-url.ts";
-import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
+import { DOCUMENT_FILES } from "../../../node/src/contract/documents/documents.ts";
+import { federationUrl } from "../../../node/src/contract/identity/federation-url.ts";
+import { documentDigest } from "../../../node/src/contract/documents/sequenced-documents.ts";
 import { nodeClient } from "../../testkit/clients/node-client.ts";
 import { addPeer } from "../../testkit/clients/running-node.ts";
 import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";

@@ -3,7 +3,7 @@ import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { CopyMap } from "../../../node/src/contract/copy-map.ts";
+import type { CopyMap } from "../../../node/src/contract/reports/copy-map.ts";
 import { type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
 import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 

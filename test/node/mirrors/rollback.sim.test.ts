@@ -5,7 +5,7 @@
  * @module-tag gate
  */
 import { expect, test, vi } from "vitest";
-import { federationUrl } from "../../../node/src/contract/federation-url.ts";
+import { federationUrl } from "../../../node/src/contract/identity/federation-url.ts";
 import { CollectionRestorer } from "../../../node/src/federation/mirrors/recovery/collection-restorer.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";

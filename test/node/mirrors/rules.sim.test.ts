@@ -6,7 +6,7 @@
  */
 
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { CopyHolder } from "../../../node/src/contract/copy-map.ts";
+import type { CopyHolder } from "../../../node/src/contract/reports/copy-map.ts";
 import type { MirrorSetting } from "../../../node/src/contract/settings/mirrors.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { type SampleFile, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";

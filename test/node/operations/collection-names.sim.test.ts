@@ -1,8 +1,8 @@
 /** Names of collections against all routes of a node. */
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { newNameProblem } from "../../../node/src/contract/collection-settings.ts";
-import { PAGE_NAMES } from "../../../node/src/contract/page-names.ts";
+import { newNameProblem } from "../../../node/src/contract/collections/collection-settings.ts";
+import { PAGE_NAMES } from "../../../node/src/model/collections/page-names.ts";
 import type { addOperationRoutes } from "../../../node/src/web/operation-routes.ts";
 import { logIn } from "../../testkit/clients/logged-in.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";

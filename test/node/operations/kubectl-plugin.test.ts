@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { buildProgram } from "../../../build/programs.mjs";
 import { loadCommands } from "../../../node/src/cli/groups.ts";
-import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
+import { documentDigest } from "../../../node/src/contract/documents/sequenced-documents.ts";
 import { PLUGIN, pluginAt } from "../../testkit/clients/plugin-at-node.ts";
 import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, expectTypeOf, onTestFinished, test, vi } f
 import { LOOKUPS } from "../../../node/src/cli/dry-run.ts";
 import { createClient } from "../../../node/src/client/client.ts";
 import type { Effects as ClientEffects } from "../../../node/src/client/effects.ts";
-import type { Effects } from "../../../node/src/contract/effects.ts";
+import type { Effects } from "../../../node/src/model/collections/effects.ts";
 import {
   OPERATIONS,
   type OperationInput,

@@ -6,7 +6,7 @@
 import { statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { expect, test } from "vitest";
-import type { ProblemCode } from "../../../node/src/contract/archive-problems.ts";
+import type { ProblemCode } from "../../../node/src/contract/admin/archive-problems.ts";
 import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { DeclaredCampaign } from "../../testkit/federation/campaign-archives.ts";

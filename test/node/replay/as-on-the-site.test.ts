@@ -2,7 +2,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the strings are scripts
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { REPLAY_MODES, type ReplayMode } from "../../../node/src/contract/replay-mode.ts";
+import { REPLAY_MODES, type ReplayMode } from "../../../node/src/contract/config/replay-mode.ts";
 import { PdfDocument } from "../../../node/src/search/documents/pdf-document.ts";
 import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
 import { type NodeInMode, startNodeInMode } from "../../testkit/nodes/replay-modes.ts";

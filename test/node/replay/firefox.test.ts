@@ -6,7 +6,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { ReplayMode } from "../../../node/src/contract/replay-mode.ts";
+import type { ReplayMode } from "../../../node/src/contract/config/replay-mode.ts";
 import { type Firefox, hasFirefox, openFirefox, type Tab } from "../../testkit/clients/firefox.ts";
 import { type NodeInMode, startNodeInMode } from "../../testkit/nodes/replay-modes.ts";
 import { flashSite, PLAYED } from "../../testkit/samples/flash-pages.ts";

@@ -5,7 +5,7 @@
  */
 import { PNG } from "pngjs";
 import { describe, expect, test } from "vitest";
-import type { ReplayMode } from "../../../node/src/contract/replay-mode.ts";
+import type { ReplayMode } from "../../../node/src/contract/config/replay-mode.ts";
 import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
 import { startNodeInMode } from "../../testkit/nodes/replay-modes.ts";
 import { flashMovie, getUrl } from "../../testkit/samples/flash-movie.ts";

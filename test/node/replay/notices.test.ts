@@ -1,6 +1,6 @@
 /** Pages without a toolbar say themselves that they are the capture of another URL, or only a part. */
 import { describe, expect, test } from "vitest";
-import type { ReplayMode } from "../../../node/src/contract/replay-mode.ts";
+import type { ReplayMode } from "../../../node/src/contract/config/replay-mode.ts";
 import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
 import { NodeArchive } from "../../testkit/clients/uploads.ts";
 import { CAPTURED_AT, startNodeInMode } from "../../testkit/nodes/replay-modes.ts";

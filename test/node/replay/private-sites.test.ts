@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { siteLabel } from "../../../node/src/contract/site-host.ts";
+import { siteLabel } from "../../../node/src/model/replay/site-host.ts";
 import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
 import { nodeClient } from "../../testkit/clients/node-client.ts";
 import { NodeArchive } from "../../testkit/clients/uploads.ts";

@@ -1,7 +1,7 @@
 /** In every replay mode, the toolbar follows the reader's links and leads to the next change of the page shown. */
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
-import { REPLAY_MODES } from "../../../node/src/contract/replay-mode.ts";
+import { REPLAY_MODES } from "../../../node/src/contract/config/replay-mode.ts";
 import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
 import { NodeArchive } from "../../testkit/clients/uploads.ts";
 import { startNodeInMode } from "../../testkit/nodes/replay-modes.ts";

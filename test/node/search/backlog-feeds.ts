@@ -1,7 +1,7 @@
 /** Feeds and watches when older files are indexed after today's crawl. */
 import { join } from "node:path";
 import { expect } from "vitest";
-import type { OpenSearchConfig } from "../../../node/src/contract/opensearch.ts";
+import type { OpenSearchConfig } from "../../../node/src/contract/config/opensearch.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";

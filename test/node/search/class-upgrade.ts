@@ -1,7 +1,7 @@
 /** Records of every class, and an index that release 39c6209b made of them. */
 import { join } from "node:path";
 import { expect } from "vitest";
-import type { OpenSearchConfig } from "../../../node/src/contract/opensearch.ts";
+import type { OpenSearchConfig } from "../../../node/src/contract/config/opensearch.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
 import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";

@@ -9,7 +9,7 @@ import { DatabaseSync } from "node:sqlite";
 import { json } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, vi } from "vitest";
-import type { OpenSearchConfig } from "../../../node/src/contract/opensearch.ts";
+import type { OpenSearchConfig } from "../../../node/src/contract/config/opensearch.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";

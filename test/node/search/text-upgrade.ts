@@ -1,7 +1,7 @@
 /** Release 9619e632 indexes some captures, and the current version finds more in the same folder. */
 import { join } from "node:path";
 import { expect } from "vitest";
-import type { OpenSearchConfig } from "../../../node/src/contract/opensearch.ts";
+import type { OpenSearchConfig } from "../../../node/src/contract/config/opensearch.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
 import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";

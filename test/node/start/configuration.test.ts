@@ -6,7 +6,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
-import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import type { NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS } from "../../../node/src/contract/settings/crawls.ts";
 import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
 import { type ArchiveNodeProcess, localFiles, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";

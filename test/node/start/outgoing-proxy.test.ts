@@ -12,7 +12,7 @@ import { createInterface } from "node:readline";
 import { createServer as createTlsServer } from "node:tls";
 import { gunzipSync } from "node:zlib";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import type { OutgoingConfig } from "../../../node/src/contract/outgoing-proxy.ts";
+import type { OutgoingConfig } from "../../../node/src/contract/config/outgoing-proxy.ts";
 import { channelsOf } from "../../../node/src/features/operate/notifications/channels.ts";
 import type { OperationInput } from "../../../node/src/features/operations.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";

@@ -6,9 +6,9 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { storedRules } from "../../../node/src/contract/collection-rules.ts";
-import { DOCUMENT_FILES } from "../../../node/src/contract/documents.ts";
-import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
+import { storedRules } from "../../../node/src/contract/collections/collection-rules.ts";
+import { DOCUMENT_FILES } from "../../../node/src/contract/documents/documents.ts";
+import { documentDigest } from "../../../node/src/contract/documents/sequenced-documents.ts";
 import { returnCollection } from "../../testkit/clients/made-collection.ts";
 import { nodeClient } from "../../testkit/clients/node-client.ts";
 import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";

@@ -5,7 +5,7 @@
  * @module-tag system
  */
 import { expect, test } from "vitest";
-import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../node/src/contract/identity/federation-url.ts";
 import { signRequest } from "../../../node/src/protocol/message-signature.ts";
 import { scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
 import { freePort } from "../../testkit/free-port.ts";

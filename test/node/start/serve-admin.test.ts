@@ -4,10 +4,10 @@ import { cp, mkdir, readdir, readFile, rename, symlink, writeFile } from "node:f
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { ADMIN_CLIENT_NAME, ADMIN_PATHS, type AdminStatus } from "../../../node/src/contract/admin-api.ts";
-import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/config-schema.ts";
-import type { TrustDocument } from "../../../node/src/contract/documents.ts";
-import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
+import { ADMIN_CLIENT_NAME, ADMIN_PATHS, type AdminStatus } from "../../../node/src/contract/admin/admin-api.ts";
+import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
+import type { TrustDocument } from "../../../node/src/contract/documents/documents.ts";
+import { documentDigest } from "../../../node/src/contract/documents/sequenced-documents.ts";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
 import { type CallOptions, type NodeClient, nodeClient } from "../../testkit/clients/node-client.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";

@@ -10,7 +10,7 @@ import { copyFile, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { connect } from "node:tls";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { nodeIdOf } from "../../../node/src/contract/node-id.ts";
+import { nodeIdOf } from "../../../node/src/contract/identity/node-id.ts";
 import { verifyDelegation } from "../../../node/src/federation/identity/delegation.ts";
 import { type NodeClient, nodeClient } from "../../testkit/clients/node-client.ts";
 import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";

@@ -5,7 +5,7 @@
  */
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import type { NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
 import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
 import {

@@ -2,7 +2,7 @@
 import { appendFile, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { CopyMap, CopyState } from "../../../node/src/contract/copy-map.ts";
+import type { CopyMap, CopyState } from "../../../node/src/contract/reports/copy-map.ts";
 import { type LoggedIn, logIn } from "../../testkit/clients/logged-in.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { addPeer, sendNodeCommand } from "../../testkit/clients/running-node.ts";

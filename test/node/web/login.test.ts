@@ -8,7 +8,7 @@ import { createServer } from "node:http";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { DEFAULT_LIMITS } from "../../../node/src/contract/config-schema.ts";
+import { DEFAULT_LIMITS } from "../../../node/src/contract/config/config-schema.ts";
 import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
 import { NodeArchive } from "../../testkit/clients/uploads.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";

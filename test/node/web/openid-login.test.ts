@@ -7,7 +7,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import { hasBrowser, openBrowser } from "../../testkit/clients/browser.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { CLIENT, type OpenIdProvider, openIdProvider } from "../../testkit/servers/openid-provider.ts";

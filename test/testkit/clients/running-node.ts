@@ -1,5 +1,5 @@
 /** Sends commands to a running node through its control socket. A process for each would take a third of a second of CPU time. */
-import { federationUrl } from "../../../node/src/contract/federation-url.ts";
+import { federationUrl } from "../../../node/src/contract/identity/federation-url.ts";
 import type { OperationInput, OperationName, OperationResult } from "../../../node/src/features/operations.ts";
 import type { PeerRow } from "../../../node/src/federation/settings/peer-rows.ts";
 import { callRunningNode } from "../../../node/src/start/control/control-client.ts";

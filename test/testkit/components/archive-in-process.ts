@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { Registry } from "prom-client";
 import { AccessPolicy } from "../../../node/src/archive/access.ts";
-import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import { type InquiryParts, inquire } from "../../../node/src/features/read/attestations/capture-inquiry.ts";
 import { ON_REPLICA } from "../../../node/src/features/primary-services.ts";
 import { entriesOf } from "../../../node/src/platform/config/config-entries.ts";

@@ -4,7 +4,7 @@ import { hash } from "node:crypto";
 import { join } from "node:path";
 import type { BlobChanges } from "../../../node/src/archive/archive.ts";
 import { FileEvents } from "../../../node/src/archive/storage/file-events.ts";
-import type { CopyMap } from "../../../node/src/contract/copy-map.ts";
+import type { CopyMap } from "../../../node/src/contract/reports/copy-map.ts";
 import { type CollectionConfig, DEFAULT_COLLECTION } from "../../../node/src/contract/settings/collections.ts";
 import { type CopyMapComponents, createCopyMap } from "../../../node/src/federation/copy-map/create-copy-map.ts";
 import type { CopyMapParts, CopyPolicy } from "../../../node/src/federation/copy-map/parts.ts";

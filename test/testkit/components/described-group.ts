@@ -1,5 +1,5 @@
 /** The facts of a group that a test describes. Members are numbered from 0, which is the archive that looks at it. */
-import type { KeptState } from "../../../node/src/contract/group-view.ts";
+import type { KeptState } from "../../../node/src/contract/reports/group-view.ts";
 import type { GroupFacts } from "../../../node/src/features/federate/groups/view.ts";
 import type { Member, Presence } from "../../../node/src/federation/groups/interfaces.ts";
 import type { OwnCollection } from "../../../node/src/protocol/group-status.ts";

@@ -1,5 +1,5 @@
 /** A copy map with every kind of holder, for tests of what presents it. */
-import type { CopyHolder, CopyMap, FileCopies } from "../../../node/src/contract/copy-map.ts";
+import type { CopyHolder, CopyMap, FileCopies } from "../../../node/src/contract/reports/copy-map.ts";
 
 const of = (files: number) => ({ files, bytes: files * 850_000_000 });
 const VERIFIED = { lastVerifiedAt: "2030-01-09T08:15:00Z", allVerifiedSince: "2029-12-20T00:00:00Z" };

@@ -5,7 +5,7 @@ import type {
   CampaignSite,
   CampaignTotals,
   ParticipantState,
-} from "../../../node/src/contract/campaign-view.ts";
+} from "../../../node/src/model/crawls/campaign-view.ts";
 import type { CampaignSetting } from "../../../node/src/contract/settings/campaign.ts";
 import type { CrawlConfig } from "../../../node/src/contract/settings/crawls.ts";
 import type { Participation } from "../../../node/src/contract/settings/participations.ts";

@@ -1,6 +1,6 @@
 /** Forms groups of real nodes through their operations. Start the nodes with `MirrorArchive.startApart`. */
 import { expect } from "vitest";
-import type { GroupMember, GroupView } from "../../../node/src/contract/group-view.ts";
+import type { GroupMember, GroupView } from "../../../node/src/contract/reports/group-view.ts";
 import type { OperationInput } from "../../../node/src/features/operations.ts";
 import type { MirrorArchive } from "./mirror-archives.ts";
 

@@ -3,7 +3,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { gzipSync } from "node:zlib";
 import { Registry } from "prom-client";
 import { surt } from "../../../node/src/archive/captures/surt.ts";
-import { epochSecondsOf } from "../../../node/src/contract/timestamp.ts";
+import { epochSecondsOf } from "../../../node/src/model/captures/timestamp.ts";
 import { OtherArchiveClients } from "../../../node/src/federation/other-archives/clients.ts";
 import type {
   ArchiveAddress,

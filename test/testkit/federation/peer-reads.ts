@@ -1,5 +1,5 @@
 /** The requests of peers that read replicas can answer, and who answered them. */
-import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../node/src/contract/identity/federation-url.ts";
 import type { NodeResponse } from "../clients/node-client.ts";
 import type { NodeArchive } from "../clients/uploads.ts";
 import type { TestNode } from "../nodes/test-node.ts";

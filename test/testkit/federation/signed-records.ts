@@ -1,6 +1,6 @@
 /** Signed peer records of nodes that exist only in a test. */
 import { generateKeyPairSync, type KeyObject } from "node:crypto";
-import { signDelegation } from "../../../node/src/contract/delegation.ts";
+import { signDelegation } from "../../../node/src/contract/identity/delegation.ts";
 import { ASFP_FEATURES, ASFP_LIMITS } from "../../../node/src/protocol/limits.ts";
 import { type PeerRecord, type SignedPeerRecord, signPeerRecord } from "../../../node/src/protocol/peer-record.ts";
 

@@ -1,6 +1,6 @@
 /** Copies files between two real nodes over a link with the given packet loss, and prints the results as JSON. */
 import { randomBytes } from "node:crypto";
-import { federationUrl } from "../../../node/src/contract/federation-url.ts";
+import { federationUrl } from "../../../node/src/contract/identity/federation-url.ts";
 import { FAULTS } from "../../../node/src/federation/sync/pieces/verdict.ts";
 import { sampleFile, sha256Of } from "../clients/uploads.ts";
 import { startSyncProcess, stopNodes, untilCopied, upload } from "../federation/sync-nodes.ts";

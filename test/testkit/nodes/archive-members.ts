@@ -4,7 +4,7 @@
  */
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
 import { SyncNode } from "../federation/sync-nodes.ts";
 import { freePort } from "../free-port.ts";

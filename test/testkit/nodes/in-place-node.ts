@@ -1,9 +1,9 @@
 /** A node with sources whose files stay in place, driven through its API and its command line. */
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import type { NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import type { SourceConfig } from "../../../node/src/contract/settings/sources.ts";
-import type { SourceView } from "../../../node/src/contract/source-view.ts";
+import type { SourceView } from "../../../node/src/model/files/source-view.ts";
 import { runCommandInProcess } from "../clients/node-command.ts";
 import { NodeArchive } from "../clients/uploads.ts";
 import { tempDir } from "../temp-dir.ts";

@@ -3,7 +3,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { FULL_ACCESS } from "../../../node/src/archive/bucket/access.ts";
 import { openBucket } from "../../../node/src/archive/bucket/open-bucket.ts";
-import type { NodeConfig, ObjectStoreConfig } from "../../../node/src/contract/config-schema.ts";
+import type { NodeConfig, ObjectStoreConfig } from "../../../node/src/contract/config/config-schema.ts";
 import { NodeArchive } from "../clients/uploads.ts";
 import { s3Bucket } from "../servers/s3-bucket.ts";
 import { s3Proxy } from "../servers/s3-proxy.ts";

@@ -1,8 +1,8 @@
 /** A node with a configuration file and an admin port, as in a pod: folders, keys, and the operator's credentials. */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { ADMIN_CLIENT_NAME, ADMIN_PATHS, type AdminStatus } from "../../../node/src/contract/admin-api.ts";
-import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/config-schema.ts";
+import { ADMIN_CLIENT_NAME, ADMIN_PATHS, type AdminStatus } from "../../../node/src/contract/admin/admin-api.ts";
+import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
 import { nodeClient } from "../clients/node-client.ts";
 import { freePort } from "../free-port.ts";

@@ -4,11 +4,11 @@
  */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { ADMIN_CLIENT_NAME, ADMIN_PATHS, type AdminStatus } from "../../../node/src/contract/admin-api.ts";
-import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/config-schema.ts";
-import { DOCUMENT_FILES, type FederationDocument } from "../../../node/src/contract/documents.ts";
-import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
-import { wholeSeconds } from "../../../node/src/contract/whole-seconds.ts";
+import { ADMIN_CLIENT_NAME, ADMIN_PATHS, type AdminStatus } from "../../../node/src/contract/admin/admin-api.ts";
+import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
+import { DOCUMENT_FILES, type FederationDocument } from "../../../node/src/contract/documents/documents.ts";
+import { documentDigest } from "../../../node/src/contract/documents/sequenced-documents.ts";
+import { wholeSeconds } from "../../../node/src/model/whole-seconds.ts";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
 import { type NodeClient, nodeClient } from "../clients/node-client.ts";
 import { NodeArchive } from "../clients/uploads.ts";

@@ -1,5 +1,5 @@
 /** Starts a node whose readers get a given replay mode. Its host names are below `localhost`, so it needs no TLS. */
-import type { ReplayMode } from "../../../node/src/contract/replay-mode.ts";
+import type { ReplayMode } from "../../../node/src/contract/config/replay-mode.ts";
 import { NodeArchive } from "../clients/uploads.ts";
 import { freePort } from "../free-port.ts";
 import { gzipEach, httpResponse, warcRecord } from "../samples/warc-builder.ts";

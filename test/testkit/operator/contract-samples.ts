@@ -1,8 +1,8 @@
 /** A sample of each message between operator and node, with every field set, for compatibility tests. */
-import type { AdminStatus } from "../../../node/src/contract/admin-api.ts";
-import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/config-schema.ts";
-import type { FederationDocument, TrustDocument } from "../../../node/src/contract/documents.ts";
-import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
+import type { AdminStatus } from "../../../node/src/contract/admin/admin-api.ts";
+import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
+import type { FederationDocument, TrustDocument } from "../../../node/src/contract/documents/documents.ts";
+import { documentDigest } from "../../../node/src/contract/documents/sequenced-documents.ts";
 
 const ID = "a".repeat(64);
 const PIN = `sha256:${"b".repeat(64)}`;

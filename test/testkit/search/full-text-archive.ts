@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { Registry } from "prom-client";
 import type { LeafSearchService, SearchResult, SearchService } from "../../../node/src/archive/archive.ts";
-import type { OpenSearchConfig } from "../../../node/src/contract/opensearch.ts";
+import type { OpenSearchConfig } from "../../../node/src/contract/config/opensearch.ts";
 import { SYSTEM_CLOCK } from "../../../node/src/platform/lifecycle/deadline.ts";
 import type { WriteFence } from "../../../node/src/platform/lifecycle/write-fence.ts";
 import { Indexer, type IndexerEvent } from "../../../node/src/search/index/indexer.ts";

@@ -2,7 +2,7 @@
  * What a provider of buckets implements: single requests, with its own retries and its errors translated. Everything
  * else is in `bucket.ts`. `test/node/buckets/bucket-compliance.test.ts` checks each provider against a real server.
  */
-import type { BucketAddressing, BucketEncryption, BucketProvider } from "../../contract/bucket-fields.ts";
+import type { BucketAddressing, BucketEncryption, BucketProvider } from "../../contract/config/bucket-fields.ts";
 import type { WriteFence } from "../../platform/lifecycle/write-fence.ts";
 import type { WebClientOptions } from "../../platform/outgoing/web-client.ts";
 

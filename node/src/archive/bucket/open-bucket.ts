@@ -4,7 +4,7 @@ import type {
   BucketAddressing,
   BucketEncryption,
   BucketProvider,
-} from "../../contract/bucket-fields.ts";
+} from "../../contract/config/bucket-fields.ts";
 import { MARKER } from "../locations/folders/object-names.ts";
 import type { Access } from "./access.ts";
 import { Bucket } from "./bucket.ts";

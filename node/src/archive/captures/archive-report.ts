@@ -1,6 +1,6 @@
 /** The report on an archive file: counts and remarks that are collected while it is read. */
 
-import { fieldOf } from "../../contract/header-field.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
 import {
   type ArchiveRecord,
   type ByteSource,

@@ -4,7 +4,7 @@
  * resolved within the file here, and between files by `../catalog/record-ids.ts`.
  */
 import { hash } from "node:crypto";
-import { fieldOf } from "../../contract/header-field.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
 import { type ArchiveRecord, type ByteSource, type RecordPlace, readArchive } from "../warc/index.ts";
 import { isFetchedAddress, mayBeAttached, wrappedPage } from "./record-address.ts";
 import { isListed } from "./record-class.ts";

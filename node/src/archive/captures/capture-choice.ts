@@ -1,5 +1,5 @@
 /** When a capture is a better answer than the nearest one with the same key, in this archive or at a peer. Pure. */
-import { epochSecondsOf } from "../../contract/timestamp.ts";
+import { epochSecondsOf } from "../../model/captures/timestamp.ts";
 
 /**
  * What a capture is looked up for. The time of a `page` is the reader's choice. A `resource` is requested with the time

@@ -3,7 +3,7 @@
  * one record for each capture: a header has its row, and the block has its text as JSON. Everything that handles stored
  * files therefore handles them, too.
  */
-import { fieldOf } from "../../contract/header-field.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
 import type { IndexedCapture, IndexedText } from "../../protocol/file-index.ts";
 import { type ArchiveRecord, type CaptureRow, openPayload } from "../warc/index.ts";
 import { printable } from "./archive-report.ts";

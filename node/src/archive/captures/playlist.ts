@@ -1,6 +1,6 @@
 /** Reads and rewrites the URLs of HLS playlists (RFC 8216). Pure. */
 
-import { fieldOf } from "../../contract/header-field.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
 import type { RawCapture } from "../services/raw-capture-service.ts";
 
 /** The tag of a variant stream, and its URL on the next line. */

@@ -2,7 +2,7 @@
  * Appends the request body to the capture's key, as pywb and its indexer do: a form, multipart, JSON, or base64. Pure.
  * @see https://specs.webrecorder.net/request-body-canonicalization/latest/
  */
-import { fieldOf } from "../../contract/header-field.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
 import type { HttpHead } from "../warc/index.ts";
 
 /** Canonical bodies are truncated to this many characters, as in pywb's lookups. */

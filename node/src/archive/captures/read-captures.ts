@@ -6,8 +6,8 @@
  * conversions: files of extracted text (WET) hold nothing else.
  */
 
-import { fieldOf } from "../../contract/header-field.ts";
-import { isRedirect } from "../../contract/is-redirect.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
+import { isRedirect } from "../../model/captures/is-redirect.ts";
 import { WarcError } from "../warc/errors.ts";
 import {
   type ArchiveEntry,

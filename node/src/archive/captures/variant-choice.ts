@@ -3,7 +3,7 @@
  * data from one URL, depending on request headers. Not all of them say so in `Vary` (RFC 9110, 12.5.5). Pure.
  */
 
-import { fieldOf } from "../../contract/header-field.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
 import type { HeaderField } from "../warc/index.ts";
 
 /** Headers by which libraries ask for a part of a page or for its data. They count even if `Vary` does not name them. */

@@ -1,7 +1,7 @@
 /** Decides which captures of a collection are visible at a given time. Every read path uses this rule. Pure. */
 
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
-import { timestampOf, timestampText } from "../../contract/timestamp.ts";
+import { timestampOf, timestampText } from "../../model/captures/timestamp.ts";
 import type { PageCapture } from "../captures/attached-records.ts";
 import { NAMED_PAGE, wrappedPage } from "../captures/record-address.ts";
 import { surt } from "../captures/surt.ts";

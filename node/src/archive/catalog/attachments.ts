@@ -7,7 +7,7 @@
  * none, which is enough for hiding. With either value the file is unread, and an erasure in its collection reads it.
  */
 import type { DatabaseSync, SQLOutputValue } from "node:sqlite";
-import { timestampText } from "../../contract/timestamp.ts";
+import { timestampText } from "../../model/captures/timestamp.ts";
 import type { AttachedRecord, PageCapture } from "../captures/attached-records.ts";
 import { mayBeAttached } from "../captures/record-address.ts";
 import { collectionOf, isIndexed } from "../history/listed-names.ts";

@@ -1,6 +1,6 @@
 /** Converts database rows about stored files to values. */
 import type { SQLOutputValue } from "node:sqlite";
-import { type FileOrigin, readOrigin } from "../../contract/file-origin.ts";
+import { type FileOrigin, readOrigin } from "../../model/files/file-origin.ts";
 import type { ArchiveFormat, Compression, DamagedRange } from "../warc/index.ts";
 
 /** Verification results of the digests that a file's records declare. */

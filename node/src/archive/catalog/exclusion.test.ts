@@ -1,7 +1,7 @@
 /** Every form of exclusion hides what it names, and no accepted form is without effect. */
 
 import { expect, test } from "vitest";
-import { exclusionProblem } from "../../contract/exclusions.ts";
+import { exclusionProblem } from "../../contract/collections/exclusions.ts";
 import { surt } from "../captures/surt.ts";
 import { hiddenCaptures, hidingOf } from "../withdrawals/hidden-captures.ts";
 import { isVisible, scopeOf } from "./access.ts";

@@ -9,7 +9,7 @@
  */
 
 import type { DatabaseSync } from "node:sqlite";
-import type { FileOrigin } from "../../contract/file-origin.ts";
+import type { FileOrigin } from "../../model/files/file-origin.ts";
 import { prepared } from "../storage/database.ts";
 import { originIn } from "./blob-row.ts";
 

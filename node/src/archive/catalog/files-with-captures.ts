@@ -1,7 +1,7 @@
 /** Finds the files that have captures in certain ranges of keys and times. Uses SQL on an open database. */
 
 import type { DatabaseSync } from "node:sqlite";
-import { timestampText } from "../../contract/timestamp.ts";
+import { timestampText } from "../../model/captures/timestamp.ts";
 import { prepared } from "../storage/database.ts";
 import { type HiddenCaptures, hidingOf } from "../withdrawals/hidden-captures.ts";
 import { type AccessScope, isVisible } from "./access.ts";

@@ -4,7 +4,7 @@
  * Uses SQL on an open database.
  */
 import type { DatabaseSync } from "node:sqlite";
-import type { AddressInTime } from "../../contract/address-in-time.ts";
+import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import type { PageCapture } from "../captures/attached-records.ts";
 import { erasedCaptures } from "../erasure/page-scope.ts";
 import { prepared } from "../storage/database.ts";

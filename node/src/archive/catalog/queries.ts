@@ -1,8 +1,8 @@
 /** The catalog's read queries, used by the reader threads and the full-text indexer. */
 
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from "node:sqlite";
-import { fileName, type StoredForm } from "../../contract/file-name.ts";
-import { timestampText } from "../../contract/timestamp.ts";
+import { fileName, type StoredForm } from "../../contract/collections/file-name.ts";
+import { timestampText } from "../../model/captures/timestamp.ts";
 import { historyQueries, IS_DATE_UNKNOWN } from "../history/history-table.ts";
 import { storedName, TRASH_GLOB } from "../history/stored-names.ts";
 import { prepared } from "../storage/database.ts";

@@ -6,10 +6,10 @@ import {
   releasedRules,
   storedRules,
   stricterRules,
-} from "../../contract/collection-rules.ts";
-import { withLayer } from "../../contract/rule-layers.ts";
+} from "../../contract/collections/collection-rules.ts";
+import { withLayer } from "../../contract/collections/rule-layers.ts";
 import { acceptEntries } from "../../contract/settings/accept-entries.ts";
-import { parseRule } from "../../contract/visibility-rule.ts";
+import { parseRule } from "../../contract/collections/visibility-rule.ts";
 import { surt } from "../captures/surt.ts";
 import { mergeReturned } from "../edits/merge-edits.ts";
 import { isVisible, scopeOf } from "./access.ts";

@@ -1,7 +1,7 @@
 /** Lists the captures that a file has or had, and finds them in other files. Uses SQL on an open database. */
 
 import type { DatabaseSync } from "node:sqlite";
-import { timestampText } from "../../contract/timestamp.ts";
+import { timestampText } from "../../model/captures/timestamp.ts";
 import { prepared } from "../storage/database.ts";
 import { digestKey } from "../warc/digest.ts";
 import type { SeenCapture } from "./access.ts";

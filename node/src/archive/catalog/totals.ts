@@ -1,6 +1,6 @@
 /** SQL queries for the totals of each collection. None reads the rows of files: see `additions.ts`. */
 import type { DatabaseSync, SQLOutputValue } from "node:sqlite";
-import { timestampText } from "../../contract/timestamp.ts";
+import { timestampText } from "../../model/captures/timestamp.ts";
 import { prepared } from "../storage/database.ts";
 import type { CatalogReads } from "./calls.ts";
 

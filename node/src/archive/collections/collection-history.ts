@@ -2,7 +2,7 @@
  * What earlier settings still decide about collections: pins and earlier rules. They apply on every member. The primary
  * runs this as a component, which writes them to the journal as soon as settings change.
  */
-import type { CollectionRules } from "../../contract/collection-rules.ts";
+import type { CollectionRules } from "../../contract/collections/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";

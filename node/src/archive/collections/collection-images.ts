@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
-import { IMAGE_LIMITS, IMAGE_TYPES, type ImageType } from "../../contract/raster-image.ts";
+import { IMAGE_LIMITS, IMAGE_TYPES, type ImageType } from "../../contract/collections/raster-image.ts";
 import type { CachedEdits, EditService, NewEdit } from "../edits/edits.ts";
 
 export interface CollectionImage {

@@ -3,8 +3,8 @@
 import { hash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import Type from "typebox";
-import { canonicalJson } from "../../contract/canonical-json.ts";
-import { type CollectionCosts, costsOf } from "../../contract/collection-costs.ts";
+import { canonicalJson } from "../../contract/cryptography/canonical-json.ts";
+import { type CollectionCosts, costsOf } from "../../contract/collections/collection-costs.ts";
 import {
   CLOSED_RULES,
   type CollectionRules,
@@ -13,17 +13,17 @@ import {
   storedRules,
   stricterRules,
   tightened,
-} from "../../contract/collection-rules.ts";
+} from "../../contract/collections/collection-rules.ts";
 import {
   type CollectionDescription,
   CollectionDescriptionSchema,
   NO_DESCRIPTION,
-} from "../../contract/collection-settings.ts";
-import { type Custody, custodyOf } from "../../contract/custody.ts";
-import { literalId } from "../../contract/present-id.ts";
+} from "../../contract/collections/collection-settings.ts";
+import { type Custody, custodyOf } from "../../contract/collections/custody.ts";
+import { literalId } from "../../contract/identity/present-id.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { COLLECTIONS, CollectionConfigSchema, DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import { wholeSeconds } from "../../model/whole-seconds.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import type { CollectionCause } from "../../platform/lifecycle/node-state.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";

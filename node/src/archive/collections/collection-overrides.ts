@@ -4,10 +4,10 @@
  * rules may be lost. All this is in the journal, so read replicas derive the same entries.
  */
 import Type from "typebox";
-import { isRestricted } from "../../contract/collection-rules.ts";
-import { MAX_HOLDERS } from "../../contract/custody.ts";
-import { type Placement, PlacementSchema, type WithPresentIds } from "../../contract/placement.ts";
-import { isAmong, literalId } from "../../contract/present-id.ts";
+import { isRestricted } from "../../contract/collections/collection-rules.ts";
+import { MAX_HOLDERS } from "../../contract/collections/custody.ts";
+import { type Placement, PlacementSchema, type WithPresentIds } from "../../contract/collections/placement.ts";
+import { isAmong, literalId } from "../../contract/identity/present-id.ts";
 import { type CollectionConfig, groupCopiesOf } from "../../contract/settings/collections.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { type CachedEdits, type EditService, internalEdit, type NewEdit } from "../edits/edits.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { editsInMemory } from "../../../../test/testkit/components/settings-in-memory.ts";
-import { NO_DESCRIPTION } from "../../contract/collection-settings.ts";
+import { NO_DESCRIPTION } from "../../contract/collections/collection-settings.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import { Settings } from "../settings/settings.ts";
 import { CollectionList, DESCRIPTION } from "./collection-list.ts";

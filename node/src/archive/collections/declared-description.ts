@@ -2,7 +2,7 @@
  * Combines a description that was saved in the archive with the one in the collection's entry. For each field, the later
  * change applies. Pure.
  */
-import type { CollectionDescription } from "../../contract/collection-settings.ts";
+import type { CollectionDescription } from "../../contract/collections/collection-settings.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 
 export type DeclaredDescription = NonNullable<CollectionConfig["description"]>;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type CollectionRules, DELETED_COLLECTION } from "../../contract/collection-rules.ts";
+import { type CollectionRules, DELETED_COLLECTION } from "../../contract/collections/collection-rules.ts";
 import { EarlierRules } from "./earlier-rules.ts";
 
 test("a restore keeps the last rules of an erased collection, not the closed ones of its deletion", () => {

@@ -15,9 +15,9 @@ import {
   rulesOf,
   stricterRules,
   tightened,
-} from "../../contract/collection-rules.ts";
-import { type Custody, custodyOf, isAsNarrow, narrowerCustody } from "../../contract/custody.ts";
-import { liftedRestrictions } from "../../contract/lifted-restrictions.ts";
+} from "../../contract/collections/collection-rules.ts";
+import { type Custody, custodyOf, isAsNarrow, narrowerCustody } from "../../contract/collections/custody.ts";
+import { liftedRestrictions } from "../../contract/collections/lifted-restrictions.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { CollectionCause } from "../../platform/lifecycle/node-state.ts";

@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { CLOSED_RULES } from "../../contract/collection-rules.ts";
+import { CLOSED_RULES } from "../../contract/collections/collection-rules.ts";
 import { FileEvents } from "../storage/file-events.ts";
 import { HiddenCollections } from "./hidden-collections.ts";
 

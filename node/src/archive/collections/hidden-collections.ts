@@ -3,7 +3,7 @@
  * what is hidden here. The catalog names them: a restored archive may never have seen their entries.
  */
 import { isDeepStrictEqual } from "node:util";
-import { CLOSED_RULES, type CollectionRules, stricterRules } from "../../contract/collection-rules.ts";
+import { CLOSED_RULES, type CollectionRules, stricterRules } from "../../contract/collections/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { isShelf } from "../history/listed-names.ts";
 

@@ -5,8 +5,8 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import { CLOSED_RULES, type CollectionRules } from "../../contract/collection-rules.ts";
-import { type LayeredRules, validLayers, withLayer } from "../../contract/rule-layers.ts";
+import { CLOSED_RULES, type CollectionRules } from "../../contract/collections/collection-rules.ts";
+import { type LayeredRules, validLayers, withLayer } from "../../contract/collections/rule-layers.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { localRulesOf, type MirrorSetting } from "../../contract/settings/mirrors.ts";
 import type { Edit } from "../catalog/journal.ts";

@@ -1,7 +1,7 @@
 /** Reports the rules that hide more or less than intended, whichever release or owner has written them. */
-import type { CollectionRules } from "../../contract/collection-rules.ts";
+import type { CollectionRules } from "../../contract/collections/collection-rules.ts";
 import { mistypedRule } from "../../contract/settings/collections.ts";
-import { minutesWarning } from "../../contract/short-ages.ts";
+import { minutesWarning } from "../../model/collections/short-ages.ts";
 import type { CollectionCause } from "../../platform/lifecycle/node-state.ts";
 import type { Settings } from "../settings/settings.ts";
 

@@ -1,5 +1,5 @@
 /** Decides whether a new collection may have a name. */
-import { type CollectionRules, rulesOf } from "../../contract/collection-rules.ts";
+import { type CollectionRules, rulesOf } from "../../contract/collections/collection-rules.ts";
 import type { CollectionList } from "./collection-list.ts";
 
 export type NameConflict = "name-taken" | "name-deleted" | "name-has-files" | "public-name-used";

@@ -3,7 +3,7 @@
  * with its collection when that gets another one or is removed, so no link ever leads to a different collection.
  */
 import Type from "typebox";
-import { type NameProblem, newNameProblem } from "../../contract/collection-settings.ts";
+import { type NameProblem, newNameProblem } from "../../contract/collections/collection-settings.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import type { CollectionCause } from "../../platform/lifecycle/node-state.ts";

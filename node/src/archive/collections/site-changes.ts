@@ -7,7 +7,7 @@ import { entryProblem } from "../../contract/settings/accept-entries.ts";
 import type { FieldProblem } from "../../contract/settings/entry-kind.ts";
 import type { SiteCareSetting } from "../../contract/settings/site-care.ts";
 import type { SiteSetting } from "../../contract/settings/sites.ts";
-import { addressOfSite, type Site } from "../../contract/site-address.ts";
+import { addressOfSite, type Site } from "../../contract/collections/site-address.ts";
 import {
   needsAdministrator,
   PRIVATE_SITE_FIELDS,
@@ -17,7 +17,7 @@ import {
   type SitePatch,
   type SiteRecord,
   startUrlOf,
-} from "../../contract/site-record.ts";
+} from "../../contract/collections/site-record.ts";
 
 /** A change of one site's record. It adds the site if the collection does not have it. */
 export interface SiteChange {

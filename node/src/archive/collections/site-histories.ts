@@ -4,10 +4,10 @@
  */
 
 import { siteEntryKey } from "../../contract/settings/sites.ts";
-import type { Site } from "../../contract/site-address.ts";
-import { NO_HISTORY, type SiteHistory, SiteHistorySchema } from "../../contract/site-history.ts";
-import type { SiteRecord } from "../../contract/site-record.ts";
-import { type CardDoubt, cardDoubts, type SiteStatus, siteStatusOf } from "../../contract/site-status.ts";
+import type { Site } from "../../contract/collections/site-address.ts";
+import { NO_HISTORY, type SiteHistory, SiteHistorySchema } from "../../model/sites/site-history.ts";
+import type { SiteRecord } from "../../contract/collections/site-record.ts";
+import { type CardDoubt, cardDoubts, type SiteStatus, siteStatusOf } from "../../model/sites/site-status.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { EditService } from "../edits/edits.ts";

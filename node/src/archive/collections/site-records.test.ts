@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { editsInMemory } from "../../../../test/testkit/components/settings-in-memory.ts";
-import type { SitePatch } from "../../contract/site-record.ts";
+import type { SitePatch } from "../../contract/collections/site-record.ts";
 import { Settings } from "../settings/settings.ts";
 import { type Curator, SiteRecords } from "./site-records.ts";
 

@@ -6,8 +6,8 @@
  */
 import type { FieldProblem } from "../../contract/settings/entry-kind.ts";
 import { siteEntryKey } from "../../contract/settings/sites.ts";
-import { addressOfSite, type Site } from "../../contract/site-address.ts";
-import { MAX_SITES, PRIVATE_SITE_FIELDS, type SiteRecord } from "../../contract/site-record.ts";
+import { addressOfSite, type Site } from "../../contract/collections/site-address.ts";
+import { MAX_SITES, PRIVATE_SITE_FIELDS, type SiteRecord } from "../../contract/collections/site-record.ts";
 import { requireRole } from "../access.ts";
 import { type Caller, hasRole } from "../caller.ts";
 import type { AuditLogService, ChangeAction } from "../edits/audit-log.ts";

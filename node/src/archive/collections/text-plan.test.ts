@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { rulesOf } from "../../contract/collection-rules.ts";
+import { rulesOf } from "../../contract/collections/collection-rules.ts";
 import { COLLECTIONS, DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import { isClosedBriefly, type MirrorState, mirroredCollection } from "./mirror-states.ts";
 import { whyNoText } from "./text-plan.ts";

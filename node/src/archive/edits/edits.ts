@@ -15,7 +15,7 @@
  * a change immediately (`web/requests/primary-forwarding.ts`). Other pages show it after a short replication delay.
  */
 
-import type { PresentId } from "../../contract/present-id.ts";
+import type { PresentId } from "../../contract/identity/present-id.ts";
 import type { EditsInput } from "../catalog/calls.ts";
 import type { Edit } from "../catalog/journal.ts";
 import { editKey } from "../catalog/journal-state.ts";

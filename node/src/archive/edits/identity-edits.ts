@@ -1,7 +1,7 @@
 /** Reads the key changes of peers from the edits in which this archive has stored those that it accepted. Pure. */
 import Value from "typebox/value";
-import { followMoves, SignedMoveSchema } from "../../contract/moves.ts";
-import type { PresentId } from "../../contract/present-id.ts";
+import { followMoves, SignedMoveSchema } from "../../contract/identity/moves.ts";
+import type { PresentId } from "../../contract/identity/present-id.ts";
 import type { Edit } from "../catalog/journal.ts";
 
 /** The key of both is the former or revoked node id. */

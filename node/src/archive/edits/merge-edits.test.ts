@@ -1,7 +1,7 @@
 import { generateKeyPairSync } from "node:crypto";
 import { expect, test } from "vitest";
-import { CLOSED_RULES } from "../../contract/collection-rules.ts";
-import { signSuccession } from "../../contract/succession.ts";
+import { CLOSED_RULES } from "../../contract/collections/collection-rules.ts";
+import { signSuccession } from "../../contract/identity/succession.ts";
 import { mergeReturned, restrictedEdits } from "./merge-edits.ts";
 
 const rules = (access: string, more: object = {}) => ({ access, embargoSeconds: 0, exclude: [], ...more });

@@ -3,7 +3,7 @@
  * kind declares how its values are merged. Pure.
  */
 import { isDeepStrictEqual } from "node:util";
-import { type PresentId, sameId } from "../../contract/present-id.ts";
+import { type PresentId, sameId } from "../../contract/identity/present-id.ts";
 import type { Edit } from "../catalog/journal.ts";
 import { editKey, type ParsedLine } from "../catalog/journal-state.ts";
 import { editStateOf, kindsWhere } from "./edit-states.ts";

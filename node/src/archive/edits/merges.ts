@@ -4,9 +4,9 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import Value from "typebox/value";
-import { CLOSED_RULES, fromStoredRules, storedRules, tightened } from "../../contract/collection-rules.ts";
-import { isRecovery, SignedMoveSchema } from "../../contract/moves.ts";
-import { isAmong, type PresentId } from "../../contract/present-id.ts";
+import { CLOSED_RULES, fromStoredRules, storedRules, tightened } from "../../contract/collections/collection-rules.ts";
+import { isRecovery, SignedMoveSchema } from "../../contract/identity/moves.ts";
+import { isAmong, type PresentId } from "../../contract/identity/present-id.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import type { Members } from "../../contract/settings/entry-kind.ts";

@@ -5,7 +5,7 @@
  * a start of the node, the first pass searches all files again.
  */
 import { messageOf } from "../../contract/coded-error.ts";
-import type { ErasureObstacle } from "../../contract/page-erasure.ts";
+import type { ErasureObstacle } from "../../model/takedowns/page-erasure.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { CatalogBlob } from "../catalog/blob-row.ts";
 import type { KnownFile } from "../history/file-history.ts";

@@ -1,6 +1,6 @@
 /** Runs the erasures of pages in the background, and reports their status. Runs only on the primary. */
 import { messageOf } from "../../contract/coded-error.ts";
-import { ERASURE_WAITS, type ErasureObstacle, type ErasureStatus } from "../../contract/page-erasure.ts";
+import { ERASURE_WAITS, type ErasureObstacle, type ErasureStatus } from "../../model/takedowns/page-erasure.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { Scheduler } from "../../platform/scheduling/scheduler.ts";
 import { ErasurePass, type Findings, type PassParts } from "./erasure-pass.ts";

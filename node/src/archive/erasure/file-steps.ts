@@ -3,8 +3,8 @@
  * to do follows from the journal and the catalog alone, so that it can be repeated after a crash, a restore or a failover.
  */
 
-import type { ErasureObstacle } from "../../contract/page-erasure.ts";
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import type { ErasureObstacle } from "../../model/takedowns/page-erasure.ts";
+import { wholeSeconds } from "../../model/whole-seconds.ts";
 import type { WriteFence } from "../../platform/lifecycle/write-fence.ts";
 import type { ArchiveServices, IntakeService, WithdrawalService } from "../archive.ts";
 import type { CatalogBlob } from "../catalog/blob-row.ts";

@@ -6,8 +6,8 @@
 import { randomUUID } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { AddressInTime } from "../../contract/address-in-time.ts";
-import type { ErasureRefusal } from "../../contract/page-erasure.ts";
+import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
+import type { ErasureRefusal } from "../../model/takedowns/page-erasure.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
 import { placeKey } from "../captures/record-place.ts";
 import { surt } from "../captures/surt.ts";

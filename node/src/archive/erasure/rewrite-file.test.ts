@@ -14,7 +14,7 @@ import {
   zstdEach,
 } from "../../../../test/testkit/samples/warc-builder.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
-import type { AddressInTime } from "../../contract/address-in-time.ts";
+import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import { memorySource } from "../warc/index.ts";
 import { findPages, rewriteFile } from "./rewrite-file.ts";
 

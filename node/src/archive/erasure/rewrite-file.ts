@@ -5,7 +5,7 @@
 
 import { createHash, type Hash } from "node:crypto";
 import { open } from "node:fs/promises";
-import type { AddressInTime } from "../../contract/address-in-time.ts";
+import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import type { AttachedRecord, PageCapture } from "../captures/attached-records.ts";
 import { readCaptures } from "../captures/read-captures.ts";
 import { NO_TIMESTAMP, recordTimestamp } from "../captures/record-date.ts";

@@ -3,7 +3,7 @@
  * the erased page. The catalog notes each file that was read, so a restart continues with the next one.
  */
 import { messageOf } from "../../contract/coded-error.ts";
-import type { ErasureObstacle } from "../../contract/page-erasure.ts";
+import type { ErasureObstacle } from "../../model/takedowns/page-erasure.ts";
 import type { UnreadFile } from "../catalog/attachments.ts";
 import type { AttachmentParts } from "../ingest/find-attachments.ts";
 

@@ -1,5 +1,5 @@
 /** Tells the state of files, and records what happens to them after they were added. Only the primary records. */
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import { wholeSeconds } from "../../model/whole-seconds.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { CatalogBlob } from "../catalog/blob-row.ts";
 import type { WithdrawnFile } from "../catalog/calls.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { CAUSES } from "../../contract/withdrawal-cause.ts";
+import { CAUSES } from "./withdrawal-cause.ts";
 import { parseLine } from "../catalog/journal.ts";
 import { eventDecoder } from "./decode.ts";
 import { encodeEvents } from "./encode.ts";

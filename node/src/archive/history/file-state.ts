@@ -1,6 +1,6 @@
 /** What can happen to a file in a collection, and the state that follows from it. Pure. */
-import type { FileOrigin } from "../../contract/file-origin.ts";
-import { CAUSES, type Cause, type Decider } from "../../contract/withdrawal-cause.ts";
+import type { FileOrigin } from "../../model/files/file-origin.ts";
+import { CAUSES, type Cause, type Decider } from "./withdrawal-cause.ts";
 
 export type { Cause, Decider };
 

@@ -1,5 +1,5 @@
 /** The values that the merge decides about: takedowns of pages, and deletions of collections. Pure. */
-import { CLOSED_RULES } from "../../contract/collection-rules.ts";
+import { CLOSED_RULES } from "../../contract/collections/collection-rules.ts";
 import { COLLECTIONS } from "../../contract/settings/collections.ts";
 import type { Edit } from "../catalog/journal.ts";
 import { decodeEntry } from "../lifecycle/stored-entry.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { CAUSES } from "../../contract/withdrawal-cause.ts";
+import { CAUSES } from "./withdrawal-cause.ts";
 import { fileState } from "./file-state.ts";
 import { type HistoryEvent, historyOf, isFileEvent, mergeHistory, onlyRestrictions, subjectKey } from "./merge.ts";
 import { outcomesOf } from "./merge-outcome.ts";

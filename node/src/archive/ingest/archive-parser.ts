@@ -3,7 +3,7 @@
  * found so far are kept, and this is not treated as a failure of the node.
  */
 
-import type { AddressInTime } from "../../contract/address-in-time.ts";
+import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import { spareMemoryBytes } from "../../platform/limits/machine.ts";
 import { isBeyondLimits, isFaultOfInput, isStall } from "../../platform/threads/errors.ts";

@@ -5,8 +5,8 @@
 import { randomUUID } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { FileOrigin } from "../../contract/file-origin.ts";
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import type { FileOrigin } from "../../model/files/file-origin.ts";
+import { wholeSeconds } from "../../model/whole-seconds.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { CatalogBlob } from "../catalog/blob-row.ts";
 import type { Commit, ParseResult, SameName } from "../catalog/calls.ts";

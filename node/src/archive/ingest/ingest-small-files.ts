@@ -2,8 +2,8 @@
  * Ingests many small files of one collection together: one parser call, one flush and one transaction. Each file is
  * accepted or rejected individually.
  */
-import type { FileOrigin } from "../../contract/file-origin.ts";
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import type { FileOrigin } from "../../model/files/file-origin.ts";
+import { wholeSeconds } from "../../model/whole-seconds.ts";
 import type { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Commit } from "../catalog/calls.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";

@@ -1,5 +1,5 @@
 /** What decides whether there is room for a file. */
-import type { FileOrigin } from "../../contract/file-origin.ts";
+import type { FileOrigin } from "../../model/files/file-origin.ts";
 
 export interface NewFile {
   readonly collection: string;

@@ -3,7 +3,7 @@
  * otherwise be there twice. If that file was taken down, it stays out, whatever its name is now.
  */
 
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import { wholeSeconds } from "../../model/whole-seconds.ts";
 import type { CatalogBlob } from "../catalog/blob-row.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { JournalEntry } from "../catalog/journal.ts";

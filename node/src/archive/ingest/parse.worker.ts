@@ -1,6 +1,6 @@
 /** A parser thread. It keeps untrusted files out of the main thread and has a memory limit. */
 
-import { epochSecondsOf } from "../../contract/timestamp.ts";
+import { epochSecondsOf } from "../../model/captures/timestamp.ts";
 import { threadMain } from "../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import type { ArchiveReport } from "../captures/archive-report.ts";

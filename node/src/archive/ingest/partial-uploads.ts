@@ -7,7 +7,7 @@ import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
 import { mkdir, readdir, readFile, rm, stat, truncate } from "node:fs/promises";
 import { join } from "node:path";
-import { uploadedBy } from "../../contract/file-origin.ts";
+import { uploadedBy } from "../../model/files/file-origin.ts";
 import { writeDurably } from "../../platform/files/durable-file.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";

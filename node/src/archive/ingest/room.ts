@@ -1,6 +1,6 @@
 /** Decides whether there is room for a new file: within the quota of its collection, and for a copy also on the volume. */
 import { statfs } from "node:fs/promises";
-import type { NodeConfig } from "../../contract/config-schema.ts";
+import type { NodeConfig } from "../../contract/config/config-schema.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { Shelf } from "../history/file-state.ts";

@@ -3,8 +3,8 @@
  * count as held. The list survives restarts.
  */
 import { rm } from "node:fs/promises";
-import type { AdminStatus } from "../../contract/admin-api.ts";
-import { isSha256Hex } from "../../contract/sha256-hex.ts";
+import type { AdminStatus } from "../../contract/admin/admin-api.ts";
+import { isSha256Hex } from "../../contract/cryptography/sha256-hex.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import { StorageError } from "../storage/errors.ts";
 import { FileEvents } from "../storage/file-events.ts";

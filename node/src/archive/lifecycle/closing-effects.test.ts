@@ -1,7 +1,7 @@
 /** Checks the rules in force for every stored form that can close a collection. Expectations use the stored members only. */
 import { isDeepStrictEqual } from "node:util";
 import { expect, test } from "vitest";
-import { CLOSED_RULES, type CollectionRules, rulesOf } from "../../contract/collection-rules.ts";
+import { CLOSED_RULES, type CollectionRules, rulesOf } from "../../contract/collections/collection-rules.ts";
 import { CollectionList } from "../collections/collection-list.ts";
 import { isClosedBriefly, mirroredCollection } from "../collections/mirror-states.ts";
 import { Edits, internalEdit } from "../edits/edits.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { CLOSED_RULES, type CollectionRules } from "../../contract/collection-rules.ts";
+import { CLOSED_RULES, type CollectionRules } from "../../contract/collections/collection-rules.ts";
 import { CollectionList } from "../collections/collection-list.ts";
 import { MirrorStates } from "../collections/mirror-states.ts";
 import { Edits } from "../edits/edits.ts";

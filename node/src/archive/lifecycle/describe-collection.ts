@@ -2,7 +2,7 @@
  * Derives from what is stored about a collection whether this archive is its owner or a holder, whether it is open, closed or
  * deleted, and whether a handover is in progress. Pure.
  */
-import { areClosed } from "../../contract/collection-rules.ts";
+import { areClosed } from "../../contract/collections/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
 import type { ClosingReason } from "./closing-reasons.ts";

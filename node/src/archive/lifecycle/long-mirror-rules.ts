@@ -3,7 +3,7 @@
  * belong to is written with every record. Pure.
  */
 import { hash } from "node:crypto";
-import { CLOSED_RULES } from "../../contract/collection-rules.ts";
+import { CLOSED_RULES } from "../../contract/collections/collection-rules.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { Members } from "../../contract/settings/entry-kind.ts";
 import type { CachedEdits, NewEdit } from "../edits/edits.ts";

@@ -1,14 +1,14 @@
 /**
  * Encodes and decodes the value that the journal stores in place of a collection's settings once the collection is in the trash
  * or erased. To earlier releases, both values look like rules that hide everything, so they show nothing and keep the name
- * reserved. The basic form of the values is in `contract/collection-rules.ts`, because the settings code needs it too. Pure.
+ * reserved. The basic form of the values is in `contract/collections/collection-rules.ts`, because the settings code needs it too. Pure.
  */
 import {
   DELETED_COLLECTION,
   isDeletedCollection,
   trashedCollection,
   trashedIn,
-} from "../../contract/collection-rules.ts";
+} from "../../contract/collections/collection-rules.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 
 /**

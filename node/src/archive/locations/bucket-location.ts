@@ -2,7 +2,7 @@
  * Files in the archive's own bucket. A mark on the volume names the object of each. `buckets/offload` writes the
  * objects, and deletes those of withdrawn files, with the access that this location states.
  */
-import type { ObjectStoreConfig } from "../../contract/config-schema.ts";
+import type { ObjectStoreConfig } from "../../contract/config/config-schema.ts";
 import { type Access, READ_ONLY } from "../bucket/access.ts";
 import { StorageError } from "../storage/errors.ts";
 import type { BucketFiles } from "./bucket-files.ts";

@@ -1,7 +1,7 @@
 /** HTTP requests of sources. Redirects are followed, and credentials are sent only to permitted hosts. */
 
 import type { Readable } from "node:stream";
-import { fieldOf } from "../../contract/header-field.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
 import { ERROR_PAGE_BYTES, explanationIn } from "../../platform/outgoing/error-page.ts";
 import {
   asciiLocation,

@@ -1,7 +1,7 @@
 /** Finds stored files by hash, in whichever location has them. Each thread that reads files has its own instance. */
 import { stat } from "node:fs/promises";
 import { dirname } from "node:path";
-import type { ObjectStoreConfig } from "../../contract/config-schema.ts";
+import type { ObjectStoreConfig } from "../../contract/config/config-schema.ts";
 import { blobPath, blobTree, dataFiles } from "../../platform/config/data-files.ts";
 import { StorageError, storageErrorOf } from "../storage/errors.ts";
 import type { FileSource } from "../warc/index.ts";

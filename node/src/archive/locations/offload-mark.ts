@@ -4,7 +4,7 @@
  */
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
-import { isSha256Hex } from "../../contract/sha256-hex.ts";
+import { isSha256Hex } from "../../contract/cryptography/sha256-hex.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 
 export interface OffloadMark {

@@ -5,7 +5,7 @@
  */
 import { createHash } from "node:crypto";
 import type { Readable } from "node:stream";
-import type { MemberCredentials } from "../../contract/member-api.ts";
+import type { MemberCredentials } from "../../model/replicas/member-api.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import type { MemberConnection } from "../../platform/outgoing/member-connection.ts";
 import type { JournalEntry } from "../catalog/journal.ts";

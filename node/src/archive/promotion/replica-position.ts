@@ -1,7 +1,7 @@
 /** Reports how much a replica has while it gets nothing new, so that a promotion can state what could be lost. */
 import { closeSync, fstatSync, openSync, readSync, statSync } from "node:fs";
-import type { RoleReport } from "../../contract/primary-assignment.ts";
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import type { RoleReport } from "../../contract/admin/primary-assignment.ts";
+import { wholeSeconds } from "../../model/whole-seconds.ts";
 import type { Follower } from "../replica/follower.ts";
 
 type Position = Pick<RoleReport, "journalBytes" | "completeUntil">;

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
-import { REPLICA_WAIT_MS } from "../../contract/lacking-replicas.ts";
+import { REPLICA_WAIT_MS } from "../../model/replicas/lacking-replicas.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { StorageError } from "../storage/errors.ts";

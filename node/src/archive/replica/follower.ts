@@ -4,7 +4,7 @@
  */
 
 import { messageOf } from "../../contract/coded-error.ts";
-import { REPLICA_WAIT_MS } from "../../contract/lacking-replicas.ts";
+import { REPLICA_WAIT_MS } from "../../model/replicas/lacking-replicas.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState, Report } from "../../platform/lifecycle/node-state.ts";

@@ -11,7 +11,7 @@ import {
   type MemberCredentials,
   PRIMARY_TERM_HEADER,
   type SnapshotResponse,
-} from "../../contract/member-api.ts";
+} from "../../model/replicas/member-api.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import type { MemberConnection, MemberResponse } from "../../platform/outgoing/member-connection.ts";
 import type { JournalPage, JournalPosition } from "../archive.ts";

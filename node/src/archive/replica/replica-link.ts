@@ -1,6 +1,6 @@
 /** The primary's client for one read replica: sends it reads of peers, and tracks whether it responds. */
 import { messageOf } from "../../contract/coded-error.ts";
-import { MEMBER_PATHS, type MemberCredentials } from "../../contract/member-api.ts";
+import { MEMBER_PATHS, type MemberCredentials } from "../../model/replicas/member-api.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import type { MemberConnection } from "../../platform/outgoing/member-connection.ts";

@@ -3,7 +3,7 @@
  * that it has flushed and applied, so each request confirms all earlier lines. What counts as a restriction is read from the
  * journal, by the same rule that closes a replica which lacks one (`pending-restrictions.ts`).
  */
-import { REPLICA_WAIT_MS } from "../../contract/lacking-replicas.ts";
+import { REPLICA_WAIT_MS } from "../../model/replicas/lacking-replicas.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { JournalService } from "../archive.ts";
 import { JournalCursor } from "../catalog/journal-page.ts";

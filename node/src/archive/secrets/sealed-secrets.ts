@@ -1,5 +1,5 @@
 /** Reads and merges lists of encrypted secrets. Pure. */
-import { type SealedSecret, SealedSecretSchema } from "../../contract/sealed-secret.ts";
+import { type SealedSecret, SealedSecretSchema } from "./sealed-secret.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 
 export type { SealedSecret };

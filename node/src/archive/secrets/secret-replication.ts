@@ -5,7 +5,7 @@
 import { hash } from "node:crypto";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import { MEMBER_PATHS, type MemberCredentials } from "../../contract/member-api.ts";
+import { MEMBER_PATHS, type MemberCredentials } from "../../model/replicas/member-api.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";

@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs";
 import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { seal, unseal } from "../../contract/sealed-text.ts";
+import { seal, unseal } from "../../contract/cryptography/sealed-text.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";

@@ -1,5 +1,5 @@
 /** The interface for captures whose text the full-text index lacks, wholly or in part. It is a part of `archive.ts`. */
-import type { Omission } from "../../contract/text-omissions.ts";
+import type { Omission } from "../../model/search/text-omissions.ts";
 
 export interface OmittedText {
   readonly url: string;

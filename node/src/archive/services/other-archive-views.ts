@@ -1,5 +1,5 @@
 /** Decides which Memento and CDX archives a view includes. Pure. */
-import { otherArchiveView } from "../../contract/replay-path.ts";
+import { otherArchiveView } from "../../contract/collections/replay-path.ts";
 import type { ShownArchive, View } from "./view.ts";
 
 /** @param active - those that are switched on */

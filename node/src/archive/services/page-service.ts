@@ -1,6 +1,6 @@
 /** The interface for showing captures in a browser. It is a part of `archive.ts`. */
-import type { Purpose } from "../../contract/replay-path.ts";
-import type { SiteView } from "../../contract/site-host.ts";
+import type { Purpose } from "../../contract/collections/replay-path.ts";
+import type { SiteView } from "../../model/replay/site-host.ts";
 import type { RawCapture } from "./raw-capture-service.ts";
 
 /** The parts of an archived page's request that identify the recorded response. */

@@ -1,6 +1,6 @@
 /** The interface for listing the captures of a URL and reading them as they were recorded. It is a part of `archive.ts`. */
 
-import type { Substitution } from "../../contract/substitution.ts";
+import type { Substitution } from "../../model/replay/substitution.ts";
 import type { CaptureUse } from "../captures/capture-choice.ts";
 import type { CaptureRange, StoredCapture } from "../catalog/stored-capture.ts";
 import type { ShownArchive, View } from "./view.ts";

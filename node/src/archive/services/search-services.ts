@@ -1,5 +1,5 @@
 /** The searches of the archive: of its own index, of the federation, and of this index for peers. Types only. */
-import type { Omission } from "../../contract/text-omissions.ts";
+import type { Omission } from "../../model/search/text-omissions.ts";
 import type { CollectionInventory } from "../../protocol/inventory.ts";
 import type { DateOrder, SearchFilters, SearchResponseMessage, SortOrder } from "../../protocol/search-messages.ts";
 

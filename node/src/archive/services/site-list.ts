@@ -4,8 +4,8 @@
  * Callers check that permission.
  */
 import Type, { type Static } from "typebox";
-import type { ValueOf } from "../../contract/schema-fields.ts";
-import type { SiteOrder } from "../../contract/site-orders.ts";
+import type { ValueOf } from "../../contract/schemas/schema-fields.ts";
+import type { SiteOrder } from "../../model/sites/site-orders.ts";
 
 const time = (description: string) => Type.String({ description: `${description}, 14 digits` });
 

@@ -1,8 +1,8 @@
 /** The interfaces for withdrawing stored files and pages. They are a part of `archive.ts`. */
 
-import type { AddressInTime } from "../../contract/address-in-time.ts";
-import type { CollectionRules } from "../../contract/collection-rules.ts";
-import type { HiddenPreview, RelatedAddresses } from "../../contract/page-withdrawal.ts";
+import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
+import type { CollectionRules } from "../../contract/collections/collection-rules.ts";
+import type { HiddenPreview, RelatedAddresses } from "../../model/takedowns/page-withdrawal.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { AttachedInput } from "../catalog/attachments.ts";
 import type { WithdrawnFile } from "../catalog/calls.ts";

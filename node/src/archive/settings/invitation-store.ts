@@ -6,7 +6,7 @@
 import { randomUUID } from "node:crypto";
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
-import { InvitationOfferSchema } from "../../contract/invitation.ts";
+import { InvitationOfferSchema } from "../../contract/identity/invitation.ts";
 import type { PeerSetting } from "../../contract/settings/peers.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { writeDurably } from "../../platform/files/durable-file.ts";

@@ -1,7 +1,7 @@
 /** Lists the blobs in a folder. Unrelated files, and files deleted during the listing, are skipped. */
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { isSha256Hex } from "../../contract/sha256-hex.ts";
+import { isSha256Hex } from "../../contract/cryptography/sha256-hex.ts";
 import { markedHash, readMark } from "../locations/offload-mark.ts";
 import type { ListedBlob, LocalBlob } from "./blob-store.ts";
 

@@ -1,6 +1,6 @@
 /** Failures of the volume and of the index files on it. Codes are log-stable: add, never rename. */
 import { errorKind } from "../../contract/coded-error.ts";
-import { sizeText } from "../../contract/size-input.ts";
+import { sizeText } from "../../contract/input/size-input.ts";
 
 const DAMAGED_JOURNAL = "the journal is damaged";
 const REBUILD = "archive-node rebuild --data DIR (in Kubernetes: kubectl archive rebuild ARCHIVE)";

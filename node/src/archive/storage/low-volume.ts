@@ -1,7 +1,7 @@
 /** Reports a nearly full volume in the admin status, so that the operator can grow it. */
 import { statfsSync } from "node:fs";
-import type { AdminStatus } from "../../contract/admin-api.ts";
-import type { NodeConfig } from "../../contract/config-schema.ts";
+import type { AdminStatus } from "../../contract/admin/admin-api.ts";
+import type { NodeConfig } from "../../contract/config/config-schema.ts";
 
 /** Less than the fifth that an archive with a bucket keeps free by itself. */
 const LOW_SHARE = 0.15;

@@ -3,7 +3,7 @@
  * withdraw it there too. Mirrors do not count: their owners do not decide about other collections.
  */
 
-import type { AddressInTime } from "../../contract/address-in-time.ts";
+import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { CollectionList } from "../collections/collection-list.ts";
 import type { EditService } from "../edits/edits.ts";

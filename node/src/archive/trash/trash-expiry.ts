@@ -5,11 +5,11 @@
  * The same goes for entries that may have come back with an old date, after they were restored in a history that is lost.
  */
 import { messageOf } from "../../contract/coded-error.ts";
-import type { RemovedCopies } from "../../contract/effects.ts";
-import { filesText } from "../../contract/files-text.ts";
+import type { RemovedCopies } from "../../model/collections/effects.ts";
+import { filesText } from "../../model/files/files-text.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import { wholeSeconds } from "../../model/whole-seconds.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { WriteFence } from "../../platform/lifecycle/write-fence.ts";
 import type { Logger } from "../../platform/observability/logging.ts";

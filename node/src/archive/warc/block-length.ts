@@ -4,7 +4,7 @@
  * length. A record that is complete is kept and gets its real length.
  */
 
-import { fieldOf } from "../../contract/header-field.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
 import type { DecodedStream, Steps } from "./decoded-stream.ts";
 import { digestOf, parseDigest } from "./digest.ts";
 import { headerLength, parseLength, type RecordHead } from "./headers.ts";

@@ -4,7 +4,7 @@
  * what they hash.
  */
 
-import { fieldOf } from "../../contract/header-field.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
 import { type ParsedDigest, parseDigest } from "./digest.ts";
 import type { ArchiveRecord, DigestForm, DigestOutcome } from "./record.ts";
 

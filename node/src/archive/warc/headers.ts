@@ -6,7 +6,7 @@
  * @see https://iipc.github.io/warc-specifications/specifications/warc-format/warc-1.1/
  */
 import { isIP } from "node:net";
-import { fieldOf } from "../../contract/header-field.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
 import type { HeaderField } from "./record.ts";
 
 /** Maximum header length, bytes. Real ones stay below 64 KiB; longer ones are hostile or not headers. */

@@ -1,6 +1,6 @@
 /** Creates a record from a header and the stream after it. The block is held in memory when it fits, else streamed. */
 
-import { fieldOf } from "../../contract/header-field.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
 import { type BlockLength, blockLength, MAX_MEMORY_BLOCK, SHORT_BYTES } from "./block-length.ts";
 import { STREAM_BYTES } from "./byte-source.ts";
 import type { DecodedStream, Steps } from "./decoded-stream.ts";

@@ -3,7 +3,7 @@ import { buffer } from "node:stream/consumers";
 import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync, zstdCompressSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { httpResponse, warcRecord } from "../../../../test/testkit/samples/warc-builder.ts";
-import { fieldOf } from "../../contract/header-field.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
 import { memorySource } from "./byte-source.ts";
 import { decodeContent, openPayload } from "./payload.ts";
 import { readRecordAt } from "./record-reader.ts";

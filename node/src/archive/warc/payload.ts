@@ -10,7 +10,7 @@ import {
   createInflateRaw,
   createZstdDecompress,
 } from "node:zlib";
-import { fieldOf } from "../../contract/header-field.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
 import { dechunk } from "./chunked.ts";
 import { lacksCoding, lacksSecondGzip, PROBE_BYTES } from "./content-codings.ts";
 import { WarcError } from "./errors.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { addressProblem } from "../../contract/address-in-time.ts";
+import { addressProblem } from "../../model/takedowns/address-in-time.ts";
 import { surt } from "../captures/surt.ts";
 import { hiddenCaptures, hidingOf } from "./hidden-captures.ts";
 

@@ -7,8 +7,8 @@ import {
   isPrefix,
   lastMoment,
   withdrawnSite,
-} from "../../contract/address-in-time.ts";
-import { readingsOf } from "../../contract/typed-address.ts";
+} from "../../model/takedowns/address-in-time.ts";
+import { readingsOf } from "../../contract/input/typed-address.ts";
 import { surt } from "../captures/surt.ts";
 import { withPlainKey } from "../captures/tracking-parameters.ts";
 import { excludedPrefixes } from "../catalog/exclusion.ts";

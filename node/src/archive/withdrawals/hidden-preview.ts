@@ -1,6 +1,6 @@
 /** Previews what a withdrawal or an exclusion would hide. */
 
-import type { HiddenPreview } from "../../contract/page-withdrawal.ts";
+import type { HiddenPreview } from "../../model/takedowns/page-withdrawal.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { StoredCapture } from "../catalog/stored-capture.ts";
 import { trackingPositions, type VariantsInput } from "../catalog/tracked-keys.ts";

@@ -1,6 +1,6 @@
 /** A withdrawal applies to one collection. Finds the others that still have the page or the file. */
 
-import type { AddressInTime } from "../../contract/address-in-time.ts";
+import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import { keysBeginning } from "../catalog/key-ranges.ts";

@@ -3,7 +3,7 @@
  * hidden and erased too (`../catalog/record-ids.ts`). In a collection with orphans, each file with a withdrawn page is read once.
  * The ids of erased records go into the journal in every collection, because an orphan can arrive when their file is gone.
  */
-import type { AddressInTime } from "../../contract/address-in-time.ts";
+import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import { unlessAborted, untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";

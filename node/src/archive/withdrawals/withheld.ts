@@ -6,7 +6,7 @@
  * a mirror apply only to the files of its collection: its owner does not decide about the captures of other archives.
  */
 
-import { hidesCaptures, isRestricted } from "../../contract/collection-rules.ts";
+import { hidesCaptures, isRestricted } from "../../contract/collections/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { CaptureOfPeer, HoldingQueries } from "../archive.ts";
 import type { PageCapture } from "../captures/attached-records.ts";

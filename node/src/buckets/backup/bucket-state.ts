@@ -2,7 +2,7 @@
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { BucketError } from "../../archive/bucket/errors.ts";
-import type { AdminBackup } from "../../contract/admin-api.ts";
+import type { AdminBackup } from "../../contract/admin/admin-api.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import type { BucketFindings, Inspected } from "./inspect-bucket.ts";
 import { reportedMessage } from "./requests.ts";

@@ -1,6 +1,6 @@
 /** Why a backup is not made or not restored. Codes are log-stable: add, never rename. */
 import { errorKind } from "../../contract/coded-error.ts";
-import type { CollectionRules } from "../../contract/collection-rules.ts";
+import type { CollectionRules } from "../../contract/collections/collection-rules.ts";
 
 export const BackupError = errorKind("BackupError", {
   NO_BACKUP: ({ bucket }: { bucket: string }) =>

@@ -14,8 +14,8 @@ import {
   LISTED_BACKUPS,
   type ListedBackup,
   type MissingKey,
-} from "../../contract/backup-requests.ts";
-import type { BackupConfig } from "../../contract/config-schema.ts";
+} from "../../contract/admin/backup-requests.ts";
+import type { BackupConfig } from "../../contract/config/config-schema.ts";
 import type { WriteFence } from "../../platform/lifecycle/write-fence.ts";
 import { type BackupReader, readBackups } from "./backup-reader.ts";
 import { probeKey, type StoredBackup } from "./bucket-layout.ts";

@@ -5,7 +5,7 @@
 import { READ_ONLY } from "../../archive/bucket/access.ts";
 import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import type { JournalCopy } from "../../archive/journal-fixity/repair-lines.ts";
-import type { BackupLocation } from "../../contract/bucket-fields.ts";
+import type { BackupLocation } from "../../contract/config/bucket-fields.ts";
 import { storedBackups } from "./bucket-layout.ts";
 
 /** Yields the journals of all backups in the bucket, also of other node ids, because a restored archive may have a new id. */

@@ -1,6 +1,6 @@
 /** Estimates how long the backups keep the bytes of a file that is erased now. Pure. */
-import type { AdminBackup } from "../../contract/admin-api.ts";
-import type { BackupConfig } from "../../contract/config-schema.ts";
+import type { AdminBackup } from "../../contract/admin/admin-api.ts";
+import type { BackupConfig } from "../../contract/config/config-schema.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
 import { cronOf, nextRunMs } from "../../platform/scheduling/schedule.ts";
 

@@ -18,7 +18,7 @@ import {
 } from "../../archive/history/merge-journal.ts";
 import { outcomesOf } from "../../archive/history/merge-outcome.ts";
 import { closedIfDisputed, standingValues } from "../../archive/history/merge-values.ts";
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import { wholeSeconds } from "../../model/whole-seconds.ts";
 import { type BackupReader, withRestrictions } from "./backup-reader.ts";
 import { hasRestrictions, type StoredBackup } from "./bucket-layout.ts";
 import { leftOutOf } from "./left-out.ts";

@@ -2,7 +2,7 @@
 import type { FileName } from "../../archive/history/file-state.ts";
 import { subjectKey } from "../../archive/history/merge.ts";
 import type { Outcomes } from "../../archive/history/merge-outcome.ts";
-import { LISTED_LEFT_OUT, type RestoreReport } from "../../contract/backup-requests.ts";
+import { LISTED_LEFT_OUT, type RestoreReport } from "../../contract/admin/backup-requests.ts";
 
 /**
  * @param withdrawn - files of the backup

@@ -1,7 +1,7 @@
 /** Metrics of backups. */
 
 import { Gauge, type Registry } from "prom-client";
-import type { DrillReport } from "../../contract/backup-drill.ts";
+import type { DrillReport } from "../../contract/reports/backup-drill.ts";
 import { addCounter } from "../../platform/observability/metric-kinds.ts";
 
 export interface BackupMetrics {

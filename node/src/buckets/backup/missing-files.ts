@@ -4,7 +4,7 @@
  */
 import { rm } from "node:fs/promises";
 import type { HoldingQueries, OffloadService } from "../../archive/archive.ts";
-import type { NodeConfig } from "../../contract/config-schema.ts";
+import type { NodeConfig } from "../../contract/config/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";

@@ -2,7 +2,7 @@
  * Finds out whether the archive has taken the place of one with its name whose identity key it lacks. Each backup records
  * the finding, so that it lasts until the key is back, or a user has superseded that identity's backup.
  */
-import type { MissingKey, RestoredBackup } from "../../contract/backup-requests.ts";
+import type { MissingKey, RestoredBackup } from "../../contract/admin/backup-requests.ts";
 import type { BackupReader } from "./backup-reader.ts";
 import type { ArchiveIdentity, History } from "./history.ts";
 import { qualifiedName } from "./summary.ts";

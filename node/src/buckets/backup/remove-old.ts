@@ -5,7 +5,7 @@
  */
 
 import type { Bucket } from "../../archive/bucket/bucket.ts";
-import type { BackupConfig } from "../../contract/config-schema.ts";
+import type { BackupConfig } from "../../contract/config/config-schema.ts";
 import { type BackupReader, readBackups } from "./backup-reader.ts";
 import { collectionsKey, fileKey, journalKey, type StoredBackup } from "./bucket-layout.ts";
 import { continues, finalFacts, type KnownFacts, knownFacts } from "./continuity.ts";

@@ -2,7 +2,7 @@
 
 import type { Static, TSchema } from "typebox";
 import Value from "typebox/value";
-import type { BackupRequests } from "../../contract/backup-requests.ts";
+import type { BackupRequests } from "../../contract/admin/backup-requests.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 
 /** The requests in the federation document. */

@@ -22,10 +22,10 @@ import { requireIntactLines } from "../../archive/journal-fixity/damaged-lines.t
 import { prepareStoppedJournal } from "../../archive/journal-fixity/inspect-journal.ts";
 import { isNameUnknown, type ReplicaSource } from "../../archive/replica/primary-recovery.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
-import { leftOutMessage } from "../../contract/backup-messages.ts";
-import type { BackupLocation } from "../../contract/bucket-fields.ts";
-import { storedRules } from "../../contract/collection-rules.ts";
-import type { NodeConfig } from "../../contract/config-schema.ts";
+import { leftOutMessage } from "./backup-messages.ts";
+import type { BackupLocation } from "../../contract/config/bucket-fields.ts";
+import { storedRules } from "../../contract/collections/collection-rules.ts";
+import type { NodeConfig } from "../../contract/config/config-schema.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { COLLECTIONS, DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";

@@ -1,7 +1,7 @@
 /** Remembers from which backup the volume was filled, for the status. */
-import { type RestoredBackup, RestoredBackupSchema } from "../../contract/backup-requests.ts";
-import type { NodeConfig } from "../../contract/config-schema.ts";
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import { type RestoredBackup, RestoredBackupSchema } from "../../contract/admin/backup-requests.ts";
+import type { NodeConfig } from "../../contract/config/config-schema.ts";
+import { wholeSeconds } from "../../model/whole-seconds.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { BackupId } from "./bucket-layout.ts";

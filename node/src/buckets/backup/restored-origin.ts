@@ -2,7 +2,7 @@
  * Decides the origin (how a file arrived, such as by a crawl) of a file that is copied from a backup into a running archive.
  * Pure.
  */
-import type { FileOrigin } from "../../contract/file-origin.ts";
+import type { FileOrigin } from "../../model/files/file-origin.ts";
 
 /**
  * A restored file keeps the origin that the backup records, such as the crawl that made it. If the backup is of another

@@ -5,7 +5,7 @@ import { READ_ONLY } from "../../archive/bucket/access.ts";
 import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { isMirror } from "../../archive/collections/mirror-states.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
-import { BackupFolder } from "../../contract/bucket-fields.ts";
+import { BackupFolder } from "../../contract/config/bucket-fields.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { filesFolder } from "./bucket-layout.ts";
 

@@ -6,9 +6,9 @@ import {
   type RestoreReport,
   RestoreReportSchema,
   type RestoreRequest,
-} from "../../contract/backup-requests.ts";
-import type { BackupLocation } from "../../contract/bucket-fields.ts";
-import type { NodeConfig } from "../../contract/config-schema.ts";
+} from "../../contract/admin/backup-requests.ts";
+import type { BackupLocation } from "../../contract/config/bucket-fields.ts";
+import type { NodeConfig } from "../../contract/config/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";

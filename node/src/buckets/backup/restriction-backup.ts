@@ -21,7 +21,7 @@ import { outcomesOf } from "../../archive/history/merge-outcome.ts";
 import { closedIfDisputed } from "../../archive/history/merge-values.ts";
 import { maskDamage } from "../../archive/journal-fixity/damaged-lines.ts";
 import { decodeEntry } from "../../archive/lifecycle/stored-entry.ts";
-import type { BackupLocation } from "../../contract/bucket-fields.ts";
+import type { BackupLocation } from "../../contract/config/bucket-fields.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { WriteFence } from "../../platform/lifecycle/write-fence.ts";
 import { type BackupReader, readBackups, readCurrent, withLines } from "./backup-reader.ts";

@@ -1,5 +1,5 @@
 /** Selects the backup to restore. */
-import { parseHash } from "../../contract/hash-input.ts";
+import { parseHash } from "../../contract/input/hash-input.ts";
 import type { BackupReader } from "./backup-reader.ts";
 import type { BackupId, StoredBackup } from "./bucket-layout.ts";
 import { BackupError } from "./errors.ts";

@@ -3,7 +3,7 @@ import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import Type, { type Static } from "typebox";
 import type { Bucket } from "../../archive/bucket/bucket.ts";
-import { BACKUP_NAME_PATTERN, MissingKeySchema } from "../../contract/backup-requests.ts";
+import { BACKUP_NAME_PATTERN, MissingKeySchema } from "../../contract/admin/backup-requests.ts";
 import { CollectionConfigSchema } from "../../contract/settings/collections.ts";
 import { type BackupId, type StoredBackup, summaryKey } from "./bucket-layout.ts";
 import { parseReport } from "./requests.ts";

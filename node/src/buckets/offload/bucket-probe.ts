@@ -3,8 +3,8 @@
 import { READ_ONLY } from "../../archive/bucket/access.ts";
 import type { Bucket } from "../../archive/bucket/bucket.ts";
 import { openBucket } from "../../archive/bucket/open-bucket.ts";
-import type { AdminObjectStore } from "../../contract/admin-api.ts";
-import type { ObjectStoreConfig } from "../../contract/config-schema.ts";
+import type { AdminObjectStore } from "../../contract/admin/admin-api.ts";
+import type { ObjectStoreConfig } from "../../contract/config/config-schema.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";

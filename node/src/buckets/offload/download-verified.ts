@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { open } from "node:fs/promises";
 import { basename } from "node:path";
-import type { SnapshotPart } from "../../contract/member-api.ts";
+import type { SnapshotPart } from "../../model/replicas/member-api.ts";
 import { OffloadError } from "./errors.ts";
 
 /**

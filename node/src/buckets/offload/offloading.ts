@@ -3,8 +3,8 @@
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { isFolderFull } from "../../archive/bucket/errors.ts";
 import { openBucket } from "../../archive/bucket/open-bucket.ts";
-import type { AdminObjectStore } from "../../contract/admin-api.ts";
-import type { NodeConfig, ObjectStoreConfig } from "../../contract/config-schema.ts";
+import type { AdminObjectStore } from "../../contract/admin/admin-api.ts";
+import type { NodeConfig, ObjectStoreConfig } from "../../contract/config/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";

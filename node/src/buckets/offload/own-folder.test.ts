@@ -1,7 +1,7 @@
 import { generateKeyPairSync } from "node:crypto";
 import { expect, test } from "vitest";
-import { nodeIdOf } from "../../contract/node-id.ts";
-import { signSuccession } from "../../contract/succession.ts";
+import { nodeIdOf } from "../../contract/identity/node-id.ts";
+import { signSuccession } from "../../contract/identity/succession.ts";
 import { inOwnFolder, lastUsed } from "./own-folder.ts";
 
 const before = generateKeyPairSync("ed25519");

@@ -2,7 +2,7 @@
  * Decides in which folder of the bucket a node keeps its files. No two nodes share one, because each deletes what it
  * withdrew. Pure.
  */
-import { endsOf, movesTo, type SignedMove } from "../../contract/moves.ts";
+import { endsOf, movesTo, type SignedMove } from "../../contract/identity/moves.ts";
 import type { Progress } from "./follow-commits.ts";
 
 /** In the file `object-store.json`. */

@@ -1,6 +1,6 @@
 /** Compares the free space of the volume with the share that `objectStore.freePercent` keeps free. */
 import { statfs } from "node:fs/promises";
-import type { ObjectStoreConfig } from "../../contract/config-schema.ts";
+import type { ObjectStoreConfig } from "../../contract/config/config-schema.ts";
 
 const FREE_PERCENT = 20;
 /** Extra space to free, so that the files are not listed again for every new file. */

@@ -1,13 +1,13 @@
 /** Formats campaigns, their sites and invitations for the terminal. Pure. */
-import { holdersOf, nameIn, OWN_NAME, withOwnName } from "../../contract/campaign-names.ts";
-import { isLimit } from "../../contract/campaign-requests.ts";
+import { holdersOf, nameIn, OWN_NAME, withOwnName } from "../../model/crawls/campaign-names.ts";
+import { isLimit } from "../../model/crawls/campaign-requests.ts";
 import {
   type CampaignProgress,
   type CampaignSite,
   isBlockedByLimit,
   SITE_STATES,
-} from "../../contract/campaign-view.ts";
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
+} from "../../model/crawls/campaign-view.ts";
+import { wholeSeconds } from "../../model/whole-seconds.ts";
 import { limitAdvice } from "../../features/collect/campaigns/continuation.ts";
 import { problemsText } from "../../features/collect/campaigns/downloads.ts";
 import type { CampaignTerms } from "../../protocol/campaign.ts";

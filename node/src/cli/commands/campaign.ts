@@ -2,11 +2,11 @@
 
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
-import { nameIn } from "../../contract/campaign-names.ts";
-import { type CampaignCommand, SEED_LIST_BYTES } from "../../contract/campaign-requests.ts";
-import { type CampaignSite, SITE_STATES } from "../../contract/campaign-view.ts";
-import { EXIT_CODES } from "../../contract/exit-codes.ts";
-import type { Accepted } from "../../contract/schema-fields.ts";
+import { nameIn } from "../../model/crawls/campaign-names.ts";
+import { type CampaignCommand, SEED_LIST_BYTES } from "../../model/crawls/campaign-requests.ts";
+import { type CampaignSite, SITE_STATES } from "../../model/crawls/campaign-view.ts";
+import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
+import type { Accepted } from "../../contract/schemas/schema-fields.ts";
 import type { SeedChange } from "../../features/collect/campaigns/campaign-service.ts";
 import { continuationOf, limitAdvice } from "../../features/collect/campaigns/continuation.ts";
 import { type ListSites, sitesCsv, sitesInBatches } from "../../features/collect/campaigns/downloads.ts";

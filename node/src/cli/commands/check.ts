@@ -2,8 +2,8 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MissingResource } from "../../archive/services/missing-resources.ts";
-import { EXIT_CODES } from "../../contract/exit-codes.ts";
-import { stepsText } from "../../contract/step-texts.ts";
+import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
+import { stepsText } from "../../contract/reports/step-texts.ts";
 import type { FetchedResource } from "../../features/collect/checks/missing-fetches.ts";
 import type { CheckResult } from "../../features/collect/checks/operations.ts";
 import { OperationError } from "../../operations/errors.ts";

@@ -1,13 +1,13 @@
 /** `archive-node collection`: creates collections, sets who may keep them, and restores them from their mirrors. */
 
 import { setTimeout as delay } from "node:timers/promises";
-import type { CollectionCosts } from "../../contract/collection-costs.ts";
-import { EXIT_CODES } from "../../contract/exit-codes.ts";
-import { parseHash } from "../../contract/hash-input.ts";
-import { pageNameWarning } from "../../contract/page-names.ts";
-import type { Recoverable, RestoreStatus } from "../../contract/restore-status.ts";
-import { COPY_FIELDS, type CustodyFields } from "../../contract/settings/custody-fields.ts";
-import { parseQuota, sizeText } from "../../contract/size-input.ts";
+import type { CollectionCosts } from "../../contract/collections/collection-costs.ts";
+import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
+import { parseHash } from "../../contract/input/hash-input.ts";
+import { pageNameWarning } from "../../model/collections/page-names.ts";
+import type { Recoverable, RestoreStatus } from "../../model/collections/restore-status.ts";
+import { COPY_FIELDS, type CustodyFields } from "../../model/input/custody-fields.ts";
+import { parseQuota, sizeText } from "../../contract/input/size-input.ts";
 import type { Call } from "../../features/operations.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { badUsage } from "../../platform/config/errors.ts";

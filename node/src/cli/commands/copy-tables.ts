@@ -6,8 +6,8 @@ import {
   type CopyIndex,
   type CopyLevel,
   type FileCopies,
-} from "../../contract/copy-map.ts";
-import { safetyIn } from "../../contract/read-safety.ts";
+} from "../../contract/reports/copy-map.ts";
+import { safetyIn } from "../../model/collections/read-safety.ts";
 import { safetyAdvice, safetyLabel } from "../../features/federate/copies/safety-items.ts";
 import type { CollectionCopies } from "../../features/federate/copies/service.ts";
 import { catalog } from "../../web/ui/catalog.ts";

@@ -1,7 +1,7 @@
 /** Has a running node check a list of sites. A command has a size limit, so a long list takes several checks. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import type { CheckScope, SiteFilter } from "../../contract/coverage.ts";
+import type { CheckScope, SiteFilter } from "../../features/collect/coverage/limits.ts";
 import type { CheckedArchive, CheckStatus, SiteResult } from "../../features/collect/coverage/schemas.ts";
 import type { ListedSite, SiteList } from "../../features/collect/coverage/site-list.ts";
 import type { Call } from "../../features/operations.ts";

@@ -1,9 +1,9 @@
 /** `archive-node coverage`: prints which archives hold the sites of a list. */
 
-import { firstMoment } from "../../contract/address-in-time.ts";
-import { CHECK_SCOPES, SITE_FILTERS, START_PAGES } from "../../contract/coverage.ts";
-import { dateProblemText, parseDate } from "../../contract/date-input.ts";
-import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import { firstMoment } from "../../model/takedowns/address-in-time.ts";
+import { CHECK_SCOPES, SITE_FILTERS, START_PAGES } from "../../features/collect/coverage/limits.ts";
+import { dateProblemText, parseDate } from "../../contract/input/date-input.ts";
+import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
 import { CoverageError } from "../../features/collect/coverage/errors.ts";
 import {
   CSV_HEADER,

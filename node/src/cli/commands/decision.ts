@@ -1,5 +1,5 @@
 /** `archive-node decision`: lists what waits for a decision, and carries out a choice. */
-import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
 import type { OperationName, OperationResult } from "../../features/operations.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { badUsage } from "../../platform/config/errors.ts";

@@ -1,7 +1,7 @@
 /** The commands `archive-node erase-page`, which erases a page from the stored files, and `erasure`, which tracks that work. */
 
-import { dateProblemText, parseBounds } from "../../contract/date-input.ts";
-import type { ErasureStatus } from "../../contract/page-erasure.ts";
+import { dateProblemText, parseBounds } from "../../contract/input/date-input.ts";
+import type { ErasureStatus } from "../../model/takedowns/page-erasure.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand, changing, listing } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";

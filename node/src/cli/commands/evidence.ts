@@ -1,9 +1,9 @@
 /** `archive-node evidence`: shows who vouches for a capture, and checks downloaded evidence. */
 import { access } from "node:fs/promises";
 import { messageOf } from "../../contract/coded-error.ts";
-import { EXIT_CODES } from "../../contract/exit-codes.ts";
-import { isSha256Hex } from "../../contract/sha256-hex.ts";
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
+import { isSha256Hex } from "../../contract/cryptography/sha256-hex.ts";
+import { wholeSeconds } from "../../model/whole-seconds.ts";
 import type { CaptureFacts, HolderFacts } from "../../features/read/attestations/schemas.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import type { CheckedEvidence } from "../../protocol/evidence.ts";

@@ -1,8 +1,8 @@
 /** The commands that withdraw stored files and pages, free local copies, and verify the stored files. */
 
-import { type Bounds, dateProblemText, parseBounds, writtenDate } from "../../contract/date-input.ts";
-import { EXIT_CODES } from "../../contract/exit-codes.ts";
-import { parseHash } from "../../contract/hash-input.ts";
+import { type Bounds, dateProblemText, parseBounds, writtenDate } from "../../contract/input/date-input.ts";
+import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
+import { parseHash } from "../../contract/input/hash-input.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand } from "../archive-command.ts";
 import { warn } from "../command-io.ts";

@@ -1,9 +1,9 @@
 /** What `archive-node group` prints. Pure. */
 
-import type { Consequence, GroupCollection, GroupView, WhatIf } from "../../contract/group-view.ts";
-import { type AdoptionStep, adoptionCommand, adoptionStepsOf } from "../../contract/lost-members.ts";
-import { shortId } from "../../contract/peer-name.ts";
-import { needsHelp, safetyIn } from "../../contract/read-safety.ts";
+import type { Consequence, GroupCollection, GroupView, WhatIf } from "../../contract/reports/group-view.ts";
+import { type AdoptionStep, adoptionCommand, adoptionStepsOf } from "../../contract/reports/lost-members.ts";
+import { shortId } from "../../contract/identity/peer-name.ts";
+import { needsHelp, safetyIn } from "../../model/collections/read-safety.ts";
 import { riskOf, scopeOf } from "../../features/federate/groups/finding-items.ts";
 import { catalog } from "../../web/ui/catalog.ts";
 import { FORMATS } from "../../web/ui/formats.ts";

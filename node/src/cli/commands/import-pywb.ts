@@ -5,10 +5,10 @@
 
 import { chmod, chown, readdir, readFile, realpath, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { isRestricted } from "../../contract/collection-rules.ts";
-import { EXIT_CODES } from "../../contract/exit-codes.ts";
-import { parseHash } from "../../contract/hash-input.ts";
-import { decodeSavedText, isUnicode } from "../../contract/saved-text.ts";
+import { isRestricted } from "../../contract/collections/collection-rules.ts";
+import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
+import { parseHash } from "../../contract/input/hash-input.ts";
+import { decodeSavedText, isUnicode } from "../../contract/input/saved-text.ts";
 import { ArchiveNodeDocument, type Claim } from "../../features/collect/pywb-import/archive-node-document.ts";
 import { ConfigDocument } from "../../features/collect/pywb-import/entries.ts";
 import { codeOf, Installation } from "../../features/collect/pywb-import/installation.ts";

@@ -1,11 +1,11 @@
 /** `archive-node peer invite`, `accept`, `invitations` and `revoke`. */
 
 import { createInterface } from "node:readline/promises";
-import { EXIT_CODES } from "../../contract/exit-codes.ts";
-import { isLoopbackUrl } from "../../contract/federation-url.ts";
-import type { Invitation } from "../../contract/invitation.ts";
-import { shortId } from "../../contract/peer-name.ts";
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
+import { isLoopbackUrl } from "../../contract/identity/federation-url.ts";
+import type { Invitation } from "../../contract/identity/invitation.ts";
+import { shortId } from "../../contract/identity/peer-name.ts";
+import { wholeSeconds } from "../../model/whole-seconds.ts";
 import { type ArchiveIo, archiveCommand, listing } from "../archive-command.ts";
 import { print, warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
@@ -14,7 +14,7 @@ import { ask } from "../question.ts";
 import { columnsOf } from "../table.ts";
 
 /** Loaded on demand, because its schemas take longer to load than most `peer` commands take to run. */
-const invitationFormat = () => import("../../contract/invitation.ts");
+const invitationFormat = () => import("../../contract/identity/invitation.ts");
 
 const REACH = {
   none: "This archive has no address, so the invitation works only through a peer that relays for both archives.\n",

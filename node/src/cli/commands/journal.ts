@@ -1,6 +1,6 @@
 /** The commands that check and repair the journal. */
 import type { JournalCheck } from "../../archive/journal-fixity/journal-fixity.ts";
-import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
 import { archiveCommand } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
 

@@ -1,11 +1,11 @@
 /** `archive-node mirror`: the collections of peers that this archive keeps. */
 
-import { filesText } from "../../contract/files-text.ts";
-import type { MirrorStatus } from "../../contract/mirror-status.ts";
-import { shortId } from "../../contract/peer-name.ts";
-import { type MirrorFields, mirrorFieldsOf, withMirrorFields } from "../../contract/settings/mirror-fields.ts";
+import { filesText } from "../../model/files/files-text.ts";
+import type { MirrorStatus } from "../../contract/reports/mirror-status.ts";
+import { shortId } from "../../contract/identity/peer-name.ts";
+import { type MirrorFields, mirrorFieldsOf, withMirrorFields } from "../../model/input/mirror-fields.ts";
 import type { MirrorSetting } from "../../contract/settings/mirrors.ts";
-import { minutesWarning } from "../../contract/short-ages.ts";
+import { minutesWarning } from "../../model/collections/short-ages.ts";
 import type { OperationResult } from "../../features/operations.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand, changing } from "../archive-command.ts";

@@ -1,8 +1,8 @@
 /** What the `peer` commands do for archives that speak Memento or CDX. */
 
-import { parseHash } from "../../contract/hash-input.ts";
-import { OTHER_PROTOCOLS, type OtherProtocol, otherArchiveName } from "../../contract/other-archive-names.ts";
-import { KNOWN_ARCHIVES } from "../../contract/public-archives.ts";
+import { parseHash } from "../../contract/input/hash-input.ts";
+import { OTHER_PROTOCOLS, type OtherProtocol, otherArchiveName } from "../../contract/config/other-archive-names.ts";
+import { KNOWN_ARCHIVES } from "../../model/peers/public-archives.ts";
 import type { Call } from "../../features/operations.ts";
 import { PeerSettingsError } from "../../federation/settings/errors.ts";
 import type { OtherArchiveRow } from "../../federation/settings/other-archive-editor.ts";

@@ -1,9 +1,9 @@
 /** `archive-node peer check`: tests the connection to peers step by step. */
 
-import { EXIT_CODES } from "../../contract/exit-codes.ts";
-import { federationUrl } from "../../contract/federation-url.ts";
-import { CHECK_SIDES, CHECK_STEPS } from "../../contract/peer-check.ts";
-import type { PeerCheck, StepResult } from "../../contract/peer-check-result.ts";
+import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
+import { federationUrl } from "../../contract/identity/federation-url.ts";
+import { CHECK_SIDES, CHECK_STEPS } from "../../model/peers/peer-check.ts";
+import type { PeerCheck, StepResult } from "../../model/peers/peer-check-result.ts";
 import type { OperationInput } from "../../features/operations.ts";
 import { findPeer } from "../../federation/names/find-peer.ts";
 import type { PeerRow } from "../../federation/settings/peer-rows.ts";

@@ -1,9 +1,9 @@
 /** `archive-node peer`: manages the peers of this node and their addresses. */
 
-import { shownAddress, typedAddress } from "../../contract/federation-url.ts";
-import { parseHash } from "../../contract/hash-input.ts";
-import { isIndexPeer } from "../../contract/peer-roles.ts";
-import { PUBLIC_ARCHIVES } from "../../contract/public-archives.ts";
+import { shownAddress, typedAddress } from "../../contract/identity/federation-url.ts";
+import { parseHash } from "../../contract/input/hash-input.ts";
+import { isIndexPeer } from "../../model/peers/peer-roles.ts";
+import { PUBLIC_ARCHIVES } from "../../model/peers/public-archives.ts";
 import type { Call } from "../../features/operations.ts";
 import type { PeerRow } from "../../federation/settings/peer-rows.ts";
 import { OperationError } from "../../operations/errors.ts";

@@ -1,9 +1,9 @@
 /** `archive-node policy`: what this node copies from which peer. */
 
 import { setTimeout as delay } from "node:timers/promises";
-import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
 import type { PolicySetting } from "../../contract/settings/policies.ts";
-import { type PolicyFields, policyFieldsOf, withPolicyFields } from "../../contract/settings/policy-fields.ts";
+import { type PolicyFields, policyFieldsOf, withPolicyFields } from "../../model/input/policy-fields.ts";
 import type { Call } from "../../features/operations.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand, changing, listing } from "../archive-command.ts";

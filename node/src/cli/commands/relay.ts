@@ -1,6 +1,6 @@
 /** `archive-node relay on|off|status`: connections that this node relays between its peers. */
 
-import { sizeText } from "../../contract/size-input.ts";
+import { sizeText } from "../../contract/input/size-input.ts";
 import { archiveCommand, changing, showing } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
 import { tableOf } from "../table.ts";

@@ -1,6 +1,6 @@
 /** The commands of `archive-node site` that show what the last crawl of a site found, such as a move, and act on it. */
 import { SITE_FREQUENCIES } from "../../contract/settings/site-care.ts";
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import { wholeSeconds } from "../../model/whole-seconds.ts";
 import { archiveCommand } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
 import { oneOf } from "../option-values.ts";

@@ -5,7 +5,7 @@ import {
   MAX_IMPORT_BYTES,
   SITE_TABLE_FILTERS,
   SITE_TABLE_ORDERS,
-} from "../../contract/site-table.ts";
+} from "../../features/collect/sites/table/limits.ts";
 import type { OperationResult } from "../../features/operations.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand, partsOf } from "../archive-command.ts";

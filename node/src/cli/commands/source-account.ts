@@ -1,9 +1,9 @@
 /** `archive-node source add-account`: a private collection and a source for each collection at Archive-It. */
 import { resolve } from "node:path";
 import { messageOf } from "../../contract/coded-error.ts";
-import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
-import type { SourceView } from "../../contract/source-view.ts";
+import type { SourceView } from "../../model/files/source-view.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { type ArchiveIo, archiveCommand } from "../archive-command.ts";
 import type { Command } from "../declaration.ts";

@@ -2,10 +2,10 @@
 
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { EXIT_CODES } from "../../contract/exit-codes.ts";
-import type { InPlaceStatus } from "../../contract/in-place-status.ts";
+import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
+import type { InPlaceStatus } from "../../contract/reports/in-place-status.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
-import type { SourceView } from "../../contract/source-view.ts";
+import type { SourceView } from "../../model/files/source-view.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { type ArchiveIo, archiveCommand, listing } from "../archive-command.ts";
 import { warn } from "../command-io.ts";

@@ -1,5 +1,5 @@
 /** `archive-node status`, `audit` and `settings`: what needs attention, who has changed what, and what users have set. */
-import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
 import type { OperationResult } from "../../features/operations.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { timeText } from "../../web/ui/transfer-progress.ts";

@@ -1,5 +1,5 @@
 /** `archive-node trash list|restore|erase`: deleted files and collections that can be restored. */
-import { parseHash } from "../../contract/hash-input.ts";
+import { parseHash } from "../../contract/input/hash-input.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand, listing } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";

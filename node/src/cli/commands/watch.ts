@@ -1,6 +1,6 @@
 /** `archive-node watch add|list|check|remove`: notifications about a page or a search. */
 
-import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
 import type { OperationResult } from "../../features/operations.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand, changing, listing } from "../archive-command.ts";

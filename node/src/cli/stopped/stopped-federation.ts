@@ -4,7 +4,7 @@ import {
   FederationDocumentSchema,
   type TrustDocument,
   TrustDocumentSchema,
-} from "../../contract/documents.ts";
+} from "../../contract/documents/documents.ts";
 import { readSavedPeers, removeSavedPeer, toSeenPeer } from "../../federation/gossip/peer-file.ts";
 import { firstFederationDocument, firstTrustDocument } from "../../federation/identity/first-documents.ts";
 import { DocumentHolder } from "../../federation/identity/sequenced-document.ts";

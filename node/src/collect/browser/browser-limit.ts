@@ -2,7 +2,7 @@
  * The one limit on the browsers of a node, which take several hundred megabytes each. With browser pods the limit
  * applies to each pod, and what is in use or waits tells the operator how many pods to run.
  */
-import type { BrowserDemand, BrowserPods } from "../../contract/browser-pods.ts";
+import type { BrowserDemand, BrowserPods } from "../../contract/admin/browser-pods.ts";
 import { type BrowserPod, browserPod, browserPodAt } from "../../platform/config/env.ts";
 import { type Permit, type Quota, Semaphore } from "../../platform/limits/semaphore.ts";
 import { checkBrowser, hasSandbox } from "./find-chromium.ts";

@@ -9,7 +9,7 @@ import { type AddressInfo, connect, createServer, type Server } from "node:net";
 import { createServer as createTlsServer, type TLSSocket } from "node:tls";
 import Value from "typebox/value";
 import { messageOf } from "../../contract/coded-error.ts";
-import { checkDelegation } from "../../contract/delegation.ts";
+import { checkDelegation } from "../../contract/identity/delegation.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
 import { selfSigned } from "../../federation/identity/certificate.ts";
 import type { Logger } from "../../platform/observability/logging.ts";

@@ -1,6 +1,6 @@
 /** The time zone, language and screen of a crawl's browser. They are chosen here, so that each page's record can name them. */
-import type { BrowserSettings } from "../../contract/browser-settings.ts";
-import { isTimeZone } from "../../contract/time-zone.ts";
+import type { BrowserSettings } from "../../model/replay/browser-settings.ts";
+import { isTimeZone } from "../../contract/config/time-zone.ts";
 
 const DEFAULT_LANGUAGE = "en-US";
 

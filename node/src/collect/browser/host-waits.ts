@@ -1,7 +1,7 @@
 /** Decides how long the requests of a browser wait for hosts that asked it to slow down or had a temporary error. Pure. */
 import type { HeaderField } from "../../archive/warc/index.ts";
-import { fieldOf } from "../../contract/header-field.ts";
-import { requestedWaitMs } from "../../contract/retry-after.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
+import { requestedWaitMs } from "../../model/crawls/retry-after.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import { isTemporaryError } from "../crawl/fetch/temporary-errors.ts";
 

@@ -2,7 +2,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import type { BrowserContext, Page } from "playwright-core";
-import type { BrowserSettings } from "../../contract/browser-settings.ts";
+import type { BrowserSettings } from "../../model/replay/browser-settings.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { CrawlConfig } from "../../contract/settings/crawls.ts";
 import type { BrowserPod } from "../../platform/config/env.ts";

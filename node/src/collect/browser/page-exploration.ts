@@ -9,7 +9,7 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Frame } from "playwright-core";
-import { routeOf, withoutRoute } from "../../contract/page-route.ts";
+import { routeOf, withoutRoute } from "../../model/captures/page-route.ts";
 import { realTimeMs } from "./budget-clock.ts";
 import {
   type ChoiceRules,

@@ -9,7 +9,7 @@ import { pipeline } from "node:stream/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { type StorageError, storageErrorOf } from "../../archive/storage/errors.ts";
 import type { HeaderField } from "../../archive/warc/index.ts";
-import { fieldOf } from "../../contract/header-field.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { SiteClient, SiteResponse } from "../../platform/outgoing/sites/site-client.ts";
 import type { WebRequest } from "../../platform/outgoing/web-client.ts";

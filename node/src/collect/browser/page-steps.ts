@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import type { Page } from "playwright-core";
 import type { CrawlSteps, PageStep } from "../../contract/settings/crawls.ts";
-import { stepName } from "../../contract/step-texts.ts";
+import { stepName } from "../../contract/reports/step-texts.ts";
 import { mergedReading, type PageReading, readPage } from "./page-reading.ts";
 
 export interface PlannedStep {

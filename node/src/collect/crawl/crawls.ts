@@ -7,7 +7,7 @@ import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import type { PageWithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import type { Settings } from "../../archive/settings/settings.ts";
 import { messageOf } from "../../contract/coded-error.ts";
-import type { NodeConfig } from "../../contract/config-schema.ts";
+import type { NodeConfig } from "../../contract/config/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";

@@ -5,7 +5,7 @@ import { createHash, randomUUID } from "node:crypto";
 import { open, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { decodeContent } from "../../archive/warc/index.ts";
-import { fieldOf } from "../../contract/header-field.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
 import type { FetchedPage } from "../crawl/fetch/fetched-page.ts";
 import { streamOf } from "../crawl/warc/held-body.ts";
 import { BODY } from "../crawl/warc/warc-writer.ts";

@@ -4,9 +4,9 @@
  */
 import type { RawCaptureService } from "../../archive/services/raw-capture-service.ts";
 import { localView } from "../../archive/services/view.ts";
-import { isInSite } from "../../contract/site-address.ts";
-import { type SiteRecord, startUrlOf } from "../../contract/site-record.ts";
-import { epochSecondsOf, timestampOf } from "../../contract/timestamp.ts";
+import { isInSite } from "../../contract/collections/site-address.ts";
+import { type SiteRecord, startUrlOf } from "../../contract/collections/site-record.ts";
+import { epochSecondsOf, timestampOf } from "../../model/captures/timestamp.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { PageBody } from "../crawl/run/crawl-calls.ts";
 

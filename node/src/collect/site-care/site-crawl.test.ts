@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { SiteRecord } from "../../contract/site-record.ts";
+import type { SiteRecord } from "../../contract/collections/site-record.ts";
 import { firstSeedUrls } from "../crawl/frontier/seed-list.ts";
 import { siteCrawlSettings } from "./site-crawl.ts";
 

@@ -4,10 +4,10 @@
  * due until its result is stored, so its run continues after a restart or a failover.
  */
 import type { ArchiveServices } from "../../archive/archive.ts";
-import { plainHost } from "../../contract/site-address.ts";
-import { findingOf, isLost, type SiteHistory, withRun } from "../../contract/site-history.ts";
-import type { SiteRecord } from "../../contract/site-record.ts";
-import { nextCrawlMs } from "../../contract/site-status.ts";
+import { plainHost } from "../../contract/collections/site-address.ts";
+import { findingOf, isLost, type SiteHistory, withRun } from "../../model/sites/site-history.ts";
+import type { SiteRecord } from "../../contract/collections/site-record.ts";
+import { nextCrawlMs } from "../../model/sites/site-status.ts";
 import type { CrawlObstacle } from "../crawl/crawl-service.ts";
 import { type CrawlDefinition, readDefinition } from "../crawl/lifecycle/crawl-definitions.ts";
 import { newRecord } from "../crawl/lifecycle/crawl-record.ts";

@@ -1,5 +1,5 @@
 /** Validates entries one by one, so that a mistake in one does not hold back the others. Pure. */
-import { schemaProblemOf } from "../schema-problem.ts";
+import { schemaProblemOf } from "../schemas/schema-problem.ts";
 import type { FieldProblem, Members } from "./entry-kind.ts";
 import { ENTRY_KINDS, type SettingKind, type SettingValue } from "./kinds.ts";
 

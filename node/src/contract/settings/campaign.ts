@@ -1,6 +1,6 @@
 /** The member `campaign` of a crawl: the archives that its owner invites, and how the work is divided. */
 import Type, { type Static } from "typebox";
-import { Sha256Hex } from "../sha256.ts";
+import { Sha256Hex } from "../cryptography/sha256.ts";
 import type { FieldProblem, Members } from "./entry-kind.ts";
 import { NAME } from "./fields.ts";
 

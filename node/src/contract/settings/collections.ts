@@ -2,7 +2,7 @@
 
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
-import { CollectionCostsSchema, costsOf } from "../collection-costs.ts";
+import { CollectionCostsSchema, costsOf } from "../collections/collection-costs.ts";
 import {
   type CollectionRules,
   CollectionRulesSchema,
@@ -12,13 +12,13 @@ import {
   storedRules,
   stricterRules,
   trashedIn,
-} from "../collection-rules.ts";
-import { type Custody, CustodySchema, custodyOf, narrowerCustody, readableCustody } from "../custody.ts";
-import { exclusionProblem } from "../exclusions.ts";
-import type { Placement } from "../placement.ts";
-import { withLayer } from "../rule-layers.ts";
-import { correctedAddress, type FoundMistake, typingMistake } from "../typed-address.ts";
-import { EVERY_ADDRESS, parseRule, restrictionIn, rulesProblem } from "../visibility-rule.ts";
+} from "../collections/collection-rules.ts";
+import { type Custody, CustodySchema, custodyOf, narrowerCustody, readableCustody } from "../collections/custody.ts";
+import { exclusionProblem } from "../collections/exclusions.ts";
+import type { Placement } from "../collections/placement.ts";
+import { withLayer } from "../collections/rule-layers.ts";
+import { correctedAddress, type FoundMistake, typingMistake } from "../input/typed-address.ts";
+import { EVERY_ADDRESS, parseRule, restrictionIn, rulesProblem } from "../collections/visibility-rule.ts";
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
 import { NAME } from "./fields.ts";
 import { copyCountsOf } from "./policies.ts";

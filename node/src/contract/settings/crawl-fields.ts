@@ -1,8 +1,8 @@
 /** The options of a crawl as people type them: in commands, in the kubectl plugin and in forms. Pure. */
 
-import { durationText, parseDurationMs } from "../duration-input.ts";
-import { hostPatternOf } from "../host-matcher.ts";
-import { parseBytes, sizeText } from "../size-input.ts";
+import { durationText, parseDurationMs } from "../input/duration-input.ts";
+import { hostPatternOf } from "../input/host-matcher.ts";
+import { parseBytes, sizeText } from "../input/size-input.ts";
 import { CRAWL_TITLE_CHARS, type CrawlConfig } from "./crawls.ts";
 import { readSteps, stepLines } from "./step-lines.ts";
 import { itemsOf, Refused, withoutAbsent } from "./typed-text.ts";

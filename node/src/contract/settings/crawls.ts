@@ -1,9 +1,9 @@
 /** Entries of the kind `crawls`. */
 
 import Type, { type Static } from "typebox";
-import { CollectionRulesSchema } from "../collection-rules.ts";
-import { CrawlProxySchema } from "../outgoing-proxy.ts";
-import { ScheduleZoneSchema } from "../time-zone.ts";
+import { CollectionRulesSchema } from "../collections/collection-rules.ts";
+import { CrawlProxySchema } from "../config/outgoing-proxy.ts";
+import { ScheduleZoneSchema } from "../config/time-zone.ts";
 import { CampaignSettingSchema, campaignProblem, NO_LIMIT, restrictedCampaign } from "./campaign.ts";
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
 import { NAME, PATH, SCHEDULE, urlListProblem, urlProblem } from "./fields.ts";

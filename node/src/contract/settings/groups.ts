@@ -1,7 +1,7 @@
 /** Entries of the kind `groups`: what this archive has decided about a group that it founds or joins. */
 import Type, { type Static } from "typebox";
-import { FederationPeerEntrySchema } from "../documents.ts";
-import { recordedId } from "../recorded-id.ts";
+import { FederationPeerEntrySchema } from "../documents/documents.ts";
+import { recordedId } from "../identity/recorded-id.ts";
 import type { EntryKind, FieldProblem } from "./entry-kind.ts";
 import { NAME } from "./fields.ts";
 

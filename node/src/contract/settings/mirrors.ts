@@ -7,8 +7,8 @@ import {
   CollectionRulesSchema,
   rulesOf,
   stricterRules,
-} from "../collection-rules.ts";
-import { recordedId } from "../recorded-id.ts";
+} from "../collections/collection-rules.ts";
+import { recordedId } from "../identity/recorded-id.ts";
 import { COLLECTIONS, DEFAULT_COLLECTION, type MirrorShow } from "./collections.ts";
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
 import { NAME } from "./fields.ts";

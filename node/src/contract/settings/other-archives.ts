@@ -1,6 +1,6 @@
 /** Entries of the kind `otherArchives`: archives that do not speak ASFP, but Memento or CDX. They are never trusted as nodes. */
 import Type, { type Static } from "typebox";
-import { otherArchiveName } from "../other-archive-names.ts";
+import { otherArchiveName } from "../config/other-archive-names.ts";
 import type { EntryKind, FieldProblem } from "./entry-kind.ts";
 import { urlProblem } from "./fields.ts";
 

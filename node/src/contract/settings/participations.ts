@@ -1,6 +1,6 @@
 /** Entries of the kind `participations`: the campaigns of peers in which this archive takes part, and on which terms. */
 import Type, { type Static } from "typebox";
-import { Sha256Hex } from "../sha256.ts";
+import { Sha256Hex } from "../cryptography/sha256.ts";
 import { CAMPAIGN_DEFAULTS, CAMPAIGN_LIMITS } from "./campaign.ts";
 import { RESERVED_COLLECTION_NAMES } from "./collections.ts";
 import { CrawlConfigSchema, CrawlNetworksSchema, headersProblem } from "./crawls.ts";

@@ -1,7 +1,7 @@
 /** Entries of the kind `peers`. */
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
-import { ConditionalEntrySchema, FederationPeerEntrySchema, NodeIdSchema } from "../documents.ts";
+import { ConditionalEntrySchema, FederationPeerEntrySchema, NodeIdSchema } from "../documents/documents.ts";
 import type { EntryKind, Members } from "./entry-kind.ts";
 
 const { nodeID: _nodeID, ...CONNECTION } = FederationPeerEntrySchema.properties;

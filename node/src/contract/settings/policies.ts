@@ -1,6 +1,6 @@
 /** Entries of the kind `policies`. */
 import Type, { type Static } from "typebox";
-import { type PolicyEntry, PolicyEntrySchema } from "../documents.ts";
+import { type PolicyEntry, PolicyEntrySchema } from "../documents/documents.ts";
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
 
 export const DIRECTIONS = ["Pull", "Announce", "Both"] as const;

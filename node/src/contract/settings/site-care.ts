@@ -3,7 +3,7 @@
  * mirrors never get them.
  */
 import Type, { type Static } from "typebox";
-import { isInSite, SITE_URL } from "../site-address.ts";
+import { isInSite, SITE_URL } from "../collections/site-address.ts";
 import { patternsProblem } from "./crawl-patterns.ts";
 import { CrawlConfigSchema, CrawlNetworksSchema } from "./crawls.ts";
 import type { EntryKind, FieldProblem } from "./entry-kind.ts";

@@ -1,6 +1,6 @@
 /** Entries of the kind `sites`: the public part of a site's record. */
 import Type, { type Static } from "typebox";
-import { parseSite, plainHost, SITE_HOST, SITE_PATH, type Site } from "../site-address.ts";
+import { parseSite, plainHost, SITE_HOST, SITE_PATH, type Site } from "../collections/site-address.ts";
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
 import { NAME } from "./fields.ts";
 

@@ -1,8 +1,8 @@
 /** Entries of the kind `sources`. */
 
 import Type, { type Static } from "typebox";
-import { Addressing, BucketCredentials, BucketName, Region, ServiceUrl } from "../bucket-fields.ts";
-import { ScheduleZoneSchema } from "../time-zone.ts";
+import { Addressing, BucketCredentials, BucketName, Region, ServiceUrl } from "../config/bucket-fields.ts";
+import { ScheduleZoneSchema } from "../config/time-zone.ts";
 import type { Allowance } from "./allowances.ts";
 import type { EntryKind, FieldProblem } from "./entry-kind.ts";
 import { NAME, PATH, SCHEDULE, urlListProblem, urlProblem } from "./fields.ts";

@@ -1,5 +1,5 @@
 /** The steps of a crawl as lines of text, for the form and the command line. Pure. */
-import { stepName } from "../step-texts.ts";
+import { stepName } from "../reports/step-texts.ts";
 import type { CrawlSteps, PageStep } from "./crawls.ts";
 import { Refused } from "./typed-text.ts";
 

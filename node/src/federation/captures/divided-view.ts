@@ -2,7 +2,7 @@
 import type { ListedCapture, View } from "../../archive/archive.ts";
 import { type CaptureUse, isAvoidableError } from "../../archive/captures/capture-choice.ts";
 import type { DividedCollection, DividedOf } from "../../archive/services/divided-collections.ts";
-import { earliestTimestamp, epochSecondsOf } from "../../contract/timestamp.ts";
+import { earliestTimestamp, epochSecondsOf } from "../../model/captures/timestamp.ts";
 
 type Kind = DividedCollection["kind"];
 

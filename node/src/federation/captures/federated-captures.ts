@@ -28,7 +28,7 @@ import { isPageOrData, variedHeaders } from "../../archive/captures/variant-choi
 import type { DividedOf } from "../../archive/services/divided-collections.ts";
 import { digestKey } from "../../archive/warc/digest.ts";
 import { CodedError } from "../../contract/coded-error.ts";
-import { earliestTimestamp, epochSecondsOf } from "../../contract/timestamp.ts";
+import { earliestTimestamp, epochSecondsOf } from "../../model/captures/timestamp.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { captureOf, keeping } from "./cached-capture.ts";

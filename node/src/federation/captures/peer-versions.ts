@@ -4,7 +4,7 @@
  */
 
 import Value from "typebox/value";
-import { MAX_SEARCH_PEERS } from "../../contract/search-peers.ts";
+import { MAX_SEARCH_PEERS } from "../../contract/documents/search-peers.ts";
 import { READ, VersionLineSchema } from "../../protocol/read-messages.ts";
 import type { PeerCalls } from "../peers/peer-calls.ts";
 import { LineReader } from "./line-reader.ts";

@@ -9,7 +9,7 @@ import { surt } from "../../archive/captures/surt.ts";
 import { requestedKeysOf } from "../../archive/catalog/access.ts";
 import type { DividedCollection, Holder } from "../../archive/services/divided-collections.ts";
 import type { Withheld } from "../../archive/withdrawals/withheld.ts";
-import { MAX_SEARCH_PEERS } from "../../contract/search-peers.ts";
+import { MAX_SEARCH_PEERS } from "../../contract/documents/search-peers.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { CAPTURE_LIST, CaptureListSchema } from "../../protocol/capture-messages.ts";
 import { READ } from "../../protocol/read-messages.ts";

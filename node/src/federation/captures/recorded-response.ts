@@ -4,7 +4,7 @@
  */
 import type { ListedCapture, RawCapture } from "../../archive/archive.ts";
 import { headerText } from "../../archive/warc/index.ts";
-import { timestampOf } from "../../contract/timestamp.ts";
+import { timestampOf } from "../../model/captures/timestamp.ts";
 import type { PeerResponse } from "../peers/peer-calls.ts";
 
 const PREFIX = "x-archive-orig-";

@@ -18,9 +18,9 @@ import {
   CAPTURE_USE_HEADER,
   REQUESTED_URL_HEADER,
   SAME_URL,
-} from "../../contract/member-api.ts";
-import { FORWARDED_LOOKUP_HEADER, replayPath } from "../../contract/replay-path.ts";
-import { substitutionIn } from "../../contract/substitution.ts";
+} from "../../model/replicas/member-api.ts";
+import { FORWARDED_LOOKUP_HEADER, replayPath } from "../../contract/collections/replay-path.ts";
+import { substitutionIn } from "../../model/replay/substitution.ts";
 import { includesHolders, isFinal } from "./divided-view.ts";
 import { recordedResponse } from "./recorded-response.ts";
 

@@ -1,6 +1,6 @@
 /** Creates the coordination store of this node's replicas: Redis if it is configured, otherwise memory. */
 import type { Registry } from "prom-client";
-import type { AdminStatus } from "../../contract/admin-api.ts";
+import type { AdminStatus } from "../../contract/admin/admin-api.ts";
 import type { LoadedConfig } from "../../platform/config/config.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { WatchedFiles } from "../../platform/config/file-watcher.ts";

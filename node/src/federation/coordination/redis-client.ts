@@ -2,7 +2,7 @@
 
 import { isIP } from "node:net";
 import type { Cluster, Redis } from "ioredis";
-import { redisTarget } from "../../contract/redis-url.ts";
+import { redisTarget } from "../../contract/config/redis-url.ts";
 import { readSavedFile } from "../../platform/files/saved-file.ts";
 import { defaultAuthorities } from "../../platform/outgoing/authorities.ts";
 import { CoordinationError } from "./errors.ts";

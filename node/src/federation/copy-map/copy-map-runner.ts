@@ -4,7 +4,7 @@
  */
 
 import { existsSync } from "node:fs";
-import type { CopySummary } from "../../contract/copy-map.ts";
+import type { CopySummary } from "../../contract/reports/copy-map.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";

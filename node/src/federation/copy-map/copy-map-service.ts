@@ -1,5 +1,5 @@
 /** The interface of the copy map for pages, commands, metrics and status documents. It runs on the primary only. */
-import type { CopyMap, CopySummary, FileCopies, FileCopiesPage } from "../../contract/copy-map.ts";
+import type { CopyMap, CopySummary, FileCopies, FileCopiesPage } from "../../contract/reports/copy-map.ts";
 
 export interface FileCopiesQuery {
   /** False lists all files. */

@@ -7,7 +7,7 @@ import {
   MappedArchives,
 } from "../../../../test/testkit/components/copy-maps-in-process.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
-import type { CopyMap } from "../../contract/copy-map.ts";
+import type { CopyMap } from "../../contract/reports/copy-map.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
 import { COPY_LISTS } from "../../protocol/copy-lists.ts";
 

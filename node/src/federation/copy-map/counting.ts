@@ -4,7 +4,7 @@
  * What the holders have of one file is a pattern: one character for each holder, at the holder's slot. Files with the
  * same pattern are counted together, so the time for a map depends on the number of patterns, not of files.
  */
-import type { CopyLevel, CopyState, FileCount } from "../../contract/copy-map.ts";
+import type { CopyLevel, CopyState, FileCount } from "../../contract/reports/copy-map.ts";
 
 export const MARKS = {
   verified: "v",

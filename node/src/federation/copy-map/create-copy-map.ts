@@ -1,6 +1,6 @@
 /** Creates the copy map: its component, the service for users, and the responder for peers. */
 
-import type { CopyMap, FileCopiesPage } from "../../contract/copy-map.ts";
+import type { CopyMap, FileCopiesPage } from "../../contract/reports/copy-map.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { CopyEvidence } from "../sync/replication/copy-evidence.ts";

@@ -1,6 +1,6 @@
 /** Audits a sample of the files that each holder claims: once a day, sooner after a doubt, and after "Verify now". */
 
-import type { HolderState } from "../../contract/copy-map.ts";
+import type { HolderState } from "../../contract/reports/copy-map.ts";
 import { TokenBuckets } from "../../platform/limits/token-buckets.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import type { AuditOutcome } from "../sync/replication/audit-peer.ts";

@@ -1,5 +1,5 @@
 /** What this archive knows about one other holder of one collection, and when it asks again. Times are monotonic. */
-import type { HolderState } from "../../contract/copy-map.ts";
+import type { HolderState } from "../../contract/reports/copy-map.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import { COPY_LISTS, type ListedIndex, type ListPage, type Verification } from "../../protocol/copy-lists.ts";
 import { GRACE_MS } from "../sync/replication/placement.ts";

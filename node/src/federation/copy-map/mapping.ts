@@ -3,7 +3,7 @@
  * verifications. If the store fails, the mapping is replaced by a new one.
  */
 
-import type { CopySummary } from "../../contract/copy-map.ts";
+import type { CopySummary } from "../../contract/reports/copy-map.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import { delayUntil, ReconcileQueue, type Requeue } from "../../platform/scheduling/reconcile-queue.ts";

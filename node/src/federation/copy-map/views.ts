@@ -7,7 +7,7 @@ import type {
   HolderAudits,
   HolderState,
   VerificationProgress,
-} from "../../contract/copy-map.ts";
+} from "../../contract/reports/copy-map.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { Verification } from "../../protocol/copy-lists.ts";
 import { type CountingRule, copyStateOf, MARKS, type Mark, markAt, OWN_SLOT } from "./counting.ts";

@@ -1,5 +1,5 @@
 /** Combines the attempts on all routes into the report for one peer. Pure. */
-import type { CheckProblem, PeerCheck, RouteCheck, StepResult } from "../../contract/peer-check-result.ts";
+import type { CheckProblem, PeerCheck, RouteCheck, StepResult } from "../../model/peers/peer-check-result.ts";
 import { isFiltered, reportedError, significantFailures } from "../peers/route-failures.ts";
 import type { KnownRoutes } from "../peers/routes.ts";
 import { type Admission, REFUSALS } from "../peers/trust.ts";

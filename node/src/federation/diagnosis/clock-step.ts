@@ -1,6 +1,6 @@
 /** Compares the clocks of two archives. Other peers show which of them is wrong. Pure. */
-import type { CheckSide } from "../../contract/peer-check.ts";
-import type { CheckProblem, StepResult } from "../../contract/peer-check-result.ts";
+import type { CheckSide } from "../../model/peers/peer-check.ts";
+import type { CheckProblem, StepResult } from "../../model/peers/peer-check-result.ts";
 import { ASFP_LIMITS } from "../../protocol/limits.ts";
 import { asWarning, failed, passed } from "./step-results.ts";
 

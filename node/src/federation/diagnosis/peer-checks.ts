@@ -1,5 +1,5 @@
 /** Tests the connection to a peer step by step. It observes ordinary handshakes, one on each route. */
-import type { PeerCheck, StepResult } from "../../contract/peer-check-result.ts";
+import type { PeerCheck, StepResult } from "../../model/peers/peer-check-result.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { PROBE } from "../../protocol/probe.ts";
 import { REVERSE } from "../../protocol/reverse.ts";

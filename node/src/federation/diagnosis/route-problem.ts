@@ -1,6 +1,6 @@
 /** Decides at which step a handshake failed, and on whose side. Pure. */
-import type { CheckSide } from "../../contract/peer-check.ts";
-import type { CheckProblem } from "../../contract/peer-check-result.ts";
+import type { CheckSide } from "../../model/peers/peer-check.ts";
+import type { CheckProblem } from "../../model/peers/peer-check-result.ts";
 import { isPeerError, PeerError } from "../../platform/outgoing/errors.ts";
 import type { Route } from "../peers/routes.ts";
 import { REFUSALS } from "../peers/trust.ts";

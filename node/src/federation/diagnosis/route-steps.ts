@@ -1,6 +1,6 @@
 /** Converts what was observed during one handshake to a list of steps. Pure. */
-import type { CheckStep } from "../../contract/peer-check.ts";
-import type { RouteCheck, StepResult } from "../../contract/peer-check-result.ts";
+import type { CheckStep } from "../../model/peers/peer-check.ts";
+import type { RouteCheck, StepResult } from "../../model/peers/peer-check-result.ts";
 import { peerText } from "../../platform/outgoing/errors.ts";
 import type { Route } from "../peers/routes.ts";
 import { clockStep } from "./clock-step.ts";

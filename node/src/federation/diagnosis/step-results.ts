@@ -1,6 +1,6 @@
 /** Builds the results of single steps. Pure. */
-import { CHECK_REMEDIES, type CheckProblemCode, type CheckSide, type CheckStep } from "../../contract/peer-check.ts";
-import type { CheckProblem, StepResult } from "../../contract/peer-check-result.ts";
+import { CHECK_REMEDIES, type CheckProblemCode, type CheckSide, type CheckStep } from "../../model/peers/peer-check.ts";
+import type { CheckProblem, StepResult } from "../../model/peers/peer-check-result.ts";
 import { peerText } from "../../platform/outgoing/errors.ts";
 
 export function passed(step: CheckStep, detail: string): StepResult {

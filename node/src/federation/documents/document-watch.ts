@@ -1,6 +1,6 @@
 /** Follows a signed document at its owner, and at other holders for as long as the owner gives none. */
 import { addAbortListener } from "node:events";
-import type { MirrorHolder } from "../../contract/mirror-status.ts";
+import type { MirrorHolder } from "../../contract/reports/mirror-status.ts";
 import { type Contact, DocumentFollower, type FollowerParts, type Pulled } from "./document-follower.ts";
 
 export interface DocumentWatchParts extends Pick<FollowerParts, "watches" | "pull"> {

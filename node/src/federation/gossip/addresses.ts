@@ -2,7 +2,7 @@
  * Tracks addresses whose node ids are not known yet: seeds, and addresses without a node id in the federation document.
  */
 
-import type { PeerFailure } from "../../contract/federation-reports.ts";
+import type { PeerFailure } from "../../contract/reports/federation-reports.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { PeerLinks } from "../peers/peer-links.ts";
 import type { GossipClock } from "./clock.ts";

@@ -1,6 +1,6 @@
 /** Notifies peers immediately that this node is leaving or has a new identity, so that they need not detect it. */
 
-import type { AdminDeparture } from "../../contract/admin-api.ts";
+import type { AdminDeparture } from "../../contract/admin/admin-api.ts";
 import type { SignedPeerRecord } from "../../protocol/peer-record.ts";
 import type { PeerLinks } from "../peers/peer-links.ts";
 import type { GossipClock } from "./clock.ts";

@@ -3,7 +3,7 @@ import { X509Certificate } from "node:crypto";
 import { expect, test } from "vitest";
 import { recordSigner } from "../../../../test/testkit/federation/signed-records.ts";
 import { testAuthority } from "../../../../test/testkit/servers/certificate-authority.ts";
-import type { FederationDocument, TrustDocument } from "../../contract/documents.ts";
+import type { FederationDocument, TrustDocument } from "../../contract/documents/documents.ts";
 import { PeerTable } from "../peers/peer-table.ts";
 import { Trust } from "../peers/trust.ts";
 import { GossipReports } from "./federation-reports.ts";

@@ -2,7 +2,7 @@
  * Caches the reports about peers and rebuilds them only when their inputs may have changed. Callers can compare reports
  * by identity: the same object means the same content.
  */
-import type { AdminDiscoveries, AdminPeers, PeerFailure } from "../../contract/federation-reports.ts";
+import type { AdminDiscoveries, AdminPeers, PeerFailure } from "../../contract/reports/federation-reports.ts";
 import type { PeerNames } from "../names/peer-names.ts";
 import type { Bans } from "../peers/bans.ts";
 import type { PeerEntry, PeerTable } from "../peers/peer-table.ts";

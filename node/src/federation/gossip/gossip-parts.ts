@@ -1,6 +1,6 @@
 /** The dependencies of gossip, provided by the node or by a simulation. */
 import type { KeyObject } from "node:crypto";
-import type { PeerFailure } from "../../contract/federation-reports.ts";
+import type { PeerFailure } from "../../contract/reports/federation-reports.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { checkPeerRecord, SignedPeerRecord } from "../../protocol/peer-record.ts";
 import type { isSuspicionSigned } from "../../protocol/suspicion.ts";

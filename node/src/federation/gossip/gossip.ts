@@ -3,7 +3,7 @@
  * accepted.
  */
 import { randomBytes } from "node:crypto";
-import type { PeerState } from "../../contract/federation-reports.ts";
+import type { PeerState } from "../../contract/reports/federation-reports.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { SignedPeerRecord } from "../../protocol/peer-record.ts";
 import { PEERS_PUSH, type PeersPush } from "../../protocol/peers-page.ts";

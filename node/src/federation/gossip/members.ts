@@ -1,5 +1,5 @@
 /** Decides which peers this node tracks: those of its documents, and in Public mode all known ones. Pure. */
-import type { FederationDocument, TrustDocument } from "../../contract/documents.ts";
+import type { FederationDocument, TrustDocument } from "../../contract/documents/documents.ts";
 import type { PeerEntry } from "../peers/peer-table.ts";
 import { entriesOf } from "../peers/trust.ts";
 

@@ -3,7 +3,7 @@
  * suspect, and it is dead once the suspicion timeout expires. A response makes it alive again. Callers pass the time in
  * milliseconds.
  */
-import type { PeerState } from "../../contract/federation-reports.ts";
+import type { PeerState } from "../../contract/reports/federation-reports.ts";
 import { inRandomOrder, shuffled } from "../peers/shuffled.ts";
 import { GOSSIP_LIMITS, probesPerPeriod, suspicionMs } from "./timing.ts";
 

@@ -1,6 +1,6 @@
 /** Metrics of gossip: peers by state, rounds and probes by result. */
 import type { Registry } from "prom-client";
-import type { PeerState } from "../../contract/federation-reports.ts";
+import type { PeerState } from "../../contract/reports/federation-reports.ts";
 import { addCounter, addReading, addReadings } from "../../platform/observability/metric-kinds.ts";
 import { PULL_RESULTS, type PullResult } from "./exchange.ts";
 import { SUSPICION_KINDS, type SuspicionKind } from "./piggyback.ts";

@@ -3,8 +3,8 @@
 import { readFile } from "node:fs/promises";
 import Type from "typebox";
 import Value from "typebox/value";
-import { NodeIdSchema } from "../../contract/documents.ts";
-import { PeerRouteSchema, TrustLevelSchema } from "../../contract/federation-reports.ts";
+import { NodeIdSchema } from "../../contract/documents/documents.ts";
+import { PeerRouteSchema, TrustLevelSchema } from "../../contract/reports/federation-reports.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { writeDurably } from "../../platform/files/durable-file.ts";
 import { background, type Timer } from "../../platform/scheduling/background.ts";

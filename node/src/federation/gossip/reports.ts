@@ -9,10 +9,10 @@ import type {
   PeerFailure,
   PeerRoute,
   PeerState,
-} from "../../contract/federation-reports.ts";
-import { preferredAddress } from "../../contract/federation-url.ts";
-import { cleanName } from "../../contract/peer-name.ts";
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
+} from "../../contract/reports/federation-reports.ts";
+import { preferredAddress } from "../../contract/identity/federation-url.ts";
+import { cleanName } from "../../contract/identity/peer-name.ts";
+import { wholeSeconds } from "../../model/whole-seconds.ts";
 import type { Ban } from "../peers/bans.ts";
 import type { PeerEntry } from "../peers/peer-table.ts";
 import { type Documents, isNamed } from "./members.ts";

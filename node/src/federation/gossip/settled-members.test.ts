@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { recordSigner } from "../../../../test/testkit/federation/signed-records.ts";
-import type { TrustDocument } from "../../contract/documents.ts";
+import type { TrustDocument } from "../../contract/documents/documents.ts";
 import { firstFederationDocument, firstTrustDocument } from "../identity/first-documents.ts";
 import { PeerTable } from "../peers/peer-table.ts";
 import { Trust } from "../peers/trust.ts";

@@ -1,6 +1,6 @@
 /** Creates and connects the parts of groups. An archive without a group does not load this file: see `on-demand.ts`. */
 
-import { literalId } from "../../contract/present-id.ts";
+import { literalId } from "../../contract/identity/present-id.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { MemberStatus } from "../../protocol/group-status.ts";

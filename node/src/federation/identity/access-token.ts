@@ -4,7 +4,7 @@
  */
 import { createHash, timingSafeEqual } from "node:crypto";
 import { readFile } from "node:fs/promises";
-import { tokenProblem } from "../../contract/access-token.ts";
+import { tokenProblem } from "../../contract/config/access-token.ts";
 import { IdentityError } from "./errors.ts";
 
 const hash = (text: string) => createHash("sha256").update(text, "utf8").digest();

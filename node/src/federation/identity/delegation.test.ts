@@ -1,7 +1,7 @@
 import { createHash, type createPublicKey, generateKeyPairSync, sign } from "node:crypto";
 import { expect, test } from "vitest";
-import { signDelegation } from "../../contract/delegation.ts";
-import { nodeIdOf } from "../../contract/node-id.ts";
+import { signDelegation } from "../../contract/identity/delegation.ts";
+import { nodeIdOf } from "../../contract/identity/node-id.ts";
 import { verifyDelegation } from "./delegation.ts";
 
 const identity = generateKeyPairSync("ed25519");

@@ -1,7 +1,7 @@
 /** Checks the node's own delegation: it must be valid, and issued for the node's service key. */
 import type { KeyObject } from "node:crypto";
-import { checkDelegation, type Delegation } from "../../contract/delegation.ts";
-import { spkiOf } from "../../contract/node-id.ts";
+import { checkDelegation, type Delegation } from "../../contract/identity/delegation.ts";
+import { spkiOf } from "../../contract/identity/node-id.ts";
 import { IdentityError } from "./errors.ts";
 
 /**

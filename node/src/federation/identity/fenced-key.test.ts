@@ -1,7 +1,7 @@
 import { generateKeyPairSync } from "node:crypto";
 import { expect, test } from "vitest";
-import { DOMAINS } from "../../contract/domains.ts";
-import { isSignedBy, signValue } from "../../contract/signature.ts";
+import { DOMAINS } from "../../contract/cryptography/domains.ts";
+import { isSignedBy, signValue } from "../../contract/cryptography/signature.ts";
 import { FenceError, NO_FENCE } from "../../platform/lifecycle/write-fence.ts";
 import { fenceKey } from "./fenced-key.ts";
 

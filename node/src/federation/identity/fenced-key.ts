@@ -4,8 +4,8 @@
  * including kinds that are added later, unless `UNFENCED` lists it.
  */
 import type { KeyObject } from "node:crypto";
-import { DOMAINS, type Domain } from "../../contract/domains.ts";
-import { guardKey } from "../../contract/signature.ts";
+import { DOMAINS, type Domain } from "../../contract/cryptography/domains.ts";
+import { guardKey } from "../../contract/cryptography/signature.ts";
 import type { WriteFence } from "../../platform/lifecycle/write-fence.ts";
 
 /**

@@ -1,8 +1,8 @@
 /** The initial trust and federation documents of an unconfigured node, which has no peers and admits none. */
 
-import type { FederationDocument, TrustDocument } from "../../contract/documents.ts";
-import { documentDigest } from "../../contract/sequenced-documents.ts";
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import type { FederationDocument, TrustDocument } from "../../contract/documents/documents.ts";
+import { documentDigest } from "../../contract/documents/sequenced-documents.ts";
+import { wholeSeconds } from "../../model/whole-seconds.ts";
 
 const NAME_LENGTH = 63;
 

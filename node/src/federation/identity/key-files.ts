@@ -3,10 +3,10 @@ import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } fr
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import Value from "typebox/value";
-import type { Delegation } from "../../contract/delegation.ts";
-import { KEY_FILES } from "../../contract/documents.ts";
-import { type SignedMove, SignedMoveSchema } from "../../contract/moves.ts";
-import { parseSealingKeys, sealingKeysText } from "../../contract/sealing-keys.ts";
+import type { Delegation } from "../../contract/identity/delegation.ts";
+import { KEY_FILES } from "../../contract/documents/documents.ts";
+import { type SignedMove, SignedMoveSchema } from "../../contract/identity/moves.ts";
+import { parseSealingKeys, sealingKeysText } from "../../contract/cryptography/sealing-keys.ts";
 import { readIfExists } from "../../platform/files/durable-file.ts";
 import { verifyDelegation } from "./delegation.ts";
 import { IdentityError } from "./errors.ts";

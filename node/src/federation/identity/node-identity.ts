@@ -8,8 +8,8 @@ import {
   KEY_FILES,
   type TrustDocument,
   TrustDocumentSchema,
-} from "../../contract/documents.ts";
-import { compressedFile } from "../../contract/stored-documents.ts";
+} from "../../contract/documents/documents.ts";
+import { compressedFile } from "../../contract/documents/stored-documents.ts";
 import type { LoadedConfig } from "../../platform/config/config.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { WatchedFiles } from "../../platform/config/file-watcher.ts";

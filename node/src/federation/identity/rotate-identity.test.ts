@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { endsOf } from "../../contract/moves.ts";
+import { endsOf } from "../../contract/identity/moves.ts";
 import { readNodeKeys } from "./key-files.ts";
 import { ensureLocalIdentity } from "./local-identity.ts";
 import { protectIdentity, recoverIdentityKey, rotateIdentityKey } from "./rotate-identity.ts";

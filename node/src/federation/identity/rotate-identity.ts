@@ -5,12 +5,12 @@
 import { createPublicKey, generateKeyPairSync, type KeyObject } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { recoveryKeyHash } from "../../contract/delegation.ts";
-import { KEY_FILES } from "../../contract/documents.ts";
-import { endsOf, movesTo, type SignedMove } from "../../contract/moves.ts";
-import { nodeIdOf } from "../../contract/node-id.ts";
-import { signRecovery } from "../../contract/recovery.ts";
-import { signSuccession } from "../../contract/succession.ts";
+import { recoveryKeyHash } from "../../contract/identity/delegation.ts";
+import { KEY_FILES } from "../../contract/documents/documents.ts";
+import { endsOf, movesTo, type SignedMove } from "../../contract/identity/moves.ts";
+import { nodeIdOf } from "../../contract/identity/node-id.ts";
+import { signRecovery } from "../../contract/identity/recovery.ts";
+import { signSuccession } from "../../contract/identity/succession.ts";
 import { writeDurably } from "../../platform/files/durable-file.ts";
 import { type SignedRevocation, signRevocation } from "../../protocol/revocation.ts";
 import { readDelegation, refuseKeyDamage, requireIdentityKey, withDigest } from "./key-damage.ts";

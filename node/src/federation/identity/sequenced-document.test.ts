@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { brotliCompressSync } from "node:zlib";
 import fc from "fast-check";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { type TrustDocument, TrustDocumentSchema } from "../../contract/documents.ts";
-import { documentDigest } from "../../contract/sequenced-documents.ts";
-import { compressedFile } from "../../contract/stored-documents.ts";
+import { type TrustDocument, TrustDocumentSchema } from "../../contract/documents/documents.ts";
+import { documentDigest } from "../../contract/documents/sequenced-documents.ts";
+import { compressedFile } from "../../contract/documents/stored-documents.ts";
 import { firstTrustDocument } from "./first-documents.ts";
 import { DocumentHolder } from "./sequenced-document.ts";
 

@@ -5,9 +5,9 @@
 
 import type { TSchema } from "typebox";
 import Value from "typebox/value";
-import { documentDigest } from "../../contract/sequenced-documents.ts";
-import { compressedFile, fromStoredText } from "../../contract/stored-documents.ts";
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import { documentDigest } from "../../contract/documents/sequenced-documents.ts";
+import { compressedFile, fromStoredText } from "../../contract/documents/stored-documents.ts";
+import { wholeSeconds } from "../../model/whole-seconds.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import { IdentityError } from "./errors.ts";
 

@@ -1,8 +1,8 @@
 /** Invitations as pages, commands, peers and the operator use them. */
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { AuditLogService } from "../../archive/edits/audit-log.ts";
-import type { AdminPeers } from "../../contract/federation-reports.ts";
-import { federationUrl, isLoopbackUrl, NO_ADDRESS } from "../../contract/federation-url.ts";
+import type { AdminPeers } from "../../contract/reports/federation-reports.ts";
+import { federationUrl, isLoopbackUrl, NO_ADDRESS } from "../../contract/identity/federation-url.ts";
 import {
   formatInvitation,
   INVITATION_LIMITS,
@@ -10,8 +10,8 @@ import {
   type InvitationOffer,
   type Inviter,
   type TitledOffer,
-} from "../../contract/invitation.ts";
-import { cleanTitle } from "../../contract/peer-name.ts";
+} from "../../contract/identity/invitation.ts";
+import { cleanTitle } from "../../contract/identity/peer-name.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";

@@ -9,16 +9,16 @@ import {
   invitationEdit,
   type StoredInvitation,
 } from "../../archive/settings/invitation-store.ts";
-import { PeerNameSchema } from "../../contract/documents.ts";
-import { parseDurationMs } from "../../contract/duration-input.ts";
+import { PeerNameSchema } from "../../contract/documents/documents.ts";
+import { parseDurationMs } from "../../contract/input/duration-input.ts";
 import {
   INVITATION_LIMITS,
   InvitationOfferSchema,
   invitationId,
   newInvitationSecret,
-} from "../../contract/invitation.ts";
+} from "../../contract/identity/invitation.ts";
 import type { PeerSetting } from "../../contract/settings/peers.ts";
-import { wholeSeconds } from "../../contract/whole-seconds.ts";
+import { wholeSeconds } from "../../model/whole-seconds.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { InvitationStatus } from "../../protocol/invitation-messages.ts";
 import { InvitationError } from "./errors.ts";

@@ -1,9 +1,9 @@
 /** The collections that an invitation offers for mirroring, and what its invitee is granted for them. */
 import type { CollectionList } from "../../archive/collections/collection-list.ts";
 import type { AuditLogService } from "../../archive/edits/audit-log.ts";
-import { hidesCaptures } from "../../contract/collection-rules.ts";
-import { type Custody, MAX_HOLDERS } from "../../contract/custody.ts";
-import { INVITATION_LIMITS, type InvitationOffer } from "../../contract/invitation.ts";
+import { hidesCaptures } from "../../contract/collections/collection-rules.ts";
+import { type Custody, MAX_HOLDERS } from "../../contract/collections/custody.ts";
+import { INVITATION_LIMITS, type InvitationOffer } from "../../contract/identity/invitation.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { InvitationError } from "./errors.ts";
 

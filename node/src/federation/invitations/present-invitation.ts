@@ -1,6 +1,6 @@
 /** The invitee's side of the exchange: finds the inviter over any route, and sends the secret once it has proved its key. */
 import Value from "typebox/value";
-import type { Invitation } from "../../contract/invitation.ts";
+import type { Invitation } from "../../contract/identity/invitation.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { isPeerError, PeerError } from "../../platform/outgoing/errors.ts";
 import type { DialTarget } from "../../platform/outgoing/tls-dialler.ts";

@@ -1,7 +1,7 @@
 /** Decides by which name a peer is shown, and which name this archive announces. Pure. */
 import { isIP } from "node:net";
-import { NO_ADDRESS } from "../../contract/federation-url.ts";
-import { cleanName, shortId } from "../../contract/peer-name.ts";
+import { NO_ADDRESS } from "../../contract/identity/federation-url.ts";
+import { cleanName, shortId } from "../../contract/identity/peer-name.ts";
 
 export interface NameFacts {
   readonly nodeId: string;

@@ -1,6 +1,6 @@
 /** Finds the peer that a user means by a name, a node id or an address. Pure. */
-import { federationUrl } from "../../contract/federation-url.ts";
-import { parseHash } from "../../contract/hash-input.ts";
+import { federationUrl } from "../../contract/identity/federation-url.ts";
+import { parseHash } from "../../contract/input/hash-input.ts";
 import { PeerSettingsError } from "../settings/errors.ts";
 import type { PeerRow } from "../settings/peer-rows.ts";
 

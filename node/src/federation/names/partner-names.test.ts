@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { shortId } from "../../contract/peer-name.ts";
+import { shortId } from "../../contract/identity/peer-name.ts";
 import { partnerNames } from "./partner-names.ts";
 
 const PEER = { nodeId: "ab".repeat(32), isTrusted: true, capabilities: ["search", "store"] };

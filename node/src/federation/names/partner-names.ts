@@ -1,5 +1,5 @@
 /** Decides which peers the home page names. Pure. */
-import { shortId } from "../../contract/peer-name.ts";
+import { shortId } from "../../contract/identity/peer-name.ts";
 import { type KnownPeer, maySearch } from "../peers/peer-calls.ts";
 
 /**

@@ -1,6 +1,6 @@
 /** The names by which peers are shown and found. An announced name is hostile text. */
 import { expect, test } from "vitest";
-import { cleanName } from "../../contract/peer-name.ts";
+import { cleanName } from "../../contract/identity/peer-name.ts";
 import { defaultOwnName } from "./display-name.ts";
 import { findPeer } from "./find-peer.ts";
 import { PeerNames, type PeerNamesParts } from "./peer-names.ts";

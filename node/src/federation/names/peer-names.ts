@@ -1,5 +1,5 @@
 /** The current names of this archive and its peers, for pages, reports, messages and logs. */
-import { cleanName, shortId } from "../../contract/peer-name.ts";
+import { cleanName, shortId } from "../../contract/identity/peer-name.ts";
 import { type Documents, namedIds } from "../gossip/members.ts";
 import type { PeerTable } from "../peers/peer-table.ts";
 import type { Successions } from "../peers/successions.ts";

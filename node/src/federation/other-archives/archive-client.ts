@@ -1,7 +1,7 @@
 /** The client of one archive that does not speak ASFP. */
 import { surt } from "../../archive/captures/surt.ts";
 import { DAY_SECONDS } from "../../contract/time-units.ts";
-import { earliestTimestamp, latestTimestamp, timestampOf } from "../../contract/timestamp.ts";
+import { earliestTimestamp, latestTimestamp, timestampOf } from "../../model/captures/timestamp.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { ArchiveIndex } from "./archive-index.ts";
 import type { ArchivePace } from "./archive-pace.ts";

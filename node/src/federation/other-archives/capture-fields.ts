@@ -1,6 +1,6 @@
 /** Validates what another archive says about a capture. Pure. */
 import { surt } from "../../archive/captures/surt.ts";
-import { earliestTimestamp, timestampOf } from "../../contract/timestamp.ts";
+import { earliestTimestamp, timestampOf } from "../../model/captures/timestamp.ts";
 import type { OtherCapture } from "./other-archive.ts";
 
 /** Servers reject longer request lines. */

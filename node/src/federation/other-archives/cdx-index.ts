@@ -8,8 +8,8 @@
  *   short response proves nothing. Its default limit is 100,000, and its setting `query_limit` overrides that of a request;
  * - pywb with a ZipNum index sends only one page of the list, and tells the number of pages on request.
  */
-import { fieldOf } from "../../contract/header-field.ts";
-import { earliestTimestamp, epochSecondsOf, latestTimestamp, timestampOf } from "../../contract/timestamp.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
+import { earliestTimestamp, epochSecondsOf, latestTimestamp, timestampOf } from "../../model/captures/timestamp.ts";
 import { explanationIn } from "../../platform/outgoing/error-page.ts";
 import { type ArchiveIndex, inParts } from "./archive-index.ts";
 import type { ArchiveRequests, Asking, IndexResponse } from "./archive-requests.ts";

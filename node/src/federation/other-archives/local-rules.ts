@@ -2,9 +2,9 @@
 import type { CaptureListService } from "../../archive/archive.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import type { Withheld } from "../../archive/withdrawals/withheld.ts";
-import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
+import { ALL_ARCHIVES } from "../../contract/collections/replay-path.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
-import { timestampOf } from "../../contract/timestamp.ts";
+import { timestampOf } from "../../model/captures/timestamp.ts";
 import { hasRequestBody } from "../captures/query-peers.ts";
 import { isWebUrl } from "./capture-fields.ts";
 import type { OtherCapture } from "./other-archive.ts";

@@ -6,8 +6,8 @@
 import type { CaptureSearchService, ListedCapture, ListPage, View } from "../../archive/archive.ts";
 import { type CaptureUse, isAvoidableError } from "../../archive/captures/capture-choice.ts";
 import { otherArchivesIn } from "../../archive/services/other-archive-views.ts";
-import { otherArchiveView } from "../../contract/replay-path.ts";
-import { earliestTimestamp, epochSecondsOf } from "../../contract/timestamp.ts";
+import { otherArchiveView } from "../../contract/collections/replay-path.ts";
+import { earliestTimestamp, epochSecondsOf } from "../../model/captures/timestamp.ts";
 import type { ArchiveClient } from "./archive-client.ts";
 import type { OtherArchiveClients } from "./clients.ts";
 import { hasScarceIndex } from "./conventions.ts";

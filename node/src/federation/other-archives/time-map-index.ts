@@ -1,5 +1,5 @@
 /** Lists the captures of a URL from Memento TimeMaps (RFC 7089, 5), including those that a TimeMap links to. */
-import { earliestTimestamp, latestTimestamp } from "../../contract/timestamp.ts";
+import { earliestTimestamp, latestTimestamp } from "../../model/captures/timestamp.ts";
 import { explanationIn } from "../../platform/outgoing/error-page.ts";
 import { type ArchiveIndex, inParts } from "./archive-index.ts";
 import type { ArchiveRequests, Asking, IndexResponse } from "./archive-requests.ts";

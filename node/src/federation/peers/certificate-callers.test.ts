@@ -3,7 +3,7 @@ import type { TLSSocket } from "node:tls";
 import { expect, test } from "vitest";
 import { recordSigner } from "../../../../test/testkit/federation/signed-records.ts";
 import { testAuthority } from "../../../../test/testkit/servers/certificate-authority.ts";
-import type { TrustDocument } from "../../contract/documents.ts";
+import type { TrustDocument } from "../../contract/documents/documents.ts";
 import { spkiDigest } from "../../platform/outgoing/spki.ts";
 import { CertificateCallers } from "./certificate-callers.ts";
 import { PeerTable } from "./peer-table.ts";

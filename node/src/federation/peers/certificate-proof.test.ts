@@ -1,8 +1,8 @@
 import { createPrivateKey, sign, X509Certificate } from "node:crypto";
 import { expect, test } from "vitest";
 import { testAuthority } from "../../../../test/testkit/servers/certificate-authority.ts";
-import { canonicalJson } from "../../contract/canonical-json.ts";
-import { DOMAINS } from "../../contract/domains.ts";
+import { canonicalJson } from "../../contract/cryptography/canonical-json.ts";
+import { DOMAINS } from "../../contract/cryptography/domains.ts";
 import { spkiDigest } from "../../platform/outgoing/spki.ts";
 import { vouchersOf } from "./certificate-path.ts";
 import { provenChain, showCertificate } from "./certificate-proof.ts";

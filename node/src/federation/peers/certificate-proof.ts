@@ -4,8 +4,8 @@
  * cannot do.
  */
 import { createPrivateKey, type KeyObject, sign, verify, X509Certificate } from "node:crypto";
-import { canonicalJson } from "../../contract/canonical-json.ts";
-import { DOMAINS } from "../../contract/domains.ts";
+import { canonicalJson } from "../../contract/cryptography/canonical-json.ts";
+import { DOMAINS } from "../../contract/cryptography/domains.ts";
 import { spkiDigest } from "../../platform/outgoing/spki.ts";
 import type { PresentedCertificate } from "../../protocol/handshake.ts";
 

@@ -1,7 +1,7 @@
 /** What peers are told about this node's calls to their advertised addresses. */
 import { expect, test } from "vitest";
 import { recordSigner } from "../../../../test/testkit/federation/signed-records.ts";
-import type { PeerFailure } from "../../contract/federation-reports.ts";
+import type { PeerFailure } from "../../contract/reports/federation-reports.ts";
 import { endpointFinding } from "./endpoint-finding.ts";
 
 const findingFor = (endpoint: string, reason: PeerFailure["reason"], isTrusted: boolean) => {

@@ -4,7 +4,7 @@
  * internal names.
  */
 import { isIP } from "node:net";
-import type { PeerFailure } from "../../contract/federation-reports.ts";
+import type { PeerFailure } from "../../contract/reports/federation-reports.ts";
 import type { PeerEntry } from "./peer-table.ts";
 
 export interface EndpointFinding {

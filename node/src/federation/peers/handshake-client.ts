@@ -2,7 +2,7 @@
 import { type KeyObject, randomBytes } from "node:crypto";
 import type { TSchema } from "typebox";
 import Value from "typebox/value";
-import { requestedWaitMs } from "../../contract/retry-after.ts";
+import { requestedWaitMs } from "../../model/crawls/retry-after.ts";
 import type { Channel, OutgoingResponse } from "../../platform/outgoing/channel.ts";
 import { PeerError, peerText } from "../../platform/outgoing/errors.ts";
 import { parseJsonBody, readUpTo } from "../../platform/outgoing/read-body.ts";

@@ -7,7 +7,7 @@ import Value from "typebox/value";
 import { editKey } from "../../archive/catalog/journal-state.ts";
 import type { EditService, NewEdit } from "../../archive/edits/edits.ts";
 import { IDENTITY_MOVE, IDENTITY_REVOCATION } from "../../archive/edits/identity-edits.ts";
-import { endsOf, SignedMoveSchema } from "../../contract/moves.ts";
+import { endsOf, SignedMoveSchema } from "../../contract/identity/moves.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import { type SignedRevocation, SignedRevocationSchema } from "../../protocol/revocation.ts";

@@ -1,7 +1,7 @@
 /** Reads the file in which earlier releases kept the moves of nodes to new identities. */
 import Type from "typebox";
 import Value from "typebox/value";
-import { SignedMoveSchema } from "../../contract/moves.ts";
+import { SignedMoveSchema } from "../../contract/identity/moves.ts";
 import { readIfExists } from "../../platform/files/durable-file.ts";
 import type { SavedMoves } from "./moves.ts";
 

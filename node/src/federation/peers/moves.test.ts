@@ -1,11 +1,11 @@
 import { createPublicKey, generateKeyPairSync, type KeyObject } from "node:crypto";
 import { expect, test } from "vitest";
 import { recordSigner } from "../../../../test/testkit/federation/signed-records.ts";
-import { signDelegation } from "../../contract/delegation.ts";
-import { type SignedMove, toldMoves } from "../../contract/moves.ts";
-import { nodeIdOf } from "../../contract/node-id.ts";
-import { signRecovery } from "../../contract/recovery.ts";
-import { signSuccession } from "../../contract/succession.ts";
+import { signDelegation } from "../../contract/identity/delegation.ts";
+import { type SignedMove, toldMoves } from "../../contract/identity/moves.ts";
+import { nodeIdOf } from "../../contract/identity/node-id.ts";
+import { signRecovery } from "../../contract/identity/recovery.ts";
+import { signSuccession } from "../../contract/identity/succession.ts";
 import { Moves } from "./moves.ts";
 
 const NOW_MS = Date.UTC(2026, 11, 1);

@@ -12,7 +12,7 @@ import {
   MAX_MOVES,
   movesOf,
   type SignedMove,
-} from "../../contract/moves.ts";
+} from "../../contract/identity/moves.ts";
 import type { PeerRecord } from "../../protocol/peer-record.ts";
 
 /** Above this size, the moves of nodes that no document lists any more are dropped. */

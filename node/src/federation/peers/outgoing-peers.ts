@@ -2,7 +2,7 @@
 
 import type { Duplex } from "node:stream";
 import { messageOf } from "../../contract/coded-error.ts";
-import { PEER_ROUTES, type PeerRoute } from "../../contract/federation-reports.ts";
+import { PEER_ROUTES, type PeerRoute } from "../../contract/reports/federation-reports.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { OutgoingResponse } from "../../platform/outgoing/channel.ts";
 import { PeerError, peerText } from "../../platform/outgoing/errors.ts";

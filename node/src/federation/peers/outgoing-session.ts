@@ -3,7 +3,7 @@
  * are also signed, and so are their responses, if the peer supports signatures.
  */
 import type { KeyObject } from "node:crypto";
-import { checkDelegation } from "../../contract/delegation.ts";
+import { checkDelegation } from "../../contract/identity/delegation.ts";
 import type { Channel, OutgoingRequest, OutgoingResponse } from "../../platform/outgoing/channel.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import type { Session } from "../../protocol/handshake.ts";

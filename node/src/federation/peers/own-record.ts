@@ -6,8 +6,8 @@
  */
 import { readFile } from "node:fs/promises";
 import Value from "typebox/value";
-import { canonicalJson } from "../../contract/canonical-json.ts";
-import { toldMoves } from "../../contract/moves.ts";
+import { canonicalJson } from "../../contract/cryptography/canonical-json.ts";
+import { toldMoves } from "../../contract/identity/moves.ts";
 import { writeDurably } from "../../platform/files/durable-file.ts";
 import type { WriteFence } from "../../platform/lifecycle/write-fence.ts";
 import { certificateKey } from "../../platform/outgoing/spki.ts";

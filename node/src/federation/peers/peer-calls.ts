@@ -2,7 +2,7 @@
  * The interface by which gossip, sync and search call peers: by node id, never by address. Its implementation
  * connects, proves keys, keeps sessions and applies the limits for each peer.
  */
-import type { PeerState, TrustLevel } from "../../contract/federation-reports.ts";
+import type { PeerState, TrustLevel } from "../../contract/reports/federation-reports.ts";
 
 export interface PeerCall {
   readonly method: "GET" | "HEAD" | "POST";

@@ -4,8 +4,8 @@
  */
 
 import { X509Certificate } from "node:crypto";
-import type { FederationPeerEntry } from "../../contract/documents.ts";
-import type { PeerRoute } from "../../contract/federation-reports.ts";
+import type { FederationPeerEntry } from "../../contract/documents/documents.ts";
+import type { PeerRoute } from "../../contract/reports/federation-reports.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Channel, OutgoingRequest, OutgoingResponse } from "../../platform/outgoing/channel.ts";

@@ -3,7 +3,7 @@
  * disk. Admission is decided in `trust.ts`.
  */
 
-import type { PeerFailure, PeerRoute, TrustLevel } from "../../contract/federation-reports.ts";
+import type { PeerFailure, PeerRoute, TrustLevel } from "../../contract/reports/federation-reports.ts";
 import { endpointGroup } from "../../protocol/address-group.ts";
 import type { SignedPeerRecord } from "../../protocol/peer-record.ts";
 

@@ -4,7 +4,7 @@
  */
 import Type from "typebox";
 import Value from "typebox/value";
-import type { TrustDocument } from "../../contract/documents.ts";
+import type { TrustDocument } from "../../contract/documents/documents.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import { isRevocationSigned, type SignedRevocation, SignedRevocationSchema } from "../../protocol/revocation.ts";
 

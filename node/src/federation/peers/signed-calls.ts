@@ -1,7 +1,7 @@
 /** Verifies signed requests from peers: the sender, the recipient, freshness, and that they are not replays. */
 import { hash, type KeyObject } from "node:crypto";
 import type { PeerCaller } from "../../archive/caller.ts";
-import { checkDelegation, type Delegation } from "../../contract/delegation.ts";
+import { checkDelegation, type Delegation } from "../../contract/identity/delegation.ts";
 import { SignatureRefusal } from "../../platform/outgoing/errors.ts";
 import { ASFP_LIMITS } from "../../protocol/limits.ts";
 import { type PlainRequest, requestSigner, SIGNATURES, type SignedBy } from "../../protocol/message-signature.ts";

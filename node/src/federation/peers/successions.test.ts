@@ -1,7 +1,7 @@
 import { generateKeyPairSync } from "node:crypto";
 import { expect, test } from "vitest";
 import { recordSigner } from "../../../../test/testkit/federation/signed-records.ts";
-import { signSuccession } from "../../contract/succession.ts";
+import { signSuccession } from "../../contract/identity/succession.ts";
 import { firstFederationDocument, firstTrustDocument } from "../identity/first-documents.ts";
 import { PeerTable } from "./peer-table.ts";
 import { Successions, type SuccessionsParts } from "./successions.ts";

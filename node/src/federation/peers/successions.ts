@@ -4,9 +4,9 @@
  * modified.
  */
 
-import type { FederationDocument, PolicyEntry, TrustDocument } from "../../contract/documents.ts";
-import { endsOf, type SignedMove } from "../../contract/moves.ts";
-import type { PresentNodeId } from "../../contract/present-id.ts";
+import type { FederationDocument, PolicyEntry, TrustDocument } from "../../contract/documents/documents.ts";
+import { endsOf, type SignedMove } from "../../contract/identity/moves.ts";
+import type { PresentNodeId } from "../../contract/identity/present-id.ts";
 import type { PeerRecord } from "../../protocol/peer-record.ts";
 import { Moves, type MovesParts, type SavedMoves } from "./moves.ts";
 import type { PeerTable } from "./peer-table.ts";

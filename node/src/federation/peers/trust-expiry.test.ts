@@ -2,7 +2,7 @@ import { generateKeyPairSync } from "node:crypto";
 import { EventEmitter } from "node:events";
 import { expect, test } from "vitest";
 import { createFakeClock } from "../../../../test/testkit/clocks/fake-clock.ts";
-import type { TrustDocument, TrustEntry } from "../../contract/documents.ts";
+import type { TrustDocument, TrustEntry } from "../../contract/documents/documents.ts";
 import { firstTrustDocument } from "../identity/first-documents.ts";
 import { PeerSessions } from "./sessions.ts";
 import { Trust } from "./trust.ts";

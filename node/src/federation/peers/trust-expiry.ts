@@ -1,7 +1,7 @@
 /**
  * Calls back when a peer's trust period ends. The trust document does not change then, so nothing else would notice.
  */
-import type { TrustDocument } from "../../contract/documents.ts";
+import type { TrustDocument } from "../../contract/documents/documents.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import { nextExpiryMs } from "./trust.ts";
 

@@ -1,7 +1,7 @@
 /** Admission by key, by certificate, or by both, as the trust document requires. */
 import { expect, test } from "vitest";
 import { testAuthority } from "../../../../test/testkit/servers/certificate-authority.ts";
-import type { TrustDocument } from "../../contract/documents.ts";
+import type { TrustDocument } from "../../contract/documents/documents.ts";
 import { firstTrustDocument } from "../identity/first-documents.ts";
 import { certificateDigest } from "./certificate-path.ts";
 import { type Admission, admission, type Presented, Trust } from "./trust.ts";

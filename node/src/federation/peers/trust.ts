@@ -1,7 +1,7 @@
 /** Decides which peers are admitted: by key, by certificate, or by both, as the trust document says. */
 
 import type { PeerCaller } from "../../archive/caller.ts";
-import type { ConditionalEntry, TrustDocument } from "../../contract/documents.ts";
+import type { ConditionalEntry, TrustDocument } from "../../contract/documents/documents.ts";
 import type { PeerRecord } from "../../protocol/peer-record.ts";
 import { certificateDigest, type Voucher, vouchersOf } from "./certificate-path.ts";
 

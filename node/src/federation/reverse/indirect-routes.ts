@@ -2,7 +2,7 @@
 
 import type { Duplex } from "node:stream";
 import { messageOf } from "../../contract/coded-error.ts";
-import { NO_ADDRESS } from "../../contract/federation-url.ts";
+import { NO_ADDRESS } from "../../contract/identity/federation-url.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import { REVERSE } from "../../protocol/reverse.ts";
 import type { Route } from "../peers/routes.ts";

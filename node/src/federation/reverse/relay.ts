@@ -2,7 +2,7 @@
 import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import Type from "typebox";
-import type { ValueOf } from "../../contract/schema-fields.ts";
+import type { ValueOf } from "../../contract/schemas/schema-fields.ts";
 import { RELAY_BYTES_PER_SECOND, type RelaySetting } from "../../contract/settings/relay.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { Throttle } from "../../platform/limits/throttle.ts";

@@ -2,8 +2,8 @@
 
 import { WarcError } from "../../archive/warc/errors.ts";
 import { decodeContent } from "../../archive/warc/index.ts";
-import { replayPath } from "../../contract/replay-path.ts";
-import { timestampOf } from "../../contract/timestamp.ts";
+import { replayPath } from "../../contract/collections/replay-path.ts";
+import { timestampOf } from "../../model/captures/timestamp.ts";
 import { CAPTURES_PATH } from "../../protocol/search-messages.ts";
 import type { PeerCalls } from "../peers/peer-calls.ts";
 import type { LeafPresentation } from "./leaf-response.ts";

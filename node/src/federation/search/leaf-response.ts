@@ -7,7 +7,7 @@
 import { surt } from "../../archive/captures/surt.ts";
 import type { FacetName } from "../../archive/services/search-services.ts";
 import type { Withheld } from "../../archive/withdrawals/withheld.ts";
-import { type Omission, parseOmission } from "../../contract/text-omissions.ts";
+import { type Omission, parseOmission } from "../../model/search/text-omissions.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import {
   type FeaturesMessage,

@@ -12,7 +12,7 @@ import { statuses } from "../../../../test/testkit/search/one-page-archives.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import type { FederatedHit, FederatedRequest, FederatedSearchService } from "../../archive/archive.ts";
 import { surt } from "../../archive/captures/surt.ts";
-import { SORT_ORDERS } from "../../contract/search-results.ts";
+import { SORT_ORDERS } from "../../model/search/search-results.ts";
 import type { SearchResponseMessage } from "../../protocol/search-messages.ts";
 import { makeDocument } from "../../search/index/document.ts";
 

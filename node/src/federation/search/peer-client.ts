@@ -4,7 +4,7 @@
  */
 import type { Audience } from "../../archive/services/view.ts";
 import type { Withheld } from "../../archive/withdrawals/withheld.ts";
-import { requestedWaitMs } from "../../contract/retry-after.ts";
+import { requestedWaitMs } from "../../model/crawls/retry-after.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";

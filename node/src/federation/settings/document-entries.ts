@@ -1,6 +1,6 @@
 /** Reads the peers and policies of the trust and federation documents as entries of the settings model. Pure. */
 import { isDeepStrictEqual } from "node:util";
-import type { FederationDocument, PolicyEntry } from "../../contract/documents.ts";
+import type { FederationDocument, PolicyEntry } from "../../contract/documents/documents.ts";
 import type { PeerSetting } from "../../contract/settings/peers.ts";
 import type { PolicySetting } from "../../contract/settings/policies.ts";
 import type { Documents } from "../gossip/members.ts";

@@ -3,8 +3,8 @@
  * work with. Pure.
  */
 import type { Entry } from "../../archive/settings/settings.ts";
-import type { FederationDocument, FederationPeerEntry, PolicyEntry, TrustDocument } from "../../contract/documents.ts";
-import { isAmong, type PresentId } from "../../contract/present-id.ts";
+import type { FederationDocument, FederationPeerEntry, PolicyEntry, TrustDocument } from "../../contract/documents/documents.ts";
+import { isAmong, type PresentId } from "../../contract/identity/present-id.ts";
 import type { PeerSetting } from "../../contract/settings/peers.ts";
 import { copyCountsOf, type PolicySetting } from "../../contract/settings/policies.ts";
 

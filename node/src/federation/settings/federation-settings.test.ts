@@ -10,7 +10,7 @@ import {
   FederationDocumentSchema,
   type TrustDocument,
   TrustDocumentSchema,
-} from "../../contract/documents.ts";
+} from "../../contract/documents/documents.ts";
 import { firstFederationDocument, firstTrustDocument } from "../identity/first-documents.ts";
 import { DocumentHolder } from "../identity/sequenced-document.ts";
 import { admission } from "../peers/trust.ts";

@@ -4,8 +4,8 @@
  */
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { Entry } from "../../archive/settings/settings.ts";
-import type { FederationDocument, TrustDocument } from "../../contract/documents.ts";
-import type { PresentNodeId } from "../../contract/present-id.ts";
+import type { FederationDocument, TrustDocument } from "../../contract/documents/documents.ts";
+import type { PresentNodeId } from "../../contract/identity/present-id.ts";
 import type { GroupSetting } from "../../contract/settings/groups.ts";
 import type { OtherArchiveSetting } from "../../contract/settings/other-archives.ts";
 import type { PeerSetting } from "../../contract/settings/peers.ts";

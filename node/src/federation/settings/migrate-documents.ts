@@ -3,7 +3,7 @@
  * journal. A document is marked when it has been emptied, so what is written to it later stays its author's.
  */
 import type { ArchiveServices } from "../../archive/archive.ts";
-import type { FederationDocument, TrustDocument } from "../../contract/documents.ts";
+import type { FederationDocument, TrustDocument } from "../../contract/documents/documents.ts";
 import type { PeerSetting } from "../../contract/settings/peers.ts";
 import type { DocumentHolder } from "../identity/sequenced-document.ts";
 import { peersIn, policiesIn } from "./document-entries.ts";

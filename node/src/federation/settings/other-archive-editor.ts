@@ -1,7 +1,7 @@
 /** Lists, adds, changes and removes archives that speak Memento or CDX, for commands and their page. */
 import type { Entry, Settings } from "../../archive/settings/settings.ts";
-import { OTHER_PROTOCOLS, otherArchiveName } from "../../contract/other-archive-names.ts";
-import { KNOWN_ARCHIVES } from "../../contract/public-archives.ts";
+import { OTHER_PROTOCOLS, otherArchiveName } from "../../contract/config/other-archive-names.ts";
+import { KNOWN_ARCHIVES } from "../../model/peers/public-archives.ts";
 import { entryProblem } from "../../contract/settings/accept-entries.ts";
 import type { SettingOwner } from "../../contract/settings/kinds.ts";
 import {

@@ -5,11 +5,11 @@
 import Value from "typebox/value";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { Entry } from "../../archive/settings/settings.ts";
-import { PeerNameSchema } from "../../contract/documents.ts";
-import { typedAddress } from "../../contract/federation-url.ts";
-import { ANNOUNCED_NAME_CHARS, cleanName } from "../../contract/peer-name.ts";
-import { withIndexRole } from "../../contract/peer-roles.ts";
-import type { PresentNodeId } from "../../contract/present-id.ts";
+import { PeerNameSchema } from "../../contract/documents/documents.ts";
+import { typedAddress } from "../../contract/identity/federation-url.ts";
+import { ANNOUNCED_NAME_CHARS, cleanName } from "../../contract/identity/peer-name.ts";
+import { withIndexRole } from "../../model/peers/peer-roles.ts";
+import type { PresentNodeId } from "../../contract/identity/present-id.ts";
 import type { PeerSetting } from "../../contract/settings/peers.ts";
 import type { PeerNames } from "../names/peer-names.ts";
 import { checkUserEntry } from "./entry-owner.ts";

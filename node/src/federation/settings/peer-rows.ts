@@ -1,6 +1,6 @@
 /** The list of peers that commands and pages show. Pure. */
 import Type, { type Static } from "typebox";
-import type { TrustDocument } from "../../contract/documents.ts";
+import type { TrustDocument } from "../../contract/documents/documents.ts";
 import {
   type PeerFailure,
   PeerFailureSchema,
@@ -10,7 +10,7 @@ import {
   PeerStateSchema,
   type TrustLevel,
   TrustLevelSchema,
-} from "../../contract/federation-reports.ts";
+} from "../../contract/reports/federation-reports.ts";
 import type { Documents } from "../gossip/members.ts";
 import { entriesOf } from "../peers/trust.ts";
 

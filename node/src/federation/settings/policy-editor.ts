@@ -3,9 +3,9 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import type { Entry, Settings } from "../../archive/settings/settings.ts";
-import type { PresentNodeId } from "../../contract/present-id.ts";
+import type { PresentNodeId } from "../../contract/identity/present-id.ts";
 import type { PolicySetting } from "../../contract/settings/policies.ts";
-import { type PolicyFields, withPolicyFields } from "../../contract/settings/policy-fields.ts";
+import { type PolicyFields, withPolicyFields } from "../../model/input/policy-fields.ts";
 import { scheduleProblem } from "../../platform/scheduling/schedule.ts";
 import { checkUserEntry } from "./entry-owner.ts";
 import { PeerSettingsError } from "./errors.ts";

@@ -1,7 +1,7 @@
 /** Reasons why a peer's list or file could not be fetched. Codes are log-stable: add, never rename. */
 import { errorKind } from "../../contract/coded-error.ts";
-import type { MissingReason } from "../../contract/federation-reports.ts";
-import { requestedWaitMs } from "../../contract/retry-after.ts";
+import type { MissingReason } from "../../contract/reports/federation-reports.ts";
+import { requestedWaitMs } from "../../model/crawls/retry-after.ts";
 import { MALFORMED_STATUSES } from "../../protocol/malformed-requests.ts";
 
 export const SyncError = errorKind("SyncError", {

@@ -1,6 +1,6 @@
 /** Metrics of copying files between archives. */
 import { type Counter, Gauge, type Registry } from "prom-client";
-import { MISSING_REASONS, type MissingReason } from "../../contract/federation-reports.ts";
+import { MISSING_REASONS, type MissingReason } from "../../contract/reports/federation-reports.ts";
 import { addCounter } from "../../platform/observability/metric-kinds.ts";
 import { FAULTS, type Fault } from "./pieces/verdict.ts";
 import type { AuditOutcome } from "./replication/audit-peer.ts";

@@ -2,14 +2,14 @@
  * Reports the state of the node's policies: without frequently changing numbers for the operator, and with them for the
  * command line.
  */
-import type { PolicyEntry } from "../../contract/documents.ts";
+import type { PolicyEntry } from "../../contract/documents/documents.ts";
 import {
   type AdminPolicies,
   type DryRun,
   MISSING_REASONS,
   type MissingReason,
   type SyncTarget,
-} from "../../contract/federation-reports.ts";
+} from "../../contract/reports/federation-reports.ts";
 import type { PlannedTarget } from "./policies/plan.ts";
 
 /** The current state of one collection of one peer. */

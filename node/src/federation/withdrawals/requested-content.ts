@@ -3,8 +3,8 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { hiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
-import { addressProblem } from "../../contract/address-in-time.ts";
-import type { PageWithdrawal } from "../../contract/page-withdrawal.ts";
+import { addressProblem } from "../../model/takedowns/address-in-time.ts";
+import type { PageWithdrawal } from "../../model/takedowns/page-withdrawal.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { WithdrawalRequest } from "../../protocol/withdrawal-request.ts";
 

@@ -1,7 +1,7 @@
 /** The base URLs that this node advertises to peers. */
 import { hostname } from "node:os";
-import type { FederationDocument } from "../../contract/documents.ts";
-import { FEDERATION_PATH } from "../../contract/federation-url.ts";
+import type { FederationDocument } from "../../contract/documents/documents.ts";
+import { FEDERATION_PATH } from "../../contract/identity/federation-url.ts";
 import type { FederationOptions } from "./federation-options.ts";
 import { formatHostPort, parseHostPort } from "./host-port.ts";
 

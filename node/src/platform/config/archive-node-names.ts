@@ -3,10 +3,10 @@
  * configuration file. What cannot be translated stays as it is, for validation to reject or report. Pure.
  */
 
-import { parseDurationMs } from "../../contract/duration-input.ts";
+import { parseDurationMs } from "../../contract/input/duration-input.ts";
 import { archiveNodeField, LINK_FIELDS } from "../../contract/settings/appearance.ts";
 import type { FieldProblem } from "../../contract/settings/entry-kind.ts";
-import { parseBytes } from "../../contract/size-input.ts";
+import { parseBytes } from "../../contract/input/size-input.ts";
 
 interface Unconverted extends FieldProblem {
   /** JSON pointer of the member with the file's name. */

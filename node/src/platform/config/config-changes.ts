@@ -1,6 +1,6 @@
 /** Decides how a running node applies changed members of its configuration, other than entries. Pure. */
 import { isDeepStrictEqual } from "node:util";
-import type { NodeConfig } from "../../contract/config-schema.ts";
+import type { NodeConfig } from "../../contract/config/config-schema.ts";
 import { withoutEntries } from "./config-entries.ts";
 
 /** Ports, paths, keys and back ends. */

@@ -1,5 +1,5 @@
 /** Finds the entries of the settings model among the members of a configuration file. Pure. */
-import { splitCredentials } from "../../contract/seed-credentials.ts";
+import { splitCredentials } from "../../model/crawls/seed-credentials.ts";
 import { acceptEntries, entryProblem, membersOf } from "../../contract/settings/accept-entries.ts";
 import { appearanceEntries } from "../../contract/settings/appearance.ts";
 import { DEFAULT_CAMPAIGN_LIMITS } from "../../contract/settings/crawls.ts";

@@ -4,15 +4,15 @@ import { readFile } from "node:fs/promises";
 import { hostname } from "node:os";
 import { dirname, resolve } from "node:path";
 import { messageOf } from "../../contract/coded-error.ts";
-import { DEFAULT_LIMITS, type NodeConfig, NodeConfigSchema } from "../../contract/config-schema.ts";
-import { publicUrlProblem } from "../../contract/public-url.ts";
-import { isUnicode } from "../../contract/saved-text.ts";
-import { schemaProblemOf } from "../../contract/schema-problem.ts";
+import { DEFAULT_LIMITS, type NodeConfig, NodeConfigSchema } from "../../contract/config/config-schema.ts";
+import { publicUrlProblem } from "../../contract/config/public-url.ts";
+import { isUnicode } from "../../contract/input/saved-text.ts";
+import { schemaProblemOf } from "../../contract/schemas/schema-problem.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { FieldProblem, Members } from "../../contract/settings/entry-kind.ts";
 import type { WrittenEntries } from "../../contract/settings/kinds.ts";
 import { packCatalog } from "../../contract/settings/translations.ts";
-import { withoutEntries } from "../../contract/settings-document.ts";
+import { withoutEntries } from "../../contract/documents/settings-document.ts";
 import { withFileNames } from "./archive-node-names.ts";
 import {
   entriesOf,

@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
-import { newEntry } from "../../contract/campaign-requests.ts";
+import { newEntry } from "../../model/crawls/campaign-requests.ts";
 import { DEFAULT_CRAWL_LIMITS } from "../../contract/settings/crawls.ts";
 import { embeddedConfig, loadConfig } from "./config.ts";
 import { readConfigFile } from "./config-file.ts";

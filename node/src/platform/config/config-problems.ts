@@ -2,8 +2,8 @@
  * Finds the members of a configuration file that this version does not know. They do not stop the node, because they
  * can be those of a newer version. But one that may be a mistyped restriction closes what it could restrict.
  */
-import { NodeConfigSchema } from "../../contract/config-schema.ts";
-import { parseDurationMs } from "../../contract/duration-input.ts";
+import { NodeConfigSchema } from "../../contract/config/config-schema.ts";
+import { parseDurationMs } from "../../contract/input/duration-input.ts";
 import { entryKey, membersOf } from "../../contract/settings/accept-entries.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import type { Members } from "../../contract/settings/entry-kind.ts";

@@ -5,8 +5,8 @@
 
 import { createHash } from "node:crypto";
 import { resolve } from "node:path";
-import type { NodeConfig } from "../../contract/config-schema.ts";
-import { replayHostProblem } from "../../contract/replay-mode.ts";
+import type { NodeConfig } from "../../contract/config/config-schema.ts";
+import { replayHostProblem } from "../../contract/config/replay-mode.ts";
 import { entryKey } from "../../contract/settings/accept-entries.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../contract/settings/crawls.ts";

@@ -1,6 +1,6 @@
 /** Validation of configured crawls that only the node can do: whether it can read their files. */
 import { accessSync, constants } from "node:fs";
-import type { NodeConfig } from "../../contract/config-schema.ts";
+import type { NodeConfig } from "../../contract/config/config-schema.ts";
 
 /**
  * The first problem found, with its JSON pointer. Under the operator a file may be mounted later, and the report of the

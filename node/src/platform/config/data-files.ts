@@ -1,6 +1,6 @@
 /** The only definition of the data folder's layout: every file and folder, what it holds, and how it survives. */
 import { join } from "node:path";
-import { SEED_LISTS_FOLDER, SETTINGS_FILE } from "../../contract/settings-files.ts";
+import { SEED_LISTS_FOLDER, SETTINGS_FILE } from "../../contract/documents/settings-files.ts";
 import { defineState, type Keep } from "../state/define-state.ts";
 
 export const FILE_STATES = {

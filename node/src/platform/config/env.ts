@@ -1,6 +1,6 @@
 /** The only module that reads environment variables. */
 import { delimiter } from "node:path";
-import { OUTGOING_VARIABLES, SETTINGS_VARIABLES } from "../../contract/variables.ts";
+import { OUTGOING_VARIABLES, SETTINGS_VARIABLES } from "../../contract/config/variables.ts";
 
 /** This process's name among the members of its archive, such as its pod name. */
 export function memberName(): string | undefined {

@@ -1,6 +1,6 @@
 /** Reads and checks the options of `archive-node serve` that concern the federation. */
 import { BlockList, isIP } from "node:net";
-import { federationUrl, NO_ADDRESS } from "../../contract/federation-url.ts";
+import { federationUrl, NO_ADDRESS } from "../../contract/identity/federation-url.ts";
 import { badUsage, StartError } from "./errors.ts";
 
 export interface FederationOptions {

@@ -1,6 +1,6 @@
 /** Decides whose `X-Forwarded-For` header each listener trusts. Pure. */
 
-import type { NodeConfig } from "../../contract/config-schema.ts";
+import type { NodeConfig } from "../../contract/config/config-schema.ts";
 import { type AddressTest, inNetworks } from "./networks.ts";
 
 /** A function recognises the listed proxies. `undefined`: the header is never trusted. */

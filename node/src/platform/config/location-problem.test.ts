@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { NodeConfigSchema } from "../../contract/config-schema.ts";
+import { NodeConfigSchema } from "../../contract/config/config-schema.ts";
 import { locationProblem } from "./location-problem.ts";
 import { coerceToSchema } from "./read-handwritten.ts";
 

@@ -1,7 +1,7 @@
 /** Finds the mistakes in members that name a bucket or a folder. Their unions would report those of the wrong form. Pure. */
-import { BackupFolder } from "../../contract/bucket-fields.ts";
-import { NodeConfigSchema } from "../../contract/config-schema.ts";
-import { schemaProblemOf } from "../../contract/schema-problem.ts";
+import { BackupFolder } from "../../contract/config/bucket-fields.ts";
+import { NodeConfigSchema } from "../../contract/config/config-schema.ts";
+import { schemaProblemOf } from "../../contract/schemas/schema-problem.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { FieldProblem, Members } from "../../contract/settings/entry-kind.ts";
 

@@ -1,5 +1,5 @@
 /** The role of a process in an archive with several members. Pure. */
-import type { NodeConfig } from "../../contract/config-schema.ts";
+import type { NodeConfig } from "../../contract/config/config-schema.ts";
 
 /** The primary ingests files. Read replicas follow its journal and serve read requests. */
 export type Member = "primary" | "replica";

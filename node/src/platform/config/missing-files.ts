@@ -1,7 +1,7 @@
 /** Finds files that the configuration names, but that are read only when they are first needed, perhaps weeks later. */
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import type { NodeConfig } from "../../contract/config-schema.ts";
+import type { NodeConfig } from "../../contract/config/config-schema.ts";
 import type { NotificationEntry } from "../../contract/settings/notifications.ts";
 
 /** @returns what does not work, and what to do; `undefined` if all files exist */

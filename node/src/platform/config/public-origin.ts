@@ -1,6 +1,6 @@
 /** Chooses the archive's public address from the command line and the configuration. Pure. */
-import type { NodeConfig } from "../../contract/config-schema.ts";
-import { pathPrefixOf, publicUrlProblem } from "../../contract/public-url.ts";
+import type { NodeConfig } from "../../contract/config/config-schema.ts";
+import { pathPrefixOf, publicUrlProblem } from "../../contract/config/public-url.ts";
 import { StartError } from "./errors.ts";
 
 /**

@@ -1,6 +1,6 @@
 /** Reads text files that people save with an editor or a shell. */
 import { readFile } from "node:fs/promises";
-import { decodeSavedText } from "../../contract/saved-text.ts";
+import { decodeSavedText } from "../../contract/input/saved-text.ts";
 
 export async function readSavedFile(file: string): Promise<string> {
   return decodeSavedText(await readFile(file));

@@ -2,8 +2,8 @@
  * The node's phase, and the problems that its components report. Each registers once with a code; this file does not
  * depend on any of them. `features/operate/status/problem-list.ts` joins these problems with those of the features.
  */
-import type { AdminStatus } from "../../contract/admin-api.ts";
-import type { ProblemCode } from "../../contract/archive-problems.ts";
+import type { AdminStatus } from "../../contract/admin/admin-api.ts";
+import type { ProblemCode } from "../../contract/admin/archive-problems.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import { NO_FENCE, type WriteFence } from "./write-fence.ts";
 

@@ -4,7 +4,7 @@
  */
 import { isIP } from "node:net";
 import ipaddr from "ipaddr.js";
-import { PORTS } from "../../contract/ports.ts";
+import { PORTS } from "../../contract/config/ports.ts";
 
 /** Ports allowed for learnt federation endpoints. */
 const LEARNT_PORTS: readonly number[] = [443, PORTS.federation, PORTS.mtls];

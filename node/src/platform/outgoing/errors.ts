@@ -1,7 +1,7 @@
 /** Errors between peers, on the client and on the server side. Codes are log-stable: add, never rename. */
 
 import { errorKind } from "../../contract/coded-error.ts";
-import type { PeerFailure } from "../../contract/federation-reports.ts";
+import type { PeerFailure } from "../../contract/reports/federation-reports.ts";
 import { ASFP_LIMITS } from "../../protocol/limits.ts";
 
 /** The step at which opening a connection failed, with what to do about it. */

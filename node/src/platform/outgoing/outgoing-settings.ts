@@ -1,7 +1,7 @@
 /** The proxy settings of this process: the member `outgoing` of the configuration, and else the environment. */
 import { join } from "node:path";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
-import type { OutgoingConfig } from "../../contract/outgoing-proxy.ts";
+import type { OutgoingConfig } from "../../contract/config/outgoing-proxy.ts";
 import { outgoingVariables } from "../config/env.ts";
 import { readSavedFile } from "../files/saved-file.ts";
 import { parseProxyUrl } from "./proxy-address.ts";

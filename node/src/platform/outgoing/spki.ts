@@ -1,6 +1,6 @@
 /** Computes the digests of certificate keys that peer records and pins contain. */
 import { createHash, X509Certificate } from "node:crypto";
-import { spkiOf } from "../../contract/node-id.ts";
+import { spkiOf } from "../../contract/identity/node-id.ts";
 
 /** `sha256:<hex>` of a certificate's public key. */
 export function spkiDigest(certificate: X509Certificate): string {

@@ -5,7 +5,7 @@
 
 import { Cron } from "croner";
 import { messageOf } from "../../contract/coded-error.ts";
-import { isTimeZone, type Scheduled } from "../../contract/time-zone.ts";
+import { isTimeZone, type Scheduled } from "../../contract/config/time-zone.ts";
 
 /** With neither `cron` nor `intervalMs`, a schedule is never due. */
 export interface Schedule {

@@ -2,7 +2,7 @@
  * Every kind of journal edit, every kind of secret and every path of the data folder declares how it survives.
  * Promotion, backups, restores and the reference page of the data folder derive from these declarations.
  */
-import type { PresentId } from "../../contract/present-id.ts";
+import type { PresentId } from "../../contract/identity/present-id.ts";
 import type { SettingKind } from "../../contract/settings/kinds.ts";
 
 /** What applies when two histories of an archive meet: after a forced promotion, or in a restore. */

@@ -1,5 +1,5 @@
 /** Reads a list of URLs together with its other columns, from CSV, pasted cells or a workbook. Pure. */
-import { decodeSavedText } from "../../contract/saved-text.ts";
+import { decodeSavedText } from "../../contract/input/saved-text.ts";
 import { type Layout, layoutOf, layoutOfRows, type Row, rowsOf, URL_COLUMN } from "./tables.ts";
 import { isBinary, tidied, withLinks, withoutDelimiterHint } from "./url-list.ts";
 import { isUrl, urlsIn } from "./urls-in-text.ts";

@@ -3,8 +3,8 @@
  * files and sources all use it. Pure.
  */
 import { gunzipSync } from "node:zlib";
-import { decodeSavedPieces } from "../../contract/saved-text.ts";
-import { type SeedCredentials, splitCredentials } from "../../contract/seed-credentials.ts";
+import { decodeSavedPieces } from "../../contract/input/saved-text.ts";
+import { type SeedCredentials, splitCredentials } from "../../model/crawls/seed-credentials.ts";
 import { type Bookmark, bookmarksIn, mayHaveBookmarks } from "./bookmarks.ts";
 import { isWrittenAsUrl, type Layout, layoutOf, layoutOfRows, type Row, rowsOf } from "./tables.ts";
 import { type Found, isUrl, type ListedUrl, type Refused, type SkipReason, urlOf, urlsIn } from "./urls-in-text.ts";

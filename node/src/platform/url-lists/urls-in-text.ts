@@ -1,6 +1,6 @@
 /** Finds the web addresses in one line or cell, among quotes, bullets and remarks. Pure. */
 
-import { routeOf } from "../../contract/page-route.ts";
+import { routeOf } from "../../model/captures/page-route.ts";
 import { publicSuffixes } from "../../protocol/public-suffixes.ts";
 
 export interface ListedUrl {

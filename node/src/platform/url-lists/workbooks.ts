@@ -1,6 +1,6 @@
 /** Reads the cells of an Excel workbook (Office Open XML), in time and memory that its limit bounds. Pure. */
 import { posix } from "node:path";
-import { decodeSavedText } from "../../contract/saved-text.ts";
+import { decodeSavedText } from "../../contract/input/saved-text.ts";
 import { type ZipPart, zipPartsOf } from "./zip-in-memory.ts";
 
 export interface SheetRow {

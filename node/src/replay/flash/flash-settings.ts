@@ -1,5 +1,5 @@
 /** What `in-page-flash.js` is told about an archived page. Pure. */
-import { FLASH_PLAYER_PATH } from "../../contract/flash-player.ts";
+import { FLASH_PLAYER_PATH } from "../../model/replay/flash-player.ts";
 
 /** Browsers stopped playing Flash at the start of this year. */
 const END_OF_FLASH = "2021";

@@ -2,7 +2,7 @@
 import type { CaptureUse } from "../../archive/captures/capture-choice.ts";
 import { withoutSession } from "../../archive/captures/session-ids.ts";
 import type { Echo } from "../../archive/services/raw-capture-service.ts";
-import { earliestTimestamp, epochSecondsOf } from "../../contract/timestamp.ts";
+import { earliestTimestamp, epochSecondsOf } from "../../model/captures/timestamp.ts";
 import { areClockReadings, type Parameter, URL_RULES, type UrlRule } from "./url-rules.ts";
 
 /** Such a value is random, or a time in milliseconds. */

@@ -4,7 +4,7 @@ import { surt } from "../../archive/captures/surt.ts";
 import type { ViewReader } from "../../archive/reader.ts";
 import type { PageRequest, PageService } from "../../archive/services/page-service.ts";
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
-import { fieldOf } from "../../contract/header-field.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
 import { differencesFrom, withRules } from "./equivalent-urls.ts";
 import { urlsToTry, type WantedUrl } from "./url-lookup.ts";
 

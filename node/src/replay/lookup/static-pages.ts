@@ -3,8 +3,8 @@
  * the query, and the page's scripts read it, as on `search.html?q=…`. No crawl can capture every such URL. Pure.
  */
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
-import { fieldOf } from "../../contract/header-field.ts";
-import { epochSecondsOf, timestampOf } from "../../contract/timestamp.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
+import { epochSecondsOf, timestampOf } from "../../model/captures/timestamp.ts";
 
 const HTML_FILE = /\.html?$/i;
 /** The front page is excluded: content management systems route `/?…` to any page. */

@@ -3,7 +3,7 @@ import type { CaptureUse } from "../../archive/captures/capture-choice.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import { withoutTracking } from "../../archive/captures/tracking-parameters.ts";
 import type { ViewReader } from "../../archive/reader.ts";
-import { allCaptures, type CaptureQuery, type CdxView, capturesOf } from "../../contract/listed-captures.ts";
+import { allCaptures, type CaptureQuery, type CdxView, capturesOf } from "../../model/captures/listed-captures.ts";
 import {
   bareUrl,
   bestEquivalent,

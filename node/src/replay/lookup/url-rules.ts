@@ -5,7 +5,7 @@
 import type { CaptureUse } from "../../archive/captures/capture-choice.ts";
 import { isTrackingName } from "../../archive/captures/tracking-parameters.ts";
 import type { Echo } from "../../archive/services/raw-capture-service.ts";
-import { epochSecondsOf } from "../../contract/timestamp.ts";
+import { epochSecondsOf } from "../../model/captures/timestamp.ts";
 import { mayBeStaticPage } from "./static-pages.ts";
 
 /** Of the query or the request body, decoded and in lower case. A parameter without `=` has an empty name. */

@@ -3,8 +3,8 @@
 import { spelledLike } from "../../archive/captures/capture-choice.ts";
 import { withoutSession } from "../../archive/captures/session-ids.ts";
 import type { NoticeTexts, ReplayTexts } from "../../archive/services/page-service.ts";
-import type { SiteView } from "../../contract/site-host.ts";
-import type { Substitution } from "../../contract/substitution.ts";
+import type { SiteView } from "../../model/replay/site-host.ts";
+import type { Substitution } from "../../model/replay/substitution.ts";
 
 const timeOf = (timestamp: string): string => timestamp.replace(/(....)(..)(..)(..)(..)(..)/, "$1-$2-$3 $4:$5:$6 UTC");
 

@@ -1,5 +1,5 @@
 /** The HTML and SVG attributes that contain URLs, and the kind of resource that each refers to. Pure. */
-import type { Purpose } from "../../contract/replay-path.ts";
+import type { Purpose } from "../../contract/collections/replay-path.ts";
 
 /** Applies to any element. */
 const BY_ATTRIBUTE: Readonly<Record<string, Purpose>> = {

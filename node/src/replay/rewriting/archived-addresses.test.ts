@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { archivedPath } from "../../contract/replay-path.ts";
+import { archivedPath } from "../../contract/collections/replay-path.ts";
 import { ArchivedAddresses } from "./archived-addresses.ts";
 
 const BASES = [

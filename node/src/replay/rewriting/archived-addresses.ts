@@ -2,7 +2,7 @@
  * Maps the URLs in a page to replay paths. Every web URL that a page can reference gets one, so that nothing leads to
  * the live web. Pure.
  */
-import { archivedPath, type Purpose } from "../../contract/replay-path.ts";
+import { archivedPath, type Purpose } from "../../contract/collections/replay-path.ts";
 
 export interface PageLocation {
   readonly collection: string;

@@ -9,7 +9,7 @@
 const isWorker = typeof document === "undefined";
 const archiveOrigin = page.archiveOrigin ?? new URL(document.baseURI).origin;
 const ownPath = `${page.pathPrefix}/${page.collection}/`;
-/** The archive's own files (`contract/flash-player.ts`). */
+/** The archive's own files (`model/replay/flash-player.ts`). */
 const FLASH_PLAYER = /\/\.archivestream\/ruffle\/[\w.]+$/;
 const FETCHES_NOTHING = /^(?:#|data:|blob:|javascript:|about:|$)/i;
 /** @param {string} text */

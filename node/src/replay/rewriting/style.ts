@@ -2,7 +2,7 @@
  * Rewrites the URLs in a style sheet to replay paths: `url()`, `@import`, `image-set()`. Comments and other strings stay as they are. Pure.
  * @see https://drafts.csswg.org/css-syntax/#tokenization
  */
-import type { Purpose } from "../../contract/replay-path.ts";
+import type { Purpose } from "../../contract/collections/replay-path.ts";
 import { ORIGINAL_PREFIX } from "./address-attributes.ts";
 import { EditedText } from "./edited-text.ts";
 

@@ -1,6 +1,6 @@
 /**
  * Runs in the browser, before anything else in an archived page that is shown on its own host or on the replay host.
- * Maps between replay URLs and original ones, by the rules of `contract/site-host.ts`.
+ * Maps between replay URLs and original ones, by the rules of `model/replay/site-host.ts`.
  */
 
 /**

@@ -2,7 +2,7 @@
  * Rewrites the URLs of a page that is shown on its own host: links, forms and frames point to the hosts of other
  * archived sites. All other URLs stay unchanged, because the service worker handles them. Pure.
  */
-import type { Purpose } from "../../contract/replay-path.ts";
+import type { Purpose } from "../../contract/collections/replay-path.ts";
 import {
   type ArchivedSite,
   linkRoot,
@@ -10,7 +10,7 @@ import {
   type SiteSpace,
   siteAddress,
   siteOrigin,
-} from "../../contract/site-host.ts";
+} from "../../model/replay/site-host.ts";
 import type { PageAddresses, PageLocation } from "../rewriting/archived-addresses.ts";
 
 /** Browsers strip these characters from URLs. */

@@ -1,7 +1,7 @@
 /** Builds the elements that are inserted at the start of a page that is shown on its own host or on the replay host. */
 import type { SiteToolbar } from "../../archive/services/page-service.ts";
-import type { BrowserSettings } from "../../contract/browser-settings.ts";
-import { policySource, type SiteSpace, type SiteView, siteLabel } from "../../contract/site-host.ts";
+import type { BrowserSettings } from "../../model/replay/browser-settings.ts";
+import { policySource, type SiteSpace, type SiteView, siteLabel } from "../../model/replay/site-host.ts";
 import type { FlashSettings } from "../flash/flash-settings.ts";
 import type { PageLocation } from "../rewriting/archived-addresses.ts";
 import { type PageScript, PRINTING, patchingScript } from "../rewriting/first-markup.ts";

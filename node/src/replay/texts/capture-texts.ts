@@ -19,7 +19,7 @@ import type {
 } from "../../archive/services/capture-text-service.ts";
 import type { ListedCapture, RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
-import { fieldOf } from "../../contract/header-field.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { RecentValues } from "../../platform/limits/recent-values.ts";

@@ -1,7 +1,7 @@
 /** Adds the targets of links that have changed to a comparison, after their unchanged text. Pure. */
 import { diffArrays } from "diff";
 import type { ComparedBlock, PageLink, TextPart } from "../../archive/services/capture-text-service.ts";
-import { lengthInFlow } from "../../contract/text-words.ts";
+import { lengthInFlow } from "../../model/search/text-words.ts";
 
 /** The time of Myers' algorithm grows with the square of this. Beyond it, links are compared only by their places. */
 const MAX_CHANGED = 1_500;

@@ -2,8 +2,8 @@
 import { surt } from "../../archive/captures/surt.ts";
 import type { Move } from "../../archive/services/capture-text-service.ts";
 import type { ListedCapture } from "../../archive/services/raw-capture-service.ts";
-import { isRedirect } from "../../contract/is-redirect.ts";
-import { epochSecondsOf } from "../../contract/timestamp.ts";
+import { isRedirect } from "../../model/captures/is-redirect.ts";
+import { epochSecondsOf } from "../../model/captures/timestamp.ts";
 import { targetOf } from "./link-targets.ts";
 import { statusChangeOf } from "./versions.ts";
 

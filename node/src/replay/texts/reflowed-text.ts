@@ -4,7 +4,7 @@
  */
 import { diffArrays } from "diff";
 import type { BlockKind, ComparedBlock, ComparedText, TextPart } from "../../archive/services/capture-text-service.ts";
-import { jointOf, unitsOf } from "../../contract/text-words.ts";
+import { jointOf, unitsOf } from "../../model/search/text-words.ts";
 
 /** The time of Myers' algorithm grows with the square of this. */
 const MAX_EDITED_UNITS = 2_000;

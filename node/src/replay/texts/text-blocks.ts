@@ -3,7 +3,7 @@
  * links. Unlike the search index, it keeps navigation and folded sections in their place. Pure.
  */
 import type { BlockKind, ComparedText, PageLink, TextBlock } from "../../archive/services/capture-text-service.ts";
-import { jointOf, lengthInFlow } from "../../contract/text-words.ts";
+import { jointOf, lengthInFlow } from "../../model/search/text-words.ts";
 import { decodeText } from "../../search/text/charset.ts";
 import { DEFAULT_CAPS } from "../../search/text/extraction-caps.ts";
 import { isInline, type Markup } from "../../search/text/html-text.ts";

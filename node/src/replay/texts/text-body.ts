@@ -2,8 +2,8 @@
 import { isDocument } from "../../archive/captures/document-formats.ts";
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { decodeContent } from "../../archive/warc/index.ts";
-import { fieldOf } from "../../contract/header-field.ts";
-import { isTruncated } from "../../contract/truncation.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
+import { isTruncated } from "../../model/captures/truncation.ts";
 import { isSearchable, readBody } from "../../search/index/capture-body.ts";
 import { type ExtractionInput, hasReadableBody } from "../../search/text/text-extractor.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { TextDifference } from "../../archive/services/capture-text-service.ts";
-import { foldedWords } from "../../contract/text-words.ts";
+import { foldedWords } from "../../model/search/text-words.ts";
 import { blocksOfLines, blocksOfPage } from "./text-blocks.ts";
 import { differenceOf } from "./text-difference.ts";
 

@@ -12,7 +12,7 @@ import type {
   TextDifference,
   TextPart,
 } from "../../archive/services/capture-text-service.ts";
-import { isWord, unitsOf } from "../../contract/text-words.ts";
+import { isWord, unitsOf } from "../../model/search/text-words.ts";
 import { withChangedLinks } from "./changed-links.ts";
 import { type Budget, reflowed } from "./reflowed-text.ts";
 

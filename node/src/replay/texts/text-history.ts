@@ -17,7 +17,7 @@ import type {
 } from "../../archive/services/capture-text-service.ts";
 import type { ListedCapture } from "../../archive/services/raw-capture-service.ts";
 import type { View } from "../../archive/services/view.ts";
-import { foldedWords } from "../../contract/text-words.ts";
+import { foldedWords } from "../../model/search/text-words.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { RecentValues } from "../../platform/limits/recent-values.ts";

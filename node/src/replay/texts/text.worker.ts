@@ -3,7 +3,7 @@
 import { hash } from "node:crypto";
 import { isDocument } from "../../archive/captures/document-formats.ts";
 import type { ComparedText } from "../../archive/services/capture-text-service.ts";
-import { foldedWords } from "../../contract/text-words.ts";
+import { foldedWords } from "../../model/search/text-words.ts";
 import { threadMain } from "../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { createDocumentReader } from "../../search/documents/document-reader.ts";

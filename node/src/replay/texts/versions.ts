@@ -6,7 +6,7 @@ import type { StatusChange, WantedText } from "../../archive/services/capture-te
 import type { ListedCapture } from "../../archive/services/raw-capture-service.ts";
 import { localView, type View } from "../../archive/services/view.ts";
 import { digestKey } from "../../archive/warc/digest.ts";
-import { isRedirect } from "../../contract/is-redirect.ts";
+import { isRedirect } from "../../model/captures/is-redirect.ts";
 import { EMPTY_DIGEST } from "../raw-capture.ts";
 
 export const isRevisit = ({ mime }: ListedCapture): boolean => mime === "warc/revisit";

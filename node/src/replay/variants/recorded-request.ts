@@ -10,7 +10,7 @@ import {
   type RecordPlace,
   readRecordAt,
 } from "../../archive/warc/index.ts";
-import { fieldOf } from "../../contract/header-field.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
 
 /** Stored bytes of a request with many cookies. */
 const REQUEST_BYTES = 32 * 1024;

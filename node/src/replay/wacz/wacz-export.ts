@@ -15,7 +15,7 @@ import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import type { OriginalSources } from "../../archive/services/raw-capture-service.ts";
 import { isFileFault, type StorageError } from "../../archive/storage/errors.ts";
 import { prepend } from "../../archive/warc/index.ts";
-import { fileName } from "../../contract/file-name.ts";
+import { fileName } from "../../contract/collections/file-name.ts";
 import { type PackageSigner, packageOwner, signPackage } from "../../protocol/package-signature.ts";
 import { asciiJson, cdxjLine } from "../cdx/cdxj.ts";
 import { mergeCaptures } from "../cdx/joined-captures.ts";

@@ -1,5 +1,5 @@
 /** Collects the text of a document and of those embedded in it, within the limits. It notes why text is left out. */
-import type { Omission } from "../../contract/text-omissions.ts";
+import type { Omission } from "../../model/search/text-omissions.ts";
 import { levelText, unnumberedWords } from "../text/raised-text.ts";
 import type { DocumentText, ReadingLimits } from "./document-text.ts";
 import { DocumentError, omissionOf } from "./errors.ts";

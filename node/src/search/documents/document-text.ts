@@ -1,5 +1,5 @@
 /** Text extracted from a PDF or an office document. */
-import type { Omission } from "../../contract/text-omissions.ts";
+import type { Omission } from "../../model/search/text-omissions.ts";
 
 export interface DocumentText {
   /** Empty if the document has none. */

@@ -1,6 +1,6 @@
 /** Why a document has no text. Codes are log-stable: add, never rename. */
 import { errorKind } from "../../contract/coded-error.ts";
-import type { Omission } from "../../contract/text-omissions.ts";
+import type { Omission } from "../../model/search/text-omissions.ts";
 import { isBeyondLimits } from "../../platform/threads/errors.ts";
 
 type Cause = { reason: string; omission?: Omission };

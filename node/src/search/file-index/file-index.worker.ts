@@ -3,7 +3,7 @@ import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import { FileLocations } from "../../archive/locations/file-locations.ts";
 import { storageErrorOf } from "../../archive/storage/errors.ts";
 import { type ArchiveRecord, readRecordAt } from "../../archive/warc/index.ts";
-import { fieldOf } from "../../contract/header-field.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { isFaultOfInput } from "../../platform/threads/errors.ts";
 import { threadMain } from "../../platform/threads/this-thread.ts";

@@ -33,9 +33,9 @@ import {
   readRecordAt,
   type WantedRange,
 } from "../../archive/warc/index.ts";
-import { fieldOf } from "../../contract/header-field.ts";
-import { holdsResults } from "../../contract/site-search.ts";
-import { epochSecondsOf, timestampOf } from "../../contract/timestamp.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
+import { holdsResults } from "../../model/crawls/site-search.ts";
+import { epochSecondsOf, timestampOf } from "../../model/captures/timestamp.ts";
 import { isMedia, isSearchable, PAGE_URL, RENDERED_TEXT_URL } from "./capture-body.ts";
 import { OriginalFiles } from "./original-files.ts";
 import type {

@@ -2,7 +2,7 @@
  * Estimates from the progress reports of the full-text indexer how long it still needs: first for the files that wait to be
  * indexed (the backlog), then for those that an earlier version indexed and that must be checked again (the renewal). Pure.
  */
-import type { TextBacklog } from "../../contract/text-backlog.ts";
+import type { TextBacklog } from "../../model/search/text-backlog.ts";
 import { type BacklogState, backlogAfter, type IsOff, waitingIn } from "./backlog-state.ts";
 
 const WINDOW_MS = 10 * 60_000;

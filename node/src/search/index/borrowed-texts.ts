@@ -4,7 +4,7 @@
  * original's text (`resolve-revisits.ts`). That document is hidden and removed together with the original.
  */
 import type { DatabaseSync } from "node:sqlite";
-import { timestampText } from "../../contract/timestamp.ts";
+import { timestampText } from "../../model/captures/timestamp.ts";
 import type { DocumentPlace, Sightings, StoredSighting } from "./sightings.ts";
 import type { SourceBlob } from "./source.ts";
 

@@ -5,7 +5,7 @@
  */
 import { setImmediate } from "node:timers/promises";
 import { messageOf } from "../../contract/coded-error.ts";
-import { timestampText } from "../../contract/timestamp.ts";
+import { timestampText } from "../../model/captures/timestamp.ts";
 import type { TextKey } from "./borrowed-texts.ts";
 import { commitIfDue } from "./commits.ts";
 import type { WritableEntry } from "./index-writer.ts";

@@ -5,8 +5,8 @@
 import type { DatabaseSync } from "node:sqlite";
 import { contentStatus, isNote } from "../../archive/captures/record-class.ts";
 import { digestKey } from "../../archive/warc/digest.ts";
-import { isRedirect } from "../../contract/is-redirect.ts";
-import { timestampText } from "../../contract/timestamp.ts";
+import { isRedirect } from "../../model/captures/is-redirect.ts";
+import { timestampText } from "../../model/captures/timestamp.ts";
 import type { BlobRemoval } from "./blob-removal.ts";
 import type { TextKey } from "./borrowed-texts.ts";
 import { unpackDigest } from "./packed-digest.ts";

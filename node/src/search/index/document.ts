@@ -2,7 +2,7 @@
  * Prepares a capture for the index: extracts its text, analyses it and computes the impacts of its words. All the slow
  * work is done here, before the transaction. Pure except for the clock.
  */
-import type { Omission } from "../../contract/text-omissions.ts";
+import type { Omission } from "../../model/search/text-omissions.ts";
 import { detectLanguage } from "../text/language.ts";
 import { simhash } from "../text/simhash.ts";
 import { type PageText, unshownText } from "../text/text-extractor.ts";

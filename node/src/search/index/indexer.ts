@@ -5,7 +5,7 @@
  */
 import { Worker } from "node:worker_threads";
 import { holdOpen } from "../../archive/storage/database.ts";
-import type { AdminOpenSearch, OpenSearchConfig } from "../../contract/opensearch.ts";
+import type { AdminOpenSearch, OpenSearchConfig } from "../../contract/config/opensearch.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { NO_FENCE, type WriteFence } from "../../platform/lifecycle/write-fence.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";

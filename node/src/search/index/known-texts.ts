@@ -1,6 +1,6 @@
 /** Looks up which texts of a page are already indexed, so that they need not be read again. */
 import type { DatabaseSync } from "node:sqlite";
-import { timestampText } from "../../contract/timestamp.ts";
+import { timestampText } from "../../model/captures/timestamp.ts";
 import type { OwnText } from "../text/rendered-text.ts";
 import type { Original } from "./borrowed-texts.ts";
 import { statusInKey } from "./document-writer.ts";

@@ -7,7 +7,7 @@
 import { randomBytes } from "node:crypto";
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../archive/storage/database.ts";
-import type { LedgerIdentity } from "../../contract/member-api.ts";
+import type { LedgerIdentity } from "../../model/replicas/member-api.ts";
 import type { TextStore } from "./document-writer.ts";
 import { FILE_PLACES, placeOfFile } from "./file-places.ts";
 import { firstFileIn } from "./first-file.ts";

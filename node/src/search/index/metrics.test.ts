@@ -1,6 +1,6 @@
 import { Registry } from "prom-client";
 import { expect, test } from "vitest";
-import type { TextBacklog } from "../../contract/text-backlog.ts";
+import type { TextBacklog } from "../../model/search/text-backlog.ts";
 import { addBacklogEstimate, createFullTextMetrics } from "./metrics.ts";
 
 const linesOf = async (registry: Registry): Promise<string[]> => (await registry.metrics()).split("\n");

@@ -3,7 +3,7 @@
  * failed.
  */
 import { Histogram, type Registry } from "prom-client";
-import type { TextBacklog } from "../../contract/text-backlog.ts";
+import type { TextBacklog } from "../../model/search/text-backlog.ts";
 import { addCounter, addReading } from "../../platform/observability/metric-kinds.ts";
 import { type BacklogState, backlogAfter, type IsOff, waitingIn } from "./backlog-state.ts";
 import type { IndexerEvent } from "./indexer.ts";

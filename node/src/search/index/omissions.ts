@@ -3,7 +3,7 @@
  * load of a machine, and a volume can get space, so those two reasons lead to further attempts.
  */
 import type { DatabaseSync } from "node:sqlite";
-import type { Omission } from "../../contract/text-omissions.ts";
+import type { Omission } from "../../model/search/text-omissions.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
 
 const FIRST_RETRY_MS = 15 * 60_000;

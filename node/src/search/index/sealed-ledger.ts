@@ -11,7 +11,7 @@ import { DatabaseSync } from "node:sqlite";
 import type { CatalogBlob } from "../../archive/catalog/blob-row.ts";
 import { catalogQueries } from "../../archive/catalog/queries.ts";
 import { inTransaction, openForReading } from "../../archive/storage/database.ts";
-import type { LedgerIdentity, OfferedLedger } from "../../contract/member-api.ts";
+import type { LedgerIdentity, OfferedLedger } from "../../model/replicas/member-api.ts";
 import { FullTextError } from "./errors.ts";
 import { keepFilePlaces } from "./file-places.ts";
 import { IndexWriter } from "./index-writer.ts";

@@ -1,6 +1,6 @@
 /** What the indexer needs from the archive: blobs in the order they were committed, and the captures of each. */
 import type { ClassifiedFields } from "../../archive/captures/record-class.ts";
-import type { Omission } from "../../contract/text-omissions.ts";
+import type { Omission } from "../../model/search/text-omissions.ts";
 import type { PageText } from "../text/text-extractor.ts";
 
 export interface SourceBlob {

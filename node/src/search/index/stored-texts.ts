@@ -5,7 +5,7 @@
  * superscript or subscript. Pure.
  */
 import { isDocument } from "../../archive/captures/document-formats.ts";
-import type { Omission } from "../../contract/text-omissions.ts";
+import type { Omission } from "../../model/search/text-omissions.ts";
 import { unnumberedWords } from "../text/raised-text.ts";
 import { visitSpans } from "../text/tokens.ts";
 import { type AnalysedWords, type IndexDocument, makeDocument } from "./document.ts";

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { Client, Connection, errors } from "@opensearch-project/opensearch";
 import { messageOf } from "../../contract/coded-error.ts";
-import type { OpenSearchConfig } from "../../contract/opensearch.ts";
+import type { OpenSearchConfig } from "../../contract/config/opensearch.ts";
 import { readSavedFile } from "../../platform/files/saved-file.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { headersOf, WebClient, type WebRequest } from "../../platform/outgoing/web-client.ts";

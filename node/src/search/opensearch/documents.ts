@@ -5,7 +5,7 @@
 
 import { surt } from "../../archive/captures/surt.ts";
 import { withPlainKey } from "../../archive/captures/tracking-parameters.ts";
-import { timestampText } from "../../contract/timestamp.ts";
+import { timestampText } from "../../model/captures/timestamp.ts";
 import type { AnalysedWords, IndexDocument } from "../index/document.ts";
 import { CHECKSUM_MODULUS, type Change, type LedgerDocument, type Sighting } from "../index/ledger.ts";
 import { POSITIONS } from "../index/postings.ts";

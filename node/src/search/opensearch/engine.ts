@@ -5,7 +5,7 @@
 
 import { existsSync } from "node:fs";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
-import type { AdminOpenSearch, OpenSearchConfig } from "../../contract/opensearch.ts";
+import type { AdminOpenSearch, OpenSearchConfig } from "../../contract/config/opensearch.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Report } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";

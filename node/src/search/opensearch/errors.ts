@@ -1,6 +1,6 @@
 /** Failures of OpenSearch. Codes are log-stable: add, never rename. */
 import { errorKind } from "../../contract/coded-error.ts";
-import type { AdminOpenSearch, OpenSearchFault } from "../../contract/opensearch.ts";
+import type { AdminOpenSearch, OpenSearchFault } from "../../contract/config/opensearch.ts";
 
 interface Reason {
   readonly reason: string;

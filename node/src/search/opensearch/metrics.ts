@@ -1,6 +1,6 @@
 /** Metrics of the full-text index in OpenSearch. Without OpenSearch they have no series. */
 import { Gauge, type Registry } from "prom-client";
-import { type AdminOpenSearch, OPENSEARCH_FAULTS } from "../../contract/opensearch.ts";
+import { type AdminOpenSearch, OPENSEARCH_FAULTS } from "../../contract/config/opensearch.ts";
 import { addCounter } from "../../platform/observability/metric-kinds.ts";
 
 export type SearchEngine = "opensearch" | "embedded";

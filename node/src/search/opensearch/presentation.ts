@@ -1,5 +1,5 @@
 /** Reads the best hits from OpenSearch: the positions of their words for ranking, and titles, snippets and capture times for display. */
-import { parseOmission } from "../../contract/text-omissions.ts";
+import { parseOmission } from "../../model/search/text-omissions.ts";
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import { bodyMarks, type Occurrence, positionFeatures } from "../query/features.ts";
 import type { Candidate, IndexQuery, PresentedDocument } from "../query/index-query.ts";

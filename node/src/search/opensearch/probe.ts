@@ -1,5 +1,5 @@
 /** The periodic requests of every pod: whether the index can be searched, and which withdrawn files it still has. */
-import type { OpenSearchConfig } from "../../contract/opensearch.ts";
+import type { OpenSearchConfig } from "../../contract/config/opensearch.ts";
 import { OpenSearchClient } from "./client.ts";
 import { OpenSearchError } from "./errors.ts";
 import {

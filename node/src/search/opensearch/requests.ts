@@ -1,5 +1,5 @@
 /** The shape of search requests and responses, and how they are sent. */
-import type { OpenSearchConfig } from "../../contract/opensearch.ts";
+import type { OpenSearchConfig } from "../../contract/config/opensearch.ts";
 import type { OpenSearchClient, OpenSearchRequest } from "./client.ts";
 import { type ErrorBody, OpenSearchError, responseError } from "./errors.ts";
 

@@ -1,5 +1,5 @@
 /** The full-text index in OpenSearch, for reading. */
-import type { OpenSearchConfig } from "../../contract/opensearch.ts";
+import type { OpenSearchConfig } from "../../contract/config/opensearch.ts";
 import { ThreadPool } from "../../platform/threads/thread-pool.ts";
 import { type FullTextIndex, pooledIndex, type ReaderCalls, type ReaderPoolOptions } from "../query/reader-pool.ts";
 // Errors of the threads get their class only where this file is loaded.

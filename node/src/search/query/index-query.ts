@@ -3,7 +3,7 @@
 import type { ParsedQuery } from "../../archive/archive.ts";
 import type { Facet } from "../../archive/services/search-services.ts";
 import type { HiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
-import type { Omission } from "../../contract/text-omissions.ts";
+import type { Omission } from "../../model/search/text-omissions.ts";
 import type { TextClass } from "../index/text-class.ts";
 import type { PositionFeatures } from "./ranking.ts";
 

@@ -3,7 +3,7 @@
  * are read, and of each text only the passage that is shown.
  */
 import type { DatabaseSync } from "node:sqlite";
-import { parseOmission } from "../../contract/text-omissions.ts";
+import { parseOmission } from "../../model/search/text-omissions.ts";
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import { PASSAGE_IDS, unpackPassages } from "../index/passages.ts";
 import { POSITIONS } from "../index/postings.ts";

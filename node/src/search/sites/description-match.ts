@@ -2,7 +2,7 @@
 import { domainToASCII, domainToUnicode } from "node:url";
 import type { Expression } from "../../archive/services/search-services.ts";
 import { plainHost, type SiteSetting } from "../../contract/settings/sites.ts";
-import { typedHost } from "../../contract/typed-host.ts";
+import { typedHost } from "../../model/input/typed-host.ts";
 import { fold, joined, leavesOf } from "../syntax/expression.ts";
 import { kindOf, type Part, readQuery } from "../syntax/typed-query.ts";
 import { folded } from "./site-rows.ts";

@@ -5,7 +5,7 @@
  */
 import type { AccessScope } from "../../archive/catalog/access.ts";
 import type { ListedSite, StoredAmount } from "../../archive/services/site-list.ts";
-import { siteFinder } from "../../contract/site-address.ts";
+import { siteFinder } from "../../contract/collections/site-address.ts";
 import { type RecordedSite, rowKeyOf } from "./site-layout.ts";
 import { SiteTally, type TalliedCapture } from "./site-tally.ts";
 

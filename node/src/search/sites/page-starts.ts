@@ -14,7 +14,7 @@ import {
   type RecordPlace,
   readRecordAt,
 } from "../../archive/warc/index.ts";
-import { fieldOf } from "../../contract/header-field.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
 import type { IndexedText } from "../../protocol/file-index.ts";
 import { threadCpuMs } from "../index/thread-time.ts";
 import { decodeText } from "../text/charset.ts";

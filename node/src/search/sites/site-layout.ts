@@ -9,8 +9,8 @@
  * range from a host's key to the key of any of its captures includes all sites of that host.
  */
 import { surt } from "../../archive/captures/surt.ts";
-import { addressOfSite, type Site } from "../../contract/site-address.ts";
-import type { CardDoubt } from "../../contract/site-status.ts";
+import { addressOfSite, type Site } from "../../contract/collections/site-address.ts";
+import type { CardDoubt } from "../../model/sites/site-status.ts";
 
 /**
  * A site that needs special handling when its captures are counted. Either curators have made a record for it, or it is a

@@ -17,7 +17,7 @@ import type {
   SiteUsage,
 } from "../../archive/services/site-list.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
-import { parseSite, type Site } from "../../contract/site-address.ts";
+import { parseSite, type Site } from "../../contract/collections/site-address.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { background } from "../../platform/scheduling/background.ts";

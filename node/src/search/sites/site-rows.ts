@@ -4,7 +4,7 @@ import { domainToUnicode } from "node:url";
 import type { ListedSite, SiteDetails, SitePage } from "../../archive/services/site-list.ts";
 import { prepared } from "../../archive/storage/database.ts";
 import { plainHost, type SiteNote } from "../../contract/settings/sites.ts";
-import { timestampText } from "../../contract/timestamp.ts";
+import { timestampText } from "../../model/captures/timestamp.ts";
 import type { FrontPage } from "./front-page.ts";
 import type { TalliedSite } from "./host-tally.ts";
 import { DUE } from "./schema.ts";

@@ -1,7 +1,7 @@
 /** Sums up the captures of one site, in the order of the catalog. Its memory does not grow with their number. Pure. */
 import { type AccessScope, isVisible } from "../../archive/catalog/access.ts";
 import type { SiteDetails, SitePage } from "../../archive/services/site-list.ts";
-import { timestampText } from "../../contract/timestamp.ts";
+import { timestampText } from "../../model/captures/timestamp.ts";
 
 /** A successful capture of a GET request: a page, or a revisit of anything. */
 export interface TalliedCapture {

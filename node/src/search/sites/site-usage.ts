@@ -2,7 +2,7 @@
 import type { DatabaseSync } from "node:sqlite";
 import type { Days, StoredAmount } from "../../archive/services/site-list.ts";
 import { prepared } from "../../archive/storage/database.ts";
-import { addressOfSite } from "../../contract/site-address.ts";
+import { addressOfSite } from "../../contract/collections/site-address.ts";
 import type { TalliedSite } from "./host-tally.ts";
 
 const OF_ALL_DAYS = "SELECT address, captures, bytes FROM usage INDEXED BY usage_totals WHERE collection = :collection";

@@ -7,7 +7,7 @@ import type { SettingsView } from "../../archive/settings/settings.ts";
 import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { SiteSetting } from "../../contract/settings/sites.ts";
-import type { CardDoubt } from "../../contract/site-status.ts";
+import type { CardDoubt } from "../../model/sites/site-status.ts";
 import { laidOutSites } from "./site-layout.ts";
 import type { ViewInput } from "./site-view.ts";
 

@@ -3,7 +3,7 @@
  * and than a space. Pure.
  */
 import type { Expression } from "../../archive/services/search-services.ts";
-import { parsePeriod } from "../../contract/date-input.ts";
+import { parsePeriod } from "../../contract/input/date-input.ts";
 import { type PartToken, type Token, tokensOf } from "../../protocol/query-tokens.ts";
 import { badQuery } from "../errors.ts";
 import { joined, leavesOf, negationOf, operandsOf } from "./expression.ts";

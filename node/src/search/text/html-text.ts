@@ -3,7 +3,7 @@
  * out; block elements break lines so that words never run together.
  */
 import { Parser } from "htmlparser2";
-import type { Omission } from "../../contract/text-omissions.ts";
+import type { Omission } from "../../model/search/text-omissions.ts";
 import { isConcealed } from "./concealment.ts";
 import type { ExtractionCaps } from "./extraction-caps.ts";
 import { NO_ATTRIBUTES, visitMarkup } from "./html-tokenizer.ts";

@@ -5,7 +5,7 @@
  */
 
 import { isDocument, isUnreadDocument } from "../../archive/captures/document-formats.ts";
-import { type Omission, parseOmission } from "../../contract/text-omissions.ts";
+import { type Omission, parseOmission } from "../../model/search/text-omissions.ts";
 import type { IndexedText } from "../../protocol/file-index.ts";
 import type { DocumentText } from "../documents/document-text.ts";
 import { decodeText } from "./charset.ts";

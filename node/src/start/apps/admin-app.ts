@@ -6,7 +6,7 @@
 import type { TLSSocket } from "node:tls";
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import { ANONYMOUS, type Caller } from "../../archive/caller.ts";
-import { ADMIN_CLIENT_NAME } from "../../contract/admin-api.ts";
+import { ADMIN_CLIENT_NAME } from "../../contract/admin/admin-api.ts";
 import { type AdminRoutesOptions, adminRoutes } from "../../features/operate/operator-api/api.ts";
 import { type AppOptions, createApp } from "../../web/app.ts";
 import { enforceRoles, requireOperator } from "../../web/requests/enforce-roles.ts";

@@ -11,7 +11,7 @@ import { Reader, type ReaderFor } from "../../archive/reader.ts";
 import type { ReplicaWait } from "../../archive/replica/replica-wait.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
 import type { CaptureSearchService, SharedCaptureService } from "../../archive/services/raw-capture-service.ts";
-import { shortId } from "../../contract/peer-name.ts";
+import { shortId } from "../../contract/identity/peer-name.ts";
 import type { PeerRoutes } from "../../features/feature.ts";
 import { captureListRoutes } from "../../features/federate/peer-api/captures.ts";
 import { type CopiesRoutesOptions, copiesRoutes } from "../../features/federate/peer-api/copies.ts";

@@ -1,8 +1,8 @@
 /** The apps with the pages, the API and archived content. This file is loaded at the first request for one of them. */
 
 import type { FastifyInstance } from "fastify";
-import { FEDERATION_PATH } from "../../contract/federation-url.ts";
-import { pathPrefixOf } from "../../contract/public-url.ts";
+import { FEDERATION_PATH } from "../../contract/identity/federation-url.ts";
+import { pathPrefixOf } from "../../contract/config/public-url.ts";
 import { logoRoutes } from "../../features/curate/appearance/logo-routes.ts";
 import { collectionRoutes } from "../../features/read/collection-pages/api.ts";
 import { featureRoutes } from "../../features/features.ts";

@@ -14,7 +14,7 @@ import { type TempDir, tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { AccessPolicy } from "../../archive/access.ts";
 import { ANONYMOUS } from "../../archive/caller.ts";
 import type { CdxService } from "../../archive/services/cdx-service.ts";
-import type { NodeConfig } from "../../contract/config-schema.ts";
+import type { NodeConfig } from "../../contract/config/config-schema.ts";
 import { findRequestedCapture } from "../../replay/lookup/find-requested-capture.ts";
 
 const STOP_MS = 60_000;

@@ -6,7 +6,7 @@
 import type { IncomingMessage, RequestListener } from "node:http";
 import type { FastifyInstance } from "fastify";
 import type { SettingsView } from "../../archive/settings/settings.ts";
-import { OPEN_PATH } from "../../contract/site-host.ts";
+import { OPEN_PATH } from "../../model/replay/site-host.ts";
 import { flashPlayerRoutes } from "../../features/read/replay/flash-routes.ts";
 import { asksForRobotRules, excludeRobots } from "../../features/read/robots-txt/routes.ts";
 import { siteCallers } from "../../features/read/replay-hosts/access-routes.ts";

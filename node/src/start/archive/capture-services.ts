@@ -23,7 +23,7 @@ import { localView, type View } from "../../archive/services/view.ts";
 import { isFileFault, StorageError } from "../../archive/storage/errors.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
 import type { ShownCaptures } from "../../collect/missing-resources.ts";
-import { timestampText } from "../../contract/timestamp.ts";
+import { timestampText } from "../../model/captures/timestamp.ts";
 import { BusyFiles } from "../../replay/busy-files.ts";
 import { CdxError } from "../../replay/cdx/errors.ts";
 import { joinCaptures, openScope } from "../../replay/cdx/joined-captures.ts";

@@ -2,7 +2,7 @@
 
 import packageJson from "../../../package.json" with { type: "json" };
 import { storageErrorOf } from "../../archive/storage/errors.ts";
-import type { NodeConfig } from "../../contract/config-schema.ts";
+import type { NodeConfig } from "../../contract/config/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { releaseReserve } from "../../platform/files/space-reserve.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";

@@ -6,8 +6,8 @@ import { prepareStoppedJournal } from "../../archive/journal-fixity/inspect-jour
 import { damageText, JournalFixity } from "../../archive/journal-fixity/journal-fixity.ts";
 import type { JournalCopies } from "../../archive/journal-fixity/repair-lines.ts";
 import { lostEndError, REBUILD_ADVICE } from "../../archive/storage/errors.ts";
-import type { BackupLocation } from "../../contract/bucket-fields.ts";
-import type { NodeConfig } from "../../contract/config-schema.ts";
+import type { BackupLocation } from "../../contract/config/bucket-fields.ts";
+import type { NodeConfig } from "../../contract/config/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";

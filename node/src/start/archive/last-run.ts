@@ -1,8 +1,8 @@
 /** Records in the data folder how its node last ran, for commands that do not read the node's configuration. */
 import { resolve } from "node:path";
-import type { BackupLocation } from "../../contract/bucket-fields.ts";
-import type { NodeConfig, ObjectStoreConfig } from "../../contract/config-schema.ts";
-import type { OutgoingConfig } from "../../contract/outgoing-proxy.ts";
+import type { BackupLocation } from "../../contract/config/bucket-fields.ts";
+import type { NodeConfig, ObjectStoreConfig } from "../../contract/config/config-schema.ts";
+import type { OutgoingConfig } from "../../contract/config/outgoing-proxy.ts";
 import { embeddedConfig, type ResolvedConfig } from "../../platform/config/config.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";

@@ -48,7 +48,7 @@ import { noteVersions } from "../../archive/withdrawals/known-versions.ts";
 import { RecordIds } from "../../archive/withdrawals/record-ids.ts";
 import { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-counts.ts";
 import { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
-import type { NodeConfig } from "../../contract/config-schema.ts";
+import type { NodeConfig } from "../../contract/config/config-schema.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { WrittenEntries } from "../../contract/settings/kinds.ts";
 import { ContentReader } from "../../features/read/exports/content-reader.ts";

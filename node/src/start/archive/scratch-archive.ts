@@ -1,7 +1,7 @@
 /** Opens a second archive beside the running one, for a restore drill. */
 
 import type { OpenScratch } from "../../buckets/backup/drill/replay-sample.ts";
-import type { NodeConfig } from "../../contract/config-schema.ts";
+import type { NodeConfig } from "../../contract/config/config-schema.ts";
 import { embeddedConfig } from "../../platform/config/config.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";

@@ -2,8 +2,8 @@
 
 import type { TObject } from "typebox";
 import { messageOf } from "../../contract/coded-error.ts";
-import type { RemovedCopies } from "../../contract/effects.ts";
-import type { CommandResponse } from "../../contract/member-api.ts";
+import type { RemovedCopies } from "../../model/collections/effects.ts";
+import type { CommandResponse } from "../../model/replicas/member-api.ts";
 import { STRICT_SUFFIX } from "../../contract/operation-calls.ts";
 import type { FeatureOptions } from "../../features/options.ts";
 import { invoke, LOCAL_USER } from "../../operations/invoke.ts";

@@ -4,7 +4,7 @@
  */
 import { chmod, rm } from "node:fs/promises";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
-import { COMMAND_BYTES, type CommandResponse } from "../../contract/member-api.ts";
+import { COMMAND_BYTES, type CommandResponse } from "../../model/replicas/member-api.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { type CommandHandler, refusalOf } from "./command-handler.ts";

@@ -4,7 +4,7 @@
  * open the files of mirrors either.
  */
 import { createHmac, createPrivateKey, timingSafeEqual } from "node:crypto";
-import { MEMBER_PROOF_HEADER, type MemberCredentials } from "../../contract/member-api.ts";
+import { MEMBER_PROOF_HEADER, type MemberCredentials } from "../../model/replicas/member-api.ts";
 import { readToken } from "../../federation/identity/access-token.ts";
 import type { NodeIdentity } from "../../federation/identity/node-identity.ts";
 

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { mkdir, readdir, readlink, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { SettingsDocument } from "../../contract/settings-document.ts";
+import type { SettingsDocument } from "../../contract/documents/settings-document.ts";
 
 /** Holds the folders that the links point to. Names of Secrets never begin with a dot. */
 const VERSIONS = ".versions";

@@ -1,6 +1,6 @@
 /** Declares the mirrors of the operator's federation document to the settings model, on primaries and read replicas. */
 import type { Settings } from "../../archive/settings/settings.ts";
-import type { FederationDocument } from "../../contract/documents.ts";
+import type { FederationDocument } from "../../contract/documents/documents.ts";
 import type { DocumentHolder } from "../../federation/identity/sequenced-document.ts";
 
 /** Call it before the archive starts, so that the mirrors' own restrictions apply to the first request. */

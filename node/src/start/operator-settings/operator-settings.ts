@@ -1,7 +1,7 @@
 /** Connects the settings model to the operator: the documents that it sends, and the report that it reads. */
 import type { SettingProblem, Settings } from "../../archive/settings/settings.ts";
-import type { AdminSettings } from "../../contract/admin-api.ts";
-import { isCrawlObject } from "../../contract/crawls-report.ts";
+import type { AdminSettings } from "../../contract/admin/admin-api.ts";
+import { isCrawlObject } from "../../contract/reports/crawls-report.ts";
 import { confinementOf } from "../../contract/settings/sources.ts";
 import type { NodeIdentity } from "../../federation/identity/node-identity.ts";
 import { settingsFolders } from "../../platform/config/env.ts";

@@ -1,7 +1,7 @@
 /** Tells the operator which of its Memento and CDX archives apply, and tests them, so that their status is evidence. */
 import type { Settings } from "../../archive/settings/settings.ts";
-import type { AdminOtherArchive } from "../../contract/admin-api.ts";
-import { documentDigest } from "../../contract/sequenced-documents.ts";
+import type { AdminOtherArchive } from "../../contract/admin/admin-api.ts";
+import { documentDigest } from "../../contract/documents/sequenced-documents.ts";
 import type { OtherArchiveClients } from "../../federation/other-archives/clients.ts";
 import type { OtherArchive } from "../../federation/other-archives/other-archive.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";

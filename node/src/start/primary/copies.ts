@@ -4,7 +4,7 @@ import { exceptIntoMirrors } from "../../archive/ingest/except-into-mirrors.ts";
 import { IncidentLog } from "../../archive/integrity/incident-log.ts";
 import { createWithheld } from "../../archive/withdrawals/withheld.ts";
 import { createBuckets } from "../../buckets/create-buckets.ts";
-import type { IndexProgress } from "../../contract/copy-map.ts";
+import type { IndexProgress } from "../../contract/reports/copy-map.ts";
 import { withdrawListed } from "../../features/federate/copies/absent-files.ts";
 import { recordConsentedDeletion } from "../../features/federate/copies/consented-deletions.ts";
 import { DroppedCopyLog } from "../../features/federate/copies/dropped-copies.ts";

@@ -1,7 +1,7 @@
 /** The second stage of a primary: which archives it knows and trusts, and its connections to them. */
 
 import { AuditLog } from "../../archive/edits/audit-log.ts";
-import { endsOf } from "../../contract/moves.ts";
+import { endsOf } from "../../contract/identity/moves.ts";
 import { createGossip } from "../../federation/create-gossip.ts";
 import { createPeering, type PeeringParts } from "../../federation/create-peering.ts";
 import { createReverse } from "../../federation/create-reverse.ts";

@@ -1,8 +1,8 @@
 /** What a primary tells about itself: to the operator on the admin port, and to staff on the status page. */
 
 import { polledTotals } from "../../archive/collections/collection-totals.ts";
-import type { AdminStatus } from "../../contract/admin-api.ts";
-import type { CopySummary } from "../../contract/copy-map.ts";
+import type { AdminStatus } from "../../contract/admin/admin-api.ts";
+import type { CopySummary } from "../../contract/reports/copy-map.ts";
 import type { ArchiveState } from "../../features/operate/status/archive-state.ts";
 import { collectionStates } from "../collection-states.ts";
 import { collectionsReport, keepsCopies } from "../collections-report.ts";

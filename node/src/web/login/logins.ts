@@ -5,7 +5,7 @@
 import { createHash, createHmac, hkdfSync, randomBytes, timingSafeEqual } from "node:crypto";
 import { type Grants, hasRole, type TokenCaller } from "../../archive/caller.ts";
 import type { EditService } from "../../archive/edits/edits.ts";
-import { seal, unseal } from "../../contract/sealed-text.ts";
+import { seal, unseal } from "../../contract/cryptography/sealed-text.ts";
 import type { RoleRule } from "../../contract/settings/roles.ts";
 import { EndedLogins } from "./ended-logins.ts";
 import { currentGrants } from "./group-roles.ts";

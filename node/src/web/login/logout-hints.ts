@@ -3,7 +3,7 @@
  * cookie of its own, which every pod can read, and which browsers send only to the logout pages.
  */
 import { deflateRawSync, inflateRawSync } from "node:zlib";
-import { seal, unsealBytes } from "../../contract/sealed-text.ts";
+import { seal, unsealBytes } from "../../contract/cryptography/sealed-text.ts";
 import { type Connection, deletionCookies, sealedCookie, sealedCookiesOf } from "./session-cookie.ts";
 
 /**

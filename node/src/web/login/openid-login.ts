@@ -5,7 +5,7 @@
 
 import { join } from "node:path";
 import * as client from "openid-client";
-import type { NodeConfig } from "../../contract/config-schema.ts";
+import type { NodeConfig } from "../../contract/config/config-schema.ts";
 import type { RoleRule } from "../../contract/settings/roles.ts";
 import { readSavedFile } from "../../platform/files/saved-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";

@@ -3,7 +3,7 @@
  * The archive gives the browser a one-time code, which the host exchanges for a cookie that is valid there only, for reading its collection.
  */
 import { randomBytes } from "node:crypto";
-import { seal, unseal } from "../../contract/sealed-text.ts";
+import { seal, unseal } from "../../contract/cryptography/sealed-text.ts";
 import type { Login } from "./person.ts";
 import { type Connection, sealedCookie, sealedCookiesOf } from "./session-cookie.ts";
 

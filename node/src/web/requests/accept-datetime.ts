@@ -1,5 +1,5 @@
 /** Reads the header with which a Memento client asks for a time. Pure. */
-import { timestampOf } from "../../contract/timestamp.ts";
+import { timestampOf } from "../../model/captures/timestamp.ts";
 
 const ACCEPTED = /^[A-Z][a-z]{2}, \d{2} [A-Z][a-z]{2} \d{4} \d{2}:\d{2}:\d{2} GMT$/;
 

@@ -6,8 +6,8 @@
 import { isIP } from "node:net";
 import type { FastifyRequest } from "fastify";
 import { ANONYMOUS, type Caller, type ClientAddress, type PeerCaller, type TokenCaller } from "../../archive/caller.ts";
-import { FEDERATION_PATH } from "../../contract/federation-url.ts";
-import { READER_PROTOCOL_HEADER } from "../../contract/member-api.ts";
+import { FEDERATION_PATH } from "../../contract/identity/federation-url.ts";
+import { READER_PROTOCOL_HEADER } from "../../model/replicas/member-api.ts";
 import { COPY_ACCESS_HEADER } from "../../protocol/sync-messages.ts";
 import type { Session } from "../login/logins.ts";
 import { isConfidential, isFromOwnPage } from "../login/session-cookie.ts";

@@ -2,7 +2,7 @@
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { ClientAddress } from "../../archive/caller.ts";
-import { READER_PROTOCOL_HEADER } from "../../contract/member-api.ts";
+import { READER_PROTOCOL_HEADER } from "../../model/replicas/member-api.ts";
 import type { ForwardedBy } from "../../platform/config/forwarders.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";

@@ -5,7 +5,7 @@
 import type { TLSSocket } from "node:tls";
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import type { PeerCaller } from "../../archive/caller.ts";
-import { FEDERATION_PATH } from "../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../contract/identity/federation-url.ts";
 import { CERTIFICATE_PROFILE } from "../../protocol/certificate-profile.ts";
 import { HANDSHAKE_PATH } from "../../protocol/handshake.ts";
 import { HttpProblem } from "../responses/problem.ts";

@@ -1,7 +1,7 @@
 /** What every route declares in its `config`: who may call it, and which member of the archive handles it. */
 import type { FastifyRequest } from "fastify";
 import type { Role } from "../../archive/caller.ts";
-import { isViewOfArchives, WAYBACK } from "../../contract/replay-path.ts";
+import { isViewOfArchives, WAYBACK } from "../../contract/collections/replay-path.ts";
 import type { StaffPage } from "../ui/navigation.ts";
 
 /**

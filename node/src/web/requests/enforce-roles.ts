@@ -2,7 +2,7 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from "fastify";
 import { type AccessPolicy, requireRole, requireRoleInAnyCollection } from "../../archive/access.ts";
 import { type Caller, hasRole, isKnown, isKnownOrMember, type PeerCaller } from "../../archive/caller.ts";
-import { ADMIN_CLIENT_NAME } from "../../contract/admin-api.ts";
+import { ADMIN_CLIENT_NAME } from "../../contract/admin/admin-api.ts";
 import type { Logins } from "../login/logins.ts";
 import { HttpProblem } from "../responses/problem.ts";
 import type { CallerOf } from "./authenticate.ts";

@@ -1,7 +1,7 @@
 /** Redirects links that were made for pywb: to a former path of a collection, or in a form that only pywb has. */
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import type { AccessPolicy } from "../../archive/access.ts";
-import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
+import { ALL_ARCHIVES } from "../../contract/collections/replay-path.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { sendRedirect } from "../responses/send-redirect.ts";
 import { acceptedTime } from "./accept-datetime.ts";

@@ -1,6 +1,6 @@
 /** A read replica that lacks a restriction of the primary, or may lack many, responds only to probes and to other members. */
 import type { FastifyInstance } from "fastify";
-import { MEMBER_PATHS, MEMBER_PROOF_HEADER } from "../../contract/member-api.ts";
+import { MEMBER_PATHS, MEMBER_PROOF_HEADER } from "../../model/replicas/member-api.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { HttpProblem } from "../responses/problem.ts";
 

@@ -5,7 +5,7 @@
 
 import { Readable } from "node:stream";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import { READER_PROTOCOL_HEADER } from "../../contract/member-api.ts";
+import { READER_PROTOCOL_HEADER } from "../../model/replicas/member-api.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { closeAfterLinger } from "../app.ts";
 import { isRead, leaveToNextApp } from "../app-requests.ts";

@@ -4,7 +4,7 @@
  */
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import type { AccessPolicy } from "../../archive/access.ts";
-import { FEDERATION_PATH } from "../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../contract/identity/federation-url.ts";
 import { publicNameOf } from "../../contract/settings/collections.ts";
 import { linkTo } from "../links.ts";
 import { sendRedirect } from "../responses/send-redirect.ts";

@@ -3,7 +3,7 @@
 import type { FastifyRequest } from "fastify";
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { ReaderFor, ViewReader } from "../../archive/reader.ts";
-import { FORWARDED_LOOKUP_HEADER, PEER_ARCHIVES } from "../../contract/replay-path.ts";
+import { FORWARDED_LOOKUP_HEADER, PEER_ARCHIVES } from "../../contract/collections/replay-path.ts";
 import { whileAllowed } from "../responses/running-permission.ts";
 import type { CallerOf } from "./authenticate.ts";
 import type { SiteHosts } from "./site-request.ts";

@@ -4,7 +4,7 @@ import Type, { type Static } from "typebox";
 import type { FederatedResponse } from "../../archive/archive.ts";
 import { AccessError } from "../../archive/errors.ts";
 import type { Reader, Search } from "../../archive/reader.ts";
-import { SORT_ORDERS } from "../../contract/search-results.ts";
+import { SORT_ORDERS } from "../../model/search/search-results.ts";
 import { tokensOf } from "../../protocol/query-tokens.ts";
 import { SEARCH_LIMITS, type SortOrder } from "../../protocol/search-messages.ts";
 import { CollectionName } from "../responses/schemas.ts";

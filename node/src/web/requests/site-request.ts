@@ -2,8 +2,8 @@
 
 import type { IncomingMessage } from "node:http";
 import type { ReaderFor } from "../../archive/reader.ts";
-import type { NodeConfig } from "../../contract/config-schema.ts";
-import { type ReplayMode, replayModeOf } from "../../contract/replay-mode.ts";
+import type { NodeConfig } from "../../contract/config/config-schema.ts";
+import { type ReplayMode, replayModeOf } from "../../contract/config/replay-mode.ts";
 import {
   type ArchivedSite,
   linkRoot,
@@ -16,7 +16,7 @@ import {
   siteDigest,
   siteLabel,
   siteOfLabel,
-} from "../../contract/site-host.ts";
+} from "../../model/replay/site-host.ts";
 import { HttpProblem } from "../responses/problem.ts";
 
 /** Reserved path prefix that no archived site uses. */

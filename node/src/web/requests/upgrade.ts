@@ -5,7 +5,7 @@
 import { type IncomingMessage, type Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import type { FastifyReply, FastifyRequest } from "fastify";
-import { FEDERATION_PATH } from "../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../contract/identity/federation-url.ts";
 import { REVERSE } from "../../protocol/reverse.ts";
 
 const PROTOCOLS: ReadonlySet<string> = new Set(["websocket", REVERSE.upgrade]);

@@ -2,7 +2,7 @@
 
 import type { CrawledUrl, UrlListing, UrlQuery } from "../../collect/crawl/frontier/frontier-urls.ts";
 import type { CrawlReport } from "../../collect/crawl/report/crawl-report.ts";
-import { omissionDetail } from "../../contract/omission-detail.ts";
+import { omissionDetail } from "../../model/crawls/omission-detail.ts";
 import { csvLine } from "./csv.ts";
 
 const COLUMNS = ["url", "type", "result", "status", "bytes", "date", "depth", "problem", "detail"] as const;

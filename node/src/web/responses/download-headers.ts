@@ -3,7 +3,7 @@
  * used.
  */
 import type { BlobInfo } from "../../archive/archive.ts";
-import { fileName } from "../../contract/file-name.ts";
+import { fileName } from "../../contract/collections/file-name.ts";
 
 const PLAIN = {
   warc: "application/warc",

@@ -4,7 +4,7 @@
  */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import type { ReplicaWait } from "../../archive/replica/replica-wait.ts";
-import { LACKING_REPLICAS_FIELD, LACKING_REPLICAS_HEADER } from "../../contract/lacking-replicas.ts";
+import { LACKING_REPLICAS_FIELD, LACKING_REPLICAS_HEADER } from "../../model/replicas/lacking-replicas.ts";
 import { languageOf } from "../requests/language.ts";
 import { requestState } from "../requests/request-state.ts";
 import { viewerOf } from "../requests/viewer.ts";

@@ -1,7 +1,7 @@
 /** The page that is shown in place of one that is not archived. It never redirects to the live web. */
 
 import type { FastifyReply } from "fastify";
-import { archivedPath, isViewOfArchives, PEER_ARCHIVES } from "../../contract/replay-path.ts";
+import { archivedPath, isViewOfArchives, PEER_ARCHIVES } from "../../contract/collections/replay-path.ts";
 import { linkTo } from "../links.ts";
 import { languageOf } from "../requests/language.ts";
 import { Html, html } from "../ui/html.ts";

@@ -1,7 +1,7 @@
 /** Finds the captures before and after the one that a toolbar describes. */
 import type { ViewReader } from "../../archive/reader.ts";
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
-import { allCaptures } from "../../contract/listed-captures.ts";
+import { allCaptures } from "../../model/captures/listed-captures.ts";
 
 /** Several files of a collection can hold a capture of the same second. */
 const CANDIDATES = "10";

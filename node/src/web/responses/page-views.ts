@@ -1,7 +1,7 @@
 /** Counts the archived pages that readers open. */
 import type { FastifyRequest } from "fastify";
 import type { AccessPolicy } from "../../archive/access.ts";
-import { isRedirect } from "../../contract/is-redirect.ts";
+import { isRedirect } from "../../model/captures/is-redirect.ts";
 
 /** @param onLookup - set on the listener of quality checks and thumbnails, which has no readers */
 export function countPageView(

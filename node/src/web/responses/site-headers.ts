@@ -3,7 +3,7 @@
  * worker removes. Without it they would apply to the worker's request instead of the page. Pure.
  */
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
-import { type ArchivedSite, policySource, type SiteSpace, siteAddress } from "../../contract/site-host.ts";
+import { type ArchivedSite, policySource, type SiteSpace, siteAddress } from "../../model/replay/site-host.ts";
 import { bodyHeaders, otherFields, PREFIX } from "./capture-headers.ts";
 import { type Header, needed, withinBudget } from "./header-budget.ts";
 

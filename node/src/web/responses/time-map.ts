@@ -3,7 +3,7 @@
  * MemGator. Pure.
  */
 import type { ListedCapture } from "../../archive/services/raw-capture-service.ts";
-import { replayPath } from "../../contract/replay-path.ts";
+import { replayPath } from "../../contract/collections/replay-path.ts";
 import { mementoDate } from "./capture-headers.ts";
 
 export const TIME_MAP_TYPES = {

@@ -2,7 +2,7 @@
 import Type from "typebox";
 import type { WaczReceipt } from "../../archive/archive.ts";
 import type { IngestReceipt } from "../../archive/ingest/ingest-service.ts";
-import { warningsOf } from "../../contract/upload-warnings.ts";
+import { warningsOf } from "../../model/files/upload-warnings.ts";
 import { UploadReceiptSchema } from "./schemas.ts";
 
 const SIGNATURE = {

@@ -4,7 +4,7 @@
  */
 import type { IncomingMessage } from "node:http";
 import type { FastifyInstance, FastifyRequest } from "fastify";
-import { FEDERATION_PATH } from "../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../contract/identity/federation-url.ts";
 import { TUNNEL } from "../../protocol/tunnel.ts";
 import { HttpProblem } from "../responses/problem.ts";
 

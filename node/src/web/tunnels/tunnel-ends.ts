@@ -1,8 +1,8 @@
 /** What a member does with a request for a tunnel: the primary accepts it, and a read replica passes it to the primary. */
 import { pipeline } from "node:stream";
 import type { FastifyReply, FastifyRequest } from "fastify";
-import { FEDERATION_PATH } from "../../contract/federation-url.ts";
-import { MEMBER_CLIENT_HEADER, MEMBER_PROOF_HEADER } from "../../contract/member-api.ts";
+import { FEDERATION_PATH } from "../../contract/identity/federation-url.ts";
+import { MEMBER_CLIENT_HEADER, MEMBER_PROOF_HEADER } from "../../model/replicas/member-api.ts";
 import type { MemberConnection } from "../../platform/outgoing/member-connection.ts";
 import { acceptWebSocket } from "../../platform/outgoing/web-socket.ts";
 import { TUNNEL } from "../../protocol/tunnel.ts";

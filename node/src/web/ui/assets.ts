@@ -1,7 +1,7 @@
 /** Styles and scripts of pages. They are inline, and the content security policy allows them by digest, so nothing else can run. */
 import { createHash } from "node:crypto";
 import { globSync, readFileSync } from "node:fs";
-import { withoutComments } from "../../contract/script-text.ts";
+import { withoutComments } from "../../model/replay/script-text.ts";
 import { Html } from "./html.ts";
 
 const UI = new URL("./", import.meta.url);

@@ -1,5 +1,5 @@
 /** The paths of the web pages. Pure. */
-import { ALL_ARCHIVES, archivedPath, PEER_ARCHIVES } from "../../contract/replay-path.ts";
+import { ALL_ARCHIVES, archivedPath, PEER_ARCHIVES } from "../../contract/collections/replay-path.ts";
 import { type Html, html } from "./html.ts";
 import type { Language } from "./language.ts";
 import { LAYOUT_TEXTS } from "./layout.ts";

@@ -1,6 +1,6 @@
 /** The search of the archive that stands in for a site's own one, whose results were not captured. Pure. */
-import { isViewOfArchives } from "../../contract/replay-path.ts";
-import { searchedText } from "../../contract/site-search.ts";
+import { isViewOfArchives } from "../../contract/collections/replay-path.ts";
+import { searchedText } from "../../model/crawls/site-search.ts";
 import { searchPath } from "./paths.ts";
 
 /** Without the marks that are operators in a query. Longer words are not indexed. */

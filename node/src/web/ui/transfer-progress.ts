@@ -1,6 +1,6 @@
 /** Shows the progress of the transfers of a policy or a mirror. Pure. */
 
-import type { TransferProgress } from "../../contract/transfer-progress.ts";
+import type { TransferProgress } from "../../contract/reports/transfer-progress.ts";
 import { catalog } from "./catalog.ts";
 import { joined } from "./elements.ts";
 import { FORMATS } from "./formats.ts";

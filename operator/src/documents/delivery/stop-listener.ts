@@ -1,6 +1,6 @@
 /**
  * Keeps a request open to each primary that has a successor. The primary responds when it is told to stop, and is then polled
- * at once, so that its status begins a switchover. See `node/src/contract/stop-notice.ts`.
+ * at once, so that its status begins a switchover. See `node/src/contract/admin/stop-notice.ts`.
  */
 import { aborted } from "@archivestream/kube-runtime/client/aborted.ts";
 import { pause } from "@archivestream/kube-runtime/client/clock.ts";

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect } from "vitest";
-import type { OpenSearchConfig } from "../../../../node/src/contract/opensearch.ts";
+import type { OpenSearchConfig } from "../../../../node/src/contract/config/opensearch.ts";
 import { dataFiles } from "../../../../node/src/platform/config/data-files.ts";
 import { NodeArchive, type SampleFile } from "../../../testkit/clients/uploads.ts";
 import { startArchiveNode } from "../../../testkit/nodes/archive-node-process.ts";

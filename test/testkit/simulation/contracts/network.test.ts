@@ -11,7 +11,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import tls, { type TLSSocket } from "node:tls";
 import { request } from "undici";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { EXTENSIONS, selfSigned } from "../../../../node/src/contract/x509.ts";
+import { EXTENSIONS, selfSigned } from "../../../../node/src/contract/cryptography/x509.ts";
 import { freePort } from "../../free-port.ts";
 import { tempDir } from "../../temp-dir.ts";
 

@@ -4,7 +4,7 @@
  */
 
 import type { DatabaseSync } from "node:sqlite";
-import { timestampText } from "../../../contract/timestamp.ts";
+import { timestampText } from "../../../model/captures/timestamp.ts";
 import { COVERAGE } from "../../../protocol/coverage-messages.ts";
 import { type ClassifiedFields, isContent } from "../../captures/record-class.ts";
 import type { PageCapture, SiteSummary } from "../../services/site-summaries.ts";

@@ -1,6 +1,6 @@
 /** Reads files in place over the network, by ranges: objects of a bucket, and files at URLs. */
 
-import { fieldOf } from "../../../contract/header-field.ts";
+import { fieldOf } from "../../../model/captures/header-field.ts";
 import { type Allowance, allowsSite } from "../../../contract/settings/allowances.ts";
 import type { SourceConfig } from "../../../contract/settings/sources.ts";
 import { READ_ONLY } from "../../bucket/access.ts";

@@ -4,9 +4,9 @@
  * confirmation continues when one arrives. See docs/internals/fencing.md.
  */
 import { messageOf } from "../../../contract/coded-error.ts";
-import type { ConfirmationRequest, ConfirmationResponse, Fencing } from "../../../contract/fencing.ts";
-import { MEMBER_PATHS, type MemberCredentials } from "../../../contract/member-api.ts";
-import type { PrimaryAssignment } from "../../../contract/primary-assignment.ts";
+import type { ConfirmationRequest, ConfirmationResponse, Fencing } from "../../../contract/admin/fencing.ts";
+import { MEMBER_PATHS, type MemberCredentials } from "../../../model/replicas/member-api.ts";
+import type { PrimaryAssignment } from "../../../contract/admin/primary-assignment.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { Deadline, SYSTEM_CLOCK } from "../../../platform/lifecycle/deadline.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { CONFIRMATION_MS } from "../../../contract/fencing.ts";
-import type { PrimaryAssignment } from "../../../contract/primary-assignment.ts";
+import { CONFIRMATION_MS } from "../../../contract/admin/fencing.ts";
+import type { PrimaryAssignment } from "../../../contract/admin/primary-assignment.ts";
 import { PrimaryLease } from "./primary-lease.ts";
 import { Successor } from "./successor.ts";
 

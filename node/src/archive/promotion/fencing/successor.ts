@@ -2,8 +2,8 @@
  * Answers a primary that asks whether it still has that role, and so may go on writing. The primary asks its successor: the
  * replica that the operator has chosen to replace it in a failover. Does no I/O. See docs/internals/fencing.md.
  */
-import { CONFIRMATION_MS, type FencingReport } from "../../../contract/fencing.ts";
-import type { PrimaryAssignment } from "../../../contract/primary-assignment.ts";
+import { CONFIRMATION_MS, type FencingReport } from "../../../contract/admin/fencing.ts";
+import type { PrimaryAssignment } from "../../../contract/admin/primary-assignment.ts";
 
 export interface SuccessorQuestion {
   readonly term: number;

@@ -6,7 +6,7 @@ import { existsSync, statSync } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { ProgressFile } from "../../../contract/member-api.ts";
+import type { ProgressFile } from "../../../model/replicas/member-api.ts";
 import { FILE_STATES } from "../../../platform/config/data-files.ts";
 import type { FileState } from "../../../platform/state/define-state.ts";
 

@@ -16,7 +16,7 @@ import {
   type MemberCredentials,
   type ProgressFile,
   type ProgressList,
-} from "../../../contract/member-api.ts";
+} from "../../../model/replicas/member-api.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import { writeDurably } from "../../../platform/files/durable-file.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";

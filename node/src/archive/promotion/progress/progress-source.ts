@@ -7,7 +7,7 @@ import { statSync } from "node:fs";
 import { mkdir, open, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
-import type { ProgressFile, ProgressList } from "../../../contract/member-api.ts";
+import type { ProgressFile, ProgressList } from "../../../model/replicas/member-api.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import type { IntakeService, JournalService } from "../../archive.ts";
 import { copySmallDatabase } from "../../storage/database.ts";

@@ -1,7 +1,7 @@
 /** The component that runs restore drills, regularly and on request, and remembers the result. */
 import { rm } from "node:fs/promises";
-import { type DrillReport, DrillReportSchema } from "../../../contract/backup-drill.ts";
-import { wholeSeconds } from "../../../contract/whole-seconds.ts";
+import { type DrillReport, DrillReportSchema } from "../../../contract/reports/backup-drill.ts";
+import { wholeSeconds } from "../../../model/whole-seconds.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../../platform/files/durable-file.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";

@@ -1,5 +1,5 @@
 /** When a drill is due, and which files it reads. Pure. */
-import type { DrillReport } from "../../../contract/backup-drill.ts";
+import type { DrillReport } from "../../../contract/reports/backup-drill.ts";
 import { DAY_MS } from "../../../contract/time-units.ts";
 
 const DEFAULT_DAYS = 30;

@@ -6,7 +6,7 @@ import { Readable } from "node:stream";
 import { fencedAccess } from "../../../archive/bucket/access.ts";
 import type { Bucket } from "../../../archive/bucket/bucket.ts";
 import { openBucketOfSecret } from "../../../archive/bucket/open-bucket.ts";
-import type { BackupLocation } from "../../../contract/bucket-fields.ts";
+import type { BackupLocation } from "../../../contract/config/bucket-fields.ts";
 import type { WriteFence } from "../../../platform/lifecycle/write-fence.ts";
 import type { BackupReader } from "../backup-reader.ts";
 import {

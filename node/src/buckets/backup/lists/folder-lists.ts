@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { join, relative } from "node:path";
-import { wholeSeconds } from "../../../contract/whole-seconds.ts";
+import { wholeSeconds } from "../../../model/whole-seconds.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import { writeDurably } from "../../../platform/files/durable-file.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";

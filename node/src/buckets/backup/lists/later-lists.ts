@@ -1,5 +1,5 @@
 /** The component that adds later restrictions to the plain lists. It is separate, so that those for restores never wait for it. */
-import type { BackupLocation } from "../../../contract/bucket-fields.ts";
+import type { BackupLocation } from "../../../contract/config/bucket-fields.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { Scheduler } from "../../../platform/scheduling/scheduler.ts";
 import type { Backups, BackupsParts } from "../backups.ts";

@@ -11,7 +11,7 @@ import { ONLY_FILES } from "../../../archive/catalog/selected-lines.ts";
 import { type History, historyOf, mergeHistory } from "../../../archive/history/merge.ts";
 import { type JournalHistory, readJournal } from "../../../archive/history/merge-journal.ts";
 import { requireIntactLines } from "../../../archive/journal-fixity/damaged-lines.ts";
-import type { NodeConfig } from "../../../contract/config-schema.ts";
+import type { NodeConfig } from "../../../contract/config/config-schema.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import { type BackupReader, readBackups, withRestrictions } from "../backup-reader.ts";
 import { readHistory } from "../history.ts";

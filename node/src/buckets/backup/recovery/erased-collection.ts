@@ -10,7 +10,7 @@ import { decodeEntry } from "../../../archive/lifecycle/stored-entry.ts";
 import { isStoredMirror, MIRROR_STATE } from "../../../archive/lifecycle/stored-flags.ts";
 import { latestVersions, shorterVersionsIn } from "../../../archive/withdrawals/replacements.ts";
 import { WITHDRAWN_PAGE } from "../../../archive/withdrawals/withdrawn-pages.ts";
-import { fromStoredRules } from "../../../contract/collection-rules.ts";
+import { fromStoredRules } from "../../../contract/collections/collection-rules.ts";
 import { COLLECTIONS, type CollectionConfig } from "../../../contract/settings/collections.ts";
 import { SITE_CARE } from "../../../contract/settings/site-care.ts";
 import { SITES } from "../../../contract/settings/sites.ts";

@@ -13,7 +13,7 @@ import type { JournalEntry } from "../../../archive/catalog/journal.ts";
 import { lastLines } from "../../../archive/replica/line-groups.ts";
 import type { FetchFile } from "../../../archive/services/journal-service.ts";
 import type { BlobStore } from "../../../archive/storage/blob-store.ts";
-import type { NodeConfig, ObjectStoreConfig } from "../../../contract/config-schema.ts";
+import type { NodeConfig, ObjectStoreConfig } from "../../../contract/config/config-schema.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { SLOW_MS } from "../bucket-probe.ts";
 import { MIN_FILE_BYTES } from "../evict-files.ts";

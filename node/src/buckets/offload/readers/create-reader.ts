@@ -4,7 +4,7 @@ import type { Registry } from "prom-client";
 import type { ArchiveServices, JournalService } from "../../../archive/archive.ts";
 import type { Primary, SnapshotSource } from "../../../archive/replica/primary.ts";
 import type { ReplicaProgress } from "../../../archive/replica/progress.ts";
-import type { AdminObjectStore } from "../../../contract/admin-api.ts";
+import type { AdminObjectStore } from "../../../contract/admin/admin-api.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../../platform/lifecycle/node-state.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";

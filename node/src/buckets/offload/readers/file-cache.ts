@@ -12,7 +12,7 @@ import type { Bucket } from "../../../archive/bucket/bucket.ts";
 import { openBucket } from "../../../archive/bucket/open-bucket.ts";
 import type { OffloadMark } from "../../../archive/locations/offload-mark.ts";
 import type { Primary } from "../../../archive/replica/primary.ts";
-import type { ObjectStoreConfig } from "../../../contract/config-schema.ts";
+import type { ObjectStoreConfig } from "../../../contract/config/config-schema.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";

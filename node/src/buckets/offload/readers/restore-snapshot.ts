@@ -14,9 +14,9 @@ import { adoptPlaces } from "../../../archive/locations/in-place/shared-places.t
 import { createMark } from "../../../archive/locations/offload-mark.ts";
 import type { SnapshotSource } from "../../../archive/replica/primary.ts";
 import { listBlobs, sizeOf } from "../../../archive/storage/blob-listing.ts";
-import type { ObjectStoreConfig } from "../../../contract/config-schema.ts";
-import type { IndexSnapshot, SnapshotPart } from "../../../contract/member-api.ts";
-import { isSha256Hex } from "../../../contract/sha256-hex.ts";
+import type { ObjectStoreConfig } from "../../../contract/config/config-schema.ts";
+import type { IndexSnapshot, SnapshotPart } from "../../../model/replicas/member-api.ts";
+import { isSha256Hex } from "../../../contract/cryptography/sha256-hex.ts";
 import { blobPath, blobTree, dataFiles } from "../../../platform/config/data-files.ts";
 import { writeDurably } from "../../../platform/files/durable-file.ts";
 import { syncFolder } from "../../../platform/files/folder-sync.ts";

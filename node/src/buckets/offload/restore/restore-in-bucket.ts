@@ -2,8 +2,8 @@
 import { FULL_ACCESS } from "../../../archive/bucket/access.ts";
 import type { Bucket, StoredObject } from "../../../archive/bucket/bucket.ts";
 import { openBucket } from "../../../archive/bucket/open-bucket.ts";
-import type { NodeConfig, ObjectStoreConfig } from "../../../contract/config-schema.ts";
-import { isSha256Hex } from "../../../contract/sha256-hex.ts";
+import type { NodeConfig, ObjectStoreConfig } from "../../../contract/config/config-schema.ts";
+import { isSha256Hex } from "../../../contract/cryptography/sha256-hex.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import { writeDurably } from "../../../platform/files/durable-file.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";

@@ -11,7 +11,7 @@ import type { Bucket } from "../../../archive/bucket/bucket.ts";
 import { openBucket } from "../../../archive/bucket/open-bucket.ts";
 import type { RewoundCatalog } from "../../../archive/catalog/rewind.ts";
 import { DatabaseCopier } from "../../../archive/storage/database-copy.ts";
-import type { NodeConfig } from "../../../contract/config-schema.ts";
+import type { NodeConfig } from "../../../contract/config/config-schema.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../../platform/files/durable-file.ts";
 import { syncFolder } from "../../../platform/files/folder-sync.ts";

@@ -6,7 +6,7 @@ import { openBucket } from "../../../archive/bucket/open-bucket.ts";
 import type { JournalHistory } from "../../../archive/history/merge-journal.ts";
 import { IngestError } from "../../../archive/ingest/errors.ts";
 import { pageWithdrawalEdit, pageWithdrawalIn, WITHDRAWN_PAGE } from "../../../archive/withdrawals/withdrawn-pages.ts";
-import type { NodeConfig } from "../../../contract/config-schema.ts";
+import type { NodeConfig } from "../../../contract/config/config-schema.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../../platform/lifecycle/node-state.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";

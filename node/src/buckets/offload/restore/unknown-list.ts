@@ -4,7 +4,7 @@ import type { StoredObject } from "../../../archive/bucket/bucket.ts";
 import type { FileState } from "../../../archive/history/file-state.ts";
 import { isFileEvent } from "../../../archive/history/merge.ts";
 import type { JournalHistory } from "../../../archive/history/merge-journal.ts";
-import { Sha256Hex } from "../../../contract/sha256.ts";
+import { Sha256Hex } from "../../../contract/cryptography/sha256.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../../platform/files/durable-file.ts";
 import { parseReport } from "../../backup/requests.ts";

@@ -3,7 +3,7 @@ import { rm } from "node:fs/promises";
 import { createGunzip } from "node:zlib";
 import type { Bucket } from "../../../archive/bucket/bucket.ts";
 import { BucketError } from "../../../archive/bucket/errors.ts";
-import type { SnapshotPart } from "../../../contract/member-api.ts";
+import type { SnapshotPart } from "../../../model/replicas/member-api.ts";
 import { background } from "../../../platform/scheduling/background.ts";
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 import { downloadVerified } from "../download-verified.ts";

@@ -3,7 +3,7 @@ import { Readable } from "node:stream";
 import Type, { type Static } from "typebox";
 import packageJson from "../../../../package.json" with { type: "json" };
 import type { Bucket } from "../../../archive/bucket/bucket.ts";
-import type { IndexSnapshot } from "../../../contract/member-api.ts";
+import type { IndexSnapshot } from "../../../model/replicas/member-api.ts";
 import { readCurrent } from "../../backup/backup-reader.ts";
 import { snapshotRecordKey } from "../../backup/bucket-layout.ts";
 import { parseReport } from "../../backup/requests.ts";

@@ -18,7 +18,7 @@ import { inParts, partBytesOf } from "../../../archive/bucket/send-file.ts";
 import { requireIntactLines } from "../../../archive/journal-fixity/damaged-lines.ts";
 import { sizeOf } from "../../../archive/storage/blob-listing.ts";
 import { DatabaseCopier } from "../../../archive/storage/database-copy.ts";
-import type { IndexSnapshot, SnapshotPart } from "../../../contract/member-api.ts";
+import type { IndexSnapshot, SnapshotPart } from "../../../model/replicas/member-api.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import type { ArchiveFile } from "../verified-objects.ts";
 import { markLines } from "./snapshot-marks.ts";

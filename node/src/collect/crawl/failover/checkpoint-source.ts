@@ -6,7 +6,7 @@ import { join } from "node:path";
 import type { Readable } from "node:stream";
 import type { IntakeService } from "../../../archive/archive.ts";
 import { DatabaseCopier } from "../../../archive/storage/database-copy.ts";
-import type { CrawlFolder } from "../../../contract/member-api.ts";
+import type { CrawlFolder } from "../../../model/replicas/member-api.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import { FRONTIER_FILE } from "../frontier/frontier-schema.ts";
 import { finishedFiles, nameOfFile, openFilePath } from "../warc/warc-writer.ts";

@@ -7,7 +7,7 @@ import { json } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import type { BlobStore } from "../../../archive/storage/blob-store.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
-import { type CrawlFolder, MEMBER_PATHS } from "../../../contract/member-api.ts";
+import { type CrawlFolder, MEMBER_PATHS } from "../../../model/replicas/member-api.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { Report } from "../../../platform/lifecycle/node-state.ts";

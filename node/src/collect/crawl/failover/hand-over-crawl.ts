@@ -3,7 +3,7 @@ import { createReadStream } from "node:fs";
 import { rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { missingFrom, pieceName } from "../../../archive/promotion/crawl-pieces.ts";
-import { type CrawlFolder, type MemberCredentials, ORIGIN_HEADER } from "../../../contract/member-api.ts";
+import { type CrawlFolder, type MemberCredentials, ORIGIN_HEADER } from "../../../model/replicas/member-api.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import { PeerError } from "../../../platform/outgoing/errors.ts";
 import type { MemberConnection } from "../../../platform/outgoing/member-connection.ts";

@@ -1,5 +1,5 @@
 /** How a crawl connects through a proxy of its own. Pure. */
-import type { CrawlProxy } from "../../../contract/outgoing-proxy.ts";
+import type { CrawlProxy } from "../../../contract/config/outgoing-proxy.ts";
 import type { OwnProxy } from "../../../platform/outgoing/connection-plan.ts";
 import { parseProxyUrl } from "../../../platform/outgoing/proxy-address.ts";
 import { type Networks, ruleOfConfigured } from "../../../platform/outgoing/web-client.ts";

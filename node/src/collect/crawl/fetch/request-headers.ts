@@ -2,7 +2,7 @@
 import { unescape as percentDecoded } from "node:querystring";
 import { isPageOrData, PART_HEADERS, variedHeaders } from "../../../archive/captures/variant-choice.ts";
 import type { HeaderField } from "../../../archive/warc/index.ts";
-import type { SeedCredentials } from "../../../contract/seed-credentials.ts";
+import type { SeedCredentials } from "../../../model/crawls/seed-credentials.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import type { SecretMasker } from "../../sessions/secret-masker.ts";
 import { siteOf } from "../scope/scope.ts";

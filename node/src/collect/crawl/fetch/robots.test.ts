@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { hostMatcher } from "../../../contract/host-matcher.ts";
+import { hostMatcher } from "../../../contract/input/host-matcher.ts";
 import { threadCpuMs } from "../../../search/index/thread-time.ts";
 import { SiteRules } from "./robots.ts";
 

@@ -2,7 +2,7 @@
 import type { DatabaseSync } from "node:sqlite";
 import { withoutSession } from "../../../archive/captures/session-ids.ts";
 import { prepared } from "../../../archive/storage/database.ts";
-import { BROWSER_PROBLEMS, FAILURES } from "../../../contract/crawl-requests.ts";
+import { BROWSER_PROBLEMS, FAILURES } from "../../../model/crawls/crawl-requests.ts";
 import type { ProblemKind } from "../report/crawl-report.ts";
 import { isSuspect } from "../report/page-fingerprint.ts";
 import type { OpenFile } from "../warc/warc-writer.ts";

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import type { DatabaseSync } from "node:sqlite";
 import { openForReading } from "../../../archive/storage/database.ts";
-import type { SiteOmissions } from "../../../contract/campaign-view.ts";
+import type { SiteOmissions } from "../../../model/crawls/campaign-view.ts";
 import type { OmissionCause, ProblemKind, ReportedOmission } from "../report/crawl-report.ts";
 import { withoutSessions } from "../report/reported-urls.ts";
 import { readRunDefinition } from "../run/run-definition.ts";

@@ -6,7 +6,7 @@
 import type { DatabaseSync } from "node:sqlite";
 import { withoutSession } from "../../../archive/captures/session-ids.ts";
 import { inTransaction, openForWriting, prepared } from "../../../archive/storage/database.ts";
-import { isLimit, type RetryKind } from "../../../contract/crawl-requests.ts";
+import { isLimit, type RetryKind } from "../../../model/crawls/crawl-requests.ts";
 import type { CrawlReport } from "../report/crawl-report.ts";
 import type { CrawlState } from "../run/crawl-calls.ts";
 import { hasEnded } from "../run/crawl-calls.ts";

@@ -1,7 +1,7 @@
 /** Reads from a crawl's database how the current run went for a site: the result of its start page, and how many URLs failed. */
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../../archive/storage/database.ts";
-import type { SiteRun } from "../../../contract/site-history.ts";
+import type { SiteRun } from "../../../model/sites/site-history.ts";
 import type { ProblemKind } from "../report/crawl-report.ts";
 import { withoutSessions } from "../report/reported-urls.ts";
 import { IS_PAGE } from "./url-totals.ts";

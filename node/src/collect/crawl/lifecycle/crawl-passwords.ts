@@ -1,5 +1,5 @@
 /** Validates the proxy that a user entered for a crawl, and keeps the passwords of proxy and seeds out of the definition. */
-import type { SeedCredentials } from "../../../contract/seed-credentials.ts";
+import type { SeedCredentials } from "../../../model/crawls/seed-credentials.ts";
 import { parseProxyUrl } from "../../../platform/outgoing/proxy-address.ts";
 import type { SavedSecrets } from "../../sessions/saved-secrets.ts";
 import type { CrawlSettings, ProxyRequest, ProxySetting } from "../crawl-service.ts";

@@ -1,6 +1,6 @@
 /** The life cycle of a crawl: how its definition, its schedule, commands and its progress change its record. Pure. */
 import type { Entry } from "../../../archive/settings/settings.ts";
-import { isCutShort, type RetryKind } from "../../../contract/crawl-requests.ts";
+import { isCutShort, type RetryKind } from "../../../model/crawls/crawl-requests.ts";
 import { cronOf, nextRunMs } from "../../../platform/scheduling/schedule.ts";
 import type { CrawlCommand, CrawlSettings, CrawlStatus, RetryCommand } from "../crawl-service.ts";
 import { CrawlError } from "../errors.ts";

@@ -3,7 +3,7 @@ import Type from "typebox";
 import Value from "typebox/value";
 import type { EditService, NewEdit } from "../../../archive/edits/edits.ts";
 import type { Settings } from "../../../archive/settings/settings.ts";
-import { KEPT_RUNS } from "../../../contract/crawl-requests.ts";
+import { KEPT_RUNS } from "../../../model/crawls/crawl-requests.ts";
 import { entryProblem } from "../../../contract/settings/accept-entries.ts";
 import type { CrawlSettings } from "../crawl-service.ts";
 import { CrawlReportSchema } from "../report/crawl-report.ts";

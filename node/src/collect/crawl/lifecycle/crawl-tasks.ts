@@ -1,5 +1,5 @@
 /** Turns crawls into tasks for the crawl thread, and decides which of them get a browser. */
-import { isSinglePage } from "../../../contract/crawl-requests.ts";
+import { isSinglePage } from "../../../model/crawls/crawl-requests.ts";
 import type { BrowserLimit, BrowserPermit, BrowserWork } from "../../browser/browser-limit.ts";
 import type { SavedSessions } from "../../sessions/saved-sessions.ts";
 import type { SessionState } from "../../sessions/session-state.ts";

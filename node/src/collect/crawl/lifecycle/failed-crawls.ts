@@ -1,6 +1,6 @@
 /** Describes the crawls that fail unattended, for the operator. Pure. */
-import type { AdminFailedCrawls } from "../../../contract/admin-api.ts";
-import { crawlName, hasFailed, isUnattended } from "../../../contract/crawl-requests.ts";
+import type { AdminFailedCrawls } from "../../../contract/admin/admin-api.ts";
+import { crawlName, hasFailed, isUnattended } from "../../../model/crawls/crawl-requests.ts";
 import type { CrawlStatus } from "../crawl-service.ts";
 
 const CRAWLS_NAMED = 3;

@@ -1,6 +1,6 @@
 /** Finds the links of a page, an SVG image or an XSLT sheet: to other pages, and to resources such as images and styles. */
 import { Parser } from "htmlparser2";
-import { isSearchField } from "../../../contract/site-search.ts";
+import { isSearchField } from "../../../model/crawls/site-search.ts";
 import { encodeAs } from "../../../search/text/charset.ts";
 import { metaPolicyOf, type ReferrerPolicy, referrerPolicyOf } from "../fetch/referrer.ts";
 import { type Omission, unread } from "../report/omissions.ts";

@@ -4,7 +4,7 @@ import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
 import { peek } from "../../../archive/warc/index.ts";
-import { decodeSavedText, isUtf16 } from "../../../contract/saved-text.ts";
+import { decodeSavedText, isUtf16 } from "../../../contract/input/saved-text.ts";
 import { declaredCharset, decodeAs } from "../../../search/text/charset.ts";
 
 /** What sitemaps.org allows for one file, decompressed. */

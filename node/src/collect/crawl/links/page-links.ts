@@ -1,8 +1,8 @@
 /** Extracts the links and redirects of a fetched page. */
 
 import { decodeContent } from "../../../archive/warc/index.ts";
-import { fieldOf } from "../../../contract/header-field.ts";
-import { routeOf } from "../../../contract/page-route.ts";
+import { fieldOf } from "../../../model/captures/header-field.ts";
+import { routeOf } from "../../../model/captures/page-route.ts";
 import { asciiLocation } from "../../../platform/outgoing/web-client.ts";
 import { type DecodedText, decodeText } from "../../../search/text/charset.ts";
 import type { FetchedPage } from "../fetch/fetched-page.ts";

@@ -3,7 +3,7 @@
  */
 
 import type { HeaderField } from "../../../archive/warc/index.ts";
-import { fieldOf } from "../../../contract/header-field.ts";
+import { fieldOf } from "../../../model/captures/header-field.ts";
 import { CONSENT_WORDS, folded } from "../../browser/consent-words.ts";
 import type { ProblemKind } from "./crawl-report.ts";
 import type { PageContent } from "./page-content.ts";

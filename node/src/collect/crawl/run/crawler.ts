@@ -4,7 +4,7 @@ import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { isLimit } from "../../../contract/crawl-requests.ts";
+import { isLimit } from "../../../model/crawls/crawl-requests.ts";
 import { urlMatcher } from "../../../platform/config/url-patterns.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { PoolsInUse } from "../../browser/tab-pool.ts";

@@ -1,6 +1,6 @@
 /** Collects what the responses that a browser loads refer to, so that the crawl also fetches what the browser did not. */
 import { hash } from "node:crypto";
-import { fieldOf } from "../../../contract/header-field.ts";
+import { fieldOf } from "../../../model/captures/header-field.ts";
 import type { ResponseHead } from "../../browser/page-recorder.ts";
 import type { FetchedPage } from "../fetch/fetched-page.ts";
 import type { LinkSource, Target } from "../frontier/targets.ts";

@@ -1,4 +1,4 @@
-import type { BrowserSettings } from "../../../contract/browser-settings.ts";
+import type { BrowserSettings } from "../../../model/replay/browser-settings.ts";
 import { redactPage } from "../../sessions/redact-page.ts";
 import { type SecretMasker, secretsOf } from "../../sessions/secret-masker.ts";
 import { type FetchedPage, payloadKey } from "../fetch/fetched-page.ts";

@@ -1,6 +1,6 @@
 import { messageOf } from "../../../contract/coded-error.ts";
-import { fieldOf } from "../../../contract/header-field.ts";
-import { requestedWaitMs } from "../../../contract/retry-after.ts";
+import { fieldOf } from "../../../model/captures/header-field.ts";
+import { requestedWaitMs } from "../../../model/crawls/retry-after.ts";
 import { PeerError, siteAdvice } from "../../../platform/outgoing/errors.ts";
 import { CrawlError } from "../errors.ts";
 import type { FetchedPage } from "../fetch/fetched-page.ts";

@@ -10,8 +10,8 @@ import {
   SEED_LIST_BYTES,
   SeedChangeSchema,
   SiteQuerySchema,
-} from "../../../contract/campaign-requests.ts";
-import { NodeIdSchema } from "../../../contract/documents.ts";
+} from "../../../model/crawls/campaign-requests.ts";
+import { NodeIdSchema } from "../../../contract/documents/documents.ts";
 import { CAMPAIGN_LIMITS } from "../../../contract/settings/campaign.ts";
 import { NAME } from "../../../contract/settings/fields.ts";
 import { CampaignStatusSchema } from "../../../protocol/campaign-status.ts";

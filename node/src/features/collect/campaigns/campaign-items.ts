@@ -1,7 +1,7 @@
 /** What several pages about campaigns show: their paths, their state and their terms. Pure. */
 
-import { isLimit } from "../../../contract/campaign-requests.ts";
-import { isBlockedByLimit } from "../../../contract/campaign-view.ts";
+import { isLimit } from "../../../model/crawls/campaign-requests.ts";
+import { isBlockedByLimit } from "../../../model/crawls/campaign-view.ts";
 import type { CampaignTerms } from "../../../protocol/campaign.ts";
 import type { CampaignStatus, Offer } from "../../../protocol/campaign-status.ts";
 import { catalog } from "../../../web/ui/catalog.ts";

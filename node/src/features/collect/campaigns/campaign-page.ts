@@ -1,14 +1,14 @@
 /** One campaign, the same at every participant: its progress, participants, sites and runs. Pure. */
 
-import { nameIn, withOwnName } from "../../../contract/campaign-names.ts";
-import { isLimit } from "../../../contract/campaign-requests.ts";
+import { nameIn, withOwnName } from "../../../model/crawls/campaign-names.ts";
+import { isLimit } from "../../../model/crawls/campaign-requests.ts";
 import {
   type CampaignParticipant,
   type CampaignProgress,
   hasOnlyFailed,
   isBlockedByLimit,
   omittedUrls,
-} from "../../../contract/campaign-view.ts";
+} from "../../../model/crawls/campaign-view.ts";
 import type { CampaignTerms } from "../../../protocol/campaign.ts";
 import type { CampaignStatus } from "../../../protocol/campaign-status.ts";
 import { errorNotice, formTokenField, joined } from "../../../web/ui/elements.ts";

@@ -1,6 +1,6 @@
 /** What continuing a campaign does, and which limit has to be raised first. Pure. */
-import { isLimit } from "../../../contract/campaign-requests.ts";
-import { type CampaignProgress, isBlockedByLimit } from "../../../contract/campaign-view.ts";
+import { isLimit } from "../../../model/crawls/campaign-requests.ts";
+import { type CampaignProgress, isBlockedByLimit } from "../../../model/crawls/campaign-view.ts";
 import type { CampaignTerms } from "../../../protocol/campaign.ts";
 import type { CampaignStatus } from "../../../protocol/campaign-status.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";

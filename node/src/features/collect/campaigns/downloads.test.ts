@@ -1,6 +1,6 @@
 /** The CSV of a campaign's sites. Its texts come from other archives. */
 import { expect, test } from "vitest";
-import type { CampaignSite } from "../../../contract/campaign-view.ts";
+import type { CampaignSite } from "../../../model/crawls/campaign-view.ts";
 import { sitesCsv } from "./downloads.ts";
 
 const siteOf = (site: string): CampaignSite => ({

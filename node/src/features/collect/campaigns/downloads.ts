@@ -1,7 +1,7 @@
 /** The sites of a campaign as CSV, and its seeds as text. Both are produced in parts. */
 
-import { holdersOf, nameIn, OWN_NAME, withOwnName } from "../../../contract/campaign-names.ts";
-import type { CampaignSite, CampaignSitePage } from "../../../contract/campaign-view.ts";
+import { holdersOf, nameIn, OWN_NAME, withOwnName } from "../../../model/crawls/campaign-names.ts";
+import type { CampaignSite, CampaignSitePage } from "../../../model/crawls/campaign-view.ts";
 import type { CampaignStatus } from "../../../protocol/campaign-status.ts";
 import { csvLine } from "../../../web/responses/csv.ts";
 import type { ListedSeed } from "./campaign-service.ts";

@@ -3,7 +3,7 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { Caller } from "../../../archive/caller.ts";
-import { CommandSchema, CreationSchema, newEntry, SEED_LIST_BYTES } from "../../../contract/campaign-requests.ts";
+import { CommandSchema, CreationSchema, newEntry, SEED_LIST_BYTES } from "../../../model/crawls/campaign-requests.ts";
 import type { CampaignStatus } from "../../../protocol/campaign-status.ts";
 import { addMultipartForms } from "../../../web/requests/multipart-forms.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";

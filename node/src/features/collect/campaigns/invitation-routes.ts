@@ -2,8 +2,8 @@
 
 import type { FastifyReply } from "fastify";
 import Type, { type Static } from "typebox";
-import { AcceptanceSchema } from "../../../contract/campaign-requests.ts";
-import { NodeIdSchema } from "../../../contract/documents.ts";
+import { AcceptanceSchema } from "../../../model/crawls/campaign-requests.ts";
+import { NodeIdSchema } from "../../../contract/documents/documents.ts";
 import { NAME } from "../../../contract/settings/fields.ts";
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
 import { TypedFields } from "../../../web/requests/entry-forms.ts";

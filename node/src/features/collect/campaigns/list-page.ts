@@ -1,7 +1,7 @@
 /** Lists campaigns and invitations: on their own page, among the crawls, and on the status page. Pure. */
 
-import { nameIn } from "../../../contract/campaign-names.ts";
-import { isBlockedByLimit } from "../../../contract/campaign-view.ts";
+import { nameIn } from "../../../model/crawls/campaign-names.ts";
+import { isBlockedByLimit } from "../../../model/crawls/campaign-view.ts";
 import type { CampaignStatus, Offers } from "../../../protocol/campaign-status.ts";
 import { joined, pageHeading, stateMark } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";

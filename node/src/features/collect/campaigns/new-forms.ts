@@ -1,7 +1,7 @@
 /** The forms with which an archive creates a campaign, or joins that of a peer. Pure. */
 
-import { nameIn, withOwnName } from "../../../contract/campaign-names.ts";
-import type { PresentNodeId } from "../../../contract/present-id.ts";
+import { nameIn, withOwnName } from "../../../model/crawls/campaign-names.ts";
+import type { PresentNodeId } from "../../../contract/identity/present-id.ts";
 import { CAMPAIGN_LIMITS } from "../../../contract/settings/campaign.ts";
 import type { Offer, Offers } from "../../../protocol/campaign-status.ts";
 import { formTokenField } from "../../../web/ui/elements.ts";

@@ -1,7 +1,7 @@
 /** What was left out of the pages that this archive has crawled for a campaign. Pure. */
 
 import type { CrawledUrl } from "../../../collect/crawl/frontier/frontier-urls.ts";
-import { nameIn } from "../../../contract/campaign-names.ts";
+import { nameIn } from "../../../model/crawls/campaign-names.ts";
 import type { CampaignStatus } from "../../../protocol/campaign-status.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
 import { html } from "../../../web/ui/html.ts";

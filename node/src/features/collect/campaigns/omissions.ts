@@ -2,7 +2,7 @@
 
 import type { UrlListing, UrlQuery } from "../../../collect/crawl/frontier/frontier-urls.ts";
 import { taskNameOf } from "../../../collect/crawl/sites/site-crawls.ts";
-import type { CampaignParticipant, SiteOmissions } from "../../../contract/campaign-view.ts";
+import type { CampaignParticipant, SiteOmissions } from "../../../model/crawls/campaign-view.ts";
 import type { CampaignStatus } from "../../../protocol/campaign-status.ts";
 import type { FeatureOptions } from "../../options.ts";
 

@@ -9,11 +9,11 @@ import {
   OwnTermsSchema,
   SeedChangeSchema,
   SiteQuerySchema,
-} from "../../../contract/campaign-requests.ts";
-import { CampaignSiteSchema } from "../../../contract/campaign-view.ts";
-import { NodeIdSchema } from "../../../contract/documents.ts";
-import type { PartnerEffect } from "../../../contract/effects.ts";
-import { COMMAND_BYTES } from "../../../contract/member-api.ts";
+} from "../../../model/crawls/campaign-requests.ts";
+import { CampaignSiteSchema } from "../../../model/crawls/campaign-view.ts";
+import { NodeIdSchema } from "../../../contract/documents/documents.ts";
+import type { PartnerEffect } from "../../../model/collections/effects.ts";
+import { COMMAND_BYTES } from "../../../model/replicas/member-api.ts";
 import { SITE } from "../../../contract/settings/campaign.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import type { Call, Previewed } from "../../../operations/operation.ts";

@@ -6,7 +6,7 @@ import { siteOf } from "../../../collect/crawl/scope/scope.ts";
 import { entryProblem } from "../../../contract/settings/accept-entries.ts";
 import { type CampaignSetting, invitedBy } from "../../../contract/settings/campaign.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
-import { withScheme } from "../../../contract/with-scheme.ts";
+import { withScheme } from "../../../model/input/with-scheme.ts";
 import type { CampaignChange, CampaignOptions } from "./campaign-service.ts";
 import type { CampaignPeers } from "./definitions/campaign-peers.ts";
 import type { Revision } from "./definitions/publisher.ts";

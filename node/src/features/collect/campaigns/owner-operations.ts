@@ -3,7 +3,7 @@
 import { randomBytes } from "node:crypto";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { Entry, Settings } from "../../../archive/settings/settings.ts";
-import { newEntry } from "../../../contract/campaign-requests.ts";
+import { newEntry } from "../../../model/crawls/campaign-requests.ts";
 import { invitedBy } from "../../../contract/settings/campaign.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import type { CampaignOptions, Campaigns } from "./campaign-service.ts";

@@ -1,7 +1,7 @@
 /** Who may see and change a campaign. The rules are those of crawls. */
 import { requireRole } from "../../../archive/access.ts";
 import { type Caller, hasRole, type Role } from "../../../archive/caller.ts";
-import type { Creation, Options } from "../../../contract/campaign-requests.ts";
+import type { Creation, Options } from "../../../model/crawls/campaign-requests.ts";
 import type { CampaignStatus } from "../../../protocol/campaign-status.ts";
 import { requireRoleFor, roleFor } from "../crawls/permissions.ts";
 import type { FeatureOptions } from "../../options.ts";

@@ -1,5 +1,5 @@
 /** Campaigns that are blocked or wait for approval, and the participants of own campaigns that do not crawl. */
-import { nameIn } from "../../../contract/campaign-names.ts";
+import { nameIn } from "../../../model/crawls/campaign-names.ts";
 import type { CampaignStatus } from "../../../protocol/campaign-status.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { campaignPath } from "../../../web/ui/paths.ts";

@@ -2,8 +2,8 @@
 
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
-import { SiteQuerySchema } from "../../../contract/campaign-requests.ts";
-import { SITE_STATES } from "../../../contract/campaign-view.ts";
+import { SiteQuerySchema } from "../../../model/crawls/campaign-requests.ts";
+import { SITE_STATES } from "../../../model/crawls/campaign-view.ts";
 import { CAMPAIGN_LIMITS, SITE } from "../../../contract/settings/campaign.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";

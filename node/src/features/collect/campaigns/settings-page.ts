@@ -1,6 +1,6 @@
 /** The forms that change a campaign: all of it at its owner, and the own terms at a participant. Pure. */
 
-import { nameIn, withOwnName } from "../../../contract/campaign-names.ts";
+import { nameIn, withOwnName } from "../../../model/crawls/campaign-names.ts";
 import type { CampaignStatus } from "../../../protocol/campaign-status.ts";
 import { errorNotice, formTokenField, minorButtonClass, successNotice } from "../../../web/ui/elements.ts";
 import { ENTRY_TEXTS } from "../../../web/ui/entries.ts";

@@ -2,7 +2,7 @@
 
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { hasRole } from "../../../archive/caller.ts";
-import type { CampaignSiteQuery } from "../../../contract/campaign-view.ts";
+import type { CampaignSiteQuery } from "../../../model/crawls/campaign-view.ts";
 import type { CampaignStatus } from "../../../protocol/campaign-status.ts";
 import { csvStart } from "../../../web/responses/csv.ts";
 import { sendText } from "../../../web/responses/stream-reply.ts";

@@ -1,6 +1,6 @@
 /** The sites of a campaign, with their filter and paging. Pure. */
 
-import { holdersOf, nameIn } from "../../../contract/campaign-names.ts";
+import { holdersOf, nameIn } from "../../../model/crawls/campaign-names.ts";
 import {
   type CampaignSite,
   type CampaignTotals,
@@ -8,7 +8,7 @@ import {
   lacksPage,
   omittedUrls,
   SITE_STATES,
-} from "../../../contract/campaign-view.ts";
+} from "../../../model/crawls/campaign-view.ts";
 import type { CampaignStatus } from "../../../protocol/campaign-status.ts";
 import { joined } from "../../../web/ui/elements.ts";
 import { checkboxField, inputField, selectField } from "../../../web/ui/form-controls.ts";

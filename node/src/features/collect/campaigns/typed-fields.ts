@@ -1,7 +1,7 @@
 /** Converts between the fields of the forms about campaigns and what the service takes. */
 import type { Static, TSchema } from "typebox";
 import Value from "typebox/value";
-import { type Options, OptionsSchema, type OwnTerms, OwnTermsSchema } from "../../../contract/campaign-requests.ts";
+import { type Options, OptionsSchema, type OwnTerms, OwnTermsSchema } from "../../../model/crawls/campaign-requests.ts";
 import { CAMPAIGN_DEFAULTS } from "../../../contract/settings/campaign.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import type { FormValues } from "../../../web/ui/form-controls.ts";

@@ -1,7 +1,7 @@
 /** Calls and results of the comparison thread. They are plain data, because they are sent between threads. */
 
 import type { PlannedStep, StepResult } from "../../../collect/browser/page-steps.ts";
-import type { ReplayMode } from "../../../contract/replay-mode.ts";
+import type { ReplayMode } from "../../../contract/config/replay-mode.ts";
 import type { BrowserPod } from "../../../platform/config/env.ts";
 
 export interface PagePlace {

@@ -2,7 +2,7 @@
 import type { FailedRequest } from "../../../archive/services/missing-resources.ts";
 import { crawlableUrl } from "../../../collect/crawl/scope/scope.ts";
 import { CAUSES, type Cause, RequestRule } from "../../../collect/safety/request-rule.ts";
-import type { Substitution } from "../../../contract/substitution.ts";
+import type { Substitution } from "../../../model/replay/substitution.ts";
 
 export interface Lookup extends Pick<Substitution, "insteadOf"> {
   readonly method: string;

@@ -7,7 +7,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
 import type { MissingResourceService, PageResources } from "../../../archive/services/missing-resources.ts";
-import { REPLAY_MODES } from "../../../contract/replay-mode.ts";
+import { REPLAY_MODES } from "../../../contract/config/replay-mode.ts";
 import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
 import { withScheme } from "../../../web/requests/archived-url.ts";
 import { PUBLIC } from "../../../web/requests/declarations.ts";

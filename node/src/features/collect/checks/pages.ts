@@ -4,7 +4,7 @@
  */
 
 import type { PageResources } from "../../../archive/services/missing-resources.ts";
-import { stepsText } from "../../../contract/step-texts.ts";
+import { stepsText } from "../../../contract/reports/step-texts.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { formTokenField } from "../../../web/ui/elements.ts";
 import { checkboxField, selectField } from "../../../web/ui/form-controls.ts";

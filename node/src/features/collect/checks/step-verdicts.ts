@@ -1,6 +1,6 @@
 /** Whether the steps of a crawl work in the replay of a page. Pure. */
 import type { StepResult } from "../../../collect/browser/page-steps.ts";
-import type { StepVerdict } from "../../../contract/step-texts.ts";
+import type { StepVerdict } from "../../../contract/reports/step-texts.ts";
 
 /**
  * @param lacking - ids of the steps that requested something in vain

@@ -1,6 +1,6 @@
 /** Chooses the captures to copy among those that an archive lists. Pure. */
 import { surt } from "../../../archive/captures/surt.ts";
-import type { ArchiveCopy } from "../../../contract/archive-copies.ts";
+import type { ArchiveCopy } from "../../../model/crawls/archive-copies.ts";
 import type { OtherCapture } from "../../../federation/other-archives/other-archive.ts";
 import type { Task } from "./copy-store.ts";
 

@@ -1,7 +1,7 @@
 /** Keeps each copy in one file: its status and, until it has ended, what is left to do. */
 import { mkdir, readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { ArchiveCopy } from "../../../contract/archive-copies.ts";
+import type { ArchiveCopy } from "../../../model/crawls/archive-copies.ts";
 import type { OtherCapture } from "../../../federation/other-archives/other-archive.ts";
 import { writeDurably } from "../../../platform/files/durable-file.ts";
 

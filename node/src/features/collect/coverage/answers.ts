@@ -1,7 +1,7 @@
 /** What one archive has answered for the sites of a check. It takes 13 bytes for each site, whatever a peer sends. */
 
 import type { SiteSummary } from "../../../archive/services/site-summaries.ts";
-import type { ArchiveState } from "../../../contract/coverage.ts";
+import type { ArchiveState } from "./limits.ts";
 import type { CheckedArchive } from "./schemas.ts";
 
 const [UNANSWERED, COMPLETE, PARTIAL] = [0, 1, 2];

@@ -1,7 +1,7 @@
 /** `/api/v1/coverage`: which archives hold the sites of a list. */
 
 import Type from "typebox";
-import { CHECK_SCOPES, LIST_LIMITS } from "../../../contract/coverage.ts";
+import { CHECK_SCOPES, LIST_LIMITS } from "./limits.ts";
 import { MAX_OTHER_ARCHIVES } from "../../../contract/settings/other-archives.ts";
 import { linkTo } from "../../../web/links.ts";
 import { textReply } from "../../../web/responses/schemas.ts";

@@ -8,7 +8,7 @@ import { summaryOf } from "../../../archive/catalog/sites/site-keys.ts";
 import type { SiteSummary } from "../../../archive/services/site-summaries.ts";
 import type { Withheld } from "../../../archive/withdrawals/withheld.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
-import { withScheme } from "../../../contract/with-scheme.ts";
+import { withScheme } from "../../../model/input/with-scheme.ts";
 import type { OtherArchiveClients } from "../../../federation/other-archives/clients.ts";
 import { OtherArchiveError } from "../../../federation/other-archives/errors.ts";
 import type { ListQuery, OtherArchive, OtherCapture } from "../../../federation/other-archives/other-archive.ts";

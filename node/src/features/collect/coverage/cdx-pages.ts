@@ -3,7 +3,7 @@
 import Type from "typebox";
 import { isContent } from "../../../archive/captures/record-class.ts";
 import { isOfSite, isPageOf, withoutStartPage } from "../../../archive/catalog/sites/site-keys.ts";
-import { withScheme } from "../../../contract/with-scheme.ts";
+import { withScheme } from "../../../model/input/with-scheme.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
 import type { ListedSite } from "./site-list.ts";
 

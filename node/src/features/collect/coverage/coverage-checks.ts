@@ -3,8 +3,8 @@
 import { randomBytes } from "node:crypto";
 import { type AccessPolicy, audienceOf } from "../../../archive/access.ts";
 import { type Caller, identityOf } from "../../../archive/caller.ts";
-import type { CheckScope } from "../../../contract/coverage.ts";
-import { MAX_SEARCH_PEERS } from "../../../contract/search-peers.ts";
+import type { CheckScope } from "./limits.ts";
+import { MAX_SEARCH_PEERS } from "../../../contract/documents/search-peers.ts";
 import { type KnownPeer, maySearch } from "../../../federation/peers/peer-calls.ts";
 import { ThreadPool } from "../../../platform/threads/thread-pool.ts";
 import { Answers } from "./answers.ts";

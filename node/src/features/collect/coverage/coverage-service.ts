@@ -1,6 +1,6 @@
 /** The requests and results of coverage checks, which find out which archives hold the sites of a list. */
 
-import type { CheckScope, SiteFilter } from "../../../contract/coverage.ts";
+import type { CheckScope, SiteFilter } from "./limits.ts";
 import type { CheckStatus, SitePage, SiteResult } from "./schemas.ts";
 
 /** Who gets the list besides this archive. */

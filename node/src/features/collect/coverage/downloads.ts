@@ -2,8 +2,8 @@
 import type { FastifyReply } from "fastify";
 import Type, { type Static, type TObject } from "typebox";
 import type { Caller } from "../../../archive/caller.ts";
-import { firstMoment } from "../../../contract/address-in-time.ts";
-import { SITE_FILTERS } from "../../../contract/coverage.ts";
+import { firstMoment } from "../../../model/takedowns/address-in-time.ts";
+import { SITE_FILTERS } from "./limits.ts";
 import { periodIn, typedDate } from "../../../web/requests/typed-date.ts";
 import { csvStart } from "../../../web/responses/csv.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";

@@ -1,7 +1,7 @@
 /** The results of a coverage check as JSON, as CSV and as a list of seeds, for the API, pages and the command. Pure. */
 
 import type { Static } from "typebox";
-import { dashedDay } from "../../../contract/timestamp.ts";
+import { dashedDay } from "../../../model/captures/timestamp.ts";
 import { skippedText } from "../../../platform/url-lists/url-list.ts";
 import { csvLine } from "../../../web/responses/csv.ts";
 import type { CheckSchema, CheckStatus, SiteResult, SiteSchema } from "./schemas.ts";

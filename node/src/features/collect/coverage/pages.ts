@@ -1,6 +1,6 @@
 /** The form that takes a list of sites, and the paths of the feature. Pure. */
 
-import { CHECK_SCOPES, type CheckScope, LIST_LIMITS } from "../../../contract/coverage.ts";
+import { CHECK_SCOPES, type CheckScope, LIST_LIMITS } from "./limits.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { errorNotice, formTokenField } from "../../../web/ui/elements.ts";
 import { checkbox } from "../../../web/ui/form-controls.ts";

@@ -2,7 +2,7 @@
 import fastify from "fastify";
 import { expect, test } from "vitest";
 import type { Caller } from "../../../archive/caller.ts";
-import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import { COVERAGE } from "../../../protocol/coverage-messages.ts";
 import { addStrictJson } from "../../../web/requests/strict-json.ts";
 import { type SiteSummaryRoutesOptions, siteSummaryRoutes } from "./peer-api.ts";

@@ -3,7 +3,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import type { SiteReader } from "../../../archive/catalog/sites/site-reader.ts";
-import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { TokenBuckets } from "../../../platform/limits/token-buckets.ts";
 import { COVERAGE, CoverageRequestSchema, CoverageResponseSchema } from "../../../protocol/coverage-messages.ts";

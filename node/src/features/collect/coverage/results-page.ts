@@ -1,9 +1,9 @@
 /** The page of a coverage check: its progress, and then the result for each site. Pure. */
 
-import { SITE_FILTERS, SITE_STATES, type SiteFilter, START_PAGES } from "../../../contract/coverage.ts";
-import { type DateProblem, dateProblemText } from "../../../contract/date-input.ts";
-import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
-import { withScheme } from "../../../contract/with-scheme.ts";
+import { SITE_FILTERS, SITE_STATES, type SiteFilter, START_PAGES } from "./limits.ts";
+import { type DateProblem, dateProblemText } from "../../../contract/input/date-input.ts";
+import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
+import { withScheme } from "../../../model/input/with-scheme.ts";
 import { errorNotice, formTokenField } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
 import { Html, html } from "../../../web/ui/html.ts";

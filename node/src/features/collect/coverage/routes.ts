@@ -1,8 +1,8 @@
 /** `/coverage` takes a list of sites, and `/coverage/results` shows which archives hold them. */
 
 import Type from "typebox";
-import { CHECK_SCOPES, LIST_LIMITS } from "../../../contract/coverage.ts";
-import { parseDate } from "../../../contract/date-input.ts";
+import { CHECK_SCOPES, LIST_LIMITS } from "./limits.ts";
+import { parseDate } from "../../../contract/input/date-input.ts";
 import { addMultipartForms } from "../../../web/requests/multipart-forms.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";

@@ -1,6 +1,6 @@
 /** Reads the list of sites of a coverage check, in any form in which people save lists of seeds. Pure. */
 import { siteKeyOf } from "../../../archive/catalog/sites/site-keys.ts";
-import { LIST_LIMITS } from "../../../contract/coverage.ts";
+import { LIST_LIMITS } from "./limits.ts";
 import {
   asWritten,
   type ListedUrl,

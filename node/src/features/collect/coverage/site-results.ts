@@ -1,7 +1,7 @@
 /** Combines the answers of the archives into the result for each site. Pure. */
 
-import { SITE_STATES, type SiteFilter, type SiteState } from "../../../contract/coverage.ts";
-import { timestampText } from "../../../contract/timestamp.ts";
+import { SITE_STATES, type SiteFilter, type SiteState } from "./limits.ts";
+import { timestampText } from "../../../model/captures/timestamp.ts";
 import type { Answers } from "./answers.ts";
 import type { CheckResults, SiteQuery } from "./coverage-service.ts";
 import type { CheckStatus, SiteResult } from "./schemas.ts";

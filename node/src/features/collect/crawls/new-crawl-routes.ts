@@ -9,7 +9,7 @@ import Type, { type Static } from "typebox";
 import { hasRole } from "../../../archive/caller.ts";
 import type { CrawlInput, CrawlRequest, CrawlSettings, CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../../collect/crawl/errors.ts";
-import { splitCredentials } from "../../../contract/seed-credentials.ts";
+import { splitCredentials } from "../../../model/crawls/seed-credentials.ts";
 import { AS_SEEDS, asWritten, readUrlList, skippedText, type UrlList } from "../../../platform/url-lists/url-list.ts";
 import { originOf } from "../../../web/links.ts";
 import { archivedUrl } from "../../../web/requests/archived-url.ts";

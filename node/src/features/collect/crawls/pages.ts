@@ -1,7 +1,7 @@
 /** The list of crawls. Pure. */
 
 import type { CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
-import { beyondHostLimit, crawlName, cutOffBy, retriedCount } from "../../../contract/crawl-requests.ts";
+import { beyondHostLimit, crawlName, cutOffBy, retriedCount } from "../../../model/crawls/crawl-requests.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { pageHeading, stateMark } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";

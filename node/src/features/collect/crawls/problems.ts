@@ -2,7 +2,7 @@
 import type { CrawlLifecycle } from "../../../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import { failureCause } from "../../../collect/crawl/lifecycle/failed-crawls.ts";
 import { namedSeeds } from "../../../collect/crawl/report/crawl-report.ts";
-import { crawlName, hasFailed, isUnattended } from "../../../contract/crawl-requests.ts";
+import { crawlName, hasFailed, isUnattended } from "../../../model/crawls/crawl-requests.ts";
 import { inEnglish } from "../../../web/ui/language.ts";
 import { STATE_TEXTS, type StateItem, stepAt } from "../../operate/status/archive-state.ts";
 import type { ProblemSource } from "../../operate/status/problems.ts";

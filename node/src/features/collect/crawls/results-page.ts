@@ -2,7 +2,7 @@
 import type { CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
 import type { SeedResult } from "../../../collect/crawl/frontier/seed-results.ts";
 import type { RunSummary } from "../../../collect/crawl/lifecycle/run-summary.ts";
-import { KEPT_RUNS } from "../../../contract/crawl-requests.ts";
+import { KEPT_RUNS } from "../../../model/crawls/crawl-requests.ts";
 import { stateMark } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";

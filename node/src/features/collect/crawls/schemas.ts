@@ -1,7 +1,7 @@
 /** The input and the results of the operations on crawls. */
 import Type from "typebox";
 import { RunFiguresSchema } from "../../../collect/crawl/crawl-service.ts";
-import { optionalText } from "../../../contract/schema-fields.ts";
+import { optionalText } from "../../../contract/schemas/schema-fields.ts";
 import { CrawlConfigSchema } from "../../../contract/settings/crawls.ts";
 import { OwnerSchema } from "../../../operations/setting-operations.ts";
 

@@ -4,7 +4,7 @@
 
 import type { CrawlChange, CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
-import { stepName } from "../../../contract/step-texts.ts";
+import { stepName } from "../../../contract/reports/step-texts.ts";
 import { formTokenField, minorButtonClass } from "../../../web/ui/elements.ts";
 import type { FormValues } from "../../../web/ui/form-controls.ts";
 import { type Html, html, type Part } from "../../../web/ui/html.ts";

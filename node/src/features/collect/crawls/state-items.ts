@@ -1,6 +1,6 @@
 /** Chooses the level, such as `good` or `attention`, that sets the colour in which pages show a crawl's state. Pure. */
 import type { CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
-import { cutOffBy, hasFailed, isLimit } from "../../../contract/crawl-requests.ts";
+import { cutOffBy, hasFailed, isLimit } from "../../../model/crawls/crawl-requests.ts";
 import type { MarkLevel } from "../../../web/ui/elements.ts";
 
 /**

@@ -1,6 +1,6 @@
 /** Reads the rules in one of pywb's `.aclj` files: lines of `KEY - JSON`, sorted in reverse. Pure. */
 
-import { decodeSavedText, isUtf16 } from "../../../contract/saved-text.ts";
+import { decodeSavedText, isUtf16 } from "../../../contract/input/saved-text.ts";
 import { membersOf } from "../../../contract/settings/accept-entries.ts";
 import type { Members } from "../../../contract/settings/entry-kind.ts";
 import { CONDITIONS, type Condition, conditionOf } from "./periods.ts";

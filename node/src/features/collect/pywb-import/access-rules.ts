@@ -6,7 +6,7 @@
  * the one that hides more applies.
  */
 import { membersOf } from "../../../contract/settings/accept-entries.ts";
-import { RULE_LIMITS, rulesProblem } from "../../../contract/visibility-rule.ts";
+import { RULE_LIMITS, rulesProblem } from "../../../contract/collections/visibility-rule.ts";
 import type { PywbRule } from "./access-file.ts";
 import type { Note, Unreadable } from "./notes.ts";
 import { ALWAYS, CONDITIONS, conditionOf, intersection, optionsOf, type Period } from "./periods.ts";

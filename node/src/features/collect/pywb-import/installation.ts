@@ -2,7 +2,7 @@
 import { lstat, readdir, readFile, stat } from "node:fs/promises";
 import { isAbsolute, join, relative, resolve } from "node:path";
 import { messageOf } from "../../../contract/coded-error.ts";
-import { decodeSavedText } from "../../../contract/saved-text.ts";
+import { decodeSavedText } from "../../../contract/input/saved-text.ts";
 import { membersOf } from "../../../contract/settings/accept-entries.ts";
 import type { Members } from "../../../contract/settings/entry-kind.ts";
 import { StartError } from "../../../platform/config/errors.ts";

@@ -1,7 +1,7 @@
 /** Converts the dates and ages in pywb's rules and embargoes to periods of visibility rules. Pure. */
 import { membersOf } from "../../../contract/settings/accept-entries.ts";
 import { DAY_MS } from "../../../contract/time-units.ts";
-import { dashedDay, timestampOf } from "../../../contract/timestamp.ts";
+import { dashedDay, timestampOf } from "../../../model/captures/timestamp.ts";
 
 /** Captures to hide. Without members: all of them. */
 export interface Period {

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { ALIAS, type CollectionConfig, MAX_ALIASES } from "../../../contract/settings/collections.ts";
 import type { Members } from "../../../contract/settings/entry-kind.ts";
-import { EVERY_ADDRESS } from "../../../contract/visibility-rule.ts";
+import { EVERY_ADDRESS } from "../../../contract/collections/visibility-rule.ts";
 import { StartError } from "../../../platform/config/errors.ts";
 import { isInside } from "../sources/folder-source.ts";
 import type { PywbRule } from "./access-file.ts";

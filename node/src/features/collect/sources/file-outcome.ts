@@ -4,7 +4,7 @@ import type { WaczReceipt } from "../../../archive/archive.ts";
 import { IngestError } from "../../../archive/ingest/errors.ts";
 import type { IngestReceipt } from "../../../archive/ingest/ingest-service.ts";
 import { CodedError } from "../../../contract/coded-error.ts";
-import { warningsOf } from "../../../contract/upload-warnings.ts";
+import { warningsOf } from "../../../model/files/upload-warnings.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { NOT_STORED } from "./imported-files.ts";
 import type { SourceMetrics } from "./metrics.ts";

@@ -1,6 +1,6 @@
 /** What the list of sources says about files that stay in place. Pure. */
 
-import type { InPlaceStatus } from "../../../contract/in-place-status.ts";
+import type { InPlaceStatus } from "../../../contract/reports/in-place-status.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import type { ListedEntry } from "../../../web/ui/entries.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";

@@ -1,7 +1,7 @@
 /** Metrics of sources. */
 
 import { Gauge, type Registry } from "prom-client";
-import type { InPlaceStatus } from "../../../contract/in-place-status.ts";
+import type { InPlaceStatus } from "../../../contract/reports/in-place-status.ts";
 import { addCounter } from "../../../platform/observability/metric-kinds.ts";
 
 export interface SourceMetrics {

@@ -1,8 +1,8 @@
 /** Adds the sources whose files stay in place to the status of the admin port. */
 
 import type { SettingsView } from "../../../archive/settings/settings.ts";
-import type { AdminStatus } from "../../../contract/admin-api.ts";
-import { MAX_REPORTED_SOURCES, type SourceReport } from "../../../contract/in-place-status.ts";
+import type { AdminStatus } from "../../../contract/admin/admin-api.ts";
+import { MAX_REPORTED_SOURCES, type SourceReport } from "../../../contract/reports/in-place-status.ts";
 import type { SourceService } from "./source-service.ts";
 import { NOTHING_READ } from "./source-view.ts";
 

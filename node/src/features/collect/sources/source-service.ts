@@ -1,7 +1,7 @@
 /** What the web pages know of running sources. */
-import type { InPlaceStatus } from "../../../contract/in-place-status.ts";
+import type { InPlaceStatus } from "../../../contract/reports/in-place-status.ts";
 import type { SourceConfig } from "../../../contract/settings/sources.ts";
-import type { SourceView } from "../../../contract/source-view.ts";
+import type { SourceView } from "../../../model/files/source-view.ts";
 
 export interface SourceStatus {
   /** `waiting`: its collection does not exist. `incomplete`: some files cannot be read, or were stored in part. */

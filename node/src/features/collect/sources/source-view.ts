@@ -1,7 +1,7 @@
 /** Describes a source for the API and the command line. Pure. */
 import type { Entry } from "../../../archive/settings/settings.ts";
 import { locationText, type SourceConfig, SourceConfigSchema } from "../../../contract/settings/sources.ts";
-import type { SourceView } from "../../../contract/source-view.ts";
+import type { SourceView } from "../../../model/files/source-view.ts";
 import { withMaskedQueries } from "./saved-queries.ts";
 import type { SourceStatus } from "./source-service.ts";
 

@@ -5,7 +5,7 @@ import type { Downloads } from "../../../archive/locations/download.ts";
 import { SourceError } from "../../../archive/locations/errors.ts";
 import { IN_RECYCLE_BIN, isUrlInRecycleBin } from "../../../archive/locations/ignored-paths.ts";
 import { parseLength } from "../../../archive/warc/index.ts";
-import { fieldOf } from "../../../contract/header-field.ts";
+import { fieldOf } from "../../../model/captures/header-field.ts";
 import { PeerError } from "../../../platform/outgoing/errors.ts";
 import { candidatesOf, type ListedUrl, SKIP_REASONS, type UrlList } from "../../../platform/url-lists/url-list.ts";
 import type { FileSource } from "./source-file.ts";

@@ -8,7 +8,7 @@ import type { UploadService, WaczReceipt } from "../../../archive/archive.ts";
 import { authorOf } from "../../../archive/caller.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { IngestReceipt } from "../../../archive/ingest/ingest-service.ts";
-import { uploadedBy } from "../../../contract/file-origin.ts";
+import { uploadedBy } from "../../../model/files/file-origin.ts";
 import type { UploadSlots } from "../../../web/limits/upload-slots.ts";
 import type { CallerOf } from "../../../web/requests/authenticate.ts";
 import { declaredSha256 } from "../../../web/requests/digest-fields.ts";

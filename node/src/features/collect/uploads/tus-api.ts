@@ -11,7 +11,7 @@ import Type from "typebox";
 import type { AccessPolicy } from "../../../archive/access.ts";
 import { authorOf } from "../../../archive/caller.ts";
 import type { PartialUploads } from "../../../archive/ingest/partial-uploads.ts";
-import { warningsOf } from "../../../contract/upload-warnings.ts";
+import { warningsOf } from "../../../model/files/upload-warnings.ts";
 import type { UploadSlots } from "../../../web/limits/upload-slots.ts";
 import type { CallerOf } from "../../../web/requests/authenticate.ts";
 import { withoutIdleLimit } from "../../../web/requests/idle-limit.ts";

@@ -1,7 +1,7 @@
 /** The form for the appearance of the archive. A field of another owner is shown, but cannot be changed. Pure. */
 
 import type { AppearanceRow, TypedAppearance } from "../../../archive/settings/appearance-fields.ts";
-import { IMAGE_TYPES } from "../../../contract/raster-image.ts";
+import { IMAGE_TYPES } from "../../../contract/collections/raster-image.ts";
 import {
   APPEARANCE_DEFAULTS,
   APPEARANCE_LIMITS,

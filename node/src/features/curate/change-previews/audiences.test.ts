@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { AccessPolicy } from "../../../archive/access.ts";
 import type { Caller } from "../../../archive/caller.ts";
-import type { Shown } from "../../../contract/effects.ts";
+import type { Shown } from "../../../model/collections/effects.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { readersAfter } from "./audiences.ts";
 

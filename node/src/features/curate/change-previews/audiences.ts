@@ -1,5 +1,5 @@
 /** Who can read a collection after a change, and whether they could before. It follows `mayRead`. Pure. */
-import type { Shown } from "../../../contract/effects.ts";
+import type { Shown } from "../../../model/collections/effects.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 
 export interface Readers {

@@ -1,6 +1,6 @@
 /** The pages that show what a form will do before the user confirms, and which copies it has removed. Pure. */
 
-import type { RemovedCopies } from "../../../contract/effects.ts";
+import type { RemovedCopies } from "../../../model/collections/effects.ts";
 import type { Texts } from "../../../web/ui/catalog.ts";
 import { formTokenField } from "../../../web/ui/elements.ts";
 import { hiddenField } from "../../../web/ui/form-controls.ts";

@@ -1,9 +1,9 @@
 /** What a change makes visible, and to whom. */
 import type { Opening } from "../../../archive/services/withdrawal-service.ts";
-import { areAsStrict, areClosed } from "../../../contract/collection-rules.ts";
-import type { EffectNote, Shown } from "../../../contract/effects.ts";
+import { areAsStrict, areClosed } from "../../../contract/collections/collection-rules.ts";
+import type { EffectNote, Shown } from "../../../model/collections/effects.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
-import { doubtfulMinutes } from "../../../contract/short-ages.ts";
+import { doubtfulMinutes } from "../../../model/collections/short-ages.ts";
 import type { Previewed } from "../../../operations/operation.ts";
 import { readersAfter } from "./audiences.ts";
 import type { ContentNeeds } from "../takedowns/content-effects.ts";

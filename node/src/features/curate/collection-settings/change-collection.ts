@@ -4,14 +4,14 @@ import { isDeepStrictEqual } from "node:util";
 import { requireRole } from "../../../archive/access.ts";
 import type { NameConflict } from "../../../archive/collections/new-collection.ts";
 import { type HasFiles, PUBLIC_NAME_REFUSALS, type PublicNameRefusal } from "../../../archive/collections/public-names.ts";
-import { type CollectionCosts, costsOf } from "../../../contract/collection-costs.ts";
-import { type CollectionRules, rulesOf } from "../../../contract/collection-rules.ts";
+import { type CollectionCosts, costsOf } from "../../../contract/collections/collection-costs.ts";
+import { type CollectionRules, rulesOf } from "../../../contract/collections/collection-rules.ts";
 import {
   type CollectionDescription,
   type CollectionProblem,
   collectionProblem,
-} from "../../../contract/collection-settings.ts";
-import { type Custody, MAX_HOLDERS } from "../../../contract/custody.ts";
+} from "../../../contract/collections/collection-settings.ts";
+import { type Custody, MAX_HOLDERS } from "../../../contract/collections/custody.ts";
 import { type CollectionConfig, publicNameOf } from "../../../contract/settings/collections.ts";
 import {
   COPY_FIELDS,
@@ -19,8 +19,8 @@ import {
   type CustodyProblem,
   custodyText,
   withCustodyFields,
-} from "../../../contract/settings/custody-fields.ts";
-import { sizeText } from "../../../contract/size-input.ts";
+} from "../../../model/input/custody-fields.ts";
+import { sizeText } from "../../../contract/input/size-input.ts";
 import { DAY_SECONDS } from "../../../contract/time-units.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import type { Call, Previewed } from "../../../operations/operation.ts";

@@ -1,9 +1,9 @@
 /** The section of a collection's settings that says who keeps it, and how many copies it should have. Pure. */
 
 import { hash } from "node:crypto";
-import { type Custody, custodyOf } from "../../../contract/custody.ts";
+import { type Custody, custodyOf } from "../../../contract/collections/custody.ts";
 import { groupCopiesOf } from "../../../contract/settings/collections.ts";
-import { COPY_FIELDS, type CustodyFields, custodyText } from "../../../contract/settings/custody-fields.ts";
+import { COPY_FIELDS, type CustodyFields, custodyText } from "../../../model/input/custody-fields.ts";
 import type { Texts as AllTexts } from "../../../web/ui/catalog.ts";
 import { formTokenField } from "../../../web/ui/elements.ts";
 import { type Html, html } from "../../../web/ui/html.ts";

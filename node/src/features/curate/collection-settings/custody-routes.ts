@@ -2,7 +2,7 @@
 
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
-import { withCustodyFields } from "../../../contract/settings/custody-fields.ts";
+import { withCustodyFields } from "../../../model/input/custody-fields.ts";
 import { adminIn } from "../../../web/requests/declarations.ts";
 import { formRoute } from "../../../web/requests/page-routes.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";

@@ -1,6 +1,6 @@
 /** What a change or the deletion of a collection takes away or makes visible. */
-import { areAsStrict, hidesCaptures, isRestricted, rulesOf } from "../../../contract/collection-rules.ts";
-import type { EffectNote } from "../../../contract/effects.ts";
+import { areAsStrict, hidesCaptures, isRestricted, rulesOf } from "../../../contract/collections/collection-rules.ts";
+import type { EffectNote } from "../../../model/collections/effects.ts";
 import { type CollectionConfig, groupCopiesOf } from "../../../contract/settings/collections.ts";
 import type { Previewed } from "../../../operations/operation.ts";
 import type { FeatureOptions } from "../../options.ts";

@@ -1,10 +1,10 @@
 /** The fields of the collection settings form, and which of them a user has changed. Pure. */
 
 import { hash } from "node:crypto";
-import { type CollectionCosts, costsOf } from "../../../contract/collection-costs.ts";
-import type { CollectionRules } from "../../../contract/collection-rules.ts";
-import type { CollectionDescription } from "../../../contract/collection-settings.ts";
-import { parseQuota, sizeText, spelledSize } from "../../../contract/size-input.ts";
+import { type CollectionCosts, costsOf } from "../../../contract/collections/collection-costs.ts";
+import type { CollectionRules } from "../../../contract/collections/collection-rules.ts";
+import type { CollectionDescription } from "../../../contract/collections/collection-settings.ts";
+import { parseQuota, sizeText, spelledSize } from "../../../contract/input/size-input.ts";
 import { DAY_SECONDS } from "../../../contract/time-units.ts";
 
 const NAMES = [

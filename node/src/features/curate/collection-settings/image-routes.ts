@@ -1,7 +1,7 @@
 /** `/collection/image`: serves, replaces and removes the image of a collection. */
 
 import Type from "typebox";
-import { checkImage } from "../../../contract/raster-image.ts";
+import { checkImage } from "../../../contract/collections/raster-image.ts";
 import { PUBLIC } from "../../../web/requests/declarations.ts";
 import { addMultipartForms } from "../../../web/requests/multipart-forms.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";

@@ -2,12 +2,12 @@
 
 import Type from "typebox";
 import type { CollectionList } from "../../../archive/collections/collection-list.ts";
-import { CollectionRulesSchema } from "../../../contract/collection-rules.ts";
-import { CollectionDescriptionSchema } from "../../../contract/collection-settings.ts";
-import { pageNameWarning } from "../../../contract/page-names.ts";
-import { checkImage, IMAGE_LIMITS } from "../../../contract/raster-image.ts";
+import { CollectionRulesSchema } from "../../../contract/collections/collection-rules.ts";
+import { CollectionDescriptionSchema } from "../../../contract/collections/collection-settings.ts";
+import { pageNameWarning } from "../../../model/collections/page-names.ts";
+import { checkImage, IMAGE_LIMITS } from "../../../contract/collections/raster-image.ts";
 import { type CollectionConfig, publicNameOf } from "../../../contract/settings/collections.ts";
-import { CustodyFieldsSchema } from "../../../contract/settings/custody-fields.ts";
+import { CustodyFieldsSchema } from "../../../model/input/custody-fields.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { adminOf, type Call, contributorOf } from "../../../operations/operation.ts";
 import { entryRemoved } from "../../../operations/preview.ts";

@@ -1,13 +1,13 @@
 /** Creates a collection, and edits its description, image and access settings. Pure. */
 
 import type { Explanation } from "../../../archive/catalog/access.ts";
-import type { CollectionCosts } from "../../../contract/collection-costs.ts";
-import type { CollectionRules } from "../../../contract/collection-rules.ts";
-import type { CollectionDescription } from "../../../contract/collection-settings.ts";
-import { MAX_HOLDERS } from "../../../contract/custody.ts";
-import { MAX_DATE_CHARS, writtenDate } from "../../../contract/date-input.ts";
-import { PAGE_NAMES } from "../../../contract/page-names.ts";
-import { IMAGE_LIMITS, IMAGE_TYPES } from "../../../contract/raster-image.ts";
+import type { CollectionCosts } from "../../../contract/collections/collection-costs.ts";
+import type { CollectionRules } from "../../../contract/collections/collection-rules.ts";
+import type { CollectionDescription } from "../../../contract/collections/collection-settings.ts";
+import { MAX_HOLDERS } from "../../../contract/collections/custody.ts";
+import { MAX_DATE_CHARS, writtenDate } from "../../../contract/input/date-input.ts";
+import { PAGE_NAMES } from "../../../model/collections/page-names.ts";
+import { IMAGE_LIMITS, IMAGE_TYPES } from "../../../contract/collections/raster-image.ts";
 import { catalog, type Texts } from "../../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, successNotice } from "../../../web/ui/elements.ts";
 import { hiddenFields } from "../../../web/ui/form-controls.ts";

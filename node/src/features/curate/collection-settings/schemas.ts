@@ -1,8 +1,8 @@
 /** The inputs and results of the operations on collections. */
 import Type, { type Static } from "typebox";
-import { CollectionRulesSchema } from "../../../contract/collection-rules.ts";
-import { CollectionDescriptionSchema } from "../../../contract/collection-settings.ts";
-import { CustodySchema } from "../../../contract/custody.ts";
+import { CollectionRulesSchema } from "../../../contract/collections/collection-rules.ts";
+import { CollectionDescriptionSchema } from "../../../contract/collections/collection-settings.ts";
+import { CustodySchema } from "../../../contract/collections/custody.ts";
 import { CollectionConfigSchema } from "../../../contract/settings/collections.ts";
 import { NAME } from "../../../contract/settings/fields.ts";
 import { DAY_SECONDS } from "../../../contract/time-units.ts";

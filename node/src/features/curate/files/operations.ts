@@ -8,9 +8,9 @@ import type { CollectionList } from "../../../archive/collections/collection-lis
 import type { Decision } from "../../../archive/history/file-history.ts";
 import type { PageWithdrawalService, WithdrawalService } from "../../../archive/services/withdrawal-service.ts";
 import type { Trash } from "../../../archive/trash/trash.ts";
-import { hidesCaptures } from "../../../contract/collection-rules.ts";
-import { PageWithdrawalSchema } from "../../../contract/page-withdrawal.ts";
-import { wholeSeconds } from "../../../contract/whole-seconds.ts";
+import { hidesCaptures } from "../../../contract/collections/collection-rules.ts";
+import { PageWithdrawalSchema } from "../../../model/takedowns/page-withdrawal.ts";
+import { wholeSeconds } from "../../../model/whole-seconds.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { adminOf, type Call, operationsWith, type Previewed } from "../../../operations/operation.ts";
 import { NEXT, PAGING } from "../../../web/responses/paging.ts";

@@ -2,7 +2,7 @@
 import Type from "typebox";
 import { SettingsError } from "../../../archive/errors.ts";
 import { unknownLanguages } from "../../../archive/settings/appearance-fields.ts";
-import type { ValueOf } from "../../../contract/schema-fields.ts";
+import type { ValueOf } from "../../../contract/schemas/schema-fields.ts";
 import { APPEARANCE_LIMITS } from "../../../contract/settings/appearance.ts";
 import { CATALOG_LIMITS, TranslationSchema } from "../../../contract/settings/translations.ts";
 import { entryRemoved } from "../../../operations/preview.ts";

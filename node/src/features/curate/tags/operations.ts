@@ -2,7 +2,7 @@
 
 import Type from "typebox";
 import type { TagSubject } from "../../../archive/edits/tags.ts";
-import { TAG_LIMITS } from "../../../contract/tag-limits.ts";
+import { TAG_LIMITS } from "./limits.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { contributorOf } from "../../../operations/operation.ts";
 import { CollectionName, Hash } from "../../../web/responses/schemas.ts";

@@ -1,7 +1,7 @@
 /** Tags of a page or a file. Pure. */
 
 import type { Tagged, TagSubject } from "../../../archive/edits/tags.ts";
-import { TAG_LIMITS } from "../../../contract/tag-limits.ts";
+import { TAG_LIMITS } from "./limits.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, successNotice, urlText } from "../../../web/ui/elements.ts";
 import { type Html, html } from "../../../web/ui/html.ts";

@@ -2,7 +2,7 @@
 
 import Type from "typebox";
 import type { Tagged } from "../../../archive/edits/tags.ts";
-import { TAG_LIMITS } from "../../../contract/tag-limits.ts";
+import { TAG_LIMITS } from "./limits.ts";
 import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
 import { contributorIn, PUBLIC } from "../../../web/requests/declarations.ts";
 import { redirectToLogin } from "../../../web/requests/enforce-roles.ts";

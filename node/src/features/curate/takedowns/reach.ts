@@ -6,7 +6,7 @@ import { hasRole } from "../../../archive/caller.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { Candidate } from "../../../archive/withdrawals/other-collections.ts";
 import type { OtherFiles } from "../../../archive/withdrawals/other-files.ts";
-import type { EffectNote } from "../../../contract/effects.ts";
+import type { EffectNote } from "../../../model/collections/effects.ts";
 import type { SentRequests } from "../../../federation/withdrawals/sent-requests.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import type { Call, Previewed } from "../../../operations/operation.ts";

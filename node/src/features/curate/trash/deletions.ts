@@ -1,6 +1,6 @@
 /** What the operations that delete files and collections need to offer the trash. */
 import Type from "typebox";
-import type { EffectNote } from "../../../contract/effects.ts";
+import type { EffectNote } from "../../../model/collections/effects.ts";
 import type { Call, Previewed } from "../../../operations/operation.ts";
 import { bytesNote, type ContentNeeds } from "../takedowns/content-effects.ts";
 

@@ -6,7 +6,7 @@ import type { BlobInfo } from "../../../archive/archive.ts";
 import { hasRole } from "../../../archive/caller.ts";
 import type { ChangeDetails } from "../../../archive/edits/audit-log.ts";
 import { erasureOf, trashClock } from "../../../archive/trash/trash-expiry.ts";
-import { wholeSeconds } from "../../../contract/whole-seconds.ts";
+import { wholeSeconds } from "../../../model/whole-seconds.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { type Call, operationsWith } from "../../../operations/operation.ts";
 import { NoInput } from "../../../operations/setting-operations.ts";

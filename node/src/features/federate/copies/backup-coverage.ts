@@ -1,7 +1,7 @@
 /** Decides whether the last backup has all files of a collection. */
 import type { BlobQueries } from "../../../archive/archive.ts";
-import type { AdminBackup } from "../../../contract/admin-api.ts";
-import type { CopySummary } from "../../../contract/copy-map.ts";
+import type { AdminBackup } from "../../../contract/admin/admin-api.ts";
+import type { CopySummary } from "../../../contract/reports/copy-map.ts";
 import { DAY_MS } from "../../../contract/time-units.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 

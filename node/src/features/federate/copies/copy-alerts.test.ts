@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { SAMPLE_COPY_MAP } from "../../../../../test/testkit/components/sample-copy-map.ts";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
-import type { CopyState, CopySummary } from "../../../contract/copy-map.ts";
+import type { CopyState, CopySummary } from "../../../contract/reports/copy-map.ts";
 import { createLogger } from "../../../platform/observability/logging.ts";
 import { CopyAlerts } from "./copy-alerts.ts";
 import { safetyOf } from "./safety.ts";

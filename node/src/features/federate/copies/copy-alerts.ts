@@ -4,7 +4,7 @@
  */
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
-import type { CopySummary } from "../../../contract/copy-map.ts";
+import type { CopySummary } from "../../../contract/reports/copy-map.ts";
 import { readIfExists, writeDurably } from "../../../platform/files/durable-file.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";

@@ -4,8 +4,8 @@
  */
 
 import type { ArchiveServices, BlobInfo } from "../../../archive/archive.ts";
-import type { RemovedCopies } from "../../../contract/effects.ts";
-import { wholeSeconds } from "../../../contract/whole-seconds.ts";
+import type { RemovedCopies } from "../../../model/collections/effects.ts";
+import { wholeSeconds } from "../../../model/whole-seconds.ts";
 import type { CopyMapService, KeptElsewhere } from "../../../federation/copy-map/copy-map-service.ts";
 import type { CopyComparer } from "../../../federation/mirrors/follow/copy-comparer.ts";
 import type { OwnerWithdrawals } from "../../../federation/mirrors/follow/owner-withdrawals.ts";

@@ -3,8 +3,8 @@
 import type { Registry } from "prom-client";
 import packageJson from "../../../../package.json" with { type: "json" };
 import type { IncidentLog } from "../../../archive/integrity/incident-log.ts";
-import type { CopySummary } from "../../../contract/copy-map.ts";
-import type { GroupView } from "../../../contract/group-view.ts";
+import type { CopySummary } from "../../../contract/reports/copy-map.ts";
+import type { GroupView } from "../../../contract/reports/group-view.ts";
 import type { CopyMapService } from "../../../federation/copy-map/copy-map-service.ts";
 import type { NodeIdentity } from "../../../federation/identity/node-identity.ts";
 import type { Holders } from "../../../federation/mirrors/owner/holders.ts";

@@ -1,11 +1,11 @@
 /** Gathers what this archive knows by itself about the safety of its collections and mirrors. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { hasPartedOwner } from "../../../archive/lifecycle/stored-mirror.ts";
-import type { AdminStatus } from "../../../contract/admin-api.ts";
-import type { Actor } from "../../../contract/collection-safety.ts";
-import type { CopySummary } from "../../../contract/copy-map.ts";
-import type { PresentId } from "../../../contract/present-id.ts";
-import { lacksCopies } from "../../../contract/read-safety.ts";
+import type { AdminStatus } from "../../../contract/admin/admin-api.ts";
+import type { Actor } from "../../../contract/reports/collection-safety.ts";
+import type { CopySummary } from "../../../contract/reports/copy-map.ts";
+import type { PresentId } from "../../../contract/identity/present-id.ts";
+import { lacksCopies } from "../../../model/collections/read-safety.ts";
 import type { CopyMapService } from "../../../federation/copy-map/copy-map-service.ts";
 import { isDeletedByOwner } from "../../../federation/mirrors/follow/mirror-condition.ts";
 import type { Holders } from "../../../federation/mirrors/owner/holders.ts";

@@ -1,6 +1,6 @@
 /** Metrics about the copies of the collections that this archive owns. */
 import { Gauge, type Registry } from "prom-client";
-import type { CopySummary } from "../../../contract/copy-map.ts";
+import type { CopySummary } from "../../../contract/reports/copy-map.ts";
 
 /** A value that is unknown has no sample. */
 export function createCopyMetrics(registry: Registry, summaries: () => readonly CopySummary[]): void {

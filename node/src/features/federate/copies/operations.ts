@@ -2,7 +2,7 @@
 
 import Type from "typebox";
 import type { Verification } from "../../../archive/integrity/verify-all.ts";
-import { CopySummarySchema } from "../../../contract/copy-map.ts";
+import { CopySummarySchema } from "../../../contract/reports/copy-map.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { CollectionName, Hash } from "../../../web/responses/schemas.ts";
 import { operation } from "../../declare.ts";

@@ -1,6 +1,6 @@
 /** Selects the copy maps for a caller. A map is for the administrators of a collection, also of a dark copy. */
 import type { Caller } from "../../../archive/caller.ts";
-import type { CopySummary } from "../../../contract/copy-map.ts";
+import type { CopySummary } from "../../../contract/reports/copy-map.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import type { FeatureOptions } from "../../options.ts";
 

@@ -1,7 +1,7 @@
 /** All collections by holder. Pure. */
 
-import type { CopyHolder, CopyMap, CopySummary } from "../../../contract/copy-map.ts";
-import { safetyIn } from "../../../contract/read-safety.ts";
+import type { CopyHolder, CopyMap, CopySummary } from "../../../contract/reports/copy-map.ts";
+import { safetyIn } from "../../../model/collections/read-safety.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";

@@ -7,8 +7,8 @@ import {
   type FileCopiesPage,
   isVerifying,
   type VerificationProgress,
-} from "../../../contract/copy-map.ts";
-import { safetyIn } from "../../../contract/read-safety.ts";
+} from "../../../contract/reports/copy-map.ts";
+import { safetyIn } from "../../../model/collections/read-safety.ts";
 import { errorNotice, formTokenField, joined } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../../web/ui/html.ts";

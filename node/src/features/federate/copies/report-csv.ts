@@ -1,6 +1,6 @@
 /** The report about the copies of a collection as CSV: a line for each file, then damage and repairs, the holders, the method and its limits. */
 import type { Incident } from "../../../archive/integrity/incident-log.ts";
-import type { CopyHolder, CopyMap, FileCopies } from "../../../contract/copy-map.ts";
+import type { CopyHolder, CopyMap, FileCopies } from "../../../contract/reports/copy-map.ts";
 import { csvLine } from "../../../web/responses/csv.ts";
 import { COPY_TEXTS, findingOf, methodOf } from "./map-items.ts";
 

@@ -1,6 +1,6 @@
 /** The report about the copies of a collection, as a document that needs no other file. Pure. */
 import type { Incident } from "../../../archive/integrity/incident-log.ts";
-import type { CopyMap, FileCopiesPage } from "../../../contract/copy-map.ts";
+import type { CopyMap, FileCopiesPage } from "../../../contract/reports/copy-map.ts";
 import { STYLE } from "../../../web/ui/assets.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
 import { html, type Part } from "../../../web/ui/html.ts";

@@ -2,7 +2,7 @@ import { createHash, generateKeyPairSync } from "node:crypto";
 import { buffer } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { SAMPLE_COPY_MAP, sampleFileCopies } from "../../../../../test/testkit/components/sample-copy-map.ts";
-import { signDelegation } from "../../../contract/delegation.ts";
+import { signDelegation } from "../../../contract/identity/delegation.ts";
 import { checkReport, type ReportFormat } from "../../../protocol/report-signature.ts";
 import { signedReport } from "./report.ts";
 import type { CopyService } from "./service.ts";

@@ -1,6 +1,6 @@
 /** Streams the signed report about the copies of a collection. */
 import type { Incident } from "../../../archive/integrity/incident-log.ts";
-import type { CopyMap, FileCopies, FileCopiesPage } from "../../../contract/copy-map.ts";
+import type { CopyMap, FileCopies, FileCopiesPage } from "../../../contract/reports/copy-map.ts";
 import type { FileCopiesQuery } from "../../../federation/copy-map/copy-map-service.ts";
 import { type ReportFormat, withSignature } from "../../../protocol/report-signature.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";

@@ -2,7 +2,7 @@
 
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
-import { worstFirst } from "../../../contract/read-safety.ts";
+import { worstFirst } from "../../../model/collections/read-safety.ts";
 import { adminIn } from "../../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";

@@ -1,6 +1,6 @@
 /** Words and colours for the state of a collection. Pure. */
 
-import type { Safety, SafetyState } from "../../../contract/collection-safety.ts";
+import type { Safety, SafetyState } from "../../../contract/reports/collection-safety.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";

@@ -1,5 +1,5 @@
 /** Decides the state of a collection. Nothing else judges whether it needs help. Pure. */
-import type { Actor, Safety, SafetyCause } from "../../../contract/collection-safety.ts";
+import type { Actor, Safety, SafetyCause } from "../../../contract/reports/collection-safety.ts";
 
 /** What keeps missing copies from being made. */
 export interface Obstacle {

@@ -1,7 +1,7 @@
 /** What the pages, the API and the commands of the copy map are given. */
 import type { Incident } from "../../../archive/integrity/incident-log.ts";
-import type { CopyMap } from "../../../contract/copy-map.ts";
-import type { TransferProgress } from "../../../contract/transfer-progress.ts";
+import type { CopyMap } from "../../../contract/reports/copy-map.ts";
+import type { TransferProgress } from "../../../contract/reports/transfer-progress.ts";
 import type { CopyMapService } from "../../../federation/copy-map/copy-map-service.ts";
 import type { ReportSigner } from "../../../protocol/report-signature.ts";
 

@@ -1,7 +1,7 @@
 /** The copies of the collections, for the status and the problems of the archive. */
 
-import type { CopySummary } from "../../../contract/copy-map.ts";
-import { lacksCopies, missesTarget, needsHelp, safetyIn } from "../../../contract/read-safety.ts";
+import type { CopySummary } from "../../../contract/reports/copy-map.ts";
+import { lacksCopies, missesTarget, needsHelp, safetyIn } from "../../../model/collections/read-safety.ts";
 import type { Mirrors } from "../../../federation/mirrors/follow/mirrors.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { copiesPath } from "../../../web/ui/paths.ts";

@@ -1,5 +1,5 @@
 /** The tasks of a group that wait for this archive, for the list of decisions. Pure. */
-import type { GroupView } from "../../../contract/group-view.ts";
+import type { GroupView } from "../../../contract/reports/group-view.ts";
 import { html } from "../../../web/ui/html.ts";
 import type { Choice, Decision, DecisionQuery } from "../../operate/decisions/decision.ts";
 import { GROUP_ACTIONS, type GroupAction } from "./action-forms.ts";

@@ -1,9 +1,9 @@
 /** The page of one group. Pure. */
 
-import { sum, takesCopies } from "../../../contract/group-figures.ts";
-import type { GroupMember, GroupView, WhatIf } from "../../../contract/group-view.ts";
-import { adoptionStepsOf } from "../../../contract/lost-members.ts";
-import { needsHelp, worstFirst } from "../../../contract/read-safety.ts";
+import { sum, takesCopies } from "../../../model/peers/group-figures.ts";
+import type { GroupMember, GroupView, WhatIf } from "../../../contract/reports/group-view.ts";
+import { adoptionStepsOf } from "../../../contract/reports/lost-members.ts";
+import { needsHelp, worstFirst } from "../../../model/collections/read-safety.ts";
 import type { GroupSetting } from "../../../contract/settings/groups.ts";
 import type { SettingOwner } from "../../../contract/settings/kinds.ts";
 import type { GroupInvitation } from "../../../federation/groups/interfaces.ts";

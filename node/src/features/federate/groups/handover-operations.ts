@@ -1,7 +1,7 @@
 /** The operations that give a collection another owner. Their service writes the audit log. */
 import Type from "typebox";
-import { NodeIdSchema } from "../../../contract/documents.ts";
-import { text } from "../../../contract/schema-fields.ts";
+import { NodeIdSchema } from "../../../contract/documents/documents.ts";
+import { text } from "../../../contract/schemas/schema-fields.ts";
 import { NAME } from "../../../contract/settings/fields.ts";
 import { operationsWith, type Previewed } from "../../../operations/operation.ts";
 import { Named, NoResult } from "../../../operations/setting-operations.ts";

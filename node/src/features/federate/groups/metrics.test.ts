@@ -1,6 +1,6 @@
 import { Registry } from "prom-client";
 import { expect, test } from "vitest";
-import type { GroupView } from "../../../contract/group-view.ts";
+import type { GroupView } from "../../../contract/reports/group-view.ts";
 import { createGroupMetrics } from "./metrics.ts";
 
 test.each([

@@ -1,6 +1,6 @@
 /** Metrics about the groups of this archive. */
 import { Gauge, type Registry } from "prom-client";
-import type { GroupView } from "../../../contract/group-view.ts";
+import type { GroupView } from "../../../contract/reports/group-view.ts";
 
 const HEALTHS = ["connected", "away", "lost", "unknown", "blocked"] as const;
 

@@ -2,12 +2,12 @@
 
 import { isDeepStrictEqual } from "node:util";
 import Type from "typebox";
-import { NodeIdSchema } from "../../../contract/documents.ts";
-import { parseDurationMs } from "../../../contract/duration-input.ts";
-import type { EffectNote } from "../../../contract/effects.ts";
-import { type GroupMember, type GroupView, GroupViewSchema, WhatIfSchema } from "../../../contract/group-view.ts";
-import { INVITATION_LIMITS } from "../../../contract/invitation.ts";
-import { list, text, type ValueOf } from "../../../contract/schema-fields.ts";
+import { NodeIdSchema } from "../../../contract/documents/documents.ts";
+import { parseDurationMs } from "../../../contract/input/duration-input.ts";
+import type { EffectNote } from "../../../model/collections/effects.ts";
+import { type GroupMember, type GroupView, GroupViewSchema, WhatIfSchema } from "../../../contract/reports/group-view.ts";
+import { INVITATION_LIMITS } from "../../../contract/identity/invitation.ts";
+import { list, text, type ValueOf } from "../../../contract/schemas/schema-fields.ts";
 import { type GroupSetting, GroupSettingSchema } from "../../../contract/settings/groups.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { type Call, operationsWith, type Previewed } from "../../../operations/operation.ts";

@@ -1,8 +1,8 @@
 /** Adds what the members of a group report to this archive's own facts about a collection. Pure. */
 
-import type { Actor } from "../../../contract/collection-safety.ts";
-import { freeBytesOf, isGone, sum, takesCopies } from "../../../contract/group-figures.ts";
-import type { GroupCollection, GroupMember, KeptState } from "../../../contract/group-view.ts";
+import type { Actor } from "../../../contract/reports/collection-safety.ts";
+import { freeBytesOf, isGone, sum, takesCopies } from "../../../model/peers/group-figures.ts";
+import type { GroupCollection, GroupMember, KeptState } from "../../../contract/reports/group-view.ts";
 import type { Orphan } from "../../../federation/groups/interfaces.ts";
 import type { MemberStatus } from "../../../protocol/group-status.ts";
 import type { LocalFacts } from "../copies/local-facts.ts";

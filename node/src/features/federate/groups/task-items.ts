@@ -1,10 +1,10 @@
 /** What an administrator has to decide or to know about a group, for its page and for the list of problems. Pure. */
 
-import type { ProblemCode } from "../../../contract/archive-problems.ts";
-import { freeBytesOf, isGone, shareOf, takesCopies } from "../../../contract/group-figures.ts";
-import type { GroupCollection, GroupView } from "../../../contract/group-view.ts";
-import { type AdoptionStep, adoptionStepsOf } from "../../../contract/lost-members.ts";
-import { shortId } from "../../../contract/peer-name.ts";
+import type { ProblemCode } from "../../../contract/admin/archive-problems.ts";
+import { freeBytesOf, isGone, shareOf, takesCopies } from "../../../model/peers/group-figures.ts";
+import type { GroupCollection, GroupView } from "../../../contract/reports/group-view.ts";
+import { type AdoptionStep, adoptionStepsOf } from "../../../contract/reports/lost-members.ts";
+import { shortId } from "../../../contract/identity/peer-name.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { joined } from "../../../web/ui/elements.ts";
 import { type Html, html } from "../../../web/ui/html.ts";

@@ -1,7 +1,7 @@
 import Value from "typebox/value";
 import { expect, test } from "vitest";
 import { type DescribedMember, describedGroup, memberId } from "../../../../../test/testkit/components/described-group.ts";
-import { GroupViewSchema } from "../../../contract/group-view.ts";
+import { GroupViewSchema } from "../../../contract/reports/group-view.ts";
 import { summariesOf } from "../../operate/status/problem-summaries.ts";
 import { problemsAmong } from "../../operate/status/problems.ts";
 import { riskOf } from "./finding-items.ts";

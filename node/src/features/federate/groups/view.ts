@@ -1,11 +1,11 @@
 /** Builds the view of a group from what this archive knows and what the other members have reported. Pure. */
 
-import { freeBytesOf, isGone, isSilent, sum, takesCopies } from "../../../contract/group-figures.ts";
-import type { GroupMember, GroupView, KeptState, LostMember } from "../../../contract/group-view.ts";
-import { cleanTitle } from "../../../contract/peer-name.ts";
-import type { WithPresentIds } from "../../../contract/placement.ts";
-import type { PresentId, PresentNodeId } from "../../../contract/present-id.ts";
-import { wholeSeconds } from "../../../contract/whole-seconds.ts";
+import { freeBytesOf, isGone, isSilent, sum, takesCopies } from "../../../model/peers/group-figures.ts";
+import type { GroupMember, GroupView, KeptState, LostMember } from "../../../contract/reports/group-view.ts";
+import { cleanTitle } from "../../../contract/identity/peer-name.ts";
+import type { WithPresentIds } from "../../../contract/collections/placement.ts";
+import type { PresentId, PresentNodeId } from "../../../contract/identity/present-id.ts";
+import { wholeSeconds } from "../../../model/whole-seconds.ts";
 import type { HeldGroup, KeptCopy, Member, Orphan, Presence } from "../../../federation/groups/interfaces.ts";
 import type { KeptCollection, MemberStatus, OwnCollection } from "../../../protocol/group-status.ts";
 import { departureMessageOf } from "./departure.ts";

@@ -2,7 +2,7 @@
 
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
-import { NodeIdSchema } from "../../../contract/documents.ts";
+import { NodeIdSchema } from "../../../contract/documents/documents.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { needsCustody } from "../../../protocol/collection-record.ts";
 import { adminIn } from "../../../web/requests/declarations.ts";

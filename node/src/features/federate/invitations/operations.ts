@@ -1,6 +1,6 @@
 /** The operations on invitations. Their services write the audit log, without the secret. */
 import Type from "typebox";
-import { INVITATION_LIMITS } from "../../../contract/invitation.ts";
+import { INVITATION_LIMITS } from "../../../contract/identity/invitation.ts";
 import { readPeerInvitation } from "../../../federation/invitations/errors.ts";
 import type { Invitations, NewInvitation } from "../../../federation/invitations/invitations.ts";
 import { InvitationRowSchema } from "../../../federation/invitations/issued-invitations.ts";

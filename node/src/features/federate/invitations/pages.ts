@@ -1,8 +1,8 @@
 /** The list of invitations with its forms, and the preview of a received one. Pure. */
 
-import { isLoopbackUrl } from "../../../contract/federation-url.ts";
-import type { Invitation, InvitationOffer } from "../../../contract/invitation.ts";
-import { shortId } from "../../../contract/peer-name.ts";
+import { isLoopbackUrl } from "../../../contract/identity/federation-url.ts";
+import type { Invitation, InvitationOffer } from "../../../contract/identity/invitation.ts";
+import { shortId } from "../../../contract/identity/peer-name.ts";
 import type { InvitationError } from "../../../federation/invitations/errors.ts";
 import type { NewInvitation } from "../../../federation/invitations/invitations.ts";
 import type { InvitationFields, InvitationRow } from "../../../federation/invitations/issued-invitations.ts";

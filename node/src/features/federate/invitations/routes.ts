@@ -2,7 +2,7 @@
 
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
-import { INVITATION_LIMITS } from "../../../contract/invitation.ts";
+import { INVITATION_LIMITS } from "../../../contract/identity/invitation.ts";
 import { InvitationError, readPeerInvitation } from "../../../federation/invitations/errors.ts";
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";

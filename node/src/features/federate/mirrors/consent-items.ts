@@ -1,7 +1,7 @@
 /** Describes a change of an owner that needs consent, with exactly what it would do. Pure. */
 
-import { areClosed, type CollectionRules } from "../../../contract/collection-rules.ts";
-import { type MirrorStatus, mayDeleteLastCopy, type PendingConsent } from "../../../contract/mirror-status.ts";
+import { areClosed, type CollectionRules } from "../../../contract/collections/collection-rules.ts";
+import { type MirrorStatus, mayDeleteLastCopy, type PendingConsent } from "../../../contract/reports/mirror-status.ts";
 import { DAY_SECONDS } from "../../../contract/time-units.ts";
 import type { Detail } from "../../../web/ui/details.ts";
 import { urlText } from "../../../web/ui/elements.ts";

@@ -1,6 +1,6 @@
 /** The changes of owners that wait for consent, and the mirrors that have lost their owner. */
 
-import type { MirrorStatus } from "../../../contract/mirror-status.ts";
+import type { MirrorStatus } from "../../../contract/reports/mirror-status.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { mirrorPath } from "../../../web/ui/paths.ts";
 import type { Decision, DecisionSource } from "../../operate/decisions/decision.ts";

@@ -1,9 +1,9 @@
 /** What changing or removing a mirror, or consenting to a change of its owner, takes away or makes visible. */
 
 import { mirroredCollection } from "../../../archive/collections/mirror-states.ts";
-import { areAsStrict, rulesOf, stricterRules } from "../../../contract/collection-rules.ts";
-import type { PartnerEffect } from "../../../contract/effects.ts";
-import type { MirrorStatus, PendingConsent } from "../../../contract/mirror-status.ts";
+import { areAsStrict, rulesOf, stricterRules } from "../../../contract/collections/collection-rules.ts";
+import type { PartnerEffect } from "../../../model/collections/effects.ts";
+import type { MirrorStatus, PendingConsent } from "../../../contract/reports/mirror-status.ts";
 import { localRulesOf, type MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import { MirrorError } from "../../../federation/mirrors/follow/errors.ts";
 import type { Call, Previewed, Removal } from "../../../operations/operation.ts";

@@ -1,6 +1,6 @@
 /** Says in one sentence what has happened to a mirror, and then what that means for its files. Pure. */
 
-import type { MirrorStatus } from "../../../contract/mirror-status.ts";
+import type { MirrorStatus } from "../../../contract/reports/mirror-status.ts";
 import type { MirrorFiles } from "../../../federation/sync/mirrors/mirror-source.ts";
 import type { Texts } from "../../../web/ui/catalog.ts";
 import { joined } from "../../../web/ui/elements.ts";

@@ -1,8 +1,8 @@
 /** The form of a mirror, and why it was refused. Pure. */
 
-import { MIRROR_FIELDS, type MirrorField, type MirrorFields } from "../../../contract/settings/mirror-fields.ts";
+import { MIRROR_FIELDS, type MirrorField, type MirrorFields } from "../../../model/input/mirror-fields.ts";
 import { CONSENT_KINDS } from "../../../contract/settings/mirrors.ts";
-import { spelledSize } from "../../../contract/size-input.ts";
+import { spelledSize } from "../../../contract/input/size-input.ts";
 import type { MirrorError } from "../../../federation/mirrors/follow/errors.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { errorNotice } from "../../../web/ui/elements.ts";

@@ -2,7 +2,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import Type from "typebox";
-import { NodeIdSchema } from "../../../contract/documents.ts";
+import { NodeIdSchema } from "../../../contract/documents/documents.ts";
 import { MirrorError } from "../../../federation/mirrors/follow/errors.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";

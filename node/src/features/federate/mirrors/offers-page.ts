@@ -1,8 +1,8 @@
 /** What peers offer, and the form for a new mirror. Pure. */
 
-import { withoutOwner } from "../../../contract/copy-name.ts";
-import type { MirrorOffer } from "../../../contract/mirror-status.ts";
-import type { MirrorFields } from "../../../contract/settings/mirror-fields.ts";
+import { withoutOwner } from "../../../model/collections/copy-name.ts";
+import type { MirrorOffer } from "../../../contract/reports/mirror-status.ts";
+import type { MirrorFields } from "../../../model/input/mirror-fields.ts";
 import { formTokenField, joined } from "../../../web/ui/elements.ts";
 import { checkbox, hiddenFields, textField } from "../../../web/ui/form-controls.ts";
 import { type Html, html } from "../../../web/ui/html.ts";

@@ -2,11 +2,11 @@
 
 import { isDeepStrictEqual } from "node:util";
 import Type, { type Static } from "typebox";
-import { NodeIdSchema } from "../../../contract/documents.ts";
-import { MissingReasonSchema, SyncTargetSchema } from "../../../contract/federation-reports.ts";
-import { MirrorOfferSchema, MirrorStatusSchema } from "../../../contract/mirror-status.ts";
+import { NodeIdSchema } from "../../../contract/documents/documents.ts";
+import { MissingReasonSchema, SyncTargetSchema } from "../../../contract/reports/federation-reports.ts";
+import { MirrorOfferSchema, MirrorStatusSchema } from "../../../contract/reports/mirror-status.ts";
 import { type MirrorSetting, MirrorSettingSchema } from "../../../contract/settings/mirrors.ts";
-import { TransferProgressSchema } from "../../../contract/transfer-progress.ts";
+import { TransferProgressSchema } from "../../../contract/reports/transfer-progress.ts";
 import type { ListedMirror } from "../../../federation/mirrors/follow/mirrors.ts";
 import type { MirrorFiles } from "../../../federation/sync/mirrors/mirror-source.ts";
 import { type Call, operationsWith } from "../../../operations/operation.ts";

@@ -1,7 +1,7 @@
 /** What the page of a mirror says, and when it offers adoption. */
 import { expect, test } from "vitest";
-import { CLOSED_RULES } from "../../../contract/collection-rules.ts";
-import type { MirrorStatus, PendingConsent } from "../../../contract/mirror-status.ts";
+import { CLOSED_RULES } from "../../../contract/collections/collection-rules.ts";
+import type { MirrorStatus, PendingConsent } from "../../../contract/reports/mirror-status.ts";
 import type { MirrorFiles } from "../../../federation/sync/mirrors/mirror-source.ts";
 import { mirrorInputs } from "./forms.ts";
 import { mirrorPage } from "./pages.ts";

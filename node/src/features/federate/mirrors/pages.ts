@@ -1,13 +1,13 @@
 /** The list of mirrors, and the page of one. Pure. */
 
-import type { Safety } from "../../../contract/collection-safety.ts";
-import { type MirrorStatus, mayDeleteLastCopy } from "../../../contract/mirror-status.ts";
+import type { Safety } from "../../../contract/reports/collection-safety.ts";
+import { type MirrorStatus, mayDeleteLastCopy } from "../../../contract/reports/mirror-status.ts";
 import {
   MIRROR_FIELDS,
   type MirrorField,
   type MirrorFields,
   mirrorFieldsOf,
-} from "../../../contract/settings/mirror-fields.ts";
+} from "../../../model/input/mirror-fields.ts";
 import { CONSENT_KINDS, type MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import type { ListedMirror } from "../../../federation/mirrors/follow/mirrors.ts";
 import type { MirrorFiles } from "../../../federation/sync/mirrors/mirror-source.ts";

@@ -1,5 +1,5 @@
 /** Turns the errors of changes to mirrors into what a form shows. */
-import { type MirrorFields, withMirrorFields } from "../../../contract/settings/mirror-fields.ts";
+import { type MirrorFields, withMirrorFields } from "../../../model/input/mirror-fields.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import { MirrorError } from "../../../federation/mirrors/follow/errors.ts";
 import { refusalOf } from "../peers/refusals.ts";

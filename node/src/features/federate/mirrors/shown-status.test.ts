@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { CLOSED_RULES } from "../../../contract/collection-rules.ts";
-import type { MirrorStatus, PendingConsent } from "../../../contract/mirror-status.ts";
+import { CLOSED_RULES } from "../../../contract/collections/collection-rules.ts";
+import type { MirrorStatus, PendingConsent } from "../../../contract/reports/mirror-status.ts";
 import { withoutUnchangedRules } from "./shown-status.ts";
 
 test("a change of the owner's rules names no address that stays hidden", () => {

@@ -1,6 +1,6 @@
 /** Limits the status of a mirror to what its page shows. Pure. */
-import type { CollectionRules } from "../../../contract/collection-rules.ts";
-import type { MirrorStatus, PendingConsent } from "../../../contract/mirror-status.ts";
+import type { CollectionRules } from "../../../contract/collections/collection-rules.ts";
+import type { MirrorStatus, PendingConsent } from "../../../contract/reports/mirror-status.ts";
 
 /** The owner's rules name hidden addresses. A holder's administrators see only those that a change concerns. */
 export function withoutUnchangedRules(status: MirrorStatus): MirrorStatus {

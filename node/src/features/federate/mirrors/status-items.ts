@@ -1,5 +1,5 @@
 /** Describes the mirrors of this archive on the status page, with the changes that wait for consent. */
-import type { MirrorStatus } from "../../../contract/mirror-status.ts";
+import type { MirrorStatus } from "../../../contract/reports/mirror-status.ts";
 import type { Mirrors } from "../../../federation/mirrors/follow/mirrors.ts";
 import type { MirrorFiles } from "../../../federation/sync/mirrors/mirror-source.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";

@@ -1,6 +1,6 @@
 /** The archives that speak Memento or CDX, the well-known ones that can be switched on, and the form for others. Pure. */
 
-import { PUBLIC_ARCHIVES } from "../../../contract/public-archives.ts";
+import { PUBLIC_ARCHIVES } from "../../../model/peers/public-archives.ts";
 import type { OtherArchiveFields, OtherArchiveRow } from "../../../federation/settings/other-archive-editor.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, successNotice, urlText } from "../../../web/ui/elements.ts";

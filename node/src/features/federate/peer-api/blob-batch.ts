@@ -1,7 +1,7 @@
 /** `POST /api/v1/federation/blobs`: many small files in one response, for peers that copy collections of them. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { HeldFile } from "../../../archive/archive.ts";
-import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import { type BatchedFile, BLOB_BATCH, BlobBatchRequestSchema, frameHead } from "../../../protocol/blob-batch.ts";
 import { type Slots, takeSlot } from "../../../web/limits/caller-slots.ts";
 import { liftIdleLimit } from "../../../web/requests/idle-limit.ts";

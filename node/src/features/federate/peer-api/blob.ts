@@ -7,7 +7,7 @@ import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { BlobInfo } from "../../../archive/archive.ts";
 import type { Caller } from "../../../archive/caller.ts";
-import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { type SignedPieceList, SignedPieceListSchema } from "../../../protocol/piece-list.ts";
 import { pieceBytesOf, pieceDigests } from "../../../protocol/pieces.ts";

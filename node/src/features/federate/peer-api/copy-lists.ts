@@ -5,7 +5,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import { isKnownOrMember } from "../../../archive/caller.ts";
-import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import type { ListCaller, ListResponder } from "../../../federation/copy-map/list-responder.ts";
 import { TokenBuckets } from "../../../platform/limits/token-buckets.ts";
 import {

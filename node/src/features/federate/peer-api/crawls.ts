@@ -1,7 +1,7 @@
 /** `GET /api/v1/federation/crawls/{campaign}`: this node's progress in a crawl that it shares with the caller. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import { SHARED_CRAWL, type SharedCrawl, SharedCrawlSchema } from "../../../protocol/shared-crawl.ts";
 import type { CallerOf } from "../../../web/requests/authenticate.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";

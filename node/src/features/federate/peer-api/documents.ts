@@ -1,7 +1,7 @@
 /** The long poll for all signed documents, and the routes by which the members of a group follow its list and statuses. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import type { DocumentWaits } from "../../../federation/documents/document-tags.ts";
 import type { Inquiries } from "../../../federation/groups/adoption/inquiries.ts";
 import type { GroupServer } from "../../../federation/groups/exchange/group-server.ts";

@@ -1,6 +1,6 @@
 /** `GET /api/v1/federation/sync/index`: the captures and texts of a file, for an index-only mirror. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
-import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { FILE_INDEX, FileIndexPageSchema, FileIndexQuery } from "../../../protocol/file-index.ts";
 import { SYNC_LIMITS } from "../../../protocol/sync-messages.ts";

@@ -6,7 +6,7 @@ import type { TLSSocket } from "node:tls";
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import Type from "typebox";
-import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import { CHANNEL, DocumentHandshakeSchema, HANDSHAKE_PATH } from "../../../protocol/handshake.ts";
 import { ASFP_LIMITS } from "../../../protocol/limits.ts";
 import { HANDSHAKE_NEEDS_TLS } from "../../../protocol/malformed-requests.ts";

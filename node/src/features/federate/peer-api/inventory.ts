@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import { TokenBuckets } from "../../../platform/limits/token-buckets.ts";
 import { INVENTORY, InventorySchema, withinPartLimit } from "../../../protocol/inventory.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";

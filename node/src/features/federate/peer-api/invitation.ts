@@ -1,6 +1,6 @@
 /** `POST /api/v1/federation/invitation`: an invitee presents the secret of an invitation. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
-import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import type { InvitationResponder } from "../../../federation/invitations/invitation-responder.ts";
 import {
   INVITATION_PROTOCOL,

@@ -2,7 +2,7 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import { waitFor } from "../../../federation/documents/document-tags.ts";
 import type { RecordServer } from "../../../federation/mirrors/records/record-server.ts";
 import { TokenBuckets } from "../../../platform/limits/token-buckets.ts";

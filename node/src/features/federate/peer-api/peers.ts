@@ -8,7 +8,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import { isKnown, type PeerCaller } from "../../../archive/caller.ts";
-import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import type { EndpointFinding } from "../../../federation/peers/endpoint-finding.ts";
 import { TokenBuckets } from "../../../platform/limits/token-buckets.ts";
 import { PEERS_PUSH, type PeersPush, PeersPushSchema } from "../../../protocol/peers-page.ts";

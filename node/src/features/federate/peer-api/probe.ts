@@ -3,7 +3,7 @@
  * about itself learns why others cannot connect to it.
  */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
-import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import { TokenBuckets } from "../../../platform/limits/token-buckets.ts";
 import { PROBE, ProbeRequestSchema, ProbeResponseSchema } from "../../../protocol/probe.ts";
 import { strictBody } from "../../../web/requests/strict-body.ts";

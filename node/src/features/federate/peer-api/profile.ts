@@ -3,7 +3,7 @@ import { hash } from "node:crypto";
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import type { LacksFiles } from "../../../archive/collections/partial-mirrors.ts";
-import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import { originsOf } from "../../../federation/names/collection-names.ts";
 import { TokenBuckets } from "../../../platform/limits/token-buckets.ts";
 import { INVENTORY } from "../../../protocol/inventory.ts";

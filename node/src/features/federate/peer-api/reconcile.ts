@@ -6,7 +6,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { Caller } from "../../../archive/caller.ts";
-import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { RECONCILE_LIMITS, RECONCILE_TYPE } from "../../../protocol/reconcile-message.ts";
 import { formatCursor } from "../../../protocol/sync-messages.ts";

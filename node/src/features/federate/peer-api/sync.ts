@@ -8,7 +8,7 @@ import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { AccessPolicy } from "../../../archive/access.ts";
 import { type Caller, isKnownOrMember } from "../../../archive/caller.ts";
-import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import {
   bareHash,

@@ -1,6 +1,6 @@
 /** `GET /api/v1/federation/tunnel`: a WebSocket that carries a peer's TLS connection. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
-import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import { TUNNEL } from "../../../protocol/tunnel.ts";
 import { PUBLIC } from "../../../web/requests/declarations.ts";
 import { upgradeOf } from "../../../web/requests/upgrade.ts";

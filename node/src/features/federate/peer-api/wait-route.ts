@@ -4,7 +4,7 @@ import { PassThrough } from "node:stream";
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { isKnownOrMember } from "../../../archive/caller.ts";
-import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import type { DocumentWaits } from "../../../federation/documents/document-tags.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";

@@ -1,7 +1,7 @@
 /** `POST /api/v1/federation/withdrawals`: receives withdrawal requests from peers. An administrator decides on each. */
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
-import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import { TokenBuckets } from "../../../platform/limits/token-buckets.ts";
 import {
   type SignedWithdrawalRequest,

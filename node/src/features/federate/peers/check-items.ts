@@ -1,6 +1,6 @@
 /** The part of a peer's page that tests the connection. Pure. */
 
-import type { CheckProblem, PeerCheck, StepResult } from "../../../contract/peer-check-result.ts";
+import type { CheckProblem, PeerCheck, StepResult } from "../../../model/peers/peer-check-result.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { formTokenField, urlText } from "../../../web/ui/elements.ts";
 import { type Html, html } from "../../../web/ui/html.ts";

@@ -3,9 +3,9 @@
 import Type, { type Static } from "typebox";
 import type { ChangeAction } from "../../../archive/edits/audit-log.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
-import { shownAddress, typedAddress } from "../../../contract/federation-url.ts";
-import { PeerCheckSchema } from "../../../contract/peer-check-result.ts";
-import type { Accepted } from "../../../contract/schema-fields.ts";
+import { shownAddress, typedAddress } from "../../../contract/identity/federation-url.ts";
+import { PeerCheckSchema } from "../../../model/peers/peer-check-result.ts";
+import type { Accepted } from "../../../contract/schemas/schema-fields.ts";
 import type { FederationEditors } from "../../../federation/settings/editors.ts";
 import { PeerSettingsError } from "../../../federation/settings/errors.ts";
 import { type PeerRow, PeerRowSchema } from "../../../federation/settings/peer-rows.ts";

@@ -1,8 +1,8 @@
 /** The list of peers, the page of one peer, and the confirmation of a new one. Pure. */
 
 import type { Entry } from "../../../archive/settings/settings.ts";
-import { isLoopbackUrl, preferredAddress, shownAddress } from "../../../contract/federation-url.ts";
-import { isIndexPeer, omittedRoles } from "../../../contract/peer-roles.ts";
+import { isLoopbackUrl, preferredAddress, shownAddress } from "../../../contract/identity/federation-url.ts";
+import { isIndexPeer, omittedRoles } from "../../../model/peers/peer-roles.ts";
 import type { PeerSetting } from "../../../contract/settings/peers.ts";
 import type { PeerRow } from "../../../federation/settings/peer-rows.ts";
 import { formTokenField, minorButtonClass, pageHeading, successNotice, urlText } from "../../../web/ui/elements.ts";

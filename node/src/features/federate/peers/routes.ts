@@ -3,8 +3,8 @@
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { messageOf } from "../../../contract/coded-error.ts";
-import { federationUrl, NO_ADDRESS, typedAddress } from "../../../contract/federation-url.ts";
-import { parseHash } from "../../../contract/hash-input.ts";
+import { federationUrl, NO_ADDRESS, typedAddress } from "../../../contract/identity/federation-url.ts";
+import { parseHash } from "../../../contract/input/hash-input.ts";
 import type { PeerFields } from "../../../federation/settings/peer-editor.ts";
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";

@@ -1,6 +1,6 @@
 /** Inputs and results of the operations on peers. */
 import Type, { type TObject, type TOptional, type TString } from "typebox";
-import { FederationPeerEntrySchema, NodeIdSchema, PeerNameSchema } from "../../../contract/documents.ts";
+import { FederationPeerEntrySchema, NodeIdSchema, PeerNameSchema } from "../../../contract/documents/documents.ts";
 import { PeerRowSchema } from "../../../federation/settings/peer-rows.ts";
 import { OwnerSchema } from "../../../operations/setting-operations.ts";
 

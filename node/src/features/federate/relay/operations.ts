@@ -2,7 +2,7 @@
 import Type from "typebox";
 import type { ChangeDetails } from "../../../archive/edits/audit-log.ts";
 import { RelaySchema } from "../../../contract/settings/relay.ts";
-import { sizeText } from "../../../contract/size-input.ts";
+import { sizeText } from "../../../contract/input/size-input.ts";
 import { RelayedPeerSchema } from "../../../federation/reverse/relay.ts";
 import type { FederationEditors } from "../../../federation/settings/editors.ts";
 import type { RelayFields, RelayState } from "../../../federation/settings/relay-editor.ts";

@@ -1,6 +1,6 @@
 /** Whether this archive relays between its peers, and for which. Pure. */
 
-import { sizeText } from "../../../contract/size-input.ts";
+import { sizeText } from "../../../contract/input/size-input.ts";
 import type { RelayedPeer } from "../../../federation/reverse/relay.ts";
 import type { RelayFields, RelayState } from "../../../federation/settings/relay-editor.ts";
 import { catalog } from "../../../web/ui/catalog.ts";

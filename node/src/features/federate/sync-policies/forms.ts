@@ -1,6 +1,6 @@
 /** The form of a policy. Pure. */
 
-import { POLICY_FIELDS, type PolicyField, type PolicyFields } from "../../../contract/settings/policy-fields.ts";
+import { POLICY_FIELDS, type PolicyField, type PolicyFields } from "../../../model/input/policy-fields.ts";
 import { catalog, type Texts } from "../../../web/ui/catalog.ts";
 import { checkbox, selectField, textField } from "../../../web/ui/form-controls.ts";
 import { type Html, html } from "../../../web/ui/html.ts";

@@ -2,7 +2,7 @@
 
 import type { Entry } from "../../../archive/settings/settings.ts";
 import type { PolicySetting } from "../../../contract/settings/policies.ts";
-import { POLICY_FIELDS, type PolicyFields, policyFieldsOf } from "../../../contract/settings/policy-fields.ts";
+import { POLICY_FIELDS, type PolicyFields, policyFieldsOf } from "../../../model/input/policy-fields.ts";
 import { formTokenField, joined, pageHeading, urlText } from "../../../web/ui/elements.ts";
 import { textField } from "../../../web/ui/form-controls.ts";
 import { type Html, html } from "../../../web/ui/html.ts";

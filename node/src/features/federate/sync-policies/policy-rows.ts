@@ -1,6 +1,6 @@
 /** The progress of policies, as `policy list --json` and the API report it. Pure. */
 import Type, { type Static } from "typebox";
-import { type DryRun, MissingReasonSchema, type StoppedPeer } from "../../../contract/federation-reports.ts";
+import { type DryRun, MissingReasonSchema, type StoppedPeer } from "../../../contract/reports/federation-reports.ts";
 import type { PolicySetting } from "../../../contract/settings/policies.ts";
 import type { Documents } from "../../../federation/gossip/members.ts";
 import { pausedPeers } from "../../../federation/settings/peer-rows.ts";

@@ -1,7 +1,7 @@
 /** The operation that lists what waits for a decision. Each choice names the operation that carries it out. */
 
 import Type from "typebox";
-import { text } from "../../../contract/schema-fields.ts";
+import { text } from "../../../contract/schemas/schema-fields.ts";
 import { listingOf } from "../../../web/ui/details.ts";
 import { html, type Part, plainText } from "../../../web/ui/html.ts";
 import { operation } from "../../declare.ts";

@@ -1,6 +1,6 @@
 /** Whether the identity key has been exported, and the form that exports it. Pure. */
 
-import { type IdentityExportState, PASSPHRASE_CHARS } from "../../../contract/identity-export.ts";
+import { type IdentityExportState, PASSPHRASE_CHARS } from "../../../contract/identity/identity-export.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, urlText } from "../../../web/ui/elements.ts";
 import { inputField } from "../../../web/ui/form-controls.ts";

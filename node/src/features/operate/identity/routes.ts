@@ -3,7 +3,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { authorOf } from "../../../archive/caller.ts";
-import { PASSPHRASE_CHARS } from "../../../contract/identity-export.ts";
+import { PASSPHRASE_CHARS } from "../../../contract/identity/identity-export.ts";
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";

@@ -3,7 +3,7 @@
 import { hostname } from "node:os";
 import type { Entry, SettingsView } from "../../../archive/settings/settings.ts";
 import type { SavedSecrets } from "../../../collect/sessions/saved-secrets.ts";
-import type { NodeConfig } from "../../../contract/config-schema.ts";
+import type { NodeConfig } from "../../../contract/config/config-schema.ts";
 import { allowanceOf, allowsSite } from "../../../contract/settings/allowances.ts";
 import { type NotificationEntry, secretOf } from "../../../contract/settings/notifications.ts";
 import { readSavedFile } from "../../../platform/files/saved-file.ts";

@@ -1,7 +1,7 @@
 /** A destination as users enter and see it. Validates it, and separates its secret from its entry. */
 
 import Type, { type Static } from "typebox";
-import { text } from "../../../contract/schema-fields.ts";
+import { text } from "../../../contract/schemas/schema-fields.ts";
 import { NAME, urlProblem } from "../../../contract/settings/fields.ts";
 import { type NotificationEntry, WEBHOOK_FORMATS } from "../../../contract/settings/notifications.ts";
 import { invalidField } from "../../../web/requests/entry-forms.ts";

@@ -2,9 +2,9 @@
 
 import type { CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
 import type { ProblemKind } from "../../../collect/crawl/report/crawl-report.ts";
-import { PROBLEM_KINDS, type ProblemCode } from "../../../contract/archive-problems.ts";
-import { type CampaignProgress, type CampaignRun, isBlockedByLimit } from "../../../contract/campaign-view.ts";
-import { beyondHostLimit, crawlName, hasFailed, isLimit } from "../../../contract/crawl-requests.ts";
+import { PROBLEM_KINDS, type ProblemCode } from "../../../contract/admin/archive-problems.ts";
+import { type CampaignProgress, type CampaignRun, isBlockedByLimit } from "../../../model/crawls/campaign-view.ts";
+import { beyondHostLimit, crawlName, hasFailed, isLimit } from "../../../model/crawls/crawl-requests.ts";
 import type { CopyEvent } from "../../federate/copies/copy-alert.ts";
 import type { Problem } from "../status/problems.ts";
 

@@ -1,7 +1,7 @@
 /** What the pages need of the component that sends notifications. It never returns a secret. */
 
 import Type from "typebox";
-import type { ValueOf } from "../../../contract/schema-fields.ts";
+import type { ValueOf } from "../../../contract/schemas/schema-fields.ts";
 import type { NotificationEntry } from "../../../contract/settings/notifications.ts";
 
 export const DestinationStatusSchema = Type.Object({

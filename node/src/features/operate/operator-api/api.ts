@@ -1,4 +1,4 @@
-/** The admin API of `contract/admin-api.ts`: status and reports with ETag, documents. */
+/** The admin API of `contract/admin/admin-api.ts`: status and reports with ETag, documents. */
 import { createHash } from "node:crypto";
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
@@ -11,9 +11,9 @@ import {
   AdminStatusSchema,
   DrainRequestSchema,
   SeedListSchema,
-} from "../../../contract/admin-api.ts";
-import { type AdminCollections, AdminCollectionsSchema } from "../../../contract/collections-report.ts";
-import { type AdminCrawls, AdminCrawlsSchema } from "../../../contract/crawls-report.ts";
+} from "../../../contract/admin/admin-api.ts";
+import { type AdminCollections, AdminCollectionsSchema } from "../../../contract/reports/collections-report.ts";
+import { type AdminCrawls, AdminCrawlsSchema } from "../../../contract/reports/crawls-report.ts";
 import {
   type AdminDiscoveries,
   AdminDiscoveriesSchema,
@@ -21,21 +21,21 @@ import {
   AdminPeersSchema,
   type AdminPolicies,
   AdminPoliciesSchema,
-} from "../../../contract/federation-reports.ts";
+} from "../../../contract/reports/federation-reports.ts";
 import {
   type ConfirmationRequest,
   ConfirmationRequestSchema,
   type ConfirmationResponse,
   ConfirmationResponseSchema,
-} from "../../../contract/fencing.ts";
-import { type AdminGroups, AdminGroupsSchema } from "../../../contract/groups-report.ts";
-import { DOCUMENT_NAMES, DOCUMENTS, type DocumentName } from "../../../contract/sequenced-documents.ts";
+} from "../../../contract/admin/fencing.ts";
+import { type AdminGroups, AdminGroupsSchema } from "../../../contract/reports/groups-report.ts";
+import { DOCUMENT_NAMES, DOCUMENTS, type DocumentName } from "../../../contract/documents/sequenced-documents.ts";
 import {
   type StopQuestion,
   StopQuestionSchema,
   type StopResponse,
   StopResponseSchema,
-} from "../../../contract/stop-notice.ts";
+} from "../../../contract/admin/stop-notice.ts";
 
 /** A report that is the same object as before has not changed, and is not hashed again. */
 export interface AdminReports {

@@ -13,7 +13,7 @@ import {
   MEMBER_NAME_HEADER,
   MEMBER_PATHS,
   PRIMARY_TERM_HEADER,
-} from "../../../contract/member-api.ts";
+} from "../../../model/replicas/member-api.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";

@@ -2,7 +2,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import Type from "typebox";
-import { COMMAND_BYTES, type CommandResponse, MEMBER_PATHS } from "../../../contract/member-api.ts";
+import { COMMAND_BYTES, type CommandResponse, MEMBER_PATHS } from "../../../model/replicas/member-api.ts";
 import { withoutIdleLimit } from "../../../web/requests/idle-limit.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";

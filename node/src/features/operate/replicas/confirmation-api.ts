@@ -5,7 +5,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import type { Successor } from "../../../archive/promotion/fencing/successor.ts";
-import { MEMBER_PATHS } from "../../../contract/member-api.ts";
+import { MEMBER_PATHS } from "../../../model/replicas/member-api.ts";
 import { MEMBERS } from "./api.ts";
 import { type MemberCheck, requireMember } from "./member-check.ts";
 

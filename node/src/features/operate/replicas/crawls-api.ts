@@ -4,7 +4,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import type { CheckpointSource } from "../../../collect/crawl/failover/checkpoint-source.ts";
-import { MEMBER_PATHS } from "../../../contract/member-api.ts";
+import { MEMBER_PATHS } from "../../../model/replicas/member-api.ts";
 import { withoutIdleLimit } from "../../../web/requests/idle-limit.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";

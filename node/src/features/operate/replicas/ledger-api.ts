@@ -4,7 +4,7 @@
  */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { MEMBER_PATHS } from "../../../contract/member-api.ts";
+import { MEMBER_PATHS } from "../../../model/replicas/member-api.ts";
 import type { LedgerOffer } from "../../../search/opensearch/handover/ledger-offer.ts";
 import { withoutIdleLimit } from "../../../web/requests/idle-limit.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";

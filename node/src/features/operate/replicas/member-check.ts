@@ -1,8 +1,8 @@
 /** Distinguishes the members of this archive from others who have its access token. */
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import type { CollectionList } from "../../../archive/collections/collection-list.ts";
-import { type FileOrigin, readOrigin } from "../../../contract/file-origin.ts";
-import { MEMBER_PROOF_HEADER, ORIGIN_HEADER } from "../../../contract/member-api.ts";
+import { type FileOrigin, readOrigin } from "../../../model/files/file-origin.ts";
+import { MEMBER_PROOF_HEADER, ORIGIN_HEADER } from "../../../model/replicas/member-api.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 
 export interface MemberCheck {

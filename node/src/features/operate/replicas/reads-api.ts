@@ -3,7 +3,7 @@ import type { FastifyInstance } from "fastify";
 import Type from "typebox";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { MemberState } from "../../../archive/replica/member-state.ts";
-import { MEMBER_PATHS } from "../../../contract/member-api.ts";
+import { MEMBER_PATHS } from "../../../model/replicas/member-api.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { CAPTURE_READS } from "../../federate/peer-api/captures.ts";

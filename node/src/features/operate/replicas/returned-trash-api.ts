@@ -3,7 +3,7 @@ import { finished } from "node:stream/promises";
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { RETURNED_TRASH_PATH } from "../../../contract/primary-assignment.ts";
+import { RETURNED_TRASH_PATH } from "../../../contract/admin/primary-assignment.ts";
 import { withoutIdleLimit } from "../../../web/requests/idle-limit.ts";
 import { type BodyLimits, pacedBody } from "../../../web/requests/paced-body.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";

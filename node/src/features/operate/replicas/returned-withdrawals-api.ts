@@ -5,7 +5,7 @@ import Type from "typebox";
 import type { WithdrawalService } from "../../../archive/archive.ts";
 import { isMirror, type MirrorStates } from "../../../archive/collections/mirror-states.ts";
 import { ReturnedQuery, ReturnedShelf, returnedDecision } from "../../../archive/history/returned-withdrawal.ts";
-import { RETURNED_WITHDRAWALS_PATH } from "../../../contract/primary-assignment.ts";
+import { RETURNED_WITHDRAWALS_PATH } from "../../../contract/admin/primary-assignment.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { CollectionName, Hash } from "../../../web/responses/schemas.ts";
 import { MEMBERS } from "./api.ts";

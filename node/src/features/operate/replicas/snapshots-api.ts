@@ -2,7 +2,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import type { SnapshotSource } from "../../../archive/replica/primary.ts";
-import { MEMBER_PATHS } from "../../../contract/member-api.ts";
+import { MEMBER_PATHS } from "../../../model/replicas/member-api.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { MEMBERS } from "./api.ts";
 

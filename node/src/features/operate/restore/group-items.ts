@@ -1,6 +1,6 @@
 /** The second step of the form that rebuilds an archive: its groups, and the approvals that its records do not show. Pure. */
 
-import type { GroupView } from "../../../contract/group-view.ts";
+import type { GroupView } from "../../../contract/reports/group-view.ts";
 import type { Texts } from "../../../web/ui/catalog.ts";
 import { formTokenField, urlText } from "../../../web/ui/elements.ts";
 import { hiddenFields } from "../../../web/ui/form-controls.ts";

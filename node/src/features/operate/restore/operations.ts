@@ -2,10 +2,10 @@
 
 import Type from "typebox";
 import { CodedError } from "../../../contract/coded-error.ts";
-import { PASSPHRASE_CHARS } from "../../../contract/identity-export.ts";
-import { RecoverableSchema, RecoveredSchema, RestoreStatusSchema } from "../../../contract/restore-status.ts";
+import { PASSPHRASE_CHARS } from "../../../contract/identity/identity-export.ts";
+import { RecoverableSchema, RecoveredSchema, RestoreStatusSchema } from "../../../model/collections/restore-status.ts";
 import { GROUP_LIMITS } from "../../../contract/settings/groups.ts";
-import { Sha256Hex } from "../../../contract/sha256.ts";
+import { Sha256Hex } from "../../../contract/cryptography/sha256.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { type Call, operationsWith, type Previewed } from "../../../operations/operation.ts";
 import { NoInput } from "../../../operations/setting-operations.ts";

@@ -1,7 +1,7 @@
 /** The forms that restore collections and deleted files from backups and mirrors, and how far each has come. Pure. */
 
-import type { RestoreReport } from "../../../contract/backup-requests.ts";
-import type { Recoverable, Recovered, RestoreStatus } from "../../../contract/restore-status.ts";
+import type { RestoreReport } from "../../../contract/admin/backup-requests.ts";
+import type { Recoverable, Recovered, RestoreStatus } from "../../../model/collections/restore-status.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, successNotice, table, urlText } from "../../../web/ui/elements.ts";
 import { inputField } from "../../../web/ui/form-controls.ts";

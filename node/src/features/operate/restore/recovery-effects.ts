@@ -3,7 +3,7 @@
  * withdrawn.
  */
 import type { FileName } from "../../../archive/history/file-state.ts";
-import type { EffectNote } from "../../../contract/effects.ts";
+import type { EffectNote } from "../../../model/collections/effects.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import type { Call, Previewed } from "../../../operations/operation.ts";
 import type { FeatureOptions } from "../../options.ts";

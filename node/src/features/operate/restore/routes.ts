@@ -4,7 +4,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type, { type Static } from "typebox";
 import { messageOf } from "../../../contract/coded-error.ts";
-import { PASSPHRASE_CHARS } from "../../../contract/identity-export.ts";
+import { PASSPHRASE_CHARS } from "../../../contract/identity/identity-export.ts";
 import { previewOf } from "../../../operations/preview.ts";
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
 import { addMultipartForms } from "../../../web/requests/multipart-forms.ts";

@@ -1,5 +1,5 @@
 /** Decides which of the first steps of a new archive are done. Pure. */
-import type { IdentityExportState } from "../../../contract/identity-export.ts";
+import type { IdentityExportState } from "../../../contract/identity/identity-export.ts";
 import type { ArchiveState } from "../status/archive-state.ts";
 
 export interface FirstStep {

@@ -1,6 +1,6 @@
 /** Groups the problems that have one cause, so that a page says each thing once. Pure. */
-import type { ProblemCode } from "../../../contract/archive-problems.ts";
-import type { Safety } from "../../../contract/collection-safety.ts";
+import type { ProblemCode } from "../../../contract/admin/archive-problems.ts";
+import type { Safety } from "../../../contract/reports/collection-safety.ts";
 import type { Problem } from "./problems.ts";
 
 export interface Cause {

@@ -1,6 +1,6 @@
 /** Counts the current problems. The labels come from the table of codes, so they are bounded and name nothing. */
 import { Gauge, type Registry } from "prom-client";
-import { PROBLEM_KINDS } from "../../../contract/archive-problems.ts";
+import { PROBLEM_KINDS } from "../../../contract/admin/archive-problems.ts";
 import type { ProblemList } from "./problem-list.ts";
 
 export function createProblemMetrics(registry: Registry, list: Pick<ProblemList, "polled">): void {

@@ -8,7 +8,7 @@ import {
   problemsOf,
   statusPageOf,
 } from "../../../../../test/testkit/components/described-archive.ts";
-import type { MissingReason } from "../../../contract/federation-reports.ts";
+import type { MissingReason } from "../../../contract/reports/federation-reports.ts";
 import { NodeState } from "../../../platform/lifecycle/node-state.ts";
 
 const DEAD: Partial<DescribedArchive> = {

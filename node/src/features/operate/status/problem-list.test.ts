@@ -2,8 +2,8 @@
 import { Registry } from "prom-client";
 import Value from "typebox/value";
 import { expect, test } from "vitest";
-import { AdminStatusSchema } from "../../../contract/admin-api.ts";
-import { PROBLEM_KINDS, SUMMARY_LIMITS } from "../../../contract/archive-problems.ts";
+import { AdminStatusSchema } from "../../../contract/admin/admin-api.ts";
+import { PROBLEM_KINDS, SUMMARY_LIMITS } from "../../../contract/admin/archive-problems.ts";
 import { NodeState } from "../../../platform/lifecycle/node-state.ts";
 import type { StateItem } from "./archive-state.ts";
 import { createProblemMetrics } from "./metrics.ts";

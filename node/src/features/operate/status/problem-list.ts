@@ -2,8 +2,8 @@
  * The one list of what needs attention. The status page, the `status` operation, the report for the operator, the metric
  * and the notifications all read it.
  */
-import type { AdminStatus } from "../../../contract/admin-api.ts";
-import { type ProblemCode, type ProblemSummary, SEVERITIES } from "../../../contract/archive-problems.ts";
+import type { AdminStatus } from "../../../contract/admin/admin-api.ts";
+import { type ProblemCode, type ProblemSummary, SEVERITIES } from "../../../contract/admin/archive-problems.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import type { NodeState } from "../../../platform/lifecycle/node-state.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";

@@ -4,7 +4,7 @@ import {
   type ProblemCode,
   type ProblemSummary,
   SUMMARY_LIMITS,
-} from "../../../contract/archive-problems.ts";
+} from "../../../contract/admin/archive-problems.ts";
 import { html, plainText } from "../../../web/ui/html.ts";
 import type { Problem } from "./problems.ts";
 

@@ -1,5 +1,5 @@
 /** What a problem is, and how a feature reports one. Pure. */
-import { PROBLEM_KINDS, type ProblemCode, type Severity } from "../../../contract/archive-problems.ts";
+import { PROBLEM_KINDS, type ProblemCode, type Severity } from "../../../contract/admin/archive-problems.ts";
 import type { ReportedProblem } from "../../../platform/lifecycle/node-state.ts";
 import type { Part } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";

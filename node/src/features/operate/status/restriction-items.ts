@@ -2,7 +2,7 @@
 
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { WithdrawnPage } from "../../../archive/withdrawals/withdrawn-pages.ts";
-import { hasInvalidDate } from "../../../contract/address-in-time.ts";
+import { hasInvalidDate } from "../../../model/takedowns/address-in-time.ts";
 import type { ConfigProblem } from "../../../platform/config/config-problems.ts";
 import { shownOwner } from "../../../web/ui/entries.ts";
 import { html } from "../../../web/ui/html.ts";

@@ -1,8 +1,8 @@
 /** JSON schemas of the archive's status in the API. */
 
 import Type from "typebox";
-import { count, text } from "../../../contract/schema-fields.ts";
-import { TextBacklogSchema } from "../../../contract/text-backlog.ts";
+import { count, text } from "../../../contract/schemas/schema-fields.ts";
+import { TextBacklogSchema } from "../../../model/search/text-backlog.ts";
 
 const ProblemSchema = Type.Object({
   code: text("The kind of problem. Codes are never renamed, and releases add new ones"),

@@ -1,7 +1,7 @@
 import { createPublicKey, generateKeyPairSync } from "node:crypto";
 import { expect, test } from "vitest";
-import { signDelegation } from "../../../contract/delegation.ts";
-import { sameId } from "../../../contract/present-id.ts";
+import { signDelegation } from "../../../contract/identity/delegation.ts";
+import { sameId } from "../../../contract/identity/present-id.ts";
 import { type Attestation, signAttestation } from "../../../protocol/attestation.ts";
 import { type AskParts, HolderQuestions } from "./ask-holders.ts";
 

@@ -5,7 +5,7 @@
 import { hash } from "node:crypto";
 import Value from "typebox/value";
 import type { AccessPolicy } from "../../../archive/access.ts";
-import type { PresentNodeId } from "../../../contract/present-id.ts";
+import type { PresentNodeId } from "../../../contract/identity/present-id.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import type { CollectionRecords } from "../../../federation/mirrors/records/interfaces.ts";
 import type { KnownPeer, PeerCalls, PeerDirectory } from "../../../federation/peers/peer-calls.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { FileOrigin } from "../../../contract/file-origin.ts";
+import type { FileOrigin } from "../../../model/files/file-origin.ts";
 import type { AttestedContent, SignedAttestation } from "../../../protocol/attestation.ts";
 import { arrivalOf, findingOf, gapDaysOf } from "./findings.ts";
 

@@ -4,7 +4,7 @@
  */
 import type { HeldRecord } from "../../../archive/services/held-captures.ts";
 import { DAY_MS } from "../../../contract/time-units.ts";
-import { rfc3339Of } from "../../../contract/timestamp.ts";
+import { rfc3339Of } from "../../../model/captures/timestamp.ts";
 import { type AttestedContent, isSameContent, type SignedAttestation } from "../../../protocol/attestation.ts";
 import type { Answer } from "./ask-holders.ts";
 import type { Arrival, HolderState } from "./schemas.ts";

@@ -1,6 +1,6 @@
 /** The operation that tells what is known about a capture. It finds only captures that its caller may read. */
 import Type from "typebox";
-import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
+import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { ATTEST } from "../../../protocol/attestation.ts";
 import { periodIn } from "../../../web/requests/typed-date.ts";

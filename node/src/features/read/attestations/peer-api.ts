@@ -1,6 +1,6 @@
 /** `POST /api/v1/federation/attestations`: signed statements about a capture in one of this archive's mirrors. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
-import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { TokenBuckets } from "../../../platform/limits/token-buckets.ts";
 import { ATTEST, AttestationRequestSchema, AttestationResponseSchema } from "../../../protocol/attestation.ts";

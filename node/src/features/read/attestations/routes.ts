@@ -4,7 +4,7 @@
  */
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
-import { wholeSeconds } from "../../../contract/whole-seconds.ts";
+import { wholeSeconds } from "../../../model/whole-seconds.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { ATTEST } from "../../../protocol/attestation.ts";
 import { takeSlot } from "../../../web/limits/caller-slots.ts";

@@ -2,8 +2,8 @@
 
 import type { ChangeAmount } from "../../../archive/services/capture-text-service.ts";
 import type { ShownArchive } from "../../../archive/services/view.ts";
-import { isRedirect } from "../../../contract/is-redirect.ts";
-import type { ListedCapture } from "../../../contract/listed-captures.ts";
+import { isRedirect } from "../../../model/captures/is-redirect.ts";
+import type { ListedCapture } from "../../../model/captures/listed-captures.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { joined, table, urlText } from "../../../web/ui/elements.ts";
 import { clockOf, FORMATS } from "../../../web/ui/formats.ts";

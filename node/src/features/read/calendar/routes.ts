@@ -3,8 +3,8 @@
 import type { FastifyReply } from "fastify";
 import type { ViewReader } from "../../../archive/reader.ts";
 import type { CaptureSearch } from "../../../archive/services/raw-capture-service.ts";
-import type { ListedCapture } from "../../../contract/listed-captures.ts";
-import { allCaptures } from "../../../contract/listed-captures.ts";
+import type { ListedCapture } from "../../../model/captures/listed-captures.ts";
+import { allCaptures } from "../../../model/captures/listed-captures.ts";
 import { reportHolders } from "../../../web/responses/holder-coverage.ts";
 import { listAddresses } from "../../../web/responses/listed-addresses.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";

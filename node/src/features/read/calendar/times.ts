@@ -1,5 +1,5 @@
 /** Counts the captures of a URL by year and day. It searches their times, because there may be 250,000 of them. Pure. */
-import { timestampText } from "../../../contract/timestamp.ts";
+import { timestampText } from "../../../model/captures/timestamp.ts";
 
 export interface Period {
   /** 4 digits for a year, 8 for a day. */

@@ -1,7 +1,7 @@
 /** The operations that cite a capture and check a citation. They see what their caller may read. */
 
 import Type from "typebox";
-import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
+import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { operationsWith } from "../../../operations/operation.ts";
 import { periodIn } from "../../../web/requests/typed-date.ts";

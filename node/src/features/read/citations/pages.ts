@@ -1,6 +1,6 @@
 /** The pages of a citation: the capture with its references, what was found in its place, and the form for a link. Pure. */
 
-import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
+import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
 import { catalog, type Texts } from "../../../web/ui/catalog.ts";
 import { COPY_SCRIPT, copyButton } from "../../../web/ui/copy-button.ts";
 import { errorNotice, successNotice, urlText } from "../../../web/ui/elements.ts";

@@ -2,8 +2,8 @@
 import { createHash } from "node:crypto";
 import type { PageDescription, PageService } from "../../../archive/services/page-service.ts";
 import type { RawCapture } from "../../../archive/services/raw-capture-service.ts";
-import { fieldOf } from "../../../contract/header-field.ts";
-import { isTruncated } from "../../../contract/truncation.ts";
+import { fieldOf } from "../../../model/captures/header-field.ts";
+import { isTruncated } from "../../../model/captures/truncation.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Citation } from "./link.ts";
 

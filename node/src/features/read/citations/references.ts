@@ -4,7 +4,7 @@
  * Pure.
  */
 import type { Byline } from "../../../archive/services/page-service.ts";
-import { dashedDay } from "../../../contract/timestamp.ts";
+import { dashedDay } from "../../../model/captures/timestamp.ts";
 import { clockOf, FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html, plainText } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";

@@ -9,7 +9,7 @@ import type { ViewReader } from "../../../archive/reader.ts";
 import type { PageService } from "../../../archive/services/page-service.ts";
 import type { RawCapture } from "../../../archive/services/raw-capture-service.ts";
 import type { View } from "../../../archive/services/view.ts";
-import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
+import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";

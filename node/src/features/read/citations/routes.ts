@@ -6,7 +6,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type, { type Static } from "typebox";
-import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
+import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
 import { originOf } from "../../../web/links.ts";
 import { appearanceOf } from "../../../web/requests/appearance.ts";
 import { languageOf } from "../../../web/requests/language.ts";

@@ -3,7 +3,7 @@
 import type { BlobInfo } from "../../../archive/archive.ts";
 import type { OmissionList } from "../../../archive/services/omission-service.ts";
 import type { HollowSummary } from "../../../archive/services/revisit-service.ts";
-import type { FileOrigin } from "../../../contract/file-origin.ts";
+import type { FileOrigin } from "../../../model/files/file-origin.ts";
 import { joined, table } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";

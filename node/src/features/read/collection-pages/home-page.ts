@@ -2,7 +2,7 @@
 
 import type { CollectionTotals } from "../../../archive/collections/collection-totals.ts";
 import type { SiteListing } from "../../../archive/services/site-list.ts";
-import type { CollectionDescription } from "../../../contract/collection-settings.ts";
+import type { CollectionDescription } from "../../../contract/collections/collection-settings.ts";
 import { DEFAULT_COLLECTION } from "../../../contract/settings/collections.ts";
 import type { Appearance } from "../../../web/ui/appearance.ts";
 import { catalog } from "../../../web/ui/catalog.ts";

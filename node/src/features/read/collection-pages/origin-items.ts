@@ -1,6 +1,6 @@
 /** Says how a file came into its collection. Pure. */
 
-import type { FileOrigin } from "../../../contract/file-origin.ts";
+import type { FileOrigin } from "../../../model/files/file-origin.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import type { Language } from "../../../web/ui/language.ts";
 

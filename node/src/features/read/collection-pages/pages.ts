@@ -1,7 +1,7 @@
 /** The page of a collection: its description, the look-up of an address, and its sites. Pure. */
 
 import type { CollectionTotals } from "../../../archive/collections/collection-totals.ts";
-import type { CollectionDescription } from "../../../contract/collection-settings.ts";
+import type { CollectionDescription } from "../../../contract/collections/collection-settings.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { type Html, html } from "../../../web/ui/html.ts";

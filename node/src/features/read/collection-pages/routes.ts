@@ -3,8 +3,8 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { originFor, placeFor } from "../../../archive/access.ts";
-import { isViewOfArchives } from "../../../contract/replay-path.ts";
-import { SITE_ORDERS } from "../../../contract/site-orders.ts";
+import { isViewOfArchives } from "../../../contract/collections/replay-path.ts";
+import { SITE_ORDERS } from "../../../model/sites/site-orders.ts";
 import { withScheme } from "../../../web/requests/archived-url.ts";
 import { PUBLIC, PUBLIC_VIEW } from "../../../web/requests/declarations.ts";
 import { pageRoute } from "../../../web/requests/page-routes.ts";

@@ -8,8 +8,8 @@ import type {
   UnknownText,
 } from "../../../archive/services/capture-text-service.ts";
 import type { ListedCapture } from "../../../archive/services/raw-capture-service.ts";
-import { isRedirect } from "../../../contract/is-redirect.ts";
-import { MAX_PHRASE_CHARS } from "../../../contract/text-words.ts";
+import { isRedirect } from "../../../model/captures/is-redirect.ts";
+import { MAX_PHRASE_CHARS } from "../../../model/search/text-words.ts";
 import { redirectOf } from "../../../replay/texts/redirects.ts";
 import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
 import { PUBLIC_VIEW } from "../../../web/requests/declarations.ts";

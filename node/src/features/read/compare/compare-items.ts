@@ -2,8 +2,8 @@
 
 import type { ChangeAmount } from "../../../archive/services/capture-text-service.ts";
 import type { ListedCapture } from "../../../archive/services/raw-capture-service.ts";
-import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
-import { MAX_PHRASE_CHARS } from "../../../contract/text-words.ts";
+import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
+import { MAX_PHRASE_CHARS } from "../../../model/search/text-words.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { urlText } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";

@@ -6,8 +6,8 @@ import type {
   TextHistory,
 } from "../../../archive/services/capture-text-service.ts";
 import type { ListedCapture } from "../../../archive/services/raw-capture-service.ts";
-import { fieldOf } from "../../../contract/header-field.ts";
-import { isRedirect } from "../../../contract/is-redirect.ts";
+import { fieldOf } from "../../../model/captures/header-field.ts";
+import { isRedirect } from "../../../model/captures/is-redirect.ts";
 import { ReplayError } from "../../../replay/errors.ts";
 import { targetOf } from "../../../replay/texts/link-targets.ts";
 import { statusChangeOf } from "../../../replay/texts/versions.ts";

@@ -4,7 +4,7 @@ import type { FastifyRequest } from "fastify";
 import type { ViewReader } from "../../../archive/reader.ts";
 import type { TextHistory } from "../../../archive/services/capture-text-service.ts";
 import type { ListedCapture } from "../../../archive/services/raw-capture-service.ts";
-import { isRedirect } from "../../../contract/is-redirect.ts";
+import { isRedirect } from "../../../model/captures/is-redirect.ts";
 import { withScheme } from "../../../web/requests/archived-url.ts";
 import { deadlineSignal } from "../../../web/requests/request-signal.ts";
 import { requestedView } from "../../../web/requests/requested-view.ts";

@@ -1,7 +1,7 @@
 /** The page that compares two captures, and the one for a link of a toolbar that leads nowhere. Pure. */
 import type { StatusChange, TextDifference } from "../../../archive/services/capture-text-service.ts";
 import type { ListedCapture } from "../../../archive/services/raw-capture-service.ts";
-import { isRedirect } from "../../../contract/is-redirect.ts";
+import { isRedirect } from "../../../model/captures/is-redirect.ts";
 import { joined, urlText } from "../../../web/ui/elements.ts";
 import { clockOf, FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";

@@ -2,7 +2,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import type { ListedCapture } from "../../../archive/services/raw-capture-service.ts";
-import { MAX_PHRASE_CHARS } from "../../../contract/text-words.ts";
+import { MAX_PHRASE_CHARS } from "../../../model/search/text-words.ts";
 import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
 import { PUBLIC_VIEW_IN_QUERY } from "../../../web/requests/declarations.ts";
 import { pageRoute } from "../../../web/requests/page-routes.ts";

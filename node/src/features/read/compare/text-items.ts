@@ -1,6 +1,6 @@
 /** Renders a comparison as one text, with the changes marked in their place. Pure. */
 import type { BlockKind, ComparedBlock, TextPart } from "../../../archive/services/capture-text-service.ts";
-import { foldedWords } from "../../../contract/text-words.ts";
+import { foldedWords } from "../../../model/search/text-words.ts";
 import { type Html, html, type Part } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { COMPARE_TEXTS } from "./compare-items.ts";

@@ -9,7 +9,7 @@ import { preferringIntact } from "../../../archive/integrity/intact-captures.ts"
 import type { ExportBatch, ExportContent, ExportRow, ExportService } from "../../../archive/services/export-service.ts";
 import type { OriginalSources } from "../../../archive/services/raw-capture-service.ts";
 import { digestKey } from "../../../archive/warc/digest.ts";
-import { timestampText } from "../../../contract/timestamp.ts";
+import { timestampText } from "../../../model/captures/timestamp.ts";
 import { openScope } from "../../../replay/cdx/joined-captures.ts";
 import { ReplayError } from "../../../replay/errors.ts";
 import { EarlierContents, type HeldCapture, lookUpOf, readableOriginal } from "../../../replay/originals.ts";

@@ -5,7 +5,7 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { ALL_ARCHIVES, archivedPath } from "../../../contract/replay-path.ts";
+import { ALL_ARCHIVES, archivedPath } from "../../../contract/collections/replay-path.ts";
 import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
 import { AVAILABILITY_PATH, originOf } from "../../../web/links.ts";
 import { withScheme } from "../../../web/requests/archived-url.ts";

@@ -1,8 +1,8 @@
 /** The service worker that serves the requests of archived sites, and the pages that lead to it. Pure. */
 
 import { readFileSync } from "node:fs";
-import { withoutComments } from "../../../contract/script-text.ts";
-import { archiveUrl, type SiteSpace } from "../../../contract/site-host.ts";
+import { withoutComments } from "../../../model/replay/script-text.ts";
+import { archiveUrl, type SiteSpace } from "../../../model/replay/site-host.ts";
 import type { ShownSite } from "../../../web/requests/site-request.ts";
 import type { Appearance } from "../../../web/ui/appearance.ts";
 import { digestOf } from "../../../web/ui/assets.ts";

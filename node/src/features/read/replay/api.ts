@@ -14,16 +14,16 @@ import { ANONYMOUS, type Caller, grantsOf } from "../../../archive/caller.ts";
 import type { ViewReader } from "../../../archive/reader.ts";
 import type { PageService } from "../../../archive/services/page-service.ts";
 import type { RawCapture } from "../../../archive/services/raw-capture-service.ts";
-import { fieldOf } from "../../../contract/header-field.ts";
+import { fieldOf } from "../../../model/captures/header-field.ts";
 import {
   CAPTURE_PUBLIC_HEADER,
   CAPTURE_REPLAY_HEADER,
   CAPTURE_USE_HEADER,
   REQUESTED_URL_HEADER,
   SAME_URL,
-} from "../../../contract/member-api.ts";
-import { archivedPath, PEER_ARCHIVES, type Purpose } from "../../../contract/replay-path.ts";
-import { SUBSTITUTE_HEADER } from "../../../contract/substitution.ts";
+} from "../../../model/replicas/member-api.ts";
+import { archivedPath, PEER_ARCHIVES, type Purpose } from "../../../contract/collections/replay-path.ts";
+import { SUBSTITUTE_HEADER } from "../../../model/replay/substitution.ts";
 import { chooseCoding } from "../../../replay/accepted-coding.ts";
 import { findRequestedCapture, findResponse, outcomeOf, sentIn } from "../../../replay/lookup/find-requested-capture.ts";
 import { takeSlot } from "../../../web/limits/caller-slots.ts";

@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { createGunzip, gzip } from "node:zlib";
 import type { FastifyPluginAsync } from "fastify";
-import { FLASH_PLAYER_PATH } from "../../../contract/flash-player.ts";
+import { FLASH_PLAYER_PATH } from "../../../model/replay/flash-player.ts";
 import { PUBLIC } from "../../../web/requests/declarations.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 

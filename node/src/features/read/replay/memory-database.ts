@@ -4,7 +4,7 @@
  */
 import { readdir, readFile } from "node:fs/promises";
 import type { FastifyPluginAsync } from "fastify";
-import { MEMORY_DATABASE_PATH } from "../../../contract/replay-path.ts";
+import { MEMORY_DATABASE_PATH } from "../../../contract/collections/replay-path.ts";
 import { PUBLIC } from "../../../web/requests/declarations.ts";
 
 /** An expression for the package's CommonJS modules by file name, which is unique among them. */

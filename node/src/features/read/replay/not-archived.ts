@@ -3,7 +3,7 @@
 import type { FastifyReply } from "fastify";
 import { surt } from "../../../archive/captures/surt.ts";
 import type { ViewReader } from "../../../archive/reader.ts";
-import { allCaptures } from "../../../contract/listed-captures.ts";
+import { allCaptures } from "../../../model/captures/listed-captures.ts";
 import { DAY_SECONDS } from "../../../contract/time-units.ts";
 import { reportHolders } from "../../../web/responses/holder-coverage.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";

@@ -1,7 +1,7 @@
 /** The replay page: a toolbar that describes the capture, above a frame that shows it. Pure. */
 
-import { archivedPath, replayPath } from "../../../contract/replay-path.ts";
-import { type SiteSpace, siteAddress } from "../../../contract/site-host.ts";
+import { archivedPath, replayPath } from "../../../contract/collections/replay-path.ts";
+import { type SiteSpace, siteAddress } from "../../../model/replay/site-host.ts";
 import type { Neighbours } from "../../../web/responses/neighbour-captures.ts";
 import { pageScript } from "../../../web/ui/assets.ts";
 import { catalog } from "../../../web/ui/catalog.ts";

@@ -3,7 +3,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import type { FederatedHit, FederatedResponse } from "../../../archive/archive.ts";
-import { ALL_ARCHIVES, replayPath } from "../../../contract/replay-path.ts";
+import { ALL_ARCHIVES, replayPath } from "../../../contract/collections/replay-path.ts";
 import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
 import { linkTo } from "../../../web/links.ts";
 import { PUBLIC_SEARCH } from "../../../web/requests/declarations.ts";

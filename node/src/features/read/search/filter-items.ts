@@ -1,7 +1,7 @@
 /** The controls of the results page: order, facets and active filters. All are links. Pure. */
 
 import type { Facet, FederatedResponse, FoundCollection } from "../../../archive/services/search-services.ts";
-import { SORT_ORDERS } from "../../../contract/search-results.ts";
+import { SORT_ORDERS } from "../../../model/search/search-results.ts";
 import type { UnderstoodQuery } from "../../../search/syntax/understood-query.ts";
 import { catalog, type Texts } from "../../../web/ui/catalog.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";

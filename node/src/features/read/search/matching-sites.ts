@@ -1,7 +1,7 @@
 /** Finds the sites whose public descriptions match a search. They accompany the first page of hits. */
 import type { Search } from "../../../archive/reader.ts";
 import type { MatchingSite } from "../../../archive/services/site-list.ts";
-import { MAX_MATCHING_SITES } from "../../../contract/search-results.ts";
+import { MAX_MATCHING_SITES } from "../../../model/search/search-results.ts";
 
 /**
  * Finds the sites to show above the first page of hits. There are none for a search with a date range. Errors are ignored,

@@ -3,8 +3,8 @@
 import type { NamedCapture } from "../../../archive/services/raw-capture-service.ts";
 import type { ArchiveReport, Facet, FederatedHit, FederatedResponse } from "../../../archive/services/search-services.ts";
 import type { MatchingSite } from "../../../archive/services/site-list.ts";
-import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
-import { MAX_PAGED_HITS } from "../../../contract/search-results.ts";
+import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
+import { MAX_PAGED_HITS } from "../../../model/search/search-results.ts";
 import type { UnderstoodQuery } from "../../../search/syntax/understood-query.ts";
 import { errorNotice, joined } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";

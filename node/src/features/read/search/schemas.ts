@@ -3,8 +3,8 @@
 import Type from "typebox";
 import type { FacetName } from "../../../archive/services/search-services.ts";
 import { MatchingSiteSchema } from "../../../archive/services/site-list.ts";
-import { MAX_MATCHING_SITES } from "../../../contract/search-results.ts";
-import { OMISSION_CODES } from "../../../contract/text-omissions.ts";
+import { MAX_MATCHING_SITES } from "../../../model/search/search-results.ts";
+import { OMISSION_CODES } from "../../../model/search/text-omissions.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";
 
 const Facets = Type.Array(

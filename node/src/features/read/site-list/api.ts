@@ -2,7 +2,7 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { SITE_PATH } from "../../../contract/site-address.ts";
+import { SITE_PATH } from "../../../contract/collections/site-address.ts";
 import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
 import { originOf } from "../../../web/links.ts";
 import { PUBLIC } from "../../../web/requests/declarations.ts";

@@ -5,8 +5,8 @@
  * @see https://www.openarchives.org/OAI/openarchivesprotocol.html#dublincore
  */
 import type { ListedSite } from "../../../archive/services/site-list.ts";
-import { addressOfSite } from "../../../contract/site-address.ts";
-import { dashedDay } from "../../../contract/timestamp.ts";
+import { addressOfSite } from "../../../contract/collections/site-address.ts";
+import { dashedDay } from "../../../model/captures/timestamp.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import { collectionPath } from "../../../web/ui/paths.ts";
 import { xmlText } from "../../../web/ui/xml.ts";

@@ -3,7 +3,7 @@
 import Type from "typebox";
 import { isDarkCopy } from "../../../archive/access.ts";
 import { type SiteNote, SiteNoteSchema, siteEntryKey } from "../../../contract/settings/sites.ts";
-import { typedHost } from "../../../contract/typed-host.ts";
+import { typedHost } from "../../../model/input/typed-host.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { contributorOf } from "../../../operations/operation.ts";
 import { entryRemoved } from "../../../operations/preview.ts";

@@ -2,8 +2,8 @@
 
 import Type from "typebox";
 import { plainHost } from "../../../contract/settings/sites.ts";
-import { parseSite } from "../../../contract/site-address.ts";
-import { typedHost } from "../../../contract/typed-host.ts";
+import { parseSite } from "../../../contract/collections/site-address.ts";
+import { typedHost } from "../../../model/input/typed-host.ts";
 import { PUBLIC } from "../../../web/requests/declarations.ts";
 import { pageRoute } from "../../../web/requests/page-routes.ts";
 import { deadlineSignal } from "../../../web/requests/request-signal.ts";

@@ -2,7 +2,7 @@
 import Type from "typebox";
 import { ListedSiteSchema, SiteDetailsSchema } from "../../../archive/services/site-list.ts";
 import { SITE_HOST, SITE_LIMITS } from "../../../contract/settings/sites.ts";
-import { SITE_ORDERS } from "../../../contract/site-orders.ts";
+import { SITE_ORDERS } from "../../../model/sites/site-orders.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";
 
 export const SITES_PATH = "/api/v1/collections/:collection/sites";

@@ -3,8 +3,8 @@
 import { domainToUnicode } from "node:url";
 import type { ListedSite, SiteListing } from "../../../archive/services/site-list.ts";
 import { plainHost } from "../../../contract/settings/sites.ts";
-import { addressOfSite, type Site } from "../../../contract/site-address.ts";
-import { SITE_ORDERS } from "../../../contract/site-orders.ts";
+import { addressOfSite, type Site } from "../../../contract/collections/site-address.ts";
+import { SITE_ORDERS } from "../../../model/sites/site-orders.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";

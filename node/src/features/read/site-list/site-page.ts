@@ -1,8 +1,8 @@
 /** The page of a site: what it is, how its front page changed, and its main pages. Pure. */
 import type { ListedSite, SiteDetails } from "../../../archive/services/site-list.ts";
 import { plainHost } from "../../../contract/settings/sites.ts";
-import { shortTitles } from "../../../contract/short-titles.ts";
-import { addressOfSite } from "../../../contract/site-address.ts";
+import { shortTitles } from "./title-items.ts";
+import { addressOfSite } from "../../../contract/collections/site-address.ts";
 import { joined } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";

@@ -4,7 +4,7 @@ import type { ArchiveServices, ListedCapture } from "../../../archive/archive.ts
 import { surt } from "../../../archive/captures/surt.ts";
 import { ruleSetOf } from "../../../archive/catalog/rule-set.ts";
 import { localView } from "../../../archive/services/view.ts";
-import { epochSecondsOf } from "../../../contract/timestamp.ts";
+import { epochSecondsOf } from "../../../model/captures/timestamp.ts";
 import { MAX_SCREENSHOT_DELAY_SECONDS } from "../../collect/checks/page-ref.ts";
 import type { Restrictions } from "./restriction-stamp.ts";
 

@@ -6,9 +6,9 @@
 import type { Registry } from "prom-client";
 import type { ListedCapture } from "../../../archive/archive.ts";
 import { localView } from "../../../archive/services/view.ts";
-import type { NodeConfig } from "../../../contract/config-schema.ts";
+import type { NodeConfig } from "../../../contract/config/config-schema.ts";
 import { DAY_MS } from "../../../contract/time-units.ts";
-import { epochSecondsOf } from "../../../contract/timestamp.ts";
+import { epochSecondsOf } from "../../../model/captures/timestamp.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";

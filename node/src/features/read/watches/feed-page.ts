@@ -1,6 +1,6 @@
 /** The page that offers the feed of a page or a search, and shows its entries. Pure. */
 import type { Finding, Findings } from "../../../archive/services/watch-service.ts";
-import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
+import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
 import { COPY_SCRIPT, copyButton } from "../../../web/ui/copy-button.ts";
 import { urlText } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";

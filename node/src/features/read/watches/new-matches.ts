@@ -8,7 +8,7 @@ import type {
   MatchedPages,
   WatchedSearch,
 } from "../../../archive/services/watch-service.ts";
-import { timestampText } from "../../../contract/timestamp.ts";
+import { timestampText } from "../../../model/captures/timestamp.ts";
 import { withAllWords } from "../../../search/match-listing.ts";
 import { parseQuery } from "../../../search/query-parser.ts";
 import { gapAt } from "../../../search/syntax/year-gaps.ts";

@@ -13,7 +13,7 @@ import type {
   WatchedItem,
   WatchedPage,
 } from "../../../archive/services/watch-service.ts";
-import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
+import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
 import { RecentValues } from "../../../platform/limits/recent-values.ts";
 import { redirectKey, redirectOf } from "../../../replay/texts/redirects.ts";
 import { statusChangeOf } from "../../../replay/texts/versions.ts";

@@ -1,8 +1,8 @@
 /** Lists the newest visible captures of a page. */
 
 import { withoutNotes } from "../../../archive/catalog/notes.ts";
-import { isRedirect } from "../../../contract/is-redirect.ts";
-import { epochSecondsOf } from "../../../contract/timestamp.ts";
+import { isRedirect } from "../../../model/captures/is-redirect.ts";
+import { epochSecondsOf } from "../../../model/captures/timestamp.ts";
 import { joinCaptures } from "../../../replay/cdx/joined-captures.ts";
 import { isMove } from "../../../replay/texts/redirects.ts";
 import { withSibling } from "../../../replay/texts/versions.ts";

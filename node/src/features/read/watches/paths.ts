@@ -1,6 +1,6 @@
 /** The paths of feeds and watches. Pure. */
 import type { Finding } from "../../../archive/services/watch-service.ts";
-import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
+import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
 import { type Language, tagOf } from "../../../web/ui/language.ts";
 import { comparePath, pagePath } from "../../../web/ui/paths.ts";
 

@@ -1,7 +1,7 @@
 /** What pages and commands need of the component that checks watches. */
 
 import Type from "typebox";
-import type { ValueOf } from "../../../contract/schema-fields.ts";
+import type { ValueOf } from "../../../contract/schemas/schema-fields.ts";
 import type { WatchEntry } from "../../../contract/settings/watches.ts";
 
 export const WatchStatusSchema = Type.Object({

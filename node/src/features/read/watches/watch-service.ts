@@ -3,7 +3,7 @@ import { surt } from "../../../archive/captures/surt.ts";
 import type { CaptureIndex } from "../../../archive/catalog/capture-index.ts";
 import type { WatchService } from "../../../archive/services/watch-service.ts";
 import type { SettingsView } from "../../../archive/settings/settings.ts";
-import { epochSecondsOf } from "../../../contract/timestamp.ts";
+import { epochSecondsOf } from "../../../model/captures/timestamp.ts";
 import { describeMatches, matchedPages, newMatches, oldPageTest } from "./new-matches.ts";
 import { PageChangeReader } from "./page-changes.ts";
 import type { WatchParts } from "./parts.ts";

@@ -1,6 +1,6 @@
 /** The calls of the thread that stores the copy map. Times are epoch milliseconds. */
 
-import type { FileCount } from "../../../contract/copy-map.ts";
+import type { FileCount } from "../../../contract/reports/copy-map.ts";
 import type { Dispute, ListEntry } from "../../../protocol/copy-lists.ts";
 import type { CountingRule, Counts, PatternGroup } from "../counting.ts";
 

@@ -1,7 +1,7 @@
 /** Implements the calls of the store. */
 
 import type { DatabaseSync } from "node:sqlite";
-import { isSha256Hex } from "../../../contract/sha256-hex.ts";
+import { isSha256Hex } from "../../../contract/cryptography/sha256-hex.ts";
 import { copiesOf, countCopies, isAtRisk, MARKS } from "../counting.ts";
 import { AuditRecords } from "./audit-records.ts";
 import type { CopyMapCalls, FilesInput, PatternFile } from "./calls.ts";

@@ -1,5 +1,5 @@
 /** Relates the adoptions that members report to the collections that this archive keeps or owns. Pure. */
-import type { PresentId } from "../../../contract/present-id.ts";
+import type { PresentId } from "../../../contract/identity/present-id.ts";
 import type { CollectionRecord, CollectionRef } from "../../../protocol/collection-record.ts";
 import type { HeldGroup, MemberStatuses } from "../interfaces.ts";
 import { keyOf } from "../keeping/new-owners.ts";

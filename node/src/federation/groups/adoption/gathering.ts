@@ -9,9 +9,9 @@ import { placementEdit } from "../../../archive/collections/collection-overrides
 import { isMirror } from "../../../archive/collections/mirror-states.ts";
 import type { NewEdit } from "../../../archive/edits/edits.ts";
 import { type HandoverState, handoverEdit } from "../../../archive/lifecycle/stored-handovers.ts";
-import { areAsStrict, CLOSED_RULES, tightened } from "../../../contract/collection-rules.ts";
-import { placedMembers } from "../../../contract/placement.ts";
-import { literalId, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
+import { areAsStrict, CLOSED_RULES, tightened } from "../../../contract/collections/collection-rules.ts";
+import { placedMembers } from "../../../contract/collections/placement.ts";
+import { literalId, type PresentId, type PresentNodeId } from "../../../contract/identity/present-id.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { background } from "../../../platform/scheduling/background.ts";
 import type { Task } from "../../../platform/scheduling/reconcile-queue.ts";

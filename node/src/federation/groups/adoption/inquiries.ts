@@ -1,6 +1,6 @@
 /** Both sides of the inquiry by which a removed owner, which gets no statuses, learns who has adopted its collections. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import type { PresentId } from "../../../contract/present-id.ts";
+import type { PresentId } from "../../../contract/identity/present-id.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";

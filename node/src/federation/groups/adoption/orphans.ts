@@ -1,7 +1,7 @@
 /** Finds the collections at this archive that can be adopted, or that another member has adopted. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { isMirror } from "../../../archive/collections/mirror-states.ts";
-import type { PresentId, PresentNodeId } from "../../../contract/present-id.ts";
+import type { PresentId, PresentNodeId } from "../../../contract/identity/present-id.ts";
 import { refOf } from "../../mirrors/follow/apply-record.ts";
 import type { PlacedMirrors } from "../../mirrors/follow/placed-mirrors.ts";
 import { formerSigner } from "../../mirrors/owner/record-content.ts";

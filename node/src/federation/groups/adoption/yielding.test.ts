@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { CLOSED_RULES } from "../../../contract/collection-rules.ts";
-import { sameId } from "../../../contract/present-id.ts";
+import { CLOSED_RULES } from "../../../contract/collections/collection-rules.ts";
+import { sameId } from "../../../contract/identity/present-id.ts";
 import { mayKnowTakedowns } from "./yielding.ts";
 
 test("a mere claim gets the takedowns of a private collection only for a custodian", () => {

@@ -1,7 +1,7 @@
 /** The side of an owner whose collection another member has adopted: it passes its takedowns on, and can give way. */
 import { AccessPolicy } from "../../../archive/access.ts";
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { isAmong, literalId, type PresentId } from "../../../contract/present-id.ts";
+import { isAmong, literalId, type PresentId } from "../../../contract/identity/present-id.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { signHandover } from "../../../protocol/collection-handover.ts";
 import type { CollectionRef } from "../../../protocol/collection-record.ts";

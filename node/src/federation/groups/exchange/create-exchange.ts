@@ -1,6 +1,6 @@
 /** Connects the parts that store, serve and follow the lists of groups and the statuses of their members. */
 import type { EditService } from "../../../archive/edits/edits.ts";
-import type { PresentId, PresentNodeId } from "../../../contract/present-id.ts";
+import type { PresentId, PresentNodeId } from "../../../contract/identity/present-id.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";

@@ -1,6 +1,6 @@
 /** The requests for lists and statuses. Every response is checked before it is used. */
 import Value from "typebox/value";
-import { cleanName } from "../../../contract/peer-name.ts";
+import { cleanName } from "../../../contract/identity/peer-name.ts";
 import {
   type GroupNotice,
   GroupNoticeSchema,

@@ -1,7 +1,7 @@
 /** Gives the members of a group its list and this archive's status. A former member learns only that it was removed. */
 
 import type { PeerCaller } from "../../../archive/caller.ts";
-import type { PresentId, PresentNodeId } from "../../../contract/present-id.ts";
+import type { PresentId, PresentNodeId } from "../../../contract/identity/present-id.ts";
 import { GROUP_LIMITS } from "../../../contract/settings/groups.ts";
 import { coordinatorOf, type GroupNotice, isListed } from "../../../protocol/group-list.ts";
 import type { ListQuery, ListResponse, MembershipsResponse, StatusResponse } from "../../../protocol/group-messages.ts";

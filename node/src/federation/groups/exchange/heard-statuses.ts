@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import Type, { type Static } from "typebox";
-import type { PresentId } from "../../../contract/present-id.ts";
+import type { PresentId } from "../../../contract/identity/present-id.ts";
 import { readIfExists, writeDurably } from "../../../platform/files/durable-file.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
 import { background, type Timer } from "../../../platform/scheduling/background.ts";

@@ -4,7 +4,7 @@
  */
 
 import { hash } from "node:crypto";
-import type { PresentNodeId } from "../../../contract/present-id.ts";
+import type { PresentNodeId } from "../../../contract/identity/present-id.ts";
 import { ReconcileQueue } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { MemberStatus } from "../../../protocol/group-status.ts";
 import type { Memberships } from "../interfaces.ts";

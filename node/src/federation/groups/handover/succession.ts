@@ -1,7 +1,7 @@
 /** The last step of a handover and of an adoption: the custody and the placement with which a collection goes on. Pure. */
-import { type Custody, custodyOf, MAX_HOLDERS } from "../../../contract/custody.ts";
-import type { Placement } from "../../../contract/placement.ts";
-import { isAmong, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
+import { type Custody, custodyOf, MAX_HOLDERS } from "../../../contract/collections/custody.ts";
+import type { Placement } from "../../../contract/collections/placement.ts";
+import { isAmong, type PresentId, type PresentNodeId } from "../../../contract/identity/present-id.ts";
 import { type CollectionRecord, isDeletion, ownerCustody, recordRules } from "../../../protocol/collection-record.ts";
 import type { HeldGroup } from "../interfaces.ts";
 

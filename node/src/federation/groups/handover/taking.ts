@@ -5,9 +5,9 @@ import { isMirror, type MirrorState } from "../../../archive/collections/mirror-
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { handoverEdit } from "../../../archive/lifecycle/stored-handovers.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
-import { CLOSED_RULES } from "../../../contract/collection-rules.ts";
-import type { GroupHandover } from "../../../contract/group-view.ts";
-import type { PresentId, PresentNodeId } from "../../../contract/present-id.ts";
+import { CLOSED_RULES } from "../../../contract/collections/collection-rules.ts";
+import type { GroupHandover } from "../../../contract/reports/group-view.ts";
+import type { PresentId, PresentNodeId } from "../../../contract/identity/present-id.ts";
 import { entryProblem } from "../../../contract/settings/accept-entries.ts";
 import { handoverBetween, MAX_HANDOVERS, type Offer } from "../../../protocol/collection-handover.ts";
 import type { CollectionRecord } from "../../../protocol/collection-record.ts";

@@ -1,6 +1,6 @@
 /** After an adoption, several members may ask for the same files. This finds the requests that must create no mirror. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import type { PresentId, PresentNodeId } from "../../../contract/present-id.ts";
+import type { PresentId, PresentNodeId } from "../../../contract/identity/present-id.ts";
 import { type Ancestry, type Claims, lastChangeOf } from "../adoption/claims.ts";
 import { ownAncestry } from "../adoption/orphans.ts";
 import { keyOf } from "./new-owners.ts";

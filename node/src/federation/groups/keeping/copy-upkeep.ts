@@ -1,7 +1,7 @@
 /** Deletes the copies that this archive keeps for a group: when it leaves, on request, and by consent in advance. */
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import type { PendingConsent } from "../../../contract/mirror-status.ts";
+import type { PendingConsent } from "../../../contract/reports/mirror-status.ts";
 import { GROUP_LIMITS, type GroupSetting } from "../../../contract/settings/groups.ts";
 import { MirrorError } from "../../mirrors/follow/errors.ts";
 import type { Mirrors } from "../../mirrors/follow/mirrors.ts";

@@ -1,7 +1,7 @@
 /** Keeps the collections of other members: plans again whenever they, the group or the stored files have changed. */
 import { isDeepStrictEqual } from "node:util";
 import { messageOf } from "../../../contract/coded-error.ts";
-import type { PendingConsent } from "../../../contract/mirror-status.ts";
+import type { PendingConsent } from "../../../contract/reports/mirror-status.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { CopyMapService } from "../../copy-map/copy-map-service.ts";

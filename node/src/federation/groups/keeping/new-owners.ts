@@ -1,6 +1,6 @@
 /** Finds the collections that were handed over, among those that the members of a group report as their own. Pure. */
-import type { WithPresentIds } from "../../../contract/placement.ts";
-import type { PresentId } from "../../../contract/present-id.ts";
+import type { WithPresentIds } from "../../../contract/collections/placement.ts";
+import type { PresentId } from "../../../contract/identity/present-id.ts";
 import { handoverBetween, type SignedHandover } from "../../../protocol/collection-handover.ts";
 import type { CollectionRef } from "../../../protocol/collection-record.ts";
 import type { OwnCollection } from "../../../protocol/group-status.ts";

@@ -1,5 +1,5 @@
 /** Decides what this archive stores about each collection that it is asked to keep, and what it reports. Pure. */
-import type { KeptState } from "../../../contract/group-view.ts";
+import type { KeptState } from "../../../contract/reports/group-view.ts";
 import type { PlacedCopy } from "../../mirrors/follow/placed-mirrors.ts";
 import type { HeldGroup } from "../interfaces.ts";
 import type { Request } from "./requests.ts";

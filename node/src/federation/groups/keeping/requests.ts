@@ -1,8 +1,8 @@
 /** Gathers what the members of a group ask this archive to keep, from their statuses and from the signed records. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { hasPartedOwner } from "../../../archive/lifecycle/stored-mirror.ts";
-import { placedMembers, type WithPresentIds } from "../../../contract/placement.ts";
-import type { PresentId, PresentNodeId } from "../../../contract/present-id.ts";
+import { placedMembers, type WithPresentIds } from "../../../contract/collections/placement.ts";
+import type { PresentId, PresentNodeId } from "../../../contract/identity/present-id.ts";
 import { isStanding, type SignedHandover } from "../../../protocol/collection-handover.ts";
 import { beforeDeletion, needsCustody, recordRules } from "../../../protocol/collection-record.ts";
 import type { KeptCollection, MemberStatus, OwnCollection } from "../../../protocol/group-status.ts";

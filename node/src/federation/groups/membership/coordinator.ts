@@ -2,9 +2,9 @@
 import { randomBytes } from "node:crypto";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { NewEdit } from "../../../archive/edits/edits.ts";
-import { isLoopbackUrl } from "../../../contract/federation-url.ts";
-import { cleanName } from "../../../contract/peer-name.ts";
-import type { PresentNodeId } from "../../../contract/present-id.ts";
+import { isLoopbackUrl } from "../../../contract/identity/federation-url.ts";
+import { cleanName } from "../../../contract/identity/peer-name.ts";
+import type { PresentNodeId } from "../../../contract/identity/present-id.ts";
 import { GROUP_LIMITS } from "../../../contract/settings/groups.ts";
 import {
   LIST_LIMITS,

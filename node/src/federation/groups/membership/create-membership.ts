@@ -2,7 +2,7 @@
 
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
-import type { PresentNodeId } from "../../../contract/present-id.ts";
+import type { PresentNodeId } from "../../../contract/identity/present-id.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../../platform/lifecycle/node-state.ts";
 import { FenceError } from "../../../platform/lifecycle/write-fence.ts";

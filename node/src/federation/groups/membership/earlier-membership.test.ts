@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { sameId } from "../../../contract/present-id.ts";
+import { sameId } from "../../../contract/identity/present-id.ts";
 import type { SignedGroupList } from "../../../protocol/group-list.ts";
 import type { MemberStatus } from "../../../protocol/group-status.ts";
 import { type EarlierMembershipParts, wasMember } from "./earlier-membership.ts";

@@ -1,5 +1,5 @@
 /** Asks the members of a group whether this archive has taken part in it. An empty volume looks like a first join. */
-import { isAmong, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
+import { isAmong, type PresentId, type PresentNodeId } from "../../../contract/identity/present-id.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { MemberStatus } from "../../../protocol/group-status.ts";

@@ -1,6 +1,6 @@
 /** The groups as the other parts see them. It also declares their members as peers. */
 import { isDeepStrictEqual } from "node:util";
-import type { GroupState } from "../../../contract/group-view.ts";
+import type { GroupState } from "../../../contract/reports/group-view.ts";
 import { coordinatorOf } from "../../../protocol/group-list.ts";
 import type { Peering } from "../../create-peering.ts";
 import type { FederationSettings } from "../../settings/federation-settings.ts";

@@ -3,7 +3,7 @@ import Type, { type Static } from "typebox";
 import Value from "typebox/value";
 import type { CachedEdits, Edit, NewEdit } from "../../../archive/edits/edits.ts";
 import { GROUP_MEMBER } from "../../../archive/settings/peer-marks.ts";
-import type { PresentId } from "../../../contract/present-id.ts";
+import type { PresentId } from "../../../contract/identity/present-id.ts";
 
 /** In place of a node id, for the record about this archive. */
 export const SELF = "self";

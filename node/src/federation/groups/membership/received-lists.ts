@@ -1,6 +1,6 @@
 /** Decides about the lists and notices that members pass on. */
 
-import type { PresentNodeId } from "../../../contract/present-id.ts";
+import type { PresentNodeId } from "../../../contract/identity/present-id.ts";
 import { GROUP_LIMITS } from "../../../contract/settings/groups.ts";
 import {
   type GroupList,

@@ -1,7 +1,7 @@
 import { generateKeyPairSync } from "node:crypto";
 import { expect, test } from "vitest";
-import { signDelegation } from "../../../contract/delegation.ts";
-import { sameId } from "../../../contract/present-id.ts";
+import { signDelegation } from "../../../contract/identity/delegation.ts";
+import { sameId } from "../../../contract/identity/present-id.ts";
 import { signGroupList } from "../../../protocol/group-list.ts";
 import { listedName } from "./coordinator.ts";
 import { isPreferred } from "./rejoining.ts";

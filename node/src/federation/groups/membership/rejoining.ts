@@ -2,8 +2,8 @@
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
-import { cleanName } from "../../../contract/peer-name.ts";
-import { isAmong, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
+import { cleanName } from "../../../contract/identity/peer-name.ts";
+import { isAmong, type PresentId, type PresentNodeId } from "../../../contract/identity/present-id.ts";
 import { GROUP_LIMITS, type GroupSetting } from "../../../contract/settings/groups.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { knownHolders } from "../../../protocol/collection-record.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { restrictedEdits } from "../../../archive/edits/merge-edits.ts";
-import { sameId } from "../../../contract/present-id.ts";
+import { sameId } from "../../../contract/identity/present-id.ts";
 import type { GroupSetting } from "../../../contract/settings/groups.ts";
 import type { SignedGroupList } from "../../../protocol/group-list.ts";
 import { firstFederationDocument, firstTrustDocument } from "../../identity/first-documents.ts";

@@ -1,7 +1,7 @@
 /** Decides who is in a group, from its entry, its list and this archive's records, and which peers that yields. Pure. */
-import type { TrustDocument } from "../../../contract/documents.ts";
-import { INVITATION_LIMITS } from "../../../contract/invitation.ts";
-import { isAmong, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
+import type { TrustDocument } from "../../../contract/documents/documents.ts";
+import { INVITATION_LIMITS } from "../../../contract/identity/invitation.ts";
+import { isAmong, type PresentId, type PresentNodeId } from "../../../contract/identity/present-id.ts";
 import { GROUP_LIMITS, type GroupSetting } from "../../../contract/settings/groups.ts";
 import type { PeerSetting } from "../../../contract/settings/peers.ts";
 import { coordinatorOf, type GroupList } from "../../../protocol/group-list.ts";

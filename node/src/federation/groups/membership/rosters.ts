@@ -2,7 +2,7 @@
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { CachedEdits, NewEdit } from "../../../archive/edits/edits.ts";
 import { GROUP_MEMBER } from "../../../archive/settings/peer-marks.ts";
-import type { PresentId, PresentNodeId } from "../../../contract/present-id.ts";
+import type { PresentId, PresentNodeId } from "../../../contract/identity/present-id.ts";
 import type { GroupSetting } from "../../../contract/settings/groups.ts";
 import { type Permit, Semaphore } from "../../../platform/limits/semaphore.ts";
 import { isListed, type SignedGroupList } from "../../../protocol/group-list.ts";

@@ -1,7 +1,7 @@
 /** What a member does about a group's list without an administrator. */
 import { isDeepStrictEqual } from "node:util";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
-import { isAmong, type PresentNodeId } from "../../../contract/present-id.ts";
+import { isAmong, type PresentNodeId } from "../../../contract/identity/present-id.ts";
 import { GROUP_LIMITS } from "../../../contract/settings/groups.ts";
 import { TokenBuckets } from "../../../platform/limits/token-buckets.ts";
 import { coordinatorOf, type ListedMember } from "../../../protocol/group-list.ts";

@@ -1,8 +1,8 @@
 /** Reads what the plan needs from the settings, the journal and the statuses of the members. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { isRestricted } from "../../../contract/collection-rules.ts";
-import { type Placement, placedMembers } from "../../../contract/placement.ts";
-import { isAmong, literalId, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
+import { isRestricted } from "../../../contract/collections/collection-rules.ts";
+import { type Placement, placedMembers } from "../../../contract/collections/placement.ts";
+import { isAmong, literalId, type PresentId, type PresentNodeId } from "../../../contract/identity/present-id.ts";
 import { type CollectionConfig, groupCopiesOf } from "../../../contract/settings/collections.ts";
 import type { KeptCollection, MemberStatus } from "../../../protocol/group-status.ts";
 import type { CopyMapService } from "../../copy-map/copy-map-service.ts";

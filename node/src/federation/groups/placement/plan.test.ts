@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { randomFrom, testSeed } from "../../../../../test/testkit/seeded-random.ts";
-import type { KeptState } from "../../../contract/group-view.ts";
+import type { KeptState } from "../../../contract/reports/group-view.ts";
 import type { Assignment, CollectionFacts, GroupFacts, MemberFacts } from "./facts.ts";
 import { planPlacements } from "./plan.ts";
 import { Refusals } from "./refusals.ts";

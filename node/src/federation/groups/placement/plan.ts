@@ -2,7 +2,7 @@
  * Decides which members keep the collections that this archive has in one group, and which stand by. It adds holders, and
  * marks those that are being replaced; `releases.ts` decides when these go. Applied to its own result, it changes nothing.
  */
-import { MAX_HOLDERS } from "../../../contract/custody.ts";
+import { MAX_HOLDERS } from "../../../contract/collections/custody.ts";
 import {
   type Assignment,
   approveEachOther,

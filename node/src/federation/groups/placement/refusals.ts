@@ -2,7 +2,7 @@
  * Remembers the members that have refused a collection, or have not responded to being named. They report a refusal only
  * while they are asked, so they would be asked again at once. After a restart, each is asked once more.
  */
-import type { KeptState } from "../../../contract/group-view.ts";
+import type { KeptState } from "../../../contract/reports/group-view.ts";
 import { DAY_MS } from "../../../contract/time-units.ts";
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 

@@ -1,5 +1,5 @@
 /** Decides which holders may go, and which verified copies that takes. Pure. */
-import { MAX_HOLDERS } from "../../../contract/custody.ts";
+import { MAX_HOLDERS } from "../../../contract/collections/custody.ts";
 import type { Assignment, GroupFacts } from "./facts.ts";
 
 export interface Release {

@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { isUnreadable, type MirrorState, ownersDeletion } from "../../../archive/lifecycle/stored-mirror.ts";
-import { literalId, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
+import { literalId, type PresentId, type PresentNodeId } from "../../../contract/identity/present-id.ts";
 import type { ConsentKind } from "../../../contract/settings/mirrors.ts";
 import { type CollectionChange, subjectOf } from "../../../protocol/collection-feed.ts";
 import {

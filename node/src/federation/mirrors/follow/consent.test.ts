@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
-import { CLOSED_RULES, type CollectionRules } from "../../../contract/collection-rules.ts";
+import { CLOSED_RULES, type CollectionRules } from "../../../contract/collections/collection-rules.ts";
 import { CONSENT_KINDS } from "../../../contract/settings/mirrors.ts";
 import { type CollectionRecord, wireRules } from "../../../protocol/collection-record.ts";
 import { pendingConsents, type Terms, termsInForce, termsOf } from "./consent.ts";

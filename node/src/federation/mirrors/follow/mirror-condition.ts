@@ -3,7 +3,7 @@
 import { reopeningStep } from "../../../archive/lifecycle/closing-reasons.ts";
 import { mirrorLifecycle, type RecordFacts } from "../../../archive/lifecycle/describe-collection.ts";
 import type { MirrorState } from "../../../archive/lifecycle/stored-mirror.ts";
-import type { MirrorStatus } from "../../../contract/mirror-status.ts";
+import type { MirrorStatus } from "../../../contract/reports/mirror-status.ts";
 import { isDeletion, recordRules } from "../../../protocol/collection-record.ts";
 import type { Contact } from "../../documents/document-follower.ts";
 import type { StoredRecord } from "../records/interfaces.ts";

@@ -6,7 +6,7 @@
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { followDeletion } from "../../../archive/collections/last-mirror-rules.ts";
 import { isMirror, type MirrorState } from "../../../archive/collections/mirror-states.ts";
-import type { PendingConsent } from "../../../contract/mirror-status.ts";
+import type { PendingConsent } from "../../../contract/reports/mirror-status.ts";
 import type { ConsentKind, MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import type { Permit } from "../../../platform/limits/semaphore.ts";
 import type { HolderReport } from "../../../protocol/collection-messages.ts";

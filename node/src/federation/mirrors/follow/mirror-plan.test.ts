@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { MirrorState, OwnerTie } from "../../../archive/lifecycle/stored-mirror.ts";
-import { CLOSED_RULES } from "../../../contract/collection-rules.ts";
-import type { PresentId } from "../../../contract/present-id.ts";
+import { CLOSED_RULES } from "../../../contract/collections/collection-rules.ts";
+import type { PresentId } from "../../../contract/identity/present-id.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
 import type { Binding } from "./binding.ts";

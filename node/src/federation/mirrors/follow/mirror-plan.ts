@@ -1,6 +1,6 @@
 /** Decides what the holder of a mirror does next, and which records it watches. Pure. */
 import { isMirror, type MirrorState, type OwnerTie } from "../../../archive/lifecycle/stored-mirror.ts";
-import { literalId, type PresentId, type PresentNodeId } from "../../../contract/present-id.ts";
+import { literalId, type PresentId, type PresentNodeId } from "../../../contract/identity/present-id.ts";
 import type { MirrorShow } from "../../../contract/settings/collections.ts";
 import {
   CONSENT_KINDS,

@@ -3,7 +3,7 @@
 import { isMirror, type MirrorState, rulesInForce } from "../../../archive/collections/mirror-states.ts";
 import { isUnreadable } from "../../../archive/lifecycle/stored-mirror.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
-import type { MirrorOffer, MirrorStatus, PendingConsent } from "../../../contract/mirror-status.ts";
+import type { MirrorOffer, MirrorStatus, PendingConsent } from "../../../contract/reports/mirror-status.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import { needsCustody } from "../../../protocol/collection-record.ts";
 import { refOf } from "./apply-record.ts";

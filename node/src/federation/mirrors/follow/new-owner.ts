@@ -2,8 +2,8 @@
 import { isMirror, type MirrorState } from "../../../archive/collections/mirror-states.ts";
 import type { NewEdit } from "../../../archive/edits/edits.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
-import { areAsStrict } from "../../../contract/collection-rules.ts";
-import { literalId } from "../../../contract/present-id.ts";
+import { areAsStrict } from "../../../contract/collections/collection-rules.ts";
+import { literalId } from "../../../contract/identity/present-id.ts";
 import { subjectOf } from "../../../protocol/collection-feed.ts";
 import { handoverBetween, isStanding } from "../../../protocol/collection-handover.ts";
 import { type CollectionRecord, type CollectionRef, rulesVersionOf } from "../../../protocol/collection-record.ts";

@@ -1,7 +1,7 @@
 /** Sums up what a holder loses by deleting withdrawn files for which it stores copies without erased pages. Pure. */
 import type { ComparedCopy } from "../../../archive/erasure/compared-files.ts";
 import { MAX_ADDRESSES } from "../../../archive/erasure/file-difference.ts";
-import type { PendingConsent, Replacement } from "../../../contract/mirror-status.ts";
+import type { PendingConsent, Replacement } from "../../../contract/reports/mirror-status.ts";
 
 type Comparison = Omit<ComparedCopy, "receivedAt" | "arrival">;
 type Copies = ReadonlyMap<string, Comparison>;

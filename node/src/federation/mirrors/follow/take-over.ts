@@ -5,7 +5,7 @@
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { NewEdit } from "../../../archive/edits/edits.ts";
 import { hasPartedOwner, isMirror, type MirrorState } from "../../../archive/lifecycle/stored-mirror.ts";
-import { CLOSED_RULES, rulesOf } from "../../../contract/collection-rules.ts";
+import { CLOSED_RULES, rulesOf } from "../../../contract/collections/collection-rules.ts";
 import type { CollectionRef } from "../../../protocol/collection-record.ts";
 import type { CollectionRecords } from "../records/interfaces.ts";
 import { freeName } from "./binding.ts";

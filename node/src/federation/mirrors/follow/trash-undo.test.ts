@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
 import { ownersDeletion } from "../../../archive/lifecycle/stored-mirror.ts";
-import { CLOSED_RULES, type CollectionRules } from "../../../contract/collection-rules.ts";
+import { CLOSED_RULES, type CollectionRules } from "../../../contract/collections/collection-rules.ts";
 import { wireRules } from "../../../protocol/collection-record.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
 import { termsInForce, termsOf } from "./consent.ts";

@@ -4,7 +4,7 @@ import { open } from "node:fs/promises";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import { firstIndexRecord, indexRecord } from "../../../archive/captures/index-records.ts";
-import type { MirrorHolder } from "../../../contract/mirror-status.ts";
+import type { MirrorHolder } from "../../../contract/reports/mirror-status.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Throttle } from "../../../platform/limits/throttle.ts";

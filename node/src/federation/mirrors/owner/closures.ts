@@ -1,5 +1,5 @@
 /** Signs the notices for holders that must close although the record of the collection would admit any archive. */
-import { isRestricted } from "../../../contract/collection-rules.ts";
+import { isRestricted } from "../../../contract/collections/collection-rules.ts";
 import type { NoticeQuery } from "../../../protocol/collection-messages.ts";
 import {
   type CollectionRecord,

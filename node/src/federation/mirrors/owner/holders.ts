@@ -7,9 +7,9 @@ import type {
   CollectionHolder,
   CollectionHolders,
   CustodyNeed,
-} from "../../../contract/collection-holders.ts";
-import { type CollectionRules, hidesCaptures } from "../../../contract/collection-rules.ts";
-import { isAmong } from "../../../contract/present-id.ts";
+} from "../../../model/collections/collection-holders.ts";
+import { type CollectionRules, hidesCaptures } from "../../../contract/collections/collection-rules.ts";
+import { isAmong } from "../../../contract/identity/present-id.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { type CollectionRecord, knownHolders, rulesVersionOf } from "../../../protocol/collection-record.ts";
 import { filesOf } from "../follow/stored-files.ts";

@@ -1,11 +1,11 @@
 /** What the record of one of this archive's collections says, apart from its version and its feed. Pure. */
 import type { HandoverState } from "../../../archive/lifecycle/stored-handovers.ts";
 import type { SettingsView } from "../../../archive/settings/settings.ts";
-import { CLOSED_RULES, isRestricted, rulesOf } from "../../../contract/collection-rules.ts";
-import type { CollectionDescription } from "../../../contract/collection-settings.ts";
-import { MAX_HOLDERS } from "../../../contract/custody.ts";
-import { placedMembers } from "../../../contract/placement.ts";
-import { literalId } from "../../../contract/present-id.ts";
+import { CLOSED_RULES, isRestricted, rulesOf } from "../../../contract/collections/collection-rules.ts";
+import type { CollectionDescription } from "../../../contract/collections/collection-settings.ts";
+import { MAX_HOLDERS } from "../../../contract/collections/custody.ts";
+import { placedMembers } from "../../../contract/collections/placement.ts";
+import { literalId } from "../../../contract/identity/present-id.ts";
 import { type GroupMembers, invitedBy } from "../../../contract/settings/campaign.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { copyCountsOf, type PolicySetting } from "../../../contract/settings/policies.ts";

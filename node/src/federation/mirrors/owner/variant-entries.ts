@@ -21,7 +21,7 @@ import {
   firstMoment,
   hasInvalidDate,
   lastMoment,
-} from "../../../contract/address-in-time.ts";
+} from "../../../model/takedowns/address-in-time.ts";
 import type { CollectionChange } from "../../../protocol/collection-feed.ts";
 
 export type VariantServices = Pick<ArchiveServices, "collectionList" | "withdrawnPages">;

@@ -2,7 +2,7 @@
 
 import { hash } from "node:crypto";
 import Value from "typebox/value";
-import { IMAGE_LIMITS } from "../../../contract/raster-image.ts";
+import { IMAGE_LIMITS } from "../../../contract/collections/raster-image.ts";
 import { readUpTo } from "../../../platform/outgoing/read-body.ts";
 import { blockHash, FEED_LIMITS, type FeedBlock } from "../../../protocol/collection-feed.ts";
 import {

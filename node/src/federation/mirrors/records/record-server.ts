@@ -3,7 +3,7 @@ import type { AccessPolicy } from "../../../archive/access.ts";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { PeerCaller } from "../../../archive/caller.ts";
 import type { CollectionTotals } from "../../../archive/collections/collection-totals.ts";
-import { literalId, type PresentNodeId } from "../../../contract/present-id.ts";
+import { literalId, type PresentNodeId } from "../../../contract/identity/present-id.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import type { FeedBlock } from "../../../protocol/collection-feed.ts";
 import { isValidHandover, type SignedHandover } from "../../../protocol/collection-handover.ts";

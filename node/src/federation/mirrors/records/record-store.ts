@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { CollectionImage } from "../../../archive/collections/collection-images.ts";
 import { enforcersEdit } from "../../../archive/collections/collection-overrides.ts";
 import type { EditService, NewEdit } from "../../../archive/edits/edits.ts";
-import { checkImage, IMAGE_LIMITS } from "../../../contract/raster-image.ts";
+import { checkImage, IMAGE_LIMITS } from "../../../contract/collections/raster-image.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { type CollectionChange, type FeedBlock, FeedBlockSchema, filesIn } from "../../../protocol/collection-feed.ts";

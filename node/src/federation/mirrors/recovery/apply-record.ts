@@ -9,16 +9,16 @@ import { mergePages } from "../../../archive/history/merge-pages.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
 import { noteVersions } from "../../../archive/withdrawals/known-versions.ts";
 import { WITHDRAWN_PAGE } from "../../../archive/withdrawals/withdrawn-pages.ts";
-import { costsOf } from "../../../contract/collection-costs.ts";
+import { costsOf } from "../../../contract/collections/collection-costs.ts";
 import {
   areAsStrict,
   type CollectionRules,
   fromStoredRules,
   rulesOf,
   stricterRules,
-} from "../../../contract/collection-rules.ts";
-import { narrowerCustody } from "../../../contract/custody.ts";
-import type { PresentId } from "../../../contract/present-id.ts";
+} from "../../../contract/collections/collection-rules.ts";
+import { narrowerCustody } from "../../../contract/collections/custody.ts";
+import type { PresentId } from "../../../contract/identity/present-id.ts";
 import { COLLECTIONS, type CollectionConfig } from "../../../contract/settings/collections.ts";
 import { siteEntryKey } from "../../../contract/settings/sites.ts";
 import { causeOf } from "../../../protocol/collection-feed.ts";

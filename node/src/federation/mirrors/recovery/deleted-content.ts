@@ -5,7 +5,7 @@
 
 import type { ChangeDetails } from "../../../archive/edits/audit-log.ts";
 import type { KnownFile } from "../../../archive/history/file-history.ts";
-import type { Recovered } from "../../../contract/restore-status.ts";
+import type { Recovered } from "../../../model/collections/restore-status.ts";
 import { ownRef } from "../records/record-store.ts";
 import type { CollectionRestorer } from "./collection-restorer.ts";
 import { ErasedCollections } from "./erased-collections.ts";

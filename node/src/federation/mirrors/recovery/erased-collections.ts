@@ -6,7 +6,7 @@ import type { KnownFile } from "../../../archive/history/file-history.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
 import type { BackedUp } from "../../../archive/trash/backup-source.ts";
 import { noteVersions } from "../../../archive/withdrawals/known-versions.ts";
-import type { Recovered } from "../../../contract/restore-status.ts";
+import type { Recovered } from "../../../model/collections/restore-status.ts";
 import { COLLECTIONS } from "../../../contract/settings/collections.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { FEED_LIMITS } from "../../../protocol/collection-feed.ts";

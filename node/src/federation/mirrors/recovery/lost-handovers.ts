@@ -7,8 +7,8 @@ import { placementEdit } from "../../../archive/collections/collection-overrides
 import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { handoverEdit, withoutOffer } from "../../../archive/lifecycle/stored-handovers.ts";
-import { CLOSED_RULES, rulesOf } from "../../../contract/collection-rules.ts";
-import { literalId } from "../../../contract/present-id.ts";
+import { CLOSED_RULES, rulesOf } from "../../../contract/collections/collection-rules.ts";
+import { literalId } from "../../../contract/identity/present-id.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";

@@ -1,6 +1,6 @@
 /** Remembers the peers that are trusted only because a rebuild has named them, so that a restart ends that trust. */
 import type { NewEdit } from "../../../archive/edits/edits.ts";
-import { isAmong } from "../../../contract/present-id.ts";
+import { isAmong } from "../../../contract/identity/present-id.ts";
 import { knownHolders } from "../../../protocol/collection-record.ts";
 import type { RestorerParts } from "./collection-restorer.ts";
 

@@ -2,7 +2,7 @@
 
 import type { BackedUp, BackedUpFile } from "../../../archive/trash/backup-source.ts";
 import type { TrashItem } from "../../../archive/trash/trash.ts";
-import type { Recoverable } from "../../../contract/restore-status.ts";
+import type { Recoverable } from "../../../model/collections/restore-status.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { FeedState } from "../records/feed-state.ts";
 import { ownRef } from "../records/record-store.ts";

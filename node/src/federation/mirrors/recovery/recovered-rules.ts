@@ -1,9 +1,9 @@
 /** Decides with which rules an erased collection comes back. */
 
-import { costsOf } from "../../../contract/collection-costs.ts";
-import { type CollectionRules, rulesOf, stricterRules, tightened } from "../../../contract/collection-rules.ts";
-import { custodyOf, narrowerCustody } from "../../../contract/custody.ts";
-import type { PresentId } from "../../../contract/present-id.ts";
+import { costsOf } from "../../../contract/collections/collection-costs.ts";
+import { type CollectionRules, rulesOf, stricterRules, tightened } from "../../../contract/collections/collection-rules.ts";
+import { custodyOf, narrowerCustody } from "../../../contract/collections/custody.ts";
+import type { PresentId } from "../../../contract/identity/present-id.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import {
   beforeDeletion,

@@ -3,7 +3,7 @@
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { BackedUp, BackupSource } from "../../../archive/trash/backup-source.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
-import type { Recovered } from "../../../contract/restore-status.ts";
+import type { Recovered } from "../../../model/collections/restore-status.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { CollectionOffer } from "../../../protocol/collection-messages.ts";
 import { beforeDeletion, knownHolders, trustedMirrors } from "../../../protocol/collection-record.ts";

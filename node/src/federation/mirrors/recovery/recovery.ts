@@ -6,9 +6,9 @@
 import type { PeerCaller } from "../../../archive/caller.ts";
 import { reopeningStep } from "../../../archive/lifecycle/closing-reasons.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
-import { typedAddress } from "../../../contract/federation-url.ts";
-import { literalId } from "../../../contract/present-id.ts";
-import type { Recoverable, Recovered, RestoreStatus } from "../../../contract/restore-status.ts";
+import { typedAddress } from "../../../contract/identity/federation-url.ts";
+import { literalId } from "../../../contract/identity/present-id.ts";
+import type { Recoverable, Recovered, RestoreStatus } from "../../../model/collections/restore-status.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { FenceError, type WriteFence } from "../../../platform/lifecycle/write-fence.ts";

@@ -14,7 +14,7 @@ import { journalIdentity } from "../../../archive/catalog/journal-identity.ts";
 import { internalEdit } from "../../../archive/edits/edits.ts";
 import type { RollbackCause } from "../../../archive/lifecycle/closing-marks.ts";
 import { handoverEdit } from "../../../archive/lifecycle/stored-handovers.ts";
-import type { PrimaryAssignment } from "../../../contract/primary-assignment.ts";
+import type { PrimaryAssignment } from "../../../contract/admin/primary-assignment.ts";
 import { membersOf } from "../../../contract/settings/accept-entries.ts";
 import { DAY_MS } from "../../../contract/time-units.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";

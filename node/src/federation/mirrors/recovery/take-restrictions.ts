@@ -1,6 +1,6 @@
 /** Gives a collection of this archive the restrictions of a record that it does not know. It only hides, so it can be repeated. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { CLOSED_RULES, type CollectionRules, tightened } from "../../../contract/collection-rules.ts";
+import { CLOSED_RULES, type CollectionRules, tightened } from "../../../contract/collections/collection-rules.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import {
   beforeDeletion,

@@ -4,8 +4,8 @@
  * again without it.
  */
 import type { FederatedRequest, ParsedQuery } from "../../../archive/archive.ts";
-import { copyNameOf } from "../../../contract/copy-name.ts";
-import { isIndexPeer } from "../../../contract/peer-roles.ts";
+import { copyNameOf } from "../../../model/collections/copy-name.ts";
+import { isIndexPeer } from "../../../model/peers/peer-roles.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { type Clock, Deadline } from "../../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";

@@ -4,9 +4,9 @@
  */
 import type { HoldingQueries, IntakeService } from "../../../archive/archive.ts";
 import type { ErasingIntake } from "../../../archive/erasure/erasing-intake.ts";
-import type { PolicyEntry } from "../../../contract/documents.ts";
-import { type MissingReason, shortageIn } from "../../../contract/federation-reports.ts";
-import type { FileOrigin } from "../../../contract/file-origin.ts";
+import type { PolicyEntry } from "../../../contract/documents/documents.ts";
+import { type MissingReason, shortageIn } from "../../../contract/reports/federation-reports.ts";
+import type { FileOrigin } from "../../../model/files/file-origin.ts";
 import type { Quota, Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { Throttle } from "../../../platform/limits/throttle.ts";
 import { SYNC_LIMITS } from "../../../protocol/sync-messages.ts";

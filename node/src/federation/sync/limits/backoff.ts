@@ -1,5 +1,5 @@
 /** The retry delays of sync, which a policy can override. Pure. */
-import type { PolicyEntry } from "../../../contract/documents.ts";
+import type { PolicyEntry } from "../../../contract/documents/documents.ts";
 import { DAY_MS } from "../../../contract/time-units.ts";
 import { type Backoff, backoffMs } from "../../../platform/scheduling/backoff.ts";
 

@@ -3,7 +3,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { randomFrom } from "../../../../../test/testkit/seeded-random.ts";
-import type { FederationDocument } from "../../../contract/documents.ts";
+import type { FederationDocument } from "../../../contract/documents/documents.ts";
 import { Throttle } from "../../../platform/limits/throttle.ts";
 import { SYSTEM_CLOCK } from "../../gossip/clock.ts";
 import { nodeThrottles } from "./throttle.ts";

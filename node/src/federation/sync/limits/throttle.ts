@@ -1,6 +1,6 @@
 /** The node's bandwidth limits for copies, repairs and serving. */
-import type { FederationDocument } from "../../../contract/documents.ts";
-import type { NodeLimits } from "../../../contract/speed-limits.ts";
+import type { FederationDocument } from "../../../contract/documents/documents.ts";
+import type { NodeLimits } from "../../../contract/documents/speed-limits.ts";
 import { Throttle } from "../../../platform/limits/throttle.ts";
 import { speedAt, speedOf } from "./windows.ts";
 

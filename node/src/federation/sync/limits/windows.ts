@@ -3,8 +3,8 @@
  * library.
  */
 import { Cron } from "croner";
-import type { PolicyEntry } from "../../../contract/documents.ts";
-import type { SpeedLimit, Window } from "../../../contract/speed-limits.ts";
+import type { PolicyEntry } from "../../../contract/documents/documents.ts";
+import type { SpeedLimit, Window } from "../../../contract/documents/speed-limits.ts";
 
 const DAYS = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"] as const;
 const MINUTES_A_DAY = 1_440;

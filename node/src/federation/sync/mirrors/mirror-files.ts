@@ -1,5 +1,5 @@
 /** Combines the states of a mirror's targets into one. Pure. */
-import type { SyncTarget } from "../../../contract/federation-reports.ts";
+import type { SyncTarget } from "../../../contract/reports/federation-reports.ts";
 import { bySeverity, type ReportedTarget } from "../report.ts";
 import type { Backlog } from "../wanted/calls.ts";
 import type { MirrorFiles } from "./mirror-source.ts";

@@ -1,7 +1,7 @@
 /** What the sync component needs to know about mirrors, and what it reports about their files. */
 import type { CaptureLimits } from "../../../archive/services/file-selection.ts";
-import type { MissingReason, Shortage, SyncTarget } from "../../../contract/federation-reports.ts";
-import type { TransferProgress } from "../../../contract/transfer-progress.ts";
+import type { MissingReason, Shortage, SyncTarget } from "../../../contract/reports/federation-reports.ts";
+import type { TransferProgress } from "../../../contract/reports/transfer-progress.ts";
 import type { CopyCounts } from "../replication/placement.ts";
 
 /** An archive from which the files of a mirror may be copied. */

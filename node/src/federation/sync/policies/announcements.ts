@@ -4,8 +4,8 @@
  */
 
 import type { HoldingQueries } from "../../../archive/archive.ts";
-import type { PolicyEntry } from "../../../contract/documents.ts";
-import type { SyncTarget } from "../../../contract/federation-reports.ts";
+import type { PolicyEntry } from "../../../contract/documents/documents.ts";
+import type { SyncTarget } from "../../../contract/reports/federation-reports.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { background } from "../../../platform/scheduling/background.ts";

@@ -4,9 +4,9 @@
  */
 
 import type { HoldingQueries } from "../../../archive/archive.ts";
-import { isWider } from "../../../contract/collection-rules.ts";
-import type { PolicyEntry } from "../../../contract/documents.ts";
-import type { DryRun } from "../../../contract/federation-reports.ts";
+import { isWider } from "../../../contract/collections/collection-rules.ts";
+import type { PolicyEntry } from "../../../contract/documents/documents.ts";
+import type { DryRun } from "../../../contract/reports/federation-reports.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import type { Backoff } from "../../../platform/scheduling/backoff.ts";

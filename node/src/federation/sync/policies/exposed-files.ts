@@ -6,7 +6,7 @@ import type { ArchiveServices } from "../../../archive/archive.ts";
 import { lastMirrorRules } from "../../../archive/collections/last-mirror-rules.ts";
 import { isMirror, rulesInForce } from "../../../archive/collections/mirror-states.ts";
 import type { KnownFile } from "../../../archive/history/file-history.ts";
-import { CLOSED_RULES, type CollectionRules } from "../../../contract/collection-rules.ts";
+import { CLOSED_RULES, type CollectionRules } from "../../../contract/collections/collection-rules.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import type { MirrorSource } from "../mirrors/mirror-source.ts";
 import { exposedBy, holdersPart, type Restrictions } from "./exposure.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { CollectionRules } from "../../../contract/collection-rules.ts";
+import type { CollectionRules } from "../../../contract/collections/collection-rules.ts";
 import { exposedBy, type Restrictions } from "./exposure.ts";
 
 const OPEN: CollectionRules = { access: "Public", embargoSeconds: 0, exclude: [] };

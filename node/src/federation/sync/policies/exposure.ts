@@ -1,7 +1,7 @@
 /** Compares what two collections of this archive show of the same file. Pure. */
 import { excludedPrefixes } from "../../../archive/catalog/exclusion.ts";
 import type { WithdrawnPage } from "../../../archive/withdrawals/withdrawn-pages.ts";
-import { areAsStrict, type CollectionRules, isRestricted } from "../../../contract/collection-rules.ts";
+import { areAsStrict, type CollectionRules, isRestricted } from "../../../contract/collections/collection-rules.ts";
 
 export interface Restrictions<Page = WithdrawnPage> {
   /** All of them apply. For a deleted or undeclared collection, these are its last rules. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { PolicyEntry } from "../../../contract/documents.ts";
+import type { PolicyEntry } from "../../../contract/documents/documents.ts";
 import { type PlanInput, planTargets, suspendedTargets, targetVersions } from "./plan.ts";
 
 const id = (letter: string) => letter.repeat(64);

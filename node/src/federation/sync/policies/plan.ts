@@ -1,7 +1,7 @@
 /** Decides which policy or mirror applies to each collection of each peer. Pure. */
 
 import type { CaptureLimits } from "../../../archive/services/file-selection.ts";
-import type { FederationDocument, PolicyEntry } from "../../../contract/documents.ts";
+import type { FederationDocument, PolicyEntry } from "../../../contract/documents/documents.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { limitsOf } from "../mirrors/mirror-limits.ts";
 import type { MirrorPlan } from "../mirrors/mirror-source.ts";

@@ -1,6 +1,6 @@
 /** Runners get a new plan when a change is announced, and only if it concerns them. */
 import { afterEach, expect, test, vi } from "vitest";
-import type { FederationDocument } from "../../../contract/documents.ts";
+import type { FederationDocument } from "../../../contract/documents/documents.ts";
 import type { PlanInput } from "./plan.ts";
 import { PolicyFollower } from "./policy-follower.ts";
 

@@ -1,7 +1,7 @@
 /** Gives pulls, announcements and dry runs their new plan when policies, mirrors, peers or collections change. */
 
-import type { FederationDocument } from "../../../contract/documents.ts";
-import type { PresentNodeId } from "../../../contract/present-id.ts";
+import type { FederationDocument } from "../../../contract/documents/documents.ts";
+import type { PresentNodeId } from "../../../contract/identity/present-id.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { aborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";

@@ -5,7 +5,7 @@ import { DatabaseSync } from "node:sqlite";
 import { expect, test, vi } from "vitest";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import { waitUntil } from "../../../../../test/testkit/wait-until.ts";
-import type { FederationDocument } from "../../../contract/documents.ts";
+import type { FederationDocument } from "../../../contract/documents/documents.ts";
 import { policyLines } from "../report.ts";
 import { MIGRATIONS, wantedQueries } from "../wanted/queries.ts";
 import type { PlannedTarget } from "./plan.ts";

@@ -2,8 +2,8 @@
 
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { PolicyEntry } from "../../../contract/documents.ts";
-import type { MissingReason, Shortage } from "../../../contract/federation-reports.ts";
+import type { PolicyEntry } from "../../../contract/documents/documents.ts";
+import type { MissingReason, Shortage } from "../../../contract/reports/federation-reports.ts";
 import { aborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { allOf, Throttle } from "../../../platform/limits/throttle.ts";
 import type { Requeue } from "../../../platform/scheduling/reconcile-queue.ts";

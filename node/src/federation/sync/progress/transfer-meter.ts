@@ -1,5 +1,5 @@
 /** Measures the transfers of a policy or a mirror into one collection. */
-import type { TransferProgress } from "../../../contract/transfer-progress.ts";
+import type { TransferProgress } from "../../../contract/reports/transfer-progress.ts";
 import type { Backlog } from "../wanted/calls.ts";
 
 /** The rate is averaged over this period. After a pause of this length, the counts start again. */

@@ -1,5 +1,5 @@
 /** Reports the progress of policies and mirrors for each collection, over all its peers. */
-import type { TransferProgress } from "../../../contract/transfer-progress.ts";
+import type { TransferProgress } from "../../../contract/reports/transfer-progress.ts";
 import { mirrorFilesOf } from "../mirrors/mirror-files.ts";
 import type { MirrorFiles } from "../mirrors/mirror-source.ts";
 import type { PlannedTarget } from "../policies/plan.ts";

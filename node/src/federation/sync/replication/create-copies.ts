@@ -1,9 +1,9 @@
 /** Creates the components for placement, audits and promises, and the store of wanted files that they share. */
 
 import type { PageWithdrawalService } from "../../../archive/services/withdrawal-service.ts";
-import { hidesCaptures } from "../../../contract/collection-rules.ts";
-import type { NodeConfig } from "../../../contract/config-schema.ts";
-import type { FederationDocument, PolicyEntry } from "../../../contract/documents.ts";
+import { hidesCaptures } from "../../../contract/collections/collection-rules.ts";
+import type { NodeConfig } from "../../../contract/config/config-schema.ts";
+import type { FederationDocument, PolicyEntry } from "../../../contract/documents/documents.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { copyCountsOf } from "../../../contract/settings/policies.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";

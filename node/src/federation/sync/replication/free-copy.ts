@@ -3,7 +3,7 @@
  * operation takes minutes at most, so no promise is older than an hour when the copy is deleted.
  */
 import { messageOf } from "../../../contract/coded-error.ts";
-import { shortId } from "../../../contract/peer-name.ts";
+import { shortId } from "../../../contract/identity/peer-name.ts";
 import { CopyError } from "./errors.ts";
 import type { Promises } from "./promises.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { PolicyEntry } from "../../../contract/documents.ts";
+import type { PolicyEntry } from "../../../contract/documents/documents.ts";
 import { RunClock, scheduleOf } from "./run-clock.ts";
 
 const HOUR_MS = 3_600_000;

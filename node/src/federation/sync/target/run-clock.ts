@@ -3,7 +3,7 @@
  * and windows of its policy.
  */
 
-import type { PolicyEntry } from "../../../contract/documents.ts";
+import type { PolicyEntry } from "../../../contract/documents/documents.ts";
 import { LONGEST_TIMER_MS } from "../../../platform/lifecycle/longest-timer.ts";
 import type { Schedule } from "../../../platform/scheduling/schedule.ts";
 import { Timetable } from "../../../platform/scheduling/timetable.ts";

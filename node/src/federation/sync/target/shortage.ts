@@ -1,5 +1,5 @@
 /** Makes a target wait after a file found no room, so that it does not fail for each of its other files too. */
-import { type MissingReason, SHORTAGES, type Shortage } from "../../../contract/federation-reports.ts";
+import { type MissingReason, SHORTAGES, type Shortage } from "../../../contract/reports/federation-reports.ts";
 
 /** Freed space raises no event, so the next files are tried after this time. */
 const RETRY_MS = 15_000;

@@ -2,7 +2,7 @@
  * The stored state of one collection of one peer. Counts are cached in memory, so reading them needs no call to the
  * store.
  */
-import { MISSING_REASONS, type MissingReason } from "../../../contract/federation-reports.ts";
+import { MISSING_REASONS, type MissingReason } from "../../../contract/reports/federation-reports.ts";
 import type { DueItem, NewItem, ReasonCounts, StoredPair, WantedCalls, WantedItem } from "../wanted/calls.ts";
 import type { WantedStore } from "../wanted/store.ts";
 

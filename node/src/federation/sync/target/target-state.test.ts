@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { MISSING_REASONS, type MissingReason } from "../../../contract/federation-reports.ts";
+import { MISSING_REASONS, type MissingReason } from "../../../contract/reports/federation-reports.ts";
 import { Tally } from "./target-files.ts";
 import { reportedCounts, reportedReason, stateOf, type TargetView } from "./target-state.ts";
 

@@ -1,5 +1,5 @@
 /** Derives the reported state of a target and its most severe reason. Pure. */
-import type { MissingReason, SyncTarget } from "../../../contract/federation-reports.ts";
+import type { MissingReason, SyncTarget } from "../../../contract/reports/federation-reports.ts";
 import { Tally } from "./target-files.ts";
 
 /** Reasons that remain until somebody removes their cause, most severe first. */

@@ -5,13 +5,13 @@
 import type { HeldFile, HoldingQueries } from "../../../archive/archive.ts";
 import { StorageError } from "../../../archive/storage/errors.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
-import { isWider } from "../../../contract/collection-rules.ts";
+import { isWider } from "../../../contract/collections/collection-rules.ts";
 import {
   type MissingReason,
   type Shortage,
   type SyncTarget,
   shortageIn,
-} from "../../../contract/federation-reports.ts";
+} from "../../../contract/reports/federation-reports.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Throttle } from "../../../platform/limits/throttle.ts";

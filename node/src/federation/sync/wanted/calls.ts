@@ -1,5 +1,5 @@
 /** The interface of the thread that stores wanted files. Uses only plain data, which can be sent between threads. */
-import type { MissingReason } from "../../../contract/federation-reports.ts";
+import type { MissingReason } from "../../../contract/reports/federation-reports.ts";
 
 export interface PairName {
   readonly peer: string;

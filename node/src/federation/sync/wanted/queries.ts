@@ -1,7 +1,7 @@
 /** SQL queries for wanted files and for the cursors into peers' lists. */
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from "node:sqlite";
 import { inTransaction, type Migration, prepared } from "../../../archive/storage/database.ts";
-import type { MissingReason } from "../../../contract/federation-reports.ts";
+import type { MissingReason } from "../../../contract/reports/federation-reports.ts";
 import {
   type DueItem,
   NEVER_MS,

@@ -1,5 +1,5 @@
 /** Writes the responses of pywb's CDX server as CDXJ, JSON, columns or links. Pure except for reading its input. */
-import { replayPath } from "../../../contract/replay-path.ts";
+import { replayPath } from "../../../contract/collections/replay-path.ts";
 import { asciiJson } from "../cdxj.ts";
 import type { Output } from "./params.ts";
 import { fieldName, fieldValue, lineFields, type PywbRow, textFields } from "./row.ts";

@@ -5,7 +5,7 @@
  * `filter`.
  */
 
-import { earliestTimestamp, latestTimestamp, timestampOf } from "../../../contract/timestamp.ts";
+import { earliestTimestamp, latestTimestamp, timestampOf } from "../../../model/captures/timestamp.ts";
 import { badQuery } from "../errors.ts";
 import { type KeyRange, keyRange } from "./range.ts";
 

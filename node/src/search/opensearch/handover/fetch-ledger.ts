@@ -8,7 +8,7 @@ import { basename, join } from "node:path";
 import { json } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { messageOf } from "../../../contract/coded-error.ts";
-import { MEMBER_PATHS, type OfferedLedger } from "../../../contract/member-api.ts";
+import { MEMBER_PATHS, type OfferedLedger } from "../../../model/replicas/member-api.ts";
 import { PeerError } from "../../../platform/outgoing/errors.ts";
 import type { MemberResponse } from "../../../platform/outgoing/member-connection.ts";
 import { background } from "../../../platform/scheduling/background.ts";

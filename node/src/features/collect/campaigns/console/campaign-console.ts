@@ -7,8 +7,8 @@ import {
   type Options,
   OWN_TERMS,
   type OwnTerms,
-} from "../../../../contract/campaign-requests.ts";
-import type { CampaignSitePage, CampaignSiteQuery, CampaignViews } from "../../../../contract/campaign-view.ts";
+} from "../../../../model/crawls/campaign-requests.ts";
+import type { CampaignSitePage, CampaignSiteQuery, CampaignViews } from "../../../../model/crawls/campaign-view.ts";
 import type { CrawlConfig } from "../../../../contract/settings/crawls.ts";
 import { untilAborted } from "../../../../platform/lifecycle/unless-aborted.ts";
 import type { CampaignStatus, Offers } from "../../../../protocol/campaign-status.ts";

@@ -3,7 +3,7 @@
  * checks those claims against the definition that it had before. Pure, except for reading blocks.
  */
 import { hash } from "node:crypto";
-import { canonicalJson } from "../../../../contract/canonical-json.ts";
+import { canonicalJson } from "../../../../contract/cryptography/canonical-json.ts";
 import type { Participation } from "../../../../contract/settings/participations.ts";
 import { PackedSet } from "../../../../platform/limits/packed-set.ts";
 import type { CampaignDefinition } from "../../../../protocol/campaign.ts";

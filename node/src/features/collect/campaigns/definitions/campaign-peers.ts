@@ -1,6 +1,6 @@
 /** What campaigns need to know of other archives. */
 
-import type { PresentNodeId } from "../../../../contract/present-id.ts";
+import type { PresentNodeId } from "../../../../contract/identity/present-id.ts";
 import type { GroupMembers } from "../../../../contract/settings/campaign.ts";
 
 export interface CampaignPeers extends GroupMembers {

@@ -2,7 +2,7 @@
 import type { NewEdit } from "../../../../archive/edits/edits.ts";
 import { type FollowedEntries, followEntries } from "../../../../archive/settings/follow-entries.ts";
 import type { Entry, SettingsView } from "../../../../archive/settings/settings.ts";
-import { isCrawlObject } from "../../../../contract/crawls-report.ts";
+import { isCrawlObject } from "../../../../contract/reports/crawls-report.ts";
 import type { Participation } from "../../../../contract/settings/participations.ts";
 import type { Pulled } from "../../../../federation/documents/document-follower.ts";
 import { DocumentWatch } from "../../../../federation/documents/document-watch.ts";

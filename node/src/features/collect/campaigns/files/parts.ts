@@ -2,7 +2,7 @@
 
 import type { ArchiveServices } from "../../../../archive/archive.ts";
 import type { ErasingIntake } from "../../../../archive/erasure/erasing-intake.ts";
-import type { PresentId, PresentNodeId } from "../../../../contract/present-id.ts";
+import type { PresentId, PresentNodeId } from "../../../../contract/identity/present-id.ts";
 import type { FollowedMirrors } from "../../../../federation/mirrors/follow/mirrors.ts";
 import type { CollectionRecords } from "../../../../federation/mirrors/records/interfaces.ts";
 import type { Sync } from "../../../../federation/sync/sync.ts";

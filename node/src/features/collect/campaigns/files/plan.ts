@@ -1,6 +1,6 @@
 /** Decides which of the reported files of a campaign this archive fetches, and from whom. Pure. */
 
-import type { PresentNodeId } from "../../../../contract/present-id.ts";
+import type { PresentNodeId } from "../../../../contract/identity/present-id.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
 import type { CampaignFile } from "../progress/campaign-files.ts";
 

@@ -1,5 +1,5 @@
 /** The sites of a run that is no longer the current one. Only its totals stay in memory. */
-import type { CampaignTotals } from "../../../../contract/campaign-view.ts";
+import type { CampaignTotals } from "../../../../model/crawls/campaign-view.ts";
 import type { RunLedger } from "./run-ledger.ts";
 import { type BoardFacts, SiteBoard } from "./site-board.ts";
 

@@ -1,7 +1,7 @@
 /** The merged views of all campaigns, for pages, reports, files and the work. Each is updated when it is next read. */
 
-import type { CampaignViews } from "../../../../contract/campaign-view.ts";
-import { omittedUrls } from "../../../../contract/campaign-view.ts";
+import type { CampaignViews } from "../../../../model/crawls/campaign-view.ts";
+import { omittedUrls } from "../../../../model/crawls/campaign-view.ts";
 import type { Measured } from "../../../../protocol/campaign-messages.ts";
 import type { HeldCampaigns } from "../definitions/held-campaigns.ts";
 import type { HeldReports } from "../reports/held-reports.ts";

@@ -1,5 +1,5 @@
 /** When the last sites of a run ended, and how long the others will take at that pace. */
-import type { CampaignTotals } from "../../../../contract/campaign-view.ts";
+import type { CampaignTotals } from "../../../../model/crawls/campaign-view.ts";
 
 /** Hundreds of sites may end at once, because they share a file. So the seconds in which any ended are counted. */
 const KEPT_SECONDS = 200;

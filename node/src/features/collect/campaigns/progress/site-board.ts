@@ -1,5 +1,5 @@
 /** The states of all sites of a run. A report updates only the sites that it names; a change of members updates all. */
-import type { CampaignSite, CampaignSiteQuery } from "../../../../contract/campaign-view.ts";
+import type { CampaignSite, CampaignSiteQuery } from "../../../../model/crawls/campaign-view.ts";
 import type { SiteIndex } from "../definitions/site-index.ts";
 import { SiteQueues } from "../work/site-queues.ts";
 import { type Claim, isLive, type Member, type SiteOutcome, takesWork } from "./facts.ts";

@@ -1,6 +1,6 @@
 /** The state of one site in a run, from the definition and from what members report of it. Pure. */
-import type { BlockReason, SiteRefusal, SiteState } from "../../../../contract/campaign-view.ts";
-import { FAILURES } from "../../../../contract/crawl-requests.ts";
+import type { BlockReason, SiteRefusal, SiteState } from "../../../../model/crawls/campaign-view.ts";
+import { FAILURES } from "../../../../model/crawls/crawl-requests.ts";
 import type { CampaignDefinition } from "../../../../protocol/campaign.ts";
 import { type Assignment, assignmentAmong, standingClaim } from "../work/assignment.ts";
 import { type Claim, isLive, lacksFiles, type Member, type SiteOutcome } from "./facts.ts";

@@ -4,7 +4,7 @@ import type {
   CampaignState,
   CampaignTotals,
   ParticipantState,
-} from "../../../../contract/campaign-view.ts";
+} from "../../../../model/crawls/campaign-view.ts";
 import type { Member } from "./facts.ts";
 import type { LackingSites } from "./tally.ts";
 

@@ -1,5 +1,5 @@
 /** Sums of the sites of a run, in all and for each crawler. A site that changes is subtracted and added again. */
-import { type CampaignParticipant, type CampaignTotals, lacksPage } from "../../../../contract/campaign-view.ts";
+import { type CampaignParticipant, type CampaignTotals, lacksPage } from "../../../../model/crawls/campaign-view.ts";
 import type { SiteRules, Verdict } from "./site-verdict.ts";
 
 export type CrawlerTotals = Pick<CampaignParticipant, "crawling" | "sites" | "refused" | "pages" | "bytes">;

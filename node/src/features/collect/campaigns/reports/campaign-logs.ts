@@ -1,6 +1,6 @@
 /** The logs of all members of one campaign, within their limits. A batch is stored before anyone sees it. */
 
-import type { PresentNodeId } from "../../../../contract/present-id.ts";
+import type { PresentNodeId } from "../../../../contract/identity/present-id.ts";
 import { Semaphore } from "../../../../platform/limits/semaphore.ts";
 import type { LogHead, LogPage } from "../../../../protocol/campaign-report-messages.ts";
 import type { ReportKey, SignedBatch, SignedStatus } from "../../../../protocol/campaign-report-signatures.ts";

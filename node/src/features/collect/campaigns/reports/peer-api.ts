@@ -2,7 +2,7 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { FEDERATION_PATH } from "../../../../contract/federation-url.ts";
+import { FEDERATION_PATH } from "../../../../contract/identity/federation-url.ts";
 import { type TagSource, waitFor } from "../../../../federation/documents/document-tags.ts";
 import { CAMPAIGN_REPORTS, LogQuerySchema, SummaryQuerySchema } from "../../../../protocol/campaign-report-messages.ts";
 import type { CallerOf } from "../../../../web/requests/authenticate.ts";

@@ -1,6 +1,6 @@
 /** Fetches from one member what this archive lacks of a campaign's reports, and verifies it. */
 
-import type { PresentNodeId } from "../../../../contract/present-id.ts";
+import type { PresentNodeId } from "../../../../contract/identity/present-id.ts";
 import { anySignal } from "../../../../platform/lifecycle/any-signal.ts";
 import { Semaphore } from "../../../../platform/limits/semaphore.ts";
 import { countOf, type LogHead, type Summary, tagOf } from "../../../../protocol/campaign-report-messages.ts";

@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import Type from "typebox";
 import type { Edit, EditService, NewEdit } from "../../../../archive/edits/edits.ts";
-import type { Delegation } from "../../../../contract/delegation.ts";
+import type { Delegation } from "../../../../contract/identity/delegation.ts";
 import { lazyValidator } from "../../../../platform/lazy-validator.ts";
 import {
   keyed,

@@ -1,5 +1,5 @@
 /** Who is to crawl a site. Every member computes the same from the definition and the reports. Pure. */
-import type { BlockReason } from "../../../../contract/campaign-view.ts";
+import type { BlockReason } from "../../../../model/crawls/campaign-view.ts";
 import { type Claim, type Member, takesWork } from "../progress/facts.ts";
 
 export interface SiteNeeds {

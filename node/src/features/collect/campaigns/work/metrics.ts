@@ -1,6 +1,6 @@
 /** Metrics of campaigns, read from their merged views at each scrape. */
 import { Gauge, type Registry } from "prom-client";
-import { type CampaignProgress, SITE_STATES } from "../../../../contract/campaign-view.ts";
+import { type CampaignProgress, SITE_STATES } from "../../../../model/crawls/campaign-view.ts";
 
 type Sample = readonly [value: number, labels?: Readonly<Record<string, string>>];
 

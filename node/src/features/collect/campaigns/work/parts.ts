@@ -2,7 +2,7 @@
 
 import type { IntakeService } from "../../../../archive/archive.ts";
 import type { BrowserLimit } from "../../../../collect/browser/browser-limit.ts";
-import type { PresentNodeId } from "../../../../contract/present-id.ts";
+import type { PresentNodeId } from "../../../../contract/identity/present-id.ts";
 import type { Logger } from "../../../../platform/observability/logging.ts";
 import type { HeldCampaigns } from "../definitions/held-campaigns.ts";
 import type { Contributions } from "../files/contributions.ts";

@@ -1,6 +1,6 @@
 /** The waiting sites of a run by their assignment, from which a member chooses those that it claims. */
 
-import type { PresentNodeId } from "../../../../contract/present-id.ts";
+import type { PresentNodeId } from "../../../../contract/identity/present-id.ts";
 import type { SiteIndex } from "../definitions/site-index.ts";
 import type { Member } from "../progress/facts.ts";
 import type { Assignment } from "./assignment.ts";

@@ -1,6 +1,6 @@
 /** Says in one sentence what the last crawl of a site found, as the reason for its state, such as `blocked` or `moved`. Pure. */
-import type { SiteRun, StateCause } from "../../../../contract/site-history.ts";
-import type { SiteStatus } from "../../../../contract/site-status.ts";
+import type { SiteRun, StateCause } from "../../../../model/sites/site-history.ts";
+import type { SiteStatus } from "../../../../model/sites/site-status.ts";
 import { catalog } from "../../../../web/ui/catalog.ts";
 import type { Language } from "../../../../web/ui/language.ts";
 

@@ -1,7 +1,7 @@
 /** The schemas of the operations on the records of sites. */
 import Type, { type TNull, type TOptional, type TProperties, type TUnion } from "typebox";
-import { SITE_URL } from "../../../../contract/site-address.ts";
-import { SiteFieldsSchema } from "../../../../contract/site-record.ts";
+import { SITE_URL } from "../../../../contract/collections/site-address.ts";
+import { SiteFieldsSchema } from "../../../../contract/collections/site-record.ts";
 
 export const Address = Type.String({ ...SITE_URL, description: "A host or a URL prefix, such as `example.org/club/`" });
 

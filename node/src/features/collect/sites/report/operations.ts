@@ -1,5 +1,5 @@
 /** The operations that report which sites a collection gained and lost in a period, and how much was captured of each site. */
-import { dashedDay, earliestTimestamp, latestTimestamp, timestampOf } from "../../../../contract/timestamp.ts";
+import { dashedDay, earliestTimestamp, latestTimestamp, timestampOf } from "../../../../model/captures/timestamp.ts";
 import { OperationError } from "../../../../operations/errors.ts";
 import { contributorOf } from "../../../../operations/operation.ts";
 import { periodIn } from "../../../../web/requests/typed-date.ts";

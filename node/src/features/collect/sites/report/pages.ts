@@ -1,6 +1,6 @@
 /** The report about the sites of a collection, as a page that prints without its controls. Pure. */
 import type { StoredAmount } from "../../../../archive/services/site-list.ts";
-import { parseSite } from "../../../../contract/site-address.ts";
+import { parseSite } from "../../../../contract/collections/site-address.ts";
 import { catalog } from "../../../../web/ui/catalog.ts";
 import { errorNotice, table, urlText } from "../../../../web/ui/elements.ts";
 import { FORMATS } from "../../../../web/ui/formats.ts";

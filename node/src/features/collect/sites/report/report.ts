@@ -3,9 +3,9 @@
  * captures and bytes each site got. Pure.
  */
 import type { SiteUsage, StoredAmount } from "../../../../archive/services/site-list.ts";
-import { isLost } from "../../../../contract/site-history.ts";
-import type { SiteRecord } from "../../../../contract/site-record.ts";
-import type { SiteStatus } from "../../../../contract/site-status.ts";
+import { isLost } from "../../../../model/sites/site-history.ts";
+import type { SiteRecord } from "../../../../contract/collections/site-record.ts";
+import type { SiteStatus } from "../../../../model/sites/site-status.ts";
 import type { ReportedSite, SiteReport } from "./schemas.ts";
 
 export interface KnownSite {

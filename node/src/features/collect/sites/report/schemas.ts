@@ -1,8 +1,8 @@
 /** The schemas of the report about a collection's sites, and of the request for it. */
 import Type, { type Static } from "typebox";
-import { CopySummarySchema } from "../../../../contract/copy-map.ts";
-import { count, flag, list, optionalText, text } from "../../../../contract/schema-fields.ts";
-import { SITE_STATES } from "../../../../contract/site-history.ts";
+import { CopySummarySchema } from "../../../../contract/reports/copy-map.ts";
+import { count, flag, list, optionalText, text } from "../../../../contract/schemas/schema-fields.ts";
+import { SITE_STATES } from "../../../../model/sites/site-history.ts";
 import { typedDate } from "../../../../web/requests/typed-date.ts";
 import { CollectionName } from "../../../../web/responses/schemas.ts";
 

@@ -2,7 +2,7 @@
  * The confirmation page for "Accept" on sites whose start page now shows unrelated content, as after a takeover of the domain.
  * Accepting cannot be undone: later crawls are compared with the new content, and no longer with the old. Pure.
  */
-import type { SiteRecord } from "../../../../contract/site-record.ts";
+import type { SiteRecord } from "../../../../contract/collections/site-record.ts";
 import { formTokenField } from "../../../../web/ui/elements.ts";
 import { hiddenFields } from "../../../../web/ui/form-controls.ts";
 import { html } from "../../../../web/ui/html.ts";

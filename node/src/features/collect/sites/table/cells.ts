@@ -4,9 +4,9 @@
  */
 import { type CrawlOptions, crawlFieldsOf, withCrawlFields } from "../../../../contract/settings/crawl-fields.ts";
 import type { SiteFrequency } from "../../../../contract/settings/site-care.ts";
-import { addressOfSite, parseSite } from "../../../../contract/site-address.ts";
-import { type SiteFields, type SiteRecord, startUrlOf } from "../../../../contract/site-record.ts";
-import { SHOWN } from "../../../../contract/site-table.ts";
+import { addressOfSite, parseSite } from "../../../../contract/collections/site-address.ts";
+import { type SiteFields, type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
+import { SHOWN } from "./limits.ts";
 import { tidied } from "../../../../platform/url-lists/url-list.ts";
 import { csvLine } from "../../../../web/responses/csv.ts";
 

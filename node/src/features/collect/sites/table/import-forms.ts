@@ -1,5 +1,5 @@
 /** The form that takes a spreadsheet of sites, and the preview of its import. Pure. */
-import { isSinglePage } from "../../../../contract/site-address.ts";
+import { isSinglePage } from "../../../../contract/collections/site-address.ts";
 import { formTokenField, joined, table } from "../../../../web/ui/elements.ts";
 import { notSavedNotice } from "../../../../web/ui/entries.ts";
 import { checkbox, hiddenFields, linesField, selectField } from "../../../../web/ui/form-controls.ts";

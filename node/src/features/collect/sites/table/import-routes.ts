@@ -3,7 +3,7 @@ import type { FastifyReply } from "fastify";
 import Type, { type Static } from "typebox";
 import { hasRole } from "../../../../archive/caller.ts";
 import { SITE_FREQUENCIES } from "../../../../contract/settings/site-care.ts";
-import { MAX_IMPORT_BYTES } from "../../../../contract/site-table.ts";
+import { MAX_IMPORT_BYTES } from "./limits.ts";
 import { contributorIn } from "../../../../web/requests/declarations.ts";
 import { refusalOf } from "../../../../web/requests/entry-forms.ts";
 import { addMultipartForms } from "../../../../web/requests/multipart-forms.ts";

@@ -1,11 +1,11 @@
 /** The staff's page of one site: what its last crawl found, and the form that edits its description and crawl settings. Pure. */
 import type { SettingOwner } from "../../../../contract/settings/kinds.ts";
 import { SITE_LIMITS } from "../../../../contract/settings/sites.ts";
-import { isSinglePage } from "../../../../contract/site-address.ts";
-import { type SiteRecord, startUrlOf } from "../../../../contract/site-record.ts";
-import type { SiteStatus } from "../../../../contract/site-status.ts";
-import { SHOWN } from "../../../../contract/site-table.ts";
-import { timestampOf } from "../../../../contract/timestamp.ts";
+import { isSinglePage } from "../../../../contract/collections/site-address.ts";
+import { type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
+import type { SiteStatus } from "../../../../model/sites/site-status.ts";
+import { SHOWN } from "./limits.ts";
+import { timestampOf } from "../../../../model/captures/timestamp.ts";
 import { formTokenField } from "../../../../web/ui/elements.ts";
 import { notSavedNotice, ownerNote } from "../../../../web/ui/entries.ts";
 import { hiddenFields, inputField, linesField, selectField } from "../../../../web/ui/form-controls.ts";

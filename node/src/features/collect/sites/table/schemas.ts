@@ -1,10 +1,10 @@
 /** The schemas of the table of sites and of its import. */
 import Type, { type Static } from "typebox";
 import type { CrawlObstacle } from "../../../../collect/crawl/crawl-service.ts";
-import type { ValueOf } from "../../../../contract/schema-fields.ts";
+import type { ValueOf } from "../../../../contract/schemas/schema-fields.ts";
 import { SITE_FREQUENCIES } from "../../../../contract/settings/site-care.ts";
-import { SiteStatusSchema } from "../../../../contract/site-status.ts";
-import { SITE_TABLE_FILTERS, SITE_TABLE_ORDERS } from "../../../../contract/site-table.ts";
+import { SiteStatusSchema } from "../../../../model/sites/site-status.ts";
+import { SITE_TABLE_FILTERS, SITE_TABLE_ORDERS } from "./limits.ts";
 import { TypedName } from "../../../curate/collection-settings/schemas.ts";
 import { COLUMNS } from "./cells.ts";
 

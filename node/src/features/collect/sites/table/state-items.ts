@@ -2,10 +2,10 @@
  * Renders a site's state (such as "unreachable"), what its crawls found that led to this state, and the buttons with which a
  * curator responds. Both the table of sites and the page of one site use these parts. Pure.
  */
-import { siteWithdrawalAddress } from "../../../../contract/address-in-time.ts";
+import { siteWithdrawalAddress } from "../../../../model/takedowns/address-in-time.ts";
 import { SITE_FREQUENCIES } from "../../../../contract/settings/site-care.ts";
-import { parseSite } from "../../../../contract/site-address.ts";
-import type { SiteRemedy, SiteStatus } from "../../../../contract/site-status.ts";
+import { parseSite } from "../../../../contract/collections/site-address.ts";
+import type { SiteRemedy, SiteStatus } from "../../../../model/sites/site-status.ts";
 import { catalog } from "../../../../web/ui/catalog.ts";
 import { formTokenField, joined, stateMark } from "../../../../web/ui/elements.ts";
 import { hiddenFields } from "../../../../web/ui/form-controls.ts";

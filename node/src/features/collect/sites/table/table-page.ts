@@ -1,7 +1,7 @@
 /** Two pages for the staff: the table of a collection's sites, and the list of collections that leads to these tables. Pure. */
-import { isSinglePage } from "../../../../contract/site-address.ts";
-import { SITE_STATES } from "../../../../contract/site-history.ts";
-import { SHOWN } from "../../../../contract/site-table.ts";
+import { isSinglePage } from "../../../../contract/collections/site-address.ts";
+import { SITE_STATES } from "../../../../model/sites/site-history.ts";
+import { SHOWN } from "./limits.ts";
 import { errorNotice, formTokenField, pageHeading, stateMark, successNotice } from "../../../../web/ui/elements.ts";
 import { entryList, notSavedNotice } from "../../../../web/ui/entries.ts";
 import { checkbox, hiddenFields, inputField, selectField } from "../../../../web/ui/form-controls.ts";

@@ -1,7 +1,7 @@
 /** Filters and sorts the table of sites. Pure. */
 import { SITE_FREQUENCIES } from "../../../../contract/settings/site-care.ts";
-import { SITE_STATES } from "../../../../contract/site-history.ts";
-import type { SiteRecord } from "../../../../contract/site-record.ts";
+import { SITE_STATES } from "../../../../model/sites/site-history.ts";
+import type { SiteRecord } from "../../../../contract/collections/site-record.ts";
 import { shownAddress } from "../../../read/site-list/site-items.ts";
 import type { TableRow, TableView } from "./schemas.ts";
 

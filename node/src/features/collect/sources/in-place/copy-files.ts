@@ -10,7 +10,7 @@ import { prepared } from "../../../../archive/storage/database.ts";
 import { isFileFault, StorageError } from "../../../../archive/storage/errors.ts";
 import { chunksFrom } from "../../../../archive/warc/index.ts";
 import { messageOf } from "../../../../contract/coded-error.ts";
-import type { InPlaceStatus } from "../../../../contract/in-place-status.ts";
+import type { InPlaceStatus } from "../../../../contract/reports/in-place-status.ts";
 import { dataFiles } from "../../../../platform/config/data-files.ts";
 import type { Logger } from "../../../../platform/observability/logging.ts";
 import { Scheduler } from "../../../../platform/scheduling/scheduler.ts";

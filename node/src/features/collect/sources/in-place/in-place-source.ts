@@ -8,7 +8,7 @@ import type { InPlaceFiles } from "../../../../archive/locations/in-place/in-pla
 import type { Site } from "../../../../archive/locations/in-place/place.ts";
 import { StorageError } from "../../../../archive/storage/errors.ts";
 import { messageOf } from "../../../../contract/coded-error.ts";
-import type { InPlaceStatus } from "../../../../contract/in-place-status.ts";
+import type { InPlaceStatus } from "../../../../contract/reports/in-place-status.ts";
 import type { Allowance } from "../../../../contract/settings/allowances.ts";
 import type { SourceConfig } from "../../../../contract/settings/sources.ts";
 import { unlessAborted } from "../../../../platform/lifecycle/unless-aborted.ts";

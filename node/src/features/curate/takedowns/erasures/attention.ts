@@ -2,7 +2,7 @@
  * Reports the erasures of pages that are stalled or have lost a rewritten file. They appear among the archive's problems and,
  * where an administrator can resolve them with one choice, among the pending decisions.
  */
-import type { ErasureStatus } from "../../../../contract/page-erasure.ts";
+import type { ErasureStatus } from "../../../../model/takedowns/page-erasure.ts";
 import type { Language } from "../../../../web/ui/language.ts";
 import type { Decision, DecisionSource } from "../../../operate/decisions/decision.ts";
 import type { FeatureOptions } from "../../../options.ts";

@@ -1,5 +1,5 @@
 /** Says why an erasure is not complete, and what to do. Pure. */
-import type { ErasureObstacle } from "../../../../contract/page-erasure.ts";
+import type { ErasureObstacle } from "../../../../model/takedowns/page-erasure.ts";
 import { catalog } from "../../../../web/ui/catalog.ts";
 import type { Language } from "../../../../web/ui/language.ts";
 

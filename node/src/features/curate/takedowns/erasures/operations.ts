@@ -3,9 +3,9 @@
 import Type from "typebox";
 import { hasRole } from "../../../../archive/caller.ts";
 import { ErasureError } from "../../../../archive/erasure/errors.ts";
-import { type AddressInTime, addressProblem, hasInvalidDate } from "../../../../contract/address-in-time.ts";
-import { type ErasureStatus, ErasureStatusSchema } from "../../../../contract/page-erasure.ts";
-import { TAKEDOWN_FIELDS } from "../../../../contract/page-withdrawal.ts";
+import { type AddressInTime, addressProblem, hasInvalidDate } from "../../../../model/takedowns/address-in-time.ts";
+import { type ErasureStatus, ErasureStatusSchema } from "../../../../model/takedowns/page-erasure.ts";
+import { TAKEDOWN_FIELDS } from "../../../../model/takedowns/page-withdrawal.ts";
 import { OperationError } from "../../../../operations/errors.ts";
 import { adminOf, type Call } from "../../../../operations/operation.ts";
 import { CollectionName } from "../../../../web/responses/schemas.ts";

@@ -1,8 +1,8 @@
 /** The pages before and after the withdrawal of a file. Pure. */
 
 import type { BlobInfo } from "../../../../archive/archive.ts";
-import type { RemovedCopies } from "../../../../contract/effects.ts";
-import type { FileOrigin } from "../../../../contract/file-origin.ts";
+import type { RemovedCopies } from "../../../../model/collections/effects.ts";
+import type { FileOrigin } from "../../../../model/files/file-origin.ts";
 import { catalog } from "../../../../web/ui/catalog.ts";
 import { formTokenField, joined, urlText } from "../../../../web/ui/elements.ts";
 import { type Html, html } from "../../../../web/ui/html.ts";

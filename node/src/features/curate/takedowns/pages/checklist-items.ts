@@ -2,7 +2,7 @@
  * The checklist that offers to withdraw related addresses together with a page, such as its images or the same path with
  * another query. Renders the checkboxes, and reads the ticked ones from the submitted form. Pure.
  */
-import type { RelatedAddress, RelatedAddresses } from "../../../../contract/page-withdrawal.ts";
+import type { RelatedAddress, RelatedAddresses } from "../../../../model/takedowns/page-withdrawal.ts";
 import { urlText } from "../../../../web/ui/elements.ts";
 import { type Html, html } from "../../../../web/ui/html.ts";
 import type { Language } from "../../../../web/ui/language.ts";

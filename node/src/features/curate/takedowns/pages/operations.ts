@@ -4,13 +4,13 @@ import Type from "typebox";
 import { hasRole } from "../../../../archive/caller.ts";
 import type { PageFiles } from "../../../../archive/erasure/page-files.ts";
 import type { PageWithdrawalService, WithdrawnPage } from "../../../../archive/services/withdrawal-service.ts";
-import { type AddressInTime, addressProblem, hasInvalidDate } from "../../../../contract/address-in-time.ts";
+import { type AddressInTime, addressProblem, hasInvalidDate } from "../../../../model/takedowns/address-in-time.ts";
 import {
   HiddenPreviewSchema,
   PageWithdrawalSchema,
   RelatedAddressesSchema,
   TAKEDOWN_FIELDS,
-} from "../../../../contract/page-withdrawal.ts";
+} from "../../../../model/takedowns/page-withdrawal.ts";
 import { OperationError } from "../../../../operations/errors.ts";
 import { adminOf, type Call, operationsWith } from "../../../../operations/operation.ts";
 import { untilAborted } from "../../../../platform/lifecycle/unless-aborted.ts";

@@ -1,16 +1,16 @@
 /** Withdraws pages by their address: the form, what it would hide, and what is withdrawn already. Pure. */
 
 import type { WithdrawnPage } from "../../../../archive/services/withdrawal-service.ts";
-import { hasInvalidDate, hiddenPeriod } from "../../../../contract/address-in-time.ts";
+import { hasInvalidDate, hiddenPeriod } from "../../../../model/takedowns/address-in-time.ts";
 import {
   type Bounds,
   type BoundsProblem,
   MAX_DATE_CHARS,
   parseBounds,
   writtenDate,
-} from "../../../../contract/date-input.ts";
-import type { ErasureStatus } from "../../../../contract/page-erasure.ts";
-import type { HiddenPreview, RelatedAddresses } from "../../../../contract/page-withdrawal.ts";
+} from "../../../../contract/input/date-input.ts";
+import type { ErasureStatus } from "../../../../model/takedowns/page-erasure.ts";
+import type { HiddenPreview, RelatedAddresses } from "../../../../model/takedowns/page-withdrawal.ts";
 import { errorNotice, formTokenField, joined, successNotice, table } from "../../../../web/ui/elements.ts";
 import { FORMATS } from "../../../../web/ui/formats.ts";
 import { type Html, html } from "../../../../web/ui/html.ts";

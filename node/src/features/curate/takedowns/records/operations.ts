@@ -7,7 +7,7 @@ import {
   type TakedownItem,
   type TakedownRecord,
   TakedownRecordSchema,
-} from "../../../../contract/takedown-record.ts";
+} from "../../../../model/takedowns/takedown-record.ts";
 import { OperationError } from "../../../../operations/errors.ts";
 import { adminOf, type Call } from "../../../../operations/operation.ts";
 import { anySignal } from "../../../../platform/lifecycle/any-signal.ts";

@@ -1,5 +1,5 @@
 /** The printable record of a takedown. Pure. */
-import type { TakedownRecord } from "../../../../contract/takedown-record.ts";
+import type { TakedownRecord } from "../../../../model/takedowns/takedown-record.ts";
 import { html } from "../../../../web/ui/html.ts";
 import type { Language } from "../../../../web/ui/language.ts";
 import { pageOf } from "../../../../web/ui/layout.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { ErasureStatus } from "../../../../contract/page-erasure.ts";
-import type { TakedownItem, TakedownRecord } from "../../../../contract/takedown-record.ts";
+import type { ErasureStatus } from "../../../../model/takedowns/page-erasure.ts";
+import type { TakedownItem, TakedownRecord } from "../../../../model/takedowns/takedown-record.ts";
 import { recordText } from "./record-items.ts";
 
 const at = "2027-01-04T09:00:00Z";

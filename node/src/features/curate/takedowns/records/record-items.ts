@@ -1,6 +1,6 @@
 /** Turns the record of a takedown into headings and sentences, for its web page and for the command line. Pure. */
-import { writtenDate } from "../../../../contract/date-input.ts";
-import type { TakedownItem, TakedownRecord } from "../../../../contract/takedown-record.ts";
+import { writtenDate } from "../../../../contract/input/date-input.ts";
+import type { TakedownItem, TakedownRecord } from "../../../../model/takedowns/takedown-record.ts";
 import type { Language } from "../../../../web/ui/language.ts";
 import { ERASURE_TEXTS } from "../erasures/obstacle-items.ts";
 import {

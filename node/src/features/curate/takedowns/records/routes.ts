@@ -1,6 +1,6 @@
 /** `/_takedown`: the record of one takedown, for staff. */
 import Type from "typebox";
-import { TakedownId } from "../../../../contract/takedown-record.ts";
+import { TakedownId } from "../../../../model/takedowns/takedown-record.ts";
 import { adminIn } from "../../../../web/requests/declarations.ts";
 import { pageRoute } from "../../../../web/requests/page-routes.ts";
 import { CollectionName } from "../../../../web/responses/schemas.ts";

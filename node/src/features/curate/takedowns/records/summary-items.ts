@@ -1,6 +1,6 @@
 /** The beginning of a takedown's record: how far the takedown has come, and what it still waits for. Pure. */
-import type { ErasureStatus } from "../../../../contract/page-erasure.ts";
-import type { TakedownItem, TakedownRecord } from "../../../../contract/takedown-record.ts";
+import type { ErasureStatus } from "../../../../model/takedowns/page-erasure.ts";
+import type { TakedownItem, TakedownRecord } from "../../../../model/takedowns/takedown-record.ts";
 import { catalog } from "../../../../web/ui/catalog.ts";
 import type { Language } from "../../../../web/ui/language.ts";
 import { obstacleText } from "../erasures/obstacle-items.ts";

@@ -1,6 +1,6 @@
 /** Withdrawal requests from peers and to peers. Pure. */
 
-import { writtenDate } from "../../../../contract/date-input.ts";
+import { writtenDate } from "../../../../contract/input/date-input.ts";
 import type { ReceivedRequest } from "../../../../federation/withdrawals/received-requests.ts";
 import type { SentRequest } from "../../../../federation/withdrawals/sent-requests.ts";
 import type { WithdrawalRequest } from "../../../../protocol/withdrawal-request.ts";

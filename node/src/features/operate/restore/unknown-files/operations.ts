@@ -3,7 +3,7 @@ import Type from "typebox";
 import { BucketError } from "../../../../archive/bucket/errors.ts";
 import { OffloadError } from "../../../../buckets/offload/errors.ts";
 import { UnknownFileSchema } from "../../../../buckets/offload/restore/unknown-list.ts";
-import { Sha256Hex } from "../../../../contract/sha256.ts";
+import { Sha256Hex } from "../../../../contract/cryptography/sha256.ts";
 import { OperationError } from "../../../../operations/errors.ts";
 import { CollectionName } from "../../../../web/responses/schemas.ts";
 import { operation } from "../../../declare.ts";

@@ -2,7 +2,7 @@
 
 import type { FederatedResponse } from "../../../../archive/archive.ts";
 import type { OmissionList } from "../../../../archive/services/omission-service.ts";
-import type { Omission } from "../../../../contract/text-omissions.ts";
+import type { Omission } from "../../../../model/search/text-omissions.ts";
 import { catalog } from "../../../../web/ui/catalog.ts";
 import { joined, table } from "../../../../web/ui/elements.ts";
 import { FORMATS } from "../../../../web/ui/formats.ts";

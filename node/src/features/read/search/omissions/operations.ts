@@ -1,6 +1,6 @@
 /** The operation that lists the captures whose text is not or not fully searchable. */
 import Type from "typebox";
-import { OMISSION_CODES, OMISSIONS } from "../../../../contract/text-omissions.ts";
+import { OMISSION_CODES, OMISSIONS } from "../../../../model/search/text-omissions.ts";
 import { adminOf } from "../../../../operations/operation.ts";
 import { NEXT, PAGING } from "../../../../web/responses/paging.ts";
 import { CollectionName, Hash } from "../../../../web/responses/schemas.ts";
