@@ -2,8 +2,8 @@
 import { stat } from "node:fs/promises";
 import { loadavg } from "node:os";
 import { join } from "node:path";
-import { SITE_ORDERS } from "../../node/src/model/sites/site-orders.ts";
 import { SITES_PER_PAGE } from "../../node/src/features/read/site-list/site-items.ts";
+import { SITE_ORDERS } from "../../node/src/model/sites/site-orders.ts";
 import { logIn } from "../testkit/clients/logged-in.ts";
 import { sendNodeCommand } from "../testkit/clients/running-node.ts";
 import { NodeArchive } from "../testkit/clients/uploads.ts";

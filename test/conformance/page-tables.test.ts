@@ -4,11 +4,11 @@ import { readdirSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import type { TSchema } from "typebox";
 import { describe, expect, test } from "vitest";
-import { CapabilitySchema } from "../../node/src/contract/config/config-schema.ts";
-import { DelegationSchema } from "../../node/src/contract/identity/delegation.ts";
-import { DOMAINS } from "../../node/src/contract/cryptography/domains.ts";
-import { InvitationSchema } from "../../node/src/contract/identity/invitation.ts";
 import { PlacementSchema } from "../../node/src/contract/collections/placement.ts";
+import { CapabilitySchema } from "../../node/src/contract/config/config-schema.ts";
+import { DOMAINS } from "../../node/src/contract/cryptography/domains.ts";
+import { DelegationSchema } from "../../node/src/contract/identity/delegation.ts";
+import { InvitationSchema } from "../../node/src/contract/identity/invitation.ts";
 import { SignedRecoverySchema } from "../../node/src/contract/identity/recovery.ts";
 import { SignedSuccessionSchema } from "../../node/src/contract/identity/succession.ts";
 import {

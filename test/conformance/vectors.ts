@@ -6,11 +6,11 @@
 import { createHash, createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
 import { Readable } from "node:stream";
 import { canonicalJson } from "../../node/src/contract/cryptography/canonical-json.ts";
-import { recoveryKeyHash, signDelegation } from "../../node/src/contract/identity/delegation.ts";
 import { DOMAINS, type Domain } from "../../node/src/contract/cryptography/domains.ts";
+import { signValue } from "../../node/src/contract/cryptography/signature.ts";
+import { recoveryKeyHash, signDelegation } from "../../node/src/contract/identity/delegation.ts";
 import { nodeIdOf, spkiOf } from "../../node/src/contract/identity/node-id.ts";
 import { signRecovery } from "../../node/src/contract/identity/recovery.ts";
-import { signValue } from "../../node/src/contract/cryptography/signature.ts";
 import { signSuccession } from "../../node/src/contract/identity/succession.ts";
 import { SiteIndex } from "../../node/src/features/collect/campaigns/definitions/site-index.ts";
 import { BatchLog, packBatch } from "../../node/src/features/collect/campaigns/reports/batch-log.ts";

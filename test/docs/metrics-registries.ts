@@ -13,9 +13,9 @@ import { createBackupMetrics, createDrillMetrics } from "../../node/src/buckets/
 import { createOffloadMetrics } from "../../node/src/buckets/offload/metrics.ts";
 import { createCrawlMetrics } from "../../node/src/collect/crawl/lifecycle/metrics.ts";
 import { createCampaignMetrics } from "../../node/src/features/collect/campaigns/work/metrics.ts";
+import { createSourceMetrics } from "../../node/src/features/collect/sources/metrics.ts";
 import { createCopyMetrics } from "../../node/src/features/federate/copies/metrics.ts";
 import { createGroupMetrics } from "../../node/src/features/federate/groups/metrics.ts";
-import { createSourceMetrics } from "../../node/src/features/collect/sources/metrics.ts";
 import { createProblemMetrics } from "../../node/src/features/operate/status/metrics.ts";
 import { createThumbnailMetrics } from "../../node/src/features/read/thumbnails/metrics.ts";
 import { createCoordinationMetrics } from "../../node/src/federation/coordination/metrics.ts";

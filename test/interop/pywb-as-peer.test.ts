@@ -6,8 +6,8 @@
 import { buffer } from "node:stream/consumers";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { fieldOf } from "../../node/src/model/captures/header-field.ts";
 import { REPLAY_MODES } from "../../node/src/contract/config/replay-mode.ts";
+import { fieldOf } from "../../node/src/model/captures/header-field.ts";
 import { timestampOf } from "../../node/src/model/captures/timestamp.ts";
 import { hasBrowser, openBrowser } from "../testkit/clients/browser.ts";
 import { runCommandInProcess } from "../testkit/clients/node-command.ts";

@@ -9,10 +9,10 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { areAsStrict, hidesCaptures } from "../contract/collections/collection-rules.ts";
-import type { FileOrigin } from "../model/files/file-origin.ts";
-import { type PresentId, sameId } from "../contract/identity/present-id.ts";
 import { ALL_ARCHIVES, isViewOfArchives, PEER_ARCHIVES, WAYBACK } from "../contract/collections/replay-path.ts";
+import { type PresentId, sameId } from "../contract/identity/present-id.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
+import type { FileOrigin } from "../model/files/file-origin.ts";
 import { type AddressTest, inNetworks } from "../platform/config/networks.ts";
 import { type Caller, type ClientAddress, hasRole, hasRoleInAnyCollection, type Role } from "./caller.ts";
 import { AccessError } from "./errors.ts";

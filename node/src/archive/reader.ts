@@ -4,9 +4,9 @@
  */
 
 import { withoutFullText } from "../contract/collections/collection-costs.ts";
-import { searchNamesOf } from "../model/collections/copy-name.ts";
 import { ALL_ARCHIVES } from "../contract/collections/replay-path.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
+import { searchNamesOf } from "../model/collections/copy-name.ts";
 import { type AccessPolicy, audienceOf, holdersFor } from "./access.ts";
 import type {
   ArchiveServices,

@@ -1,7 +1,8 @@
 /** Runs a command with `--dry-run`: its first change is replaced by the preview, and the command ends there. */
-import type { Effects } from "../model/collections/effects.ts";
+
 import { PREVIEW_SUFFIX } from "../contract/operation-calls.ts";
 import type { Call, OperationName } from "../features/operations.ts";
+import type { Effects } from "../model/collections/effects.ts";
 import { OperationError } from "../operations/errors.ts";
 import type { Io } from "./command-io.ts";
 

@@ -4,10 +4,10 @@ import { rm } from "node:fs/promises";
 import { STATUS_CODES } from "node:http";
 import { join } from "node:path";
 import type { RawCapture } from "../archive/archive.ts";
-import { BROWSER_FIELD, browserFieldOf, browserSettingsOf } from "../model/replay/browser-settings.ts";
 import { replayPath } from "../contract/collections/replay-path.ts";
 import { epochSecondsOf } from "../model/captures/timestamp.ts";
 import { isTruncated, TRUNCATED_FIELD } from "../model/captures/truncation.ts";
+import { BROWSER_FIELD, browserFieldOf, browserSettingsOf } from "../model/replay/browser-settings.ts";
 import { type Allowance, headOf, receive } from "./crawl/fetch/fetched-page.ts";
 import { type NewRecord, sha1Field } from "./crawl/warc/warc-writer.ts";
 

@@ -1,7 +1,8 @@
 /** Names that released versions export, and that programs may still import. */
-import { DOMAINS } from "./cryptography/domains.ts";
+
 import { collectionExclusionProblem } from "./collections/exclusions.ts";
 import { targetCollectionProblem } from "./config/source-and-crawl-checks.ts";
+import { DOMAINS } from "./cryptography/domains.ts";
 
 /** @deprecated Use `DOMAINS.delegation`. */
 export const DELEGATION_DOMAIN = DOMAINS.delegation;

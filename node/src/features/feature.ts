@@ -27,8 +27,8 @@ import type { Sync } from "../federation/sync/sync.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";
 import type { Logger } from "../platform/observability/logging.ts";
 import type { LeafSearchRoutesOptions } from "./federate/peer-api/search.ts";
-import type { FeatureOptions } from "./options.ts";
 import type { ProblemSource } from "./operate/status/problems.ts";
+import type { FeatureOptions } from "./options.ts";
 
 export type Routes = FastifyPluginAsyncTypebox<FeatureOptions>;
 /** Only the listeners that peers call on the primary have these. */

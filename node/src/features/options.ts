@@ -12,8 +12,8 @@ import type { Logins } from "../web/login/logins.ts";
 import type { OpenIdLogin } from "../web/login/openid-login.ts";
 import type { BodyLimits } from "../web/requests/paced-body.ts";
 import type { ViewOptions } from "../web/requests/requested-view.ts";
-import type { PrimaryServices } from "./primary-services.ts";
 import type { MemberCheck } from "./operate/replicas/member-check.ts";
+import type { PrimaryServices } from "./primary-services.ts";
 
 /** The services of the archive, without what reads captures. */
 interface FeatureServices extends Omit<ArchiveServices, keyof CaptureServices> {

@@ -30,21 +30,21 @@ import type { ReceivedRequests } from "../federation/withdrawals/received-reques
 import type { SentRequests } from "../federation/withdrawals/sent-requests.ts";
 import type { ReportReaders } from "../operations/report-readers.ts";
 import type { LastingWarnings } from "../platform/lifecycle/lasting-warnings.ts";
-import type { ArchiveCopies } from "./collect/copy-from-archives/archive-copies.ts";
-import type { AttestationService } from "./read/attestations/service.ts";
 import type { CampaignConsole } from "./collect/campaigns/console/campaign-console.ts";
 import type { Comparisons } from "./collect/checks/comparisons.ts";
 import type { MissingFetches } from "./collect/checks/missing-fetches.ts";
 import type { Reviews } from "./collect/checks/reviews.ts";
+import type { ArchiveCopies } from "./collect/copy-from-archives/archive-copies.ts";
+import type { CoverageChecks } from "./collect/coverage/coverage-checks.ts";
+import type { SourceService } from "./collect/sources/source-service.ts";
 import type { CollectionOwner } from "./curate/collection-settings/pages.ts";
 import type { CopyRemovals } from "./federate/copies/copy-removals.ts";
 import type { CopyService } from "./federate/copies/service.ts";
-import type { CoverageChecks } from "./collect/coverage/coverage-checks.ts";
 import type { GroupService } from "./federate/groups/service.ts";
 import type { NotificationService } from "./operate/notifications/service.ts";
-import type { SourceService } from "./collect/sources/source-service.ts";
 import type { ArchiveState } from "./operate/status/archive-state.ts";
 import type { ProblemList } from "./operate/status/problem-list.ts";
+import type { AttestationService } from "./read/attestations/service.ts";
 import type { Thumbnails } from "./read/thumbnails/thumbnails.ts";
 import type { Watches } from "./read/watches/service.ts";
 

@@ -1,15 +1,14 @@
 /** The sources of the list of problems. An outer feature names its own in its `index.ts`. */
 
 import type { Language } from "../web/ui/language.ts";
-import { copyProblems } from "./federate/copies/status-items.ts";
 import { crawlProblems } from "./collect/crawls/problems.ts";
-import { erasureProblems } from "./curate/takedowns/erasures/attention.ts";
-import { holderProblems } from "./federate/holders/problems.ts";
 import { hollowRevisitProblems } from "./curate/files/hollow-revisits/hollow-items.ts";
+import { translationProblems } from "./curate/languages/problems.ts";
+import { erasureProblems } from "./curate/takedowns/erasures/attention.ts";
+import { copyProblems } from "./federate/copies/status-items.ts";
+import { holderProblems } from "./federate/holders/problems.ts";
 import { mirrorProblems } from "./federate/mirrors/status-items.ts";
-import type { FeatureOptions } from "./options.ts";
 import { otherArchiveProblems } from "./federate/other-archives/problems.ts";
-import { OUTER } from "./outer.ts";
 import type { FederationState } from "./operate/status/archive-state.ts";
 import { copyItems, peerItems, withLostMembers } from "./operate/status/federation-items.ts";
 import {
@@ -24,7 +23,8 @@ import type { ProblemSource } from "./operate/status/problems.ts";
 import { readDamage, readState } from "./operate/status/read-state.ts";
 import { settingProblems, trashProblems, withdrawalProblems } from "./operate/status/restriction-items.ts";
 import { tokenProblems } from "./operate/tokens/problems.ts";
-import { translationProblems } from "./curate/languages/problems.ts";
+import type { FeatureOptions } from "./options.ts";
+import { OUTER } from "./outer.ts";
 
 const SOURCES: Readonly<Record<string, ProblemSource<FeatureOptions>>> = {
   volume: (_needs, { state, language }) => volumeItems(state(), language),

@@ -6,8 +6,8 @@
 import Type, { type Static, type TNull, type TObject, type TSchema } from "typebox";
 import type { Caller, Role } from "../archive/caller.ts";
 import type { ChangeDetails } from "../archive/edits/audit-log.ts";
-import type { Effects } from "../model/collections/effects.ts";
 import type { Accepted } from "../contract/schemas/schema-fields.ts";
+import type { Effects } from "../model/collections/effects.ts";
 
 /** Who runs an operation, and for how long. */
 export interface Call {

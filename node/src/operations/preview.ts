@@ -1,9 +1,9 @@
 /** Derives the preview of an operation: an operation with the same role and input, which changes nothing. */
 
 import type { TObject } from "typebox";
-import { type Effects, EffectsSchema, NO_EFFECTS } from "../model/collections/effects.ts";
 import { PREVIEW_SUFFIX } from "../contract/operation-calls.ts";
 import type { Accepted } from "../contract/schemas/schema-fields.ts";
+import { type Effects, EffectsSchema, NO_EFFECTS } from "../model/collections/effects.ts";
 import { OperationError } from "./errors.ts";
 import { removedCopiesOf } from "./invoke.ts";
 import type { AnyOperation, Operation, Previewed } from "./operation.ts";

@@ -5,10 +5,10 @@
 import { createECDH, createHmac, type ECDH, type KeyObject, randomBytes } from "node:crypto";
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
-import { type Delegation, DelegationSchema } from "../contract/identity/delegation.ts";
 import { DOMAINS } from "../contract/cryptography/domains.ts";
-import { GROUP_LIMITS } from "../contract/settings/groups.ts";
 import { signValue } from "../contract/cryptography/signature.ts";
+import { type Delegation, DelegationSchema } from "../contract/identity/delegation.ts";
+import { GROUP_LIMITS } from "../contract/settings/groups.ts";
 import { GroupIdSchema } from "./group-status.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 import { ownerStatementFlaw } from "./owner-statement.ts";

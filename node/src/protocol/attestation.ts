@@ -6,11 +6,11 @@
 import type { KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
-import { checkDelegation, type Delegation, DelegationSchema } from "../contract/identity/delegation.ts";
-import { NodeIdSchema } from "../contract/documents/documents.ts";
 import { DOMAINS } from "../contract/cryptography/domains.ts";
 import { Sha256Hex } from "../contract/cryptography/sha256.ts";
 import { isSignedBy, signValue } from "../contract/cryptography/signature.ts";
+import { NodeIdSchema } from "../contract/documents/documents.ts";
+import { checkDelegation, type Delegation, DelegationSchema } from "../contract/identity/delegation.ts";
 
 export const ATTEST = {
   feature: "attest",

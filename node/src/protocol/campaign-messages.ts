@@ -1,8 +1,8 @@
 /** Requests and responses by which archives learn of campaigns and follow their definitions. */
 import Type, { type Static } from "typebox";
+import { Sha256Hex } from "../contract/cryptography/sha256.ts";
 import { NodeIdSchema } from "../contract/documents/documents.ts";
 import { NAME } from "../contract/settings/fields.ts";
-import { Sha256Hex } from "../contract/cryptography/sha256.ts";
 import { CampaignNoticeSchema, SignedDefinitionSchema } from "./campaign.ts";
 import { SEED_BLOCK_BYTES } from "./campaign-seeds.ts";
 import { CursorSchema } from "./document-messages.ts";

@@ -2,11 +2,11 @@
 import { hash, type KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
 import { canonicalJson } from "../contract/cryptography/canonical-json.ts";
-import { DelegationSchema } from "../contract/identity/delegation.ts";
-import { NodeIdSchema } from "../contract/documents/documents.ts";
 import { DOMAINS } from "../contract/cryptography/domains.ts";
-import { NAME } from "../contract/settings/fields.ts";
 import { signValue } from "../contract/cryptography/signature.ts";
+import { NodeIdSchema } from "../contract/documents/documents.ts";
+import { DelegationSchema } from "../contract/identity/delegation.ts";
+import { NAME } from "../contract/settings/fields.ts";
 import { MemberStatusSchema, REPORT_LIMITS, Time } from "./campaign-reports.ts";
 import { ownerStatementFlaw } from "./owner-statement.ts";
 

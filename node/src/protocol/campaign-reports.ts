@@ -1,7 +1,7 @@
 /** What each member of a campaign reports: its status, and a log of its results for each run. */
 import Type, { type Static } from "typebox";
-import { SITE } from "../contract/settings/campaign.ts";
 import { Sha256Hex } from "../contract/cryptography/sha256.ts";
+import { SITE } from "../contract/settings/campaign.ts";
 
 export const REPORT_LIMITS = {
   claims: 2_048,

@@ -1,9 +1,9 @@
 /** A campaign and an invitation in the HTTP API and in commands. Both contain the terms of the signed definition. */
 import Type, { type Static } from "typebox";
-import { OwnTermsSchema } from "../model/crawls/campaign-requests.ts";
-import { CampaignProgressSchema } from "../model/crawls/campaign-view.ts";
 import { NodeIdSchema } from "../contract/documents/documents.ts";
 import { SETTING_OWNERS } from "../contract/settings/kinds.ts";
+import { OwnTermsSchema } from "../model/crawls/campaign-requests.ts";
+import { CampaignProgressSchema } from "../model/crawls/campaign-view.ts";
 import { SignedDefinitionSchema } from "./campaign.ts";
 
 const Terms = SignedDefinitionSchema.properties.definition.properties.terms;

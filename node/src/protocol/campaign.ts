@@ -5,15 +5,15 @@
 
 import type { KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
-import { DelegationSchema } from "../contract/identity/delegation.ts";
+import { TIME_ZONE } from "../contract/config/time-zone.ts";
 import { DOMAINS } from "../contract/cryptography/domains.ts";
+import { Sha256Hex } from "../contract/cryptography/sha256.ts";
+import { signValue } from "../contract/cryptography/signature.ts";
+import { DelegationSchema } from "../contract/identity/delegation.ts";
 import { recordedId } from "../contract/identity/recorded-id.ts";
 import { CAMPAIGN_LIMITS, SITE } from "../contract/settings/campaign.ts";
 import { CrawlConfigSchema } from "../contract/settings/crawls.ts";
 import { NAME, SCHEDULE } from "../contract/settings/fields.ts";
-import { Sha256Hex } from "../contract/cryptography/sha256.ts";
-import { signValue } from "../contract/cryptography/signature.ts";
-import { TIME_ZONE } from "../contract/config/time-zone.ts";
 import { admissionTag } from "./collection-record.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 import { ownerStatementFlaw } from "./owner-statement.ts";

@@ -4,12 +4,12 @@
  */
 import type { KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
-import { DelegationSchema } from "../contract/identity/delegation.ts";
 import { DOMAINS } from "../contract/cryptography/domains.ts";
+import { signValue } from "../contract/cryptography/signature.ts";
+import { DelegationSchema } from "../contract/identity/delegation.ts";
 import type { PresentId } from "../contract/identity/present-id.ts";
 import { recordedId } from "../contract/identity/recorded-id.ts";
 import { NAME } from "../contract/settings/fields.ts";
-import { signValue } from "../contract/cryptography/signature.ts";
 import { ownerStatementFlaw } from "./owner-statement.ts";
 
 /** An owner leaves out earlier ones. Those of all its collections must fit into its status. */

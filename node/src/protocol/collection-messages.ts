@@ -1,9 +1,9 @@
 /** Requests and responses by which mirrors learn of collections and follow their records. */
 
 import Type, { type Static } from "typebox";
+import { Sha256Hex } from "../contract/cryptography/sha256.ts";
 import { NodeIdSchema } from "../contract/documents/documents.ts";
 import { NAME } from "../contract/settings/fields.ts";
-import { Sha256Hex } from "../contract/cryptography/sha256.ts";
 import { FeedBlockSchema } from "./collection-feed.ts";
 import { SignedHandoverSchema } from "./collection-handover.ts";
 import {

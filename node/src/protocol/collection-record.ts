@@ -6,20 +6,25 @@ import { hash, type KeyObject } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
-import { type CollectionRules, CollectionRulesSchema, hidesCaptures, rulesOf } from "../contract/collections/collection-rules.ts";
+import {
+  type CollectionRules,
+  CollectionRulesSchema,
+  hidesCaptures,
+  rulesOf,
+} from "../contract/collections/collection-rules.ts";
 import type { CollectionDescription } from "../contract/collections/collection-settings.ts";
 import { type Custody, custodyOf, MAX_HOLDERS } from "../contract/collections/custody.ts";
-import { DelegationSchema } from "../contract/identity/delegation.ts";
-import { DOMAINS, type Domain } from "../contract/cryptography/domains.ts";
 import { exclusionProblem } from "../contract/collections/exclusions.ts";
 import { PlacementSchema } from "../contract/collections/placement.ts";
+import { rulesProblem } from "../contract/collections/visibility-rule.ts";
+import { DOMAINS, type Domain } from "../contract/cryptography/domains.ts";
+import { Sha256Hex } from "../contract/cryptography/sha256.ts";
+import { signValue } from "../contract/cryptography/signature.ts";
+import { DelegationSchema } from "../contract/identity/delegation.ts";
 import { literalId } from "../contract/identity/present-id.ts";
 import { recordedId } from "../contract/identity/recorded-id.ts";
 import { groupCopiesOf } from "../contract/settings/collections.ts";
 import { NAME } from "../contract/settings/fields.ts";
-import { Sha256Hex } from "../contract/cryptography/sha256.ts";
-import { signValue } from "../contract/cryptography/signature.ts";
-import { rulesProblem } from "../contract/collections/visibility-rule.ts";
 import { AdoptionsSchema } from "./collection-adoption.ts";
 import { FEED_LIMITS } from "./collection-feed.ts";
 import { HandoversSchema, OfferSchema } from "./collection-handover.ts";

@@ -3,9 +3,9 @@
  * and `POST /copies/verify`. Times are epoch milliseconds. Unknown fields are ignored.
  */
 import Type, { type Static } from "typebox";
+import { Sha256Hex } from "../contract/cryptography/sha256.ts";
 import { NodeIdSchema } from "../contract/documents/documents.ts";
 import { NAME } from "../contract/settings/fields.ts";
-import { Sha256Hex } from "../contract/cryptography/sha256.ts";
 import { CURSOR } from "./sync-messages.ts";
 
 export const COPY_LISTS = {

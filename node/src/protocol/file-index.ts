@@ -3,8 +3,8 @@
  * bytes. Unknown fields are ignored.
  */
 import Type, { type Static } from "typebox";
-import { NAME } from "../contract/settings/fields.ts";
 import { Sha256Hex } from "../contract/cryptography/sha256.ts";
+import { NAME } from "../contract/settings/fields.ts";
 import { CaptureSchema } from "./capture-messages.ts";
 
 export const FILE_INDEX = {

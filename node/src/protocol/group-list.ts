@@ -4,14 +4,14 @@
  */
 import { hash, type KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
-import { type Delegation, DelegationSchema } from "../contract/identity/delegation.ts";
 import { DOMAINS, type Domain } from "../contract/cryptography/domains.ts";
+import { Sha256Hex } from "../contract/cryptography/sha256.ts";
+import { signValue } from "../contract/cryptography/signature.ts";
+import { type Delegation, DelegationSchema } from "../contract/identity/delegation.ts";
 import { isAmong, type PresentId } from "../contract/identity/present-id.ts";
 import { recordedId } from "../contract/identity/recorded-id.ts";
 import { NAME } from "../contract/settings/fields.ts";
 import { GROUP_LIMITS } from "../contract/settings/groups.ts";
-import { Sha256Hex } from "../contract/cryptography/sha256.ts";
-import { signValue } from "../contract/cryptography/signature.ts";
 import { admissionTag } from "./collection-record.ts";
 import { GroupIdSchema } from "./group-status.ts";
 import { ASFP_LIMITS } from "./limits.ts";

@@ -1,8 +1,8 @@
 /** What a member tells another member of a group about itself. It is not signed, and never passed on. */
 import Type, { type Static } from "typebox";
-import { KeptStateSchema } from "../contract/reports/group-view.ts";
 import { PlacementSchema } from "../contract/collections/placement.ts";
 import { recordedId } from "../contract/identity/recorded-id.ts";
+import { KeptStateSchema } from "../contract/reports/group-view.ts";
 import { NAME } from "../contract/settings/fields.ts";
 import { GROUP_LIMITS } from "../contract/settings/groups.ts";
 import { AdoptionsSchema } from "./collection-adoption.ts";

@@ -5,9 +5,9 @@
 import { createHash, type KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
 import { canonicalJson } from "../contract/cryptography/canonical-json.ts";
-import { NodeIdSchema } from "../contract/documents/documents.ts";
 import { DOMAINS } from "../contract/cryptography/domains.ts";
 import { isSignedBy, signValue } from "../contract/cryptography/signature.ts";
+import { NodeIdSchema } from "../contract/documents/documents.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 import { recordHash, type SignedPeerRecord, SignedPeerRecordSchema } from "./peer-record.ts";
 

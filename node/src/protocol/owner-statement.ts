@@ -1,8 +1,8 @@
 /** Checks the versioned statements that an owner signs with its service key, and that others pass on unchanged. Pure. */
 import { canonicalSize } from "../contract/cryptography/canonical-json.ts";
-import { checkDelegation, DELEGATION_LIFETIME_MS } from "../contract/identity/delegation.ts";
 import type { Domain } from "../contract/cryptography/domains.ts";
 import { isSignedBy } from "../contract/cryptography/signature.ts";
+import { checkDelegation, DELEGATION_LIFETIME_MS } from "../contract/identity/delegation.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 
 interface OwnerStatement {

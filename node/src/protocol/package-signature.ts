@@ -15,10 +15,10 @@ import {
 import { rootCertificates } from "node:tls";
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
-import { checkDelegation, type Delegation, DelegationSchema } from "../contract/identity/delegation.ts";
 import { DOMAINS } from "../contract/cryptography/domains.ts";
-import { spkiOf } from "../contract/identity/node-id.ts";
 import { isSignedBy, signValue } from "../contract/cryptography/signature.ts";
+import { checkDelegation, type Delegation, DelegationSchema } from "../contract/identity/delegation.ts";
+import { spkiOf } from "../contract/identity/node-id.ts";
 
 /** A node's service key and its delegation. */
 export interface PackageSigner {

@@ -6,11 +6,11 @@ import { createHash, type KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
 import { canonicalJson, canonicalSize } from "../contract/cryptography/canonical-json.ts";
-import { checkDelegation, DELEGATION_LIFETIME_MS, DelegationSchema } from "../contract/identity/delegation.ts";
-import { NodeIdSchema } from "../contract/documents/documents.ts";
 import { DOMAINS } from "../contract/cryptography/domains.ts";
 import { Sha256Digest } from "../contract/cryptography/sha256.ts";
 import { isSignedBy, signValue } from "../contract/cryptography/signature.ts";
+import { NodeIdSchema } from "../contract/documents/documents.ts";
+import { checkDelegation, DELEGATION_LIFETIME_MS, DelegationSchema } from "../contract/identity/delegation.ts";
 import { flawOfSuccession, type SignedSuccession, SignedSuccessionSchema } from "../contract/identity/succession.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 

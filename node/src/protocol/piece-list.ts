@@ -6,10 +6,10 @@
 import { hash, type KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
-import { NodeIdSchema } from "../contract/documents/documents.ts";
 import { DOMAINS } from "../contract/cryptography/domains.ts";
 import { Sha256Hex } from "../contract/cryptography/sha256.ts";
 import { isSignedBy, signValue } from "../contract/cryptography/signature.ts";
+import { NodeIdSchema } from "../contract/documents/documents.ts";
 import { DIGEST_BYTES, MAX_PIECES, pieceBytesOf } from "./pieces.ts";
 
 /** The base64 length of the longest list. */

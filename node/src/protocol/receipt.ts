@@ -5,10 +5,10 @@
 import type { KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
-import { NodeIdSchema } from "../contract/documents/documents.ts";
 import { DOMAINS } from "../contract/cryptography/domains.ts";
 import { Sha256Hex } from "../contract/cryptography/sha256.ts";
 import { isSignedBy, signValue } from "../contract/cryptography/signature.ts";
+import { NodeIdSchema } from "../contract/documents/documents.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 
 export const RETAIN = { days: 30, maxDays: 90, responseBytes: 4 * 1024 } as const;

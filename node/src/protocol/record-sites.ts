@@ -4,8 +4,8 @@
  * only sites that are a whole host. Pure.
  */
 import Type, { type Static } from "typebox";
-import { type SiteNote, SiteNoteSchema, type SiteSetting, sitePathProblem } from "../contract/settings/sites.ts";
 import { addressOfSite, SITE_HOST, SITE_PATH } from "../contract/collections/site-address.ts";
+import { type SiteNote, SiteNoteSchema, type SiteSetting, sitePathProblem } from "../contract/settings/sites.ts";
 
 /**
  * The largest number and total size of the site notes in each of the two lists of a collection record. They are limited because

@@ -5,10 +5,10 @@
 import { createHash, type KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
-import { checkDelegation, type Delegation, DelegationSchema } from "../contract/identity/delegation.ts";
 import { DOMAINS } from "../contract/cryptography/domains.ts";
 import { Sha256Hex } from "../contract/cryptography/sha256.ts";
 import { isSignedBy, signValue } from "../contract/cryptography/signature.ts";
+import { checkDelegation, type Delegation, DelegationSchema } from "../contract/identity/delegation.ts";
 
 export interface ReportSigner {
   readonly serviceKey: KeyObject;

@@ -5,10 +5,10 @@
 import { createPublicKey, type KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
 import { canonicalSize } from "../contract/cryptography/canonical-json.ts";
-import { NodeIdSchema } from "../contract/documents/documents.ts";
 import { DOMAINS } from "../contract/cryptography/domains.ts";
-import { nodeIdOf, spkiOf } from "../contract/identity/node-id.ts";
 import { ed25519Key, isSignedBy, signValue } from "../contract/cryptography/signature.ts";
+import { NodeIdSchema } from "../contract/documents/documents.ts";
+import { nodeIdOf, spkiOf } from "../contract/identity/node-id.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 
 export const SignedRevocationSchema = Type.Object({

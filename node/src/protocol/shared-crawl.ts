@@ -5,9 +5,9 @@
 
 import { hash } from "node:crypto";
 import Type, { type Static } from "typebox";
+import { zoneOf } from "../contract/config/time-zone.ts";
 import { canonicalJson } from "../contract/cryptography/canonical-json.ts";
 import type { CrawlConfig } from "../contract/settings/crawls.ts";
-import { zoneOf } from "../contract/config/time-zone.ts";
 
 export const SHARED_CRAWL = { path: "/crawls", responseBytes: 1024 * 1024, responseMs: 10_000 } as const;
 

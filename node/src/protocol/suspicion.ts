@@ -6,9 +6,9 @@
 import type { KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
 import { canonicalSize } from "../contract/cryptography/canonical-json.ts";
-import { NodeIdSchema } from "../contract/documents/documents.ts";
 import { DOMAINS } from "../contract/cryptography/domains.ts";
 import { isSignedBy, signValue } from "../contract/cryptography/signature.ts";
+import { NodeIdSchema } from "../contract/documents/documents.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 
 const Whole = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });

@@ -4,10 +4,10 @@
  */
 import type { KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
-import { NodeIdSchema } from "../contract/documents/documents.ts";
 import { DOMAINS } from "../contract/cryptography/domains.ts";
 import { Sha256Hex } from "../contract/cryptography/sha256.ts";
 import { isSignedBy, signValue } from "../contract/cryptography/signature.ts";
+import { NodeIdSchema } from "../contract/documents/documents.ts";
 
 export const WITHDRAWAL_REQUESTS = {
   path: "/withdrawals",

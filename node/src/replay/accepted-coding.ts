@@ -3,8 +3,8 @@ import type { IncomingHttpHeaders } from "node:http";
 import type { CodingChoice } from "../archive/services/page-service.ts";
 import type { RawCapture } from "../archive/services/raw-capture-service.ts";
 import { decodeContent } from "../archive/warc/index.ts";
-import { fieldOf } from "../model/captures/header-field.ts";
 import type { Purpose } from "../contract/collections/replay-path.ts";
+import { fieldOf } from "../model/captures/header-field.ts";
 
 /** A few compressed kilobytes can stand for gigabytes. */
 const MAX_DECODED_BYTES = 128 * 1024 ** 2;

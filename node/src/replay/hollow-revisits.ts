@@ -12,8 +12,8 @@ import type { HollowRevisitService, HollowSummary } from "../archive/services/re
 import type { FileEvents } from "../archive/storage/file-events.ts";
 import { digestKey } from "../archive/warc/digest.ts";
 import { ALL_TIMES } from "../archive/withdrawals/hidden-captures.ts";
-import { isRedirect } from "../model/captures/is-redirect.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
+import { isRedirect } from "../model/captures/is-redirect.ts";
 import { Scheduler } from "../platform/scheduling/scheduler.ts";
 import {
   type HollowFindings,

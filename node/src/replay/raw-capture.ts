@@ -20,10 +20,10 @@ import {
   openPayload,
   readRecordAt,
 } from "../archive/warc/index.ts";
-import { browserHeaders } from "../model/replay/browser-settings.ts";
 import { fieldOf } from "../model/captures/header-field.ts";
 import { isRedirect } from "../model/captures/is-redirect.ts";
 import { TRUNCATED_FIELD } from "../model/captures/truncation.ts";
+import { browserHeaders } from "../model/replay/browser-settings.ts";
 import { ReplayError } from "./errors.ts";
 import { nearest, type Wanted } from "./nearest.ts";
 import type { RecentRecords } from "./recent-records.ts";

@@ -3,8 +3,8 @@
  * ledger is the primary's database of what OpenSearch must hold. Without it, the index in OpenSearch has to be rebuilt.
  */
 import { readTerm } from "../archive/promotion/term-file.ts";
-import type { NodeConfig } from "../contract/config/config-schema.ts";
 import type { PrimaryAssignment } from "../contract/admin/primary-assignment.ts";
+import type { NodeConfig } from "../contract/config/config-schema.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import { MemberConnection } from "../platform/outgoing/member-connection.ts";
 import { certificateKey } from "../platform/outgoing/spki.ts";

@@ -2,8 +2,8 @@
 
 import packageJson from "../../package.json" with { type: "json" };
 import type { AdminStatus } from "../contract/admin/admin-api.ts";
-import { wholeSeconds } from "../model/whole-seconds.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
+import { wholeSeconds } from "../model/whole-seconds.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";
 import { configuredHosts } from "./replay-hosts.ts";

@@ -11,9 +11,9 @@ import type {
 import Type, { type TObject, type TSchema } from "typebox";
 import Value from "typebox/value";
 import { requireRoleInAnyCollection } from "../archive/access.ts";
+import { OPERATIONS_PATH } from "../contract/operation-calls.ts";
 import { EffectsSchema } from "../model/collections/effects.ts";
 import { COMMAND_BYTES } from "../model/replicas/member-api.ts";
-import { OPERATIONS_PATH } from "../contract/operation-calls.ts";
 import { OperationError } from "../operations/errors.ts";
 import { invalidInput, invoke } from "../operations/invoke.ts";
 import { type AnyOperation, bindingOf, type Fields, type HttpBinding, isFenced } from "../operations/operation.ts";

@@ -3,7 +3,11 @@ import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { ArchiveServices } from "../../../node/src/archive/archive.ts";
 import { PACK } from "../../../node/src/archive/storage/packs.ts";
-import { DefinitionStore, keyOf, ownRef } from "../../../node/src/features/collect/campaigns/definitions/definition-store.ts";
+import {
+  DefinitionStore,
+  keyOf,
+  ownRef,
+} from "../../../node/src/features/collect/campaigns/definitions/definition-store.ts";
 import { ReportStore } from "../../../node/src/features/collect/campaigns/reports/report-store.ts";
 import { readNodeKeys } from "../../../node/src/federation/identity/key-files.ts";
 import { embeddedConfig } from "../../../node/src/platform/config/config.ts";

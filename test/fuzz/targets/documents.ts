@@ -2,9 +2,9 @@
 import { createHash, createPublicKey } from "node:crypto";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { signDelegation } from "../../../node/src/contract/identity/delegation.ts";
 import { FederationDocumentSchema, TrustDocumentSchema } from "../../../node/src/contract/documents/documents.ts";
 import { documentDigest } from "../../../node/src/contract/documents/sequenced-documents.ts";
+import { signDelegation } from "../../../node/src/contract/identity/delegation.ts";
 import { verifyDelegation } from "../../../node/src/federation/identity/delegation.ts";
 import { IdentityError } from "../../../node/src/federation/identity/errors.ts";
 import { DocumentHolder, type Sequenced } from "../../../node/src/federation/identity/sequenced-document.ts";

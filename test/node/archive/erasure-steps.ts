@@ -1,7 +1,7 @@
 /** Steps of the tests that erase pages. */
 import { expect } from "vitest";
-import type { ErasureStatus } from "../../../node/src/model/takedowns/page-erasure.ts";
 import type { OperationInput } from "../../../node/src/features/operations.ts";
+import type { ErasureStatus } from "../../../node/src/model/takedowns/page-erasure.ts";
 import type { SyncNode } from "../../testkit/federation/sync-nodes.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 

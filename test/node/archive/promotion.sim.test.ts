@@ -1,8 +1,8 @@
 /** A read replica becomes the primary while all processes keep running, and a former primary returns. The tests build on each other. */
 import { readdir, readFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { MEMBER_PATHS } from "../../../node/src/model/replicas/member-api.ts";
 import type { PrimaryAssignment } from "../../../node/src/contract/admin/primary-assignment.ts";
+import { MEMBER_PATHS } from "../../../node/src/model/replicas/member-api.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { makeCollection, publicCollections } from "../../testkit/clients/made-collection.ts";
 import { peersOf, sendNodeCommand } from "../../testkit/clients/running-node.ts";

@@ -6,9 +6,9 @@
 import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
+import { SETTINGS_VARIABLES } from "../../../node/src/contract/config/variables.ts";
 import { documentDigest } from "../../../node/src/contract/documents/sequenced-documents.ts";
 import { SETTINGS_FILE } from "../../../node/src/contract/documents/settings-files.ts";
-import { SETTINGS_VARIABLES } from "../../../node/src/contract/config/variables.ts";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { output } from "../../../tools/scripts/command.mjs";
 import { PROGRAM } from "../../testkit/clients/node-command.ts";

@@ -1,8 +1,8 @@
 /** Archives in a private network that have only each other's ids and one seed. */
 import { expect, test } from "vitest";
 import { ADMIN_PATHS } from "../../../node/src/contract/admin/admin-api.ts";
-import type { AdminPeers } from "../../../node/src/contract/reports/federation-reports.ts";
 import { federationUrl } from "../../../node/src/contract/identity/federation-url.ts";
+import type { AdminPeers } from "../../../node/src/contract/reports/federation-reports.ts";
 import { addPeer } from "../../testkit/clients/running-node.ts";
 import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import { type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";

@@ -4,8 +4,8 @@ import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { grantsOf } from "../../../node/src/archive/caller.ts";
 import { toBase32 } from "../../../node/src/archive/warc/digest.ts";
-import { MEMBER_PROOF_HEADER } from "../../../node/src/model/replicas/member-api.ts";
 import type { CollectionConfig } from "../../../node/src/contract/settings/collections.ts";
+import { MEMBER_PROOF_HEADER } from "../../../node/src/model/replicas/member-api.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
 import { sha256Of } from "../../testkit/clients/uploads.ts";
 import {

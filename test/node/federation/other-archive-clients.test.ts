@@ -2,8 +2,8 @@
 import { text } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
-import { timestampOf } from "../../../node/src/model/captures/timestamp.ts";
 import { ArchivePace } from "../../../node/src/federation/other-archives/archive-pace.ts";
+import { timestampOf } from "../../../node/src/model/captures/timestamp.ts";
 import { allListed, archiveClient, simulatedArchive } from "../../testkit/federation/other-archives.ts";
 import { type SiteHandler, startWebsite } from "../../testkit/servers/website.ts";
 

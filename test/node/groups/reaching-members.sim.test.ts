@@ -6,8 +6,8 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { federationUrl } from "../../../node/src/contract/identity/federation-url.ts";
 import { documentDigest } from "../../../node/src/contract/documents/sequenced-documents.ts";
+import { federationUrl } from "../../../node/src/contract/identity/federation-url.ts";
 import { peersOf, sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { GROUP, joinGroup, untilGroup, untilMember } from "../../testkit/federation/group-archives.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";

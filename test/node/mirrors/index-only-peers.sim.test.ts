@@ -5,8 +5,8 @@
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
-import { FEDERATION_PATH } from "../../../node/src/contract/identity/federation-url.ts";
 import { ALL_ARCHIVES } from "../../../node/src/contract/collections/replay-path.ts";
+import { FEDERATION_PATH } from "../../../node/src/contract/identity/federation-url.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";

@@ -7,9 +7,9 @@
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ROLES, type Role } from "../../../node/src/archive/caller.ts";
+import { REVIEW } from "../../../node/src/features/curate/change-previews/pages.ts";
 import { GROUP_ACTIONS } from "../../../node/src/features/federate/groups/action-forms.ts";
 import { operationNamed } from "../../../node/src/features/operations.ts";
-import { REVIEW } from "../../../node/src/features/curate/change-previews/pages.ts";
 import { Administrator } from "../../testkit/federation/group-administrator.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { pngImage } from "../../testkit/samples/png-image.ts";

@@ -5,14 +5,14 @@ import { afterAll, beforeAll, expect, expectTypeOf, onTestFinished, test, vi } f
 import { LOOKUPS } from "../../../node/src/cli/dry-run.ts";
 import { createClient } from "../../../node/src/client/client.ts";
 import type { Effects as ClientEffects } from "../../../node/src/client/effects.ts";
-import type { Effects } from "../../../node/src/model/collections/effects.ts";
+import { effectsText } from "../../../node/src/features/curate/change-previews/effect-items.ts";
 import {
   OPERATIONS,
   type OperationInput,
   type OperationName,
   type Operations,
 } from "../../../node/src/features/operations.ts";
-import { effectsText } from "../../../node/src/features/curate/change-previews/effect-items.ts";
+import type { Effects } from "../../../node/src/model/collections/effects.ts";
 import type { AnyOperation } from "../../../node/src/operations/operation.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { socketFile } from "../../../node/src/start/control/socket-path.ts";

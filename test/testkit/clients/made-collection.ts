@@ -1,7 +1,7 @@
 /** Sets the rules of a collection that is not in the configuration, and checks who can read it. */
 import { expect } from "vitest";
-import type { CollectionRules } from "../../../node/src/contract/collections/collection-rules.ts";
 import { RETURNED_EDITS_PATH } from "../../../node/src/contract/admin/primary-assignment.ts";
+import type { CollectionRules } from "../../../node/src/contract/collections/collection-rules.ts";
 import type { TestNode } from "../nodes/test-node.ts";
 import { nodeClient } from "./node-client.ts";
 import type { NodeArchive } from "./uploads.ts";

@@ -1,9 +1,14 @@
 /** The real sources of problems and the status page, for an archive whose state a test describes. */
-import type { FeatureOptions } from "../../../node/src/features/options.ts";
-import { problemSources } from "../../../node/src/features/problems.ts";
-import type { DamagedFile, FederationState, MirrorWithFiles } from "../../../node/src/features/operate/status/archive-state.ts";
+
+import type {
+  DamagedFile,
+  FederationState,
+  MirrorWithFiles,
+} from "../../../node/src/features/operate/status/archive-state.ts";
 import { statePage } from "../../../node/src/features/operate/status/pages.ts";
 import { ProblemList } from "../../../node/src/features/operate/status/problem-list.ts";
+import type { FeatureOptions } from "../../../node/src/features/options.ts";
+import { problemSources } from "../../../node/src/features/problems.ts";
 import { NodeState } from "../../../node/src/platform/lifecycle/node-state.ts";
 import type { Language } from "../../../node/src/web/ui/language.ts";
 

@@ -1,15 +1,15 @@
 /** Real nodes that crawl local sites together. Campaigns are declared in their configuration files. */
 import { expect } from "vitest";
+import type { CampaignSetting } from "../../../node/src/contract/settings/campaign.ts";
+import type { CrawlConfig } from "../../../node/src/contract/settings/crawls.ts";
+import type { Participation } from "../../../node/src/contract/settings/participations.ts";
+import type { OperationInput } from "../../../node/src/features/operations.ts";
 import type {
   CampaignProgress,
   CampaignSite,
   CampaignTotals,
   ParticipantState,
 } from "../../../node/src/model/crawls/campaign-view.ts";
-import type { CampaignSetting } from "../../../node/src/contract/settings/campaign.ts";
-import type { CrawlConfig } from "../../../node/src/contract/settings/crawls.ts";
-import type { Participation } from "../../../node/src/contract/settings/participations.ts";
-import type { OperationInput } from "../../../node/src/features/operations.ts";
 import { perThread } from "../../../node/src/platform/threads/this-thread.ts";
 import { type SiteHandler, startWebsite, type Website } from "../servers/website.ts";
 import type { MirrorArchive } from "./mirror-archives.ts";

@@ -3,10 +3,10 @@
 import { cp, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect } from "vitest";
-import type { CollectionHolder } from "../../../node/src/model/collections/collection-holders.ts";
 import type { MirrorStatus, PendingConsent } from "../../../node/src/contract/reports/mirror-status.ts";
 import type { CollectionConfig } from "../../../node/src/contract/settings/collections.ts";
 import type { MirrorSetting } from "../../../node/src/contract/settings/mirrors.ts";
+import type { CollectionHolder } from "../../../node/src/model/collections/collection-holders.ts";
 import { type LoggedIn, logIn } from "../clients/logged-in.ts";
 import { NodeArchive, type SampleFile } from "../clients/uploads.ts";
 import { freePort } from "../free-port.ts";

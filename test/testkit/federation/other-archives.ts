@@ -3,7 +3,6 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { gzipSync } from "node:zlib";
 import { Registry } from "prom-client";
 import { surt } from "../../../node/src/archive/captures/surt.ts";
-import { epochSecondsOf } from "../../../node/src/model/captures/timestamp.ts";
 import { OtherArchiveClients } from "../../../node/src/federation/other-archives/clients.ts";
 import type {
   ArchiveAddress,
@@ -11,6 +10,7 @@ import type {
   OtherArchive,
   OtherCapture,
 } from "../../../node/src/federation/other-archives/other-archive.ts";
+import { epochSecondsOf } from "../../../node/src/model/captures/timestamp.ts";
 import { type SiteHandler, startWebsite, type Website } from "../servers/website.ts";
 
 export function archiveClient(address: Omit<ArchiveAddress, "id" | "name">): OtherArchive & AsyncDisposable {

@@ -1,8 +1,8 @@
 /** Real nodes that sync files with each other. Each keeps its folder and port across restarts. */
 import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
-import type { OperationInput, OperationName, OperationResult } from "../../../node/src/features/operations.ts";
 import type { PolicyRow } from "../../../node/src/features/federate/sync-policies/policy-rows.ts";
+import type { OperationInput, OperationName, OperationResult } from "../../../node/src/features/operations.ts";
 import { runCommandInProcess } from "../clients/node-command.ts";
 import { addPeer, sendNodeCommand } from "../clients/running-node.ts";
 import { DEFAULT_COLLECTION, NodeArchive, type SampleFile } from "../clients/uploads.ts";

@@ -8,8 +8,8 @@ import { ADMIN_CLIENT_NAME, ADMIN_PATHS, type AdminStatus } from "../../../node/
 import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import { DOCUMENT_FILES, type FederationDocument } from "../../../node/src/contract/documents/documents.ts";
 import { documentDigest } from "../../../node/src/contract/documents/sequenced-documents.ts";
-import { wholeSeconds } from "../../../node/src/model/whole-seconds.ts";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
+import { wholeSeconds } from "../../../node/src/model/whole-seconds.ts";
 import { type NodeClient, nodeClient } from "../clients/node-client.ts";
 import { NodeArchive } from "../clients/uploads.ts";
 import { SyncNode } from "../federation/sync-nodes.ts";

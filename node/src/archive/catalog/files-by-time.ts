@@ -1,8 +1,8 @@
 /** Lists the files of several collections filtered by name and time, paginated, oldest first, with the total count. */
 import type { DatabaseSync } from "node:sqlite";
-import { crawlOf } from "./wasapi-ids.ts";
 import { prepared } from "../storage/database.ts";
 import { type CatalogBlob, LISTED_COLUMNS, toBlob } from "./blob-row.ts";
+import { crawlOf } from "./wasapi-ids.ts";
 
 export interface FilesInput {
   readonly collections: readonly string[];

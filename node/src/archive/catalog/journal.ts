@@ -7,8 +7,8 @@
  * not know a line type skips it.
  */
 import { closeSync, fstatSync, fsyncSync, ftruncateSync, openSync, readSync, writeSync } from "node:fs";
-import { type FileOrigin, readOrigin } from "../../model/files/file-origin.ts";
 import { isSha256Hex } from "../../contract/cryptography/sha256-hex.ts";
+import { type FileOrigin, readOrigin } from "../../model/files/file-origin.ts";
 import { type Cause, type Decider, readCause } from "../history/withdrawal-cause.ts";
 import {
   type DigestRecord,

@@ -8,8 +8,8 @@ import {
   stricterRules,
 } from "../../contract/collections/collection-rules.ts";
 import { withLayer } from "../../contract/collections/rule-layers.ts";
-import { acceptEntries } from "../../contract/settings/accept-entries.ts";
 import { parseRule } from "../../contract/collections/visibility-rule.ts";
+import { acceptEntries } from "../../contract/settings/accept-entries.ts";
 import { surt } from "../captures/surt.ts";
 import { mergeReturned } from "../edits/merge-edits.ts";
 import { isVisible, scopeOf } from "./access.ts";

@@ -7,12 +7,17 @@
  * A URL with tracking parameters is shown only if the rules show it both with and without them.
  */
 
-import { firstMoment, lastMoment } from "../../model/takedowns/address-in-time.ts";
 import type { CollectionRules } from "../../contract/collections/collection-rules.ts";
+import {
+  EVERY_ADDRESS,
+  hasPeriod,
+  parseRule,
+  type VisibilityRule,
+} from "../../contract/collections/visibility-rule.ts";
+import { readingsOf, widerAddresses } from "../../contract/input/typed-address.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { epochSecondsOf, timestampOf, timestampText } from "../../model/captures/timestamp.ts";
-import { readingsOf, widerAddresses } from "../../contract/input/typed-address.ts";
-import { EVERY_ADDRESS, hasPeriod, parseRule, type VisibilityRule } from "../../contract/collections/visibility-rule.ts";
+import { firstMoment, lastMoment } from "../../model/takedowns/address-in-time.ts";
 import { withPlainKey } from "../captures/tracking-parameters.ts";
 import { ALL_TIMES, type HiddenCaptures, type Hiding } from "../withdrawals/hidden-captures.ts";
 import { allowedKeys, excludedPrefixes } from "./exclusion.ts";

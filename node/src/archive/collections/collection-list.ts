@@ -3,7 +3,6 @@
 import { hash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import Type from "typebox";
-import { canonicalJson } from "../../contract/cryptography/canonical-json.ts";
 import { type CollectionCosts, costsOf } from "../../contract/collections/collection-costs.ts";
 import {
   CLOSED_RULES,
@@ -20,6 +19,7 @@ import {
   NO_DESCRIPTION,
 } from "../../contract/collections/collection-settings.ts";
 import { type Custody, custodyOf } from "../../contract/collections/custody.ts";
+import { canonicalJson } from "../../contract/cryptography/canonical-json.ts";
 import { literalId } from "../../contract/identity/present-id.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { COLLECTIONS, CollectionConfigSchema, DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";

@@ -3,7 +3,11 @@
  * other collections may copy its files.
  */
 import Type, { type Static } from "typebox";
-import { CLOSED_RULES, type CollectionRules, CollectionRulesSchema } from "../../contract/collections/collection-rules.ts";
+import {
+  CLOSED_RULES,
+  type CollectionRules,
+  CollectionRulesSchema,
+} from "../../contract/collections/collection-rules.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { type EditService, internalEdit, type NewEdit } from "../edits/edits.ts";
 import { type MirrorState, type MirrorStates, rulesInForce } from "./mirror-states.ts";

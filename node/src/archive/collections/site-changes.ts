@@ -3,10 +3,6 @@
  * often it is crawled. Pure.
  */
 import { isDeepStrictEqual } from "node:util";
-import { entryProblem } from "../../contract/settings/accept-entries.ts";
-import type { FieldProblem } from "../../contract/settings/entry-kind.ts";
-import type { SiteCareSetting } from "../../contract/settings/site-care.ts";
-import type { SiteSetting } from "../../contract/settings/sites.ts";
 import { addressOfSite, type Site } from "../../contract/collections/site-address.ts";
 import {
   needsAdministrator,
@@ -18,6 +14,10 @@ import {
   type SiteRecord,
   startUrlOf,
 } from "../../contract/collections/site-record.ts";
+import { entryProblem } from "../../contract/settings/accept-entries.ts";
+import type { FieldProblem } from "../../contract/settings/entry-kind.ts";
+import type { SiteCareSetting } from "../../contract/settings/site-care.ts";
+import type { SiteSetting } from "../../contract/settings/sites.ts";
 
 /** A change of one site's record. It adds the site if the collection does not have it. */
 export interface SiteChange {

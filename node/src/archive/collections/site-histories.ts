@@ -3,10 +3,10 @@
  * journal, so that replicas and backups have them. A history stays when its site is removed from the collection's list.
  */
 
-import { siteEntryKey } from "../../contract/settings/sites.ts";
 import type { Site } from "../../contract/collections/site-address.ts";
-import { NO_HISTORY, type SiteHistory, SiteHistorySchema } from "../../model/sites/site-history.ts";
 import type { SiteRecord } from "../../contract/collections/site-record.ts";
+import { siteEntryKey } from "../../contract/settings/sites.ts";
+import { NO_HISTORY, type SiteHistory, SiteHistorySchema } from "../../model/sites/site-history.ts";
 import { type CardDoubt, cardDoubts, type SiteStatus, siteStatusOf } from "../../model/sites/site-status.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";

@@ -4,10 +4,11 @@
  * frequency. Either can be missing, and they can have different origins, such as a manifest and a user. Code that serves
  * readers or peers reads only the kind `sites`.
  */
-import type { FieldProblem } from "../../contract/settings/entry-kind.ts";
-import { siteEntryKey } from "../../contract/settings/sites.ts";
+
 import { addressOfSite, type Site } from "../../contract/collections/site-address.ts";
 import { MAX_SITES, PRIVATE_SITE_FIELDS, type SiteRecord } from "../../contract/collections/site-record.ts";
+import type { FieldProblem } from "../../contract/settings/entry-kind.ts";
+import { siteEntryKey } from "../../contract/settings/sites.ts";
 import { requireRole } from "../access.ts";
 import { type Caller, hasRole } from "../caller.ts";
 import type { AuditLogService, ChangeAction } from "../edits/audit-log.ts";

@@ -3,8 +3,8 @@
  * nor anything that their sender says. Runs in one of the worker threads that parse files.
  */
 import { createHash } from "node:crypto";
-import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import { fieldOf } from "../../model/captures/header-field.ts";
+import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import type { AttachedRecord, PageCapture } from "../captures/attached-records.ts";
 import { readCaptures } from "../captures/read-captures.ts";
 import { wrappedPage } from "../captures/record-address.ts";

@@ -4,8 +4,8 @@
  * for readers.
  */
 import Type, { type Static } from "typebox";
-import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import { Sha256Hex } from "../../contract/cryptography/sha256.ts";
+import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { SeenCapture } from "../catalog/access.ts";

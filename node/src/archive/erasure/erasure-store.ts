@@ -4,8 +4,8 @@
  * restrictions to the backup bucket within seconds, so even the restore of an older backup has them.
  */
 import Type, { type Static } from "typebox";
-import { PageWithdrawalSchema } from "../../model/takedowns/page-withdrawal.ts";
 import { Sha256Hex } from "../../contract/cryptography/sha256.ts";
+import { PageWithdrawalSchema } from "../../model/takedowns/page-withdrawal.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { CachedEdits, EditService } from "../edits/edits.ts";

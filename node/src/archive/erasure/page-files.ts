@@ -6,9 +6,9 @@
 import { randomUUID } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
+import { DAY_MS } from "../../contract/time-units.ts";
 import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import type { ErasureRefusal } from "../../model/takedowns/page-erasure.ts";
-import { DAY_MS } from "../../contract/time-units.ts";
 import { placeKey } from "../captures/record-place.ts";
 import { surt } from "../captures/surt.ts";
 import { type AccessScope, isVisible } from "../catalog/access.ts";

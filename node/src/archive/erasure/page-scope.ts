@@ -1,6 +1,7 @@
 /** Decides which captures an erasure removes. Pure. */
-import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
+
 import { correctedAddress } from "../../contract/input/typed-address.ts";
+import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import type { AccessScope } from "../catalog/access.ts";
 import { allowedKeys } from "../catalog/exclusion.ts";
 import { type HiddenCaptures, hiddenCaptures, hidingOf } from "../withdrawals/hidden-captures.ts";

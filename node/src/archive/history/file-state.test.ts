@@ -1,11 +1,11 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { CAUSES } from "./withdrawal-cause.ts";
 import { parseLine } from "../catalog/journal.ts";
 import { eventDecoder } from "./decode.ts";
 import { encodeEvents } from "./encode.ts";
 import { type Cause, type Decider, type FileEvent, fileState, type Shelf, type Withdrawn } from "./file-state.ts";
 import { decodeDecider, encodeDecider } from "./page-decider.ts";
+import { CAUSES } from "./withdrawal-cause.ts";
 
 const [hash, LONGER] = ["a".repeat(64), "b".repeat(64)];
 const AT = "2026-05-01T00:00:00Z";

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { CAUSES } from "./withdrawal-cause.ts";
 import { fileState } from "./file-state.ts";
 import { type HistoryEvent, historyOf, isFileEvent, mergeHistory, onlyRestrictions, subjectKey } from "./merge.ts";
 import { outcomesOf } from "./merge-outcome.ts";
+import { CAUSES } from "./withdrawal-cause.ts";
 
 type Journal = readonly HistoryEvent[];
 

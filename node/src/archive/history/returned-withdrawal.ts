@@ -1,7 +1,7 @@
 /** How a former primary states a withdrawal to the promoted one. Earlier releases send and read no cause. Pure. */
 import Type, { type Static } from "typebox";
-import { readCause } from "./withdrawal-cause.ts";
 import type { Decision } from "./file-history.ts";
+import { readCause } from "./withdrawal-cause.ts";
 
 /** Earlier releases name the trash in place of its collection when they have erased a file from it. */
 export const ReturnedShelf = Type.String({ pattern: "^trash\\.[-_a-z0-9]{1,63}$" });

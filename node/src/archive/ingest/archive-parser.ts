@@ -3,8 +3,8 @@
  * found so far are kept, and this is not treated as a failure of the node.
  */
 
-import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import { messageOf } from "../../contract/coded-error.ts";
+import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import { spareMemoryBytes } from "../../platform/limits/machine.ts";
 import { isBeyondLimits, isFaultOfInput, isStall } from "../../platform/threads/errors.ts";
 import { ThreadPool } from "../../platform/threads/thread-pool.ts";

@@ -15,7 +15,11 @@ test.each<[string, RegExp, string[]]>([
     /\b(DELETED_COLLECTION|isDeletedCollection|trashedCollection|trashedIn|COLLECTIONS\.tombstone)\b/,
     ["contract/collections/collection-rules.ts", "contract/settings/collections.ts"],
   ],
-  ["the embargo that closes", /\b365_?000\b|CLOSED_RULES\.embargoSeconds/, ["contract/collections/collection-rules.ts"]],
+  [
+    "the embargo that closes",
+    /\b365_?000\b|CLOSED_RULES\.embargoSeconds/,
+    ["contract/collections/collection-rules.ts"],
+  ],
   [
     "the kinds of marks, handovers and mirror states",
     /"(collection-rollback|collection-failover|collection-lost-record|collection-handover|mirror-state)"/,

@@ -1,8 +1,12 @@
 /** How the journal stores the state of a mirror, and which fields of that state close the mirror. Pure. */
 import Type, { type Static } from "typebox";
-import { CLOSED_RULES, type CollectionRules, CollectionRulesSchema } from "../../contract/collections/collection-rules.ts";
-import { MirrorStatusSchema } from "../../contract/reports/mirror-status.ts";
+import {
+  CLOSED_RULES,
+  type CollectionRules,
+  CollectionRulesSchema,
+} from "../../contract/collections/collection-rules.ts";
 import type { RecordedId } from "../../contract/identity/present-id.ts";
+import { MirrorStatusSchema } from "../../contract/reports/mirror-status.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { MarkSchema } from "../../protocol/record-lineage.ts";
 import type { ClosingReason } from "./closing-reasons.ts";

@@ -3,12 +3,17 @@
 import { open } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { json } from "node:stream/consumers";
-import { type CrawlFolder, MEMBER_PATHS, type MemberCredentials, ORIGIN_HEADER } from "../../model/replicas/member-api.ts";
 import {
   RETURNED_EDITS_PATH,
   RETURNED_TRASH_PATH,
   RETURNED_WITHDRAWALS_PATH,
 } from "../../contract/admin/primary-assignment.ts";
+import {
+  type CrawlFolder,
+  MEMBER_PATHS,
+  type MemberCredentials,
+  ORIGIN_HEADER,
+} from "../../model/replicas/member-api.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import type { MemberConnection, MemberRequest } from "../../platform/outgoing/member-connection.ts";
 import type { StoredFiles } from "../archive.ts";

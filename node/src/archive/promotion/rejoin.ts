@@ -5,8 +5,8 @@
  */
 
 import { existsSync } from "node:fs";
-import { messageOf } from "../../contract/coded-error.ts";
 import type { PrimaryAssignment } from "../../contract/admin/primary-assignment.ts";
+import { messageOf } from "../../contract/coded-error.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState, Report } from "../../platform/lifecycle/node-state.ts";

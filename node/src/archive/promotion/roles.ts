@@ -1,7 +1,8 @@
 /** Decides the role of a member from the assignment of the primary. Pure. */
+
+import type { PrimaryAssignment } from "../../contract/admin/primary-assignment.ts";
 import type { NodeConfig } from "../../contract/config/config-schema.ts";
 import type { FederationDocument } from "../../contract/documents/documents.ts";
-import type { PrimaryAssignment } from "../../contract/admin/primary-assignment.ts";
 
 /** A document of another archive, as on a cloned volume, assigns nothing. */
 export function assignmentOf(

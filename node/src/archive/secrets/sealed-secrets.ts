@@ -1,6 +1,7 @@
 /** Reads and merges lists of encrypted secrets. Pure. */
-import { type SealedSecret, SealedSecretSchema } from "./sealed-secret.ts";
+
 import { lazyValidator } from "../../platform/lazy-validator.ts";
+import { type SealedSecret, SealedSecretSchema } from "./sealed-secret.ts";
 
 export type { SealedSecret };
 

@@ -1,9 +1,9 @@
 /** The interfaces for withdrawing stored files and pages. They are a part of `archive.ts`. */
 
-import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import type { CollectionRules } from "../../contract/collections/collection-rules.ts";
-import type { HiddenPreview, RelatedAddresses } from "../../model/takedowns/page-withdrawal.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
+import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
+import type { HiddenPreview, RelatedAddresses } from "../../model/takedowns/page-withdrawal.ts";
 import type { AttachedInput } from "../catalog/attachments.ts";
 import type { WithdrawnFile } from "../catalog/calls.ts";
 import type { VariantsInput } from "../catalog/tracked-keys.ts";

@@ -5,10 +5,10 @@
  * The same goes for entries that may have come back with an old date, after they were restored in a history that is lost.
  */
 import { messageOf } from "../../contract/coded-error.ts";
-import type { RemovedCopies } from "../../model/collections/effects.ts";
-import { filesText } from "../../model/files/files-text.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
+import type { RemovedCopies } from "../../model/collections/effects.ts";
+import { filesText } from "../../model/files/files-text.ts";
 import { wholeSeconds } from "../../model/whole-seconds.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { WriteFence } from "../../platform/lifecycle/write-fence.ts";

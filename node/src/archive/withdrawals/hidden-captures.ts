@@ -1,5 +1,6 @@
 /** Determines which captures of a collection are hidden because their URL was withdrawn. Pure. */
 
+import { readingsOf } from "../../contract/input/typed-address.ts";
 import {
   type AddressInTime,
   firstMoment,
@@ -8,7 +9,6 @@ import {
   lastMoment,
   withdrawnSite,
 } from "../../model/takedowns/address-in-time.ts";
-import { readingsOf } from "../../contract/input/typed-address.ts";
 import { surt } from "../captures/surt.ts";
 import { withPlainKey } from "../captures/tracking-parameters.ts";
 import { excludedPrefixes } from "../catalog/exclusion.ts";

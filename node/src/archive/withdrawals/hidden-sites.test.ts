@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { addressProblem, siteWithdrawalAddress } from "../../model/takedowns/address-in-time.ts";
 import { addressOfSite, isInSite, parseSite } from "../../contract/collections/site-address.ts";
+import { addressProblem, siteWithdrawalAddress } from "../../model/takedowns/address-in-time.ts";
 import { surt } from "../captures/surt.ts";
 import { excludedPrefixes } from "../catalog/exclusion.ts";
 import { hiddenCaptures, hidingOf } from "./hidden-captures.ts";

@@ -1,7 +1,7 @@
 /** A withdrawal applies to one collection. Finds the others that still have the page or the file. */
 
-import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
+import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import { keysBeginning } from "../catalog/key-ranges.ts";
 import { ruleSetOf } from "../catalog/rule-set.ts";

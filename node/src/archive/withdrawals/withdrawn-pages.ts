@@ -4,7 +4,11 @@
  */
 
 import { createHash } from "node:crypto";
-import { type FirstWithdrawal, type PageWithdrawal, PageWithdrawalSchema } from "../../model/takedowns/page-withdrawal.ts";
+import {
+  type FirstWithdrawal,
+  type PageWithdrawal,
+  PageWithdrawalSchema,
+} from "../../model/takedowns/page-withdrawal.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { surt } from "../captures/surt.ts";
 import { withPlainKey } from "../captures/tracking-parameters.ts";

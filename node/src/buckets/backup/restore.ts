@@ -22,9 +22,8 @@ import { requireIntactLines } from "../../archive/journal-fixity/damaged-lines.t
 import { prepareStoppedJournal } from "../../archive/journal-fixity/inspect-journal.ts";
 import { isNameUnknown, type ReplicaSource } from "../../archive/replica/primary-recovery.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
-import { leftOutMessage } from "./backup-messages.ts";
-import type { BackupLocation } from "../../contract/config/bucket-fields.ts";
 import { storedRules } from "../../contract/collections/collection-rules.ts";
+import type { BackupLocation } from "../../contract/config/bucket-fields.ts";
 import type { NodeConfig } from "../../contract/config/config-schema.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { COLLECTIONS, DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
@@ -36,6 +35,7 @@ import type { LastingWarnings } from "../../platform/lifecycle/lasting-warnings.
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { Identity } from "../offload/own-folder.ts";
+import { leftOutMessage } from "./backup-messages.ts";
 import { readBackups } from "./backup-reader.ts";
 import { checkIntact } from "./check-intact.ts";
 import { draftRestore } from "./draft-restore.ts";

@@ -1,9 +1,9 @@
 /** `archive-node copy`: copies pages and sites from archives that speak Memento or CDX. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { type ArchiveCopy, COPY_LIMITS, type CopyRequest, isCopyActive } from "../../model/crawls/archive-copies.ts";
 import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
 import { parseBytes, sizeText } from "../../contract/input/size-input.ts";
+import { type ArchiveCopy, COPY_LIMITS, type CopyRequest, isCopyActive } from "../../model/crawls/archive-copies.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand, listing, showing } from "../archive-command.ts";
 import { warn } from "../command-io.ts";

@@ -2,12 +2,12 @@
 
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import type { AdminBackup } from "../../contract/admin/admin-api.ts";
-import type { DrillEvidence, DrillReport } from "../../contract/reports/backup-drill.ts";
 import { leftOutMessage, missingKeyMessage, uncontinuedMessage } from "../../buckets/backup/backup-messages.ts";
+import type { AdminBackup } from "../../contract/admin/admin-api.ts";
 import { BACKUP_NAME_PATTERN, type RestoreReport } from "../../contract/admin/backup-requests.ts";
 import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
 import { parseHash } from "../../contract/input/hash-input.ts";
+import type { DrillEvidence, DrillReport } from "../../contract/reports/backup-drill.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { type ArchiveIo, archiveCommand, listing, showing } from "../archive-command.ts";

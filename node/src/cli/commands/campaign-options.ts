@@ -1,10 +1,10 @@
 /** Reads the options of `archive-node campaign`, with units as people type them. Pure. */
 
-import type { Options, OwnTerms } from "../../model/crawls/campaign-requests.ts";
 import { parseDurationMs } from "../../contract/input/duration-input.ts";
 import { CAMPAIGN_LIMITS } from "../../contract/settings/campaign.ts";
 import type { CrawlFields } from "../../contract/settings/crawl-fields.ts";
 import { NAME } from "../../contract/settings/fields.ts";
+import type { Options, OwnTerms } from "../../model/crawls/campaign-requests.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { given } from "../option-values.ts";
 import { crawlOptionsOf, requireValues } from "./crawl-options.ts";

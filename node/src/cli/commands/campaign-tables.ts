@@ -1,4 +1,7 @@
 /** Formats campaigns, their sites and invitations for the terminal. Pure. */
+
+import { limitAdvice } from "../../features/collect/campaigns/continuation.ts";
+import { problemsText } from "../../features/collect/campaigns/downloads.ts";
 import { holdersOf, nameIn, OWN_NAME, withOwnName } from "../../model/crawls/campaign-names.ts";
 import { isLimit } from "../../model/crawls/campaign-requests.ts";
 import {
@@ -8,8 +11,6 @@ import {
   SITE_STATES,
 } from "../../model/crawls/campaign-view.ts";
 import { wholeSeconds } from "../../model/whole-seconds.ts";
-import { limitAdvice } from "../../features/collect/campaigns/continuation.ts";
-import { problemsText } from "../../features/collect/campaigns/downloads.ts";
 import type { CampaignTerms } from "../../protocol/campaign.ts";
 import type { CampaignStatus, Offer, Offers } from "../../protocol/campaign-status.ts";
 import { FORMATS } from "../../web/ui/formats.ts";

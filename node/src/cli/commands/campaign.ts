@@ -2,15 +2,15 @@
 
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
-import { nameIn } from "../../model/crawls/campaign-names.ts";
-import { type CampaignCommand, SEED_LIST_BYTES } from "../../model/crawls/campaign-requests.ts";
-import { type CampaignSite, SITE_STATES } from "../../model/crawls/campaign-view.ts";
 import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
 import type { Accepted } from "../../contract/schemas/schema-fields.ts";
 import type { SeedChange } from "../../features/collect/campaigns/campaign-service.ts";
 import { continuationOf, limitAdvice } from "../../features/collect/campaigns/continuation.ts";
 import { type ListSites, sitesCsv, sitesInBatches } from "../../features/collect/campaigns/downloads.ts";
 import type { Call, OperationInput } from "../../features/operations.ts";
+import { nameIn } from "../../model/crawls/campaign-names.ts";
+import { type CampaignCommand, SEED_LIST_BYTES } from "../../model/crawls/campaign-requests.ts";
+import { type CampaignSite, SITE_STATES } from "../../model/crawls/campaign-view.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import type { CampaignStatus } from "../../protocol/campaign-status.ts";
 import { type ArchiveIo, archiveCommand, changing, partsOf, showing } from "../archive-command.ts";

@@ -7,9 +7,9 @@ import {
   type CopyLevel,
   type FileCopies,
 } from "../../contract/reports/copy-map.ts";
-import { safetyIn } from "../../model/collections/read-safety.ts";
 import { safetyAdvice, safetyLabel } from "../../features/federate/copies/safety-items.ts";
 import type { CollectionCopies } from "../../features/federate/copies/service.ts";
+import { safetyIn } from "../../model/collections/read-safety.ts";
 import { catalog } from "../../web/ui/catalog.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { printable } from "../printable.ts";

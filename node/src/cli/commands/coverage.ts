@@ -1,9 +1,7 @@
 /** `archive-node coverage`: prints which archives hold the sites of a list. */
 
-import { firstMoment } from "../../model/takedowns/address-in-time.ts";
-import { CHECK_SCOPES, SITE_FILTERS, START_PAGES } from "../../features/collect/coverage/limits.ts";
-import { dateProblemText, parseDate } from "../../contract/input/date-input.ts";
 import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
+import { dateProblemText, parseDate } from "../../contract/input/date-input.ts";
 import { CoverageError } from "../../features/collect/coverage/errors.ts";
 import {
   CSV_HEADER,
@@ -13,8 +11,10 @@ import {
   seedLineOf,
   siteMessage,
 } from "../../features/collect/coverage/exports.ts";
+import { CHECK_SCOPES, SITE_FILTERS, START_PAGES } from "../../features/collect/coverage/limits.ts";
 import type { CheckedArchive, CheckStatus } from "../../features/collect/coverage/schemas.ts";
 import { readSiteList, type SiteList } from "../../features/collect/coverage/site-list.ts";
+import { firstMoment } from "../../model/takedowns/address-in-time.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { skippedText } from "../../platform/url-lists/url-list.ts";
 import { archiveCommand } from "../archive-command.ts";

@@ -6,10 +6,10 @@ import { isStartFailure } from "../../collect/browser/start-failure.ts";
 import type { CrawlInput, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../collect/crawl/errors.ts";
 import { reportLines, seedLines } from "../../collect/crawl/report/crawl-report.ts";
-import { cutOffBy, isCutShort } from "../../model/crawls/crawl-requests.ts";
-import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
 import { archivedPath } from "../../contract/collections/replay-path.ts";
+import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
 import { CRAWL_FIELDS, withCrawlFields } from "../../contract/settings/crawl-fields.ts";
+import { cutOffBy, isCutShort } from "../../model/crawls/crawl-requests.ts";
 import { badUsage, StartError } from "../../platform/config/errors.ts";
 import { shellWord } from "../../platform/shell-word.ts";
 import {

@@ -1,8 +1,8 @@
 /** `archive-node export`: prints the rows of a collection or a search, as fast as they are read. */
 
 import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
-import type { Shortfall } from "../../features/read/exports/json-lines.ts";
 import type { OperationInput } from "../../features/operations.ts";
+import type { Shortfall } from "../../features/read/exports/json-lines.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { dateOrderOf } from "../../protocol/search-messages.ts";
 import { archiveCommand, partsOf } from "../archive-command.ts";

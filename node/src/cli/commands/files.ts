@@ -1,7 +1,7 @@
 /** The commands that withdraw stored files and pages, free local copies, and verify the stored files. */
 
-import { type Bounds, dateProblemText, parseBounds, writtenDate } from "../../contract/input/date-input.ts";
 import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
+import { type Bounds, dateProblemText, parseBounds, writtenDate } from "../../contract/input/date-input.ts";
 import { parseHash } from "../../contract/input/hash-input.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand } from "../archive-command.ts";

@@ -1,10 +1,10 @@
 /** What `archive-node group` prints. Pure. */
 
+import { shortId } from "../../contract/identity/peer-name.ts";
 import type { Consequence, GroupCollection, GroupView, WhatIf } from "../../contract/reports/group-view.ts";
 import { type AdoptionStep, adoptionCommand, adoptionStepsOf } from "../../contract/reports/lost-members.ts";
-import { shortId } from "../../contract/identity/peer-name.ts";
-import { needsHelp, safetyIn } from "../../model/collections/read-safety.ts";
 import { riskOf, scopeOf } from "../../features/federate/groups/finding-items.ts";
+import { needsHelp, safetyIn } from "../../model/collections/read-safety.ts";
 import { catalog } from "../../web/ui/catalog.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { plainText } from "../../web/ui/html.ts";

@@ -1,11 +1,11 @@
 /** `archive-node group`: archives that keep each other's collections. */
 import { setTimeout as delay } from "node:timers/promises";
-import { parseDurationMs } from "../../contract/input/duration-input.ts";
 import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
-import type { GroupView } from "../../contract/reports/group-view.ts";
 import { shortId } from "../../contract/identity/peer-name.ts";
-import { GROUP_CONSENTS, type GroupSetting } from "../../contract/settings/groups.ts";
+import { parseDurationMs } from "../../contract/input/duration-input.ts";
 import { parseBytes } from "../../contract/input/size-input.ts";
+import type { GroupView } from "../../contract/reports/group-view.ts";
+import { GROUP_CONSENTS, type GroupSetting } from "../../contract/settings/groups.ts";
 import type { Call } from "../../features/operations.ts";
 import { findPeer } from "../../federation/names/find-peer.ts";
 import { badUsage } from "../../platform/config/errors.ts";

@@ -1,12 +1,12 @@
 /** `archive-node mirror`: the collections of peers that this archive keeps. */
 
-import { filesText } from "../../model/files/files-text.ts";
-import type { MirrorStatus } from "../../contract/reports/mirror-status.ts";
 import { shortId } from "../../contract/identity/peer-name.ts";
-import { type MirrorFields, mirrorFieldsOf, withMirrorFields } from "../../model/input/mirror-fields.ts";
+import type { MirrorStatus } from "../../contract/reports/mirror-status.ts";
 import type { MirrorSetting } from "../../contract/settings/mirrors.ts";
-import { minutesWarning } from "../../model/collections/short-ages.ts";
 import type { OperationResult } from "../../features/operations.ts";
+import { minutesWarning } from "../../model/collections/short-ages.ts";
+import { filesText } from "../../model/files/files-text.ts";
+import { type MirrorFields, mirrorFieldsOf, withMirrorFields } from "../../model/input/mirror-fields.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand, changing } from "../archive-command.ts";
 import { warn } from "../command-io.ts";

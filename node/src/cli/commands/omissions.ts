@@ -1,8 +1,8 @@
 /** Prints the incomplete and unfetched URLs of a crawl or a campaign. */
 
 import { OMISSION_TEXTS } from "../../collect/crawl/report/crawl-report.ts";
-import { omissionDetail } from "../../model/crawls/omission-detail.ts";
 import type { OperationResult } from "../../features/operations.ts";
+import { omissionDetail } from "../../model/crawls/omission-detail.ts";
 import type { ArchiveIo } from "../archive-command.ts";
 import { harmless } from "../printable.ts";
 import { columnsOf, tableOf } from "../table.ts";

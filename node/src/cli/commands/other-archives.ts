@@ -1,12 +1,12 @@
 /** What the `peer` commands do for archives that speak Memento or CDX. */
 
-import { parseHash } from "../../contract/input/hash-input.ts";
 import { OTHER_PROTOCOLS, type OtherProtocol, otherArchiveName } from "../../contract/config/other-archive-names.ts";
-import { KNOWN_ARCHIVES } from "../../model/peers/public-archives.ts";
+import { parseHash } from "../../contract/input/hash-input.ts";
 import type { Call } from "../../features/operations.ts";
 import { PeerSettingsError } from "../../federation/settings/errors.ts";
 import type { OtherArchiveRow } from "../../federation/settings/other-archive-editor.ts";
 import type { PeerRow } from "../../federation/settings/peer-rows.ts";
+import { KNOWN_ARCHIVES } from "../../model/peers/public-archives.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import type { ArchiveIo } from "../archive-command.ts";
 import { optionOf } from "../declaration.ts";

@@ -2,11 +2,11 @@
 
 import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
 import { federationUrl } from "../../contract/identity/federation-url.ts";
-import { CHECK_SIDES, CHECK_STEPS } from "../../model/peers/peer-check.ts";
-import type { PeerCheck, StepResult } from "../../model/peers/peer-check-result.ts";
 import type { OperationInput } from "../../features/operations.ts";
 import { findPeer } from "../../federation/names/find-peer.ts";
 import type { PeerRow } from "../../federation/settings/peer-rows.ts";
+import { CHECK_SIDES, CHECK_STEPS } from "../../model/peers/peer-check.ts";
+import type { PeerCheck, StepResult } from "../../model/peers/peer-check-result.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";

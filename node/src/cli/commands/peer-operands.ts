@@ -1,7 +1,7 @@
 /** Resolves the names, addresses and node ids by which users refer to peers in commands. */
 
-import { parseHash } from "../../contract/input/hash-input.ts";
 import { shortId } from "../../contract/identity/peer-name.ts";
+import { parseHash } from "../../contract/input/hash-input.ts";
 import type { Call, OperationResult } from "../../features/operations.ts";
 import { findPeer } from "../../federation/names/find-peer.ts";
 import { OperationError } from "../../operations/errors.ts";

@@ -2,10 +2,10 @@
 
 import { shownAddress, typedAddress } from "../../contract/identity/federation-url.ts";
 import { parseHash } from "../../contract/input/hash-input.ts";
-import { isIndexPeer } from "../../model/peers/peer-roles.ts";
-import { PUBLIC_ARCHIVES } from "../../model/peers/public-archives.ts";
 import type { Call } from "../../features/operations.ts";
 import type { PeerRow } from "../../federation/settings/peer-rows.ts";
+import { isIndexPeer } from "../../model/peers/peer-roles.ts";
+import { PUBLIC_ARCHIVES } from "../../model/peers/public-archives.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { type ArchiveIo, archiveCommand } from "../archive-command.ts";

@@ -3,8 +3,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
 import type { PolicySetting } from "../../contract/settings/policies.ts";
-import { type PolicyFields, policyFieldsOf, withPolicyFields } from "../../model/input/policy-fields.ts";
 import type { Call } from "../../features/operations.ts";
+import { type PolicyFields, policyFieldsOf, withPolicyFields } from "../../model/input/policy-fields.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand, changing, listing } from "../archive-command.ts";
 import type { CommandIo } from "../command-io.ts";

@@ -2,9 +2,10 @@
  * Before a command makes a change, asks the node for a preview of it and prints the most important warnings. So users see them
  * even if they have not tried the command with `--dry-run`.
  */
-import type { EffectNote, Effects } from "../../model/collections/effects.ts";
+
 import { PREVIEW_SUFFIX } from "../../contract/operation-calls.ts";
 import type { Call, OperationName } from "../../features/operations.ts";
+import type { EffectNote, Effects } from "../../model/collections/effects.ts";
 import { warn } from "../command-io.ts";
 
 /**

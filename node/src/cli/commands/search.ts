@@ -1,8 +1,8 @@
 /** `archive-node search`: prints the hits of a search in a running node. */
 
 import type { FederatedResponse } from "../../archive/archive.ts";
-import { SORT_ORDERS } from "../../model/search/search-results.ts";
 import { addressOfSite } from "../../contract/collections/site-address.ts";
+import { SORT_ORDERS } from "../../model/search/search-results.ts";
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import { archiveCommand } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";

@@ -1,6 +1,7 @@
 /** The commands of `archive-node site` that read and change the records of sites. */
-import { SITE_FREQUENCIES } from "../../contract/settings/site-care.ts";
+
 import { parseSite } from "../../contract/collections/site-address.ts";
+import { SITE_FREQUENCIES } from "../../contract/settings/site-care.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand } from "../archive-command.ts";
 import type { Commands, Input } from "../declaration.ts";

@@ -1,8 +1,8 @@
 /** `archive-node site`: the sites of a collection. */
 
-import { SITE_ORDERS } from "../../model/sites/site-orders.ts";
 import { dashedDay } from "../../model/captures/timestamp.ts";
 import { typedHost } from "../../model/input/typed-host.ts";
+import { SITE_ORDERS } from "../../model/sites/site-orders.ts";
 import { archiveCommand } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
 import { given, oneOf } from "../option-values.ts";

@@ -1,6 +1,7 @@
 /** The time zone, language and screen of a crawl's browser. They are chosen here, so that each page's record can name them. */
-import type { BrowserSettings } from "../../model/replay/browser-settings.ts";
+
 import { isTimeZone } from "../../contract/config/time-zone.ts";
+import type { BrowserSettings } from "../../model/replay/browser-settings.ts";
 
 const DEFAULT_LANGUAGE = "en-US";
 

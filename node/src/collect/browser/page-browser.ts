@@ -2,9 +2,9 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import type { BrowserContext, Page } from "playwright-core";
-import type { BrowserSettings } from "../../model/replay/browser-settings.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { CrawlConfig } from "../../contract/settings/crawls.ts";
+import type { BrowserSettings } from "../../model/replay/browser-settings.ts";
 import type { BrowserPod } from "../../platform/config/env.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { repeatAfterPause } from "../../platform/lifecycle/pauses.ts";

@@ -1,8 +1,8 @@
 /** Runs the configured steps of a page, on the live site and in its replay. */
 import { hash } from "node:crypto";
 import type { Page } from "playwright-core";
-import type { CrawlSteps, PageStep } from "../../contract/settings/crawls.ts";
 import { stepName } from "../../contract/reports/step-texts.ts";
+import type { CrawlSteps, PageStep } from "../../contract/settings/crawls.ts";
 import { mergedReading, type PageReading, readPage } from "./page-reading.ts";
 
 export interface PlannedStep {

@@ -2,11 +2,11 @@
 
 import Type, { type Static } from "typebox";
 import type { CrawlProxy } from "../../contract/config/outgoing-proxy.ts";
+import { type Scheduled, ScheduleZoneInput } from "../../contract/config/time-zone.ts";
 import { count, flag, optionalText, type ValueOf } from "../../contract/schemas/schema-fields.ts";
 import type { CrawlConfig } from "../../contract/settings/crawls.ts";
 import { CrawlConfigSchema } from "../../contract/settings/crawls.ts";
 import type { SettingOwner } from "../../contract/settings/kinds.ts";
-import { type Scheduled, ScheduleZoneInput } from "../../contract/config/time-zone.ts";
 import { RunSummarySchema } from "./lifecycle/run-summary.ts";
 import { CrawlReportSchema } from "./report/crawl-report.ts";
 import type { CrawlState } from "./run/crawl-calls.ts";

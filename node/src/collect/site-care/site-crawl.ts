@@ -4,11 +4,11 @@
  */
 
 import { hash } from "node:crypto";
-import { isLimit } from "../../model/crawls/crawl-requests.ts";
-import { DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../contract/settings/crawls.ts";
 import { isInSite, plainHost, SITE_URL, type Site } from "../../contract/collections/site-address.ts";
-import type { SiteRun } from "../../model/sites/site-history.ts";
 import { type SiteRecord, startUrlOf } from "../../contract/collections/site-record.ts";
+import { DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../contract/settings/crawls.ts";
+import { isLimit } from "../../model/crawls/crawl-requests.ts";
+import type { SiteRun } from "../../model/sites/site-history.ts";
 import type { CrawlSettings } from "../crawl/crawl-service.ts";
 import { firstSeedUrls } from "../crawl/frontier/seed-list.ts";
 import type { StartPage } from "../crawl/frontier/site-findings.ts";

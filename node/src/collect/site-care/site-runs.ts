@@ -5,8 +5,8 @@
  */
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { plainHost } from "../../contract/collections/site-address.ts";
-import { findingOf, isLost, type SiteHistory, withRun } from "../../model/sites/site-history.ts";
 import type { SiteRecord } from "../../contract/collections/site-record.ts";
+import { findingOf, isLost, type SiteHistory, withRun } from "../../model/sites/site-history.ts";
 import { nextCrawlMs } from "../../model/sites/site-status.ts";
 import type { CrawlObstacle } from "../crawl/crawl-service.ts";
 import { type CrawlDefinition, readDefinition } from "../crawl/lifecycle/crawl-definitions.ts";

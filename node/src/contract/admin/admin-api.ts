@@ -3,12 +3,12 @@
  * and carry `CN=archive-operator`; the server certificate is for every `<pod>.<headless service>.<namespace>.svc` of the node.
  */
 import Type, { type Static } from "typebox";
+import { AdminOpenSearchSchema } from "../config/opensearch.ts";
+import { NodeIdSchema } from "../documents/documents.ts";
+import { MAX_REPORTED_SOURCES, SourceReportSchema } from "../reports/in-place-status.ts";
 import { ProblemSummarySchema, SUMMARY_LIMITS } from "./archive-problems.ts";
 import { BACKUP_REPORT, RestoredBackupSchema, RestoreReportSchema } from "./backup-requests.ts";
 import { BrowserDemandSchema } from "./browser-pods.ts";
-import { NodeIdSchema } from "../documents/documents.ts";
-import { MAX_REPORTED_SOURCES, SourceReportSchema } from "../reports/in-place-status.ts";
-import { AdminOpenSearchSchema } from "../config/opensearch.ts";
 import { PEER_OBJECT_LIMITS, PeerObjectSchema } from "./peer-objects.ts";
 import { RoleReportSchema } from "./primary-assignment.ts";
 

@@ -1,8 +1,8 @@
 /** Backups and restores that are requested through the federation document, and how the admin status reports them. */
 
 import Type, { type Static } from "typebox";
-import { DrillReportSchema } from "../reports/backup-drill.ts";
 import { Sha256Hex } from "../cryptography/sha256.ts";
+import { DrillReportSchema } from "../reports/backup-drill.ts";
 
 /** A backup is named by the time at which it began. */
 export const BACKUP_NAME_PATTERN = "^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$";

@@ -1,9 +1,9 @@
 /** Who may read a collection and what of it, and how two such settings are compared and combined. Pure. */
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
+import { type PresentId, sameId } from "../identity/present-id.ts";
 import { type CollectionCosts, costsOf } from "./collection-costs.ts";
 import { type Custody, custodyOf, isAsNarrow, narrowerCustody, readableCustody } from "./custody.ts";
-import { type PresentId, sameId } from "../identity/present-id.ts";
 import {
   EVERY_ADDRESS,
   exclusionFor,

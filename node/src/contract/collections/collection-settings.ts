@@ -3,11 +3,11 @@
 import { isIP } from "node:net";
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
+import type { TypingMistake } from "../input/typed-address.ts";
+import { CollectionConfigSchema, mistypedRule, RESERVED_COLLECTION_NAMES } from "../settings/collections.ts";
 import { type CollectionRules, CollectionRulesSchema, MAX_EXCLUSIONS, MAX_NETWORKS } from "./collection-rules.ts";
 import { exclusionProblem } from "./exclusions.ts";
 import { isViewOfArchives } from "./replay-path.ts";
-import { CollectionConfigSchema, mistypedRule, RESERVED_COLLECTION_NAMES } from "../settings/collections.ts";
-import type { TypingMistake } from "../input/typed-address.ts";
 import { RULE_LIMITS, type RuleProblem, rulesProblem } from "./visibility-rule.ts";
 
 export const CollectionDescriptionSchema = Type.Object({

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { fromStoredRules, storedRules, tightened } from "./collection-rules.ts";
 import { acceptEntries } from "../settings/accept-entries.ts";
 import { type CollectionConfig, DEFAULT_COLLECTION, groupCopiesOf } from "../settings/collections.ts";
+import { fromStoredRules, storedRules, tightened } from "./collection-rules.ts";
 
 const NEWS: CollectionConfig = { ...DEFAULT_COLLECTION, name: "news", group: "heritage" };
 

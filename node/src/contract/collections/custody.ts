@@ -1,10 +1,10 @@
 /** Which other archives may keep a collection, and how many copies its owner wants. Pure. */
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
+import { Sha256Hex } from "../cryptography/sha256.ts";
 import { isAmong, type PresentId, sameId } from "../identity/present-id.ts";
 import { recordedId } from "../identity/recorded-id.ts";
 import { NAME } from "../settings/fields.ts";
-import { Sha256Hex } from "../cryptography/sha256.ts";
 
 export const MAX_HOLDERS = 100;
 

@@ -1,9 +1,9 @@
 /** Which members of a group keep a collection. Its owner signs that into the record, so it applies without the owner too. */
 import Type, { type Static } from "typebox";
-import { MAX_HOLDERS } from "./custody.ts";
 import type { PresentNodeId } from "../identity/present-id.ts";
 import { recordedId } from "../identity/recorded-id.ts";
 import { NAME } from "../settings/fields.ts";
+import { MAX_HOLDERS } from "./custody.ts";
 
 const NodeIds = Type.Array(recordedId<"document">(), { maxItems: MAX_HOLDERS });
 

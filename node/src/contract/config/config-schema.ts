@@ -7,20 +7,7 @@
 
 import Type, { type Static } from "typebox";
 import { BACKUP_NAME_PATTERN } from "../admin/backup-requests.ts";
-import {
-  Addressing,
-  BackupFolder,
-  BucketCredentials,
-  BucketName,
-  Encryption,
-  KmsKey,
-  Provider,
-  Region,
-  ServiceUrl,
-  StorageFolder,
-} from "./bucket-fields.ts";
-import { OpenSearchConfigSchema } from "./opensearch.ts";
-import { OutgoingConfigSchema } from "./outgoing-proxy.ts";
+import { MAX_SITES } from "../collections/site-record.ts";
 import { AllowanceSchema } from "../settings/allowances.ts";
 import { APPEARANCE_LIMITS, AppearanceSchema } from "../settings/appearance.ts";
 import { CollectionConfigSchema } from "../settings/collections.ts";
@@ -40,7 +27,20 @@ import { SiteSettingSchema } from "../settings/sites.ts";
 import { MAX_DECLARED_SOURCES, SourceConfigSchema } from "../settings/sources.ts";
 import { TranslationSchema } from "../settings/translations.ts";
 import { MAX_WATCHES, WatchSchema } from "../settings/watches.ts";
-import { MAX_SITES } from "../collections/site-record.ts";
+import {
+  Addressing,
+  BackupFolder,
+  BucketCredentials,
+  BucketName,
+  Encryption,
+  KmsKey,
+  Provider,
+  Region,
+  ServiceUrl,
+  StorageFolder,
+} from "./bucket-fields.ts";
+import { OpenSearchConfigSchema } from "./opensearch.ts";
+import { OutgoingConfigSchema } from "./outgoing-proxy.ts";
 import { ScheduleZoneSchema } from "./time-zone.ts";
 
 const HOST_PORT = { pattern: "^.+:\\d{1,5}$", maxLength: 260, examples: ["0.0.0.0:8443"] };

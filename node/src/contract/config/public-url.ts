@@ -1,6 +1,7 @@
 /** The address at which readers open the archive. It may have a path prefix. Pure. */
-import type { NodeConfig } from "./config-schema.ts";
+
 import { ALL_ARCHIVES } from "../collections/replay-path.ts";
+import type { NodeConfig } from "./config-schema.ts";
 
 /** Needs no escaping in a page, a header or a cookie. */
 const PREFIX = /^(?:\/[\w-][\w.~-]*)*\/?$/;

@@ -1,8 +1,9 @@
 /** Checks of the sources and crawls of a whole configuration, as released nodes apply them at their start. */
-import type { NodeConfig } from "./config-schema.ts";
+
 import { acceptEntries } from "../settings/accept-entries.ts";
 import { patternsProblem } from "../settings/crawl-patterns.ts";
 import type { FieldProblem } from "../settings/entry-kind.ts";
+import type { NodeConfig } from "./config-schema.ts";
 
 /** Returns the JSON pointer and problem of the first invalid source or crawl. */
 export function targetCollectionProblem({

@@ -11,8 +11,8 @@ import Type, { type Static } from "typebox";
 import { BackupRequestsSchema } from "../admin/backup-requests.ts";
 import { PEER_OBJECT_LIMITS, PeerObjectSchema } from "../admin/peer-objects.ts";
 import { PrimaryAssignmentSchema } from "../admin/primary-assignment.ts";
-import { MAX_SEARCH_PEERS } from "./search-peers.ts";
 import { Sha256Digest, Sha256Hex } from "../cryptography/sha256.ts";
+import { MAX_SEARCH_PEERS } from "./search-peers.ts";
 import { NodeLimitsSchema, TimeZoneSchema, WindowSchema } from "./speed-limits.ts";
 
 export const NodeIdSchema = Sha256Hex;

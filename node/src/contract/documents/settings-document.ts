@@ -5,10 +5,10 @@
  */
 import Type, { type Static } from "typebox";
 import { BrowserPodsSchema } from "../admin/browser-pods.ts";
-import { canonicalJson } from "../cryptography/canonical-json.ts";
 import { NodeConfigSchema } from "../config/config-schema.ts";
-import { membersOf } from "../settings/accept-entries.ts";
+import { canonicalJson } from "../cryptography/canonical-json.ts";
 import { Sha256Digest, Sha256Hex } from "../cryptography/sha256.ts";
+import { membersOf } from "../settings/accept-entries.ts";
 
 /** The node validates each entry by itself. */
 const Entries = Type.Array(Type.Unknown());

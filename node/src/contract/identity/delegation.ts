@@ -2,11 +2,11 @@
 import { createHash, createPublicKey, type KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
-import { NodeIdSchema } from "../documents/documents.ts";
 import { DOMAINS } from "../cryptography/domains.ts";
-import { nodeIdOf, spkiOf } from "./node-id.ts";
 import { Sha256Digest } from "../cryptography/sha256.ts";
 import { ed25519Key, isSignedBy, signValue } from "../cryptography/signature.ts";
+import { NodeIdSchema } from "../documents/documents.ts";
+import { nodeIdOf, spkiOf } from "./node-id.ts";
 
 /** Maximum lifetime of a delegation in the protocol, in milliseconds. */
 export const DELEGATION_LIFETIME_MS = 90 * 24 * 3_600_000;

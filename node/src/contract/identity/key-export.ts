@@ -14,10 +14,10 @@ import {
 } from "node:crypto";
 import { promisify } from "node:util";
 import { errorKind } from "../coded-error.ts";
-import { PASSPHRASE_CHARS } from "./identity-export.ts";
-import type { SignedMove } from "./moves.ts";
 import { seal, unseal } from "../cryptography/sealed-text.ts";
 import { deriveSealingKey } from "../cryptography/sealing-keys.ts";
+import { PASSPHRASE_CHARS } from "./identity-export.ts";
+import type { SignedMove } from "./moves.ts";
 
 export interface ExportedIdentity {
   readonly key: KeyObject;

@@ -1,8 +1,8 @@
 /** The type checker runs this test too: it fails if one of these comparisons compiles. */
 import { expect, test } from "vitest";
 import type { Placement } from "../collections/placement.ts";
-import type { PresentId } from "./present-id.ts";
 import type { MirrorSetting } from "../settings/mirrors.ts";
+import type { PresentId } from "./present-id.ts";
 
 const presentId: PresentId = (nodeId) => (nodeId === "former" ? "present" : nodeId);
 const self = presentId("present");

@@ -5,11 +5,11 @@
  */
 import { createPublicKey, type KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
-import { recoveryKeyHash } from "./delegation.ts";
-import { NodeIdSchema } from "../documents/documents.ts";
 import { DOMAINS } from "../cryptography/domains.ts";
-import { nodeIdOf, spkiOf } from "./node-id.ts";
 import { ed25519Key, isSignedBy, signValue } from "../cryptography/signature.ts";
+import { NodeIdSchema } from "../documents/documents.ts";
+import { recoveryKeyHash } from "./delegation.ts";
+import { nodeIdOf, spkiOf } from "./node-id.ts";
 
 const Key = Type.String({ maxLength: 128 });
 

@@ -4,10 +4,10 @@
  */
 import { createPublicKey, type KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
-import { NodeIdSchema } from "../documents/documents.ts";
 import { DOMAINS } from "../cryptography/domains.ts";
-import { nodeIdOf, spkiOf } from "./node-id.ts";
 import { ed25519Key, isSignedBy, signValue } from "../cryptography/signature.ts";
+import { NodeIdSchema } from "../documents/documents.ts";
+import { nodeIdOf, spkiOf } from "./node-id.ts";
 
 const Key = Type.String({ maxLength: 128 });
 

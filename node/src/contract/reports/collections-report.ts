@@ -4,10 +4,10 @@
  */
 import Type, { type Static } from "typebox";
 import { ProblemSummarySchema, SUMMARY_LIMITS } from "../admin/archive-problems.ts";
+import { CONSENT_KINDS } from "../settings/mirrors.ts";
 import { CopySummarySchema } from "./copy-map.ts";
 import { SyncTargetSchema } from "./federation-reports.ts";
 import { MirrorStatusSchema } from "./mirror-status.ts";
-import { CONSENT_KINDS } from "../settings/mirrors.ts";
 import { TransferProgressSchema } from "./transfer-progress.ts";
 
 export const COLLECTIONS_REPORT_LIMITS = { items: 256, collections: 1024, holders: 64, messageChars: 512 } as const;

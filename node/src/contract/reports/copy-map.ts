@@ -4,9 +4,9 @@
  */
 
 import Type, { type Static } from "typebox";
+import { count, flag, list, optionalText, stateOf, text, type ValueOf } from "../schemas/schema-fields.ts";
 import { SafetySchema } from "./collection-safety.ts";
 import { SHORTAGES } from "./federation-reports.ts";
-import { count, flag, list, optionalText, stateOf, text, type ValueOf } from "../schemas/schema-fields.ts";
 
 /** A copy counts for this long after its holder has verified it: the scrub period, and time to finish a pass. */
 export const VERIFICATION_VALID_DAYS = 45;

@@ -1,8 +1,8 @@
 /** A group as pages, commands, the API and the operator see it. What other members report is their claim. */
 
 import Type from "typebox";
-import { SafetySchema } from "./collection-safety.ts";
 import { count, flag, list, optionalText, stateOf, text, type ValueOf } from "../schemas/schema-fields.ts";
+import { SafetySchema } from "./collection-safety.ts";
 
 export const KeptStateSchema = stateOf({
   standby: "it is a substitute, and follows only the rules",

@@ -3,8 +3,8 @@
  * of its own. So it has its own owner, and a mistake in one field does not hold back the others.
  */
 import Type, { type Static } from "typebox";
-import { LANGUAGE_TAG_PATTERN } from "../schemas/pattern-advice.ts";
 import { checkImage } from "../collections/raster-image.ts";
+import { LANGUAGE_TAG_PATTERN } from "../schemas/pattern-advice.ts";
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
 import { urlProblem } from "./fields.ts";
 

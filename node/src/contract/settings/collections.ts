@@ -17,8 +17,8 @@ import { type Custody, CustodySchema, custodyOf, narrowerCustody, readableCustod
 import { exclusionProblem } from "../collections/exclusions.ts";
 import type { Placement } from "../collections/placement.ts";
 import { withLayer } from "../collections/rule-layers.ts";
-import { correctedAddress, type FoundMistake, typingMistake } from "../input/typed-address.ts";
 import { EVERY_ADDRESS, parseRule, restrictionIn, rulesProblem } from "../collections/visibility-rule.ts";
+import { correctedAddress, type FoundMistake, typingMistake } from "../input/typed-address.ts";
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
 import { NAME } from "./fields.ts";
 import { copyCountsOf } from "./policies.ts";

@@ -1,9 +1,9 @@
 /** Streams a capture from a peer, with limits on concurrency, size and duration. */
 import type { ListedCapture, RawCapture } from "../../archive/archive.ts";
 import type { CaptureUse } from "../../archive/captures/capture-choice.ts";
-import { CAPTURE_REPLAY_HEADER, CAPTURE_USE_HEADER } from "../../model/replicas/member-api.ts";
 import { replayPath } from "../../contract/collections/replay-path.ts";
 import { substitutionIn } from "../../model/replay/substitution.ts";
+import { CAPTURE_REPLAY_HEADER, CAPTURE_USE_HEADER } from "../../model/replicas/member-api.ts";
 import { CAPTURES_PATH } from "../../protocol/search-messages.ts";
 import type { PeerCall, PeerCalls, PeerResponse } from "../peers/peer-calls.ts";
 import { MementoError } from "./errors.ts";

@@ -12,6 +12,8 @@ import type {
 } from "../../archive/archive.ts";
 import { type CaptureUse, isAvoidableError, isError, replacesError } from "../../archive/captures/capture-choice.ts";
 import type { DividedCollection } from "../../archive/services/divided-collections.ts";
+import { FORWARDED_LOOKUP_HEADER, replayPath } from "../../contract/collections/replay-path.ts";
+import { substitutionIn } from "../../model/replay/substitution.ts";
 import {
   CAPTURE_PUBLIC_HEADER,
   CAPTURE_REPLAY_HEADER,
@@ -19,8 +21,6 @@ import {
   REQUESTED_URL_HEADER,
   SAME_URL,
 } from "../../model/replicas/member-api.ts";
-import { FORWARDED_LOOKUP_HEADER, replayPath } from "../../contract/collections/replay-path.ts";
-import { substitutionIn } from "../../model/replay/substitution.ts";
 import { includesHolders, isFinal } from "./divided-view.ts";
 import { recordedResponse } from "./recorded-response.ts";
 

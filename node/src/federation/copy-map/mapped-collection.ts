@@ -1,7 +1,8 @@
 /** The state of one collection of the copy map in memory, and its holders. */
-import type { HolderState } from "../../contract/reports/copy-map.ts";
+
 import { type Placement, placedMembers } from "../../contract/collections/placement.ts";
 import { isAmong } from "../../contract/identity/present-id.ts";
+import type { HolderState } from "../../contract/reports/copy-map.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import {
   COPY_LISTS,

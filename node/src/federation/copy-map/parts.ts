@@ -2,9 +2,9 @@
 
 import type { HoldingQueries, StoredFiles } from "../../archive/archive.ts";
 import type { FileHistory } from "../../archive/history/file-history.ts";
-import type { IndexProgress } from "../../contract/reports/copy-map.ts";
 import type { Placement } from "../../contract/collections/placement.ts";
 import type { PresentId, PresentNodeId } from "../../contract/identity/present-id.ts";
+import type { IndexProgress } from "../../contract/reports/copy-map.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { CollectionLoop } from "../mirrors/loop/collection-loop.ts";

@@ -1,7 +1,7 @@
 /** Decides how many copies a collection should have, and which archives may have some. Pure. */
 
-import { VERIFICATION_VALID_DAYS } from "../../contract/reports/copy-map.ts";
 import type { PresentId, PresentNodeId } from "../../contract/identity/present-id.ts";
+import { VERIFICATION_VALID_DAYS } from "../../contract/reports/copy-map.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { copyCountsOf } from "../../contract/settings/policies.ts";
 import { DAY_MS } from "../../contract/time-units.ts";

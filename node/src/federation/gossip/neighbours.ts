@@ -3,8 +3,8 @@
  * others.
  */
 import type { KeyObject } from "node:crypto";
-import type { PeerState } from "../../contract/reports/federation-reports.ts";
 import { endsOf, movesOf } from "../../contract/identity/moves.ts";
+import type { PeerState } from "../../contract/reports/federation-reports.ts";
 import { PROBE } from "../../protocol/probe.ts";
 import type { isSuspicionSigned, SignedSuspicion } from "../../protocol/suspicion.ts";
 import type { PeerLinks } from "../peers/peer-links.ts";

@@ -3,6 +3,8 @@
  * steady state.
  */
 
+import { preferredAddress } from "../../contract/identity/federation-url.ts";
+import { cleanName } from "../../contract/identity/peer-name.ts";
 import type {
   AdminDiscoveries,
   AdminPeers,
@@ -10,8 +12,6 @@ import type {
   PeerRoute,
   PeerState,
 } from "../../contract/reports/federation-reports.ts";
-import { preferredAddress } from "../../contract/identity/federation-url.ts";
-import { cleanName } from "../../contract/identity/peer-name.ts";
 import { wholeSeconds } from "../../model/whole-seconds.ts";
 import type { Ban } from "../peers/bans.ts";
 import type { PeerEntry } from "../peers/peer-table.ts";

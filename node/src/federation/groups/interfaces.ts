@@ -4,9 +4,9 @@
  */
 
 import type { NewEdit } from "../../archive/edits/edits.ts";
-import type { GroupHandover, GroupState, GroupView, KeptState } from "../../contract/reports/group-view.ts";
 import type { WithPresentIds } from "../../contract/collections/placement.ts";
 import type { PresentNodeId } from "../../contract/identity/present-id.ts";
+import type { GroupHandover, GroupState, GroupView, KeptState } from "../../contract/reports/group-view.ts";
 import type { GroupSetting } from "../../contract/settings/groups.ts";
 import type { GroupNotice, SignedGroupList } from "../../protocol/group-list.ts";
 import type { KeptCollection, MemberStatus, OwnCollection } from "../../protocol/group-status.ts";

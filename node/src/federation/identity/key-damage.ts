@@ -6,12 +6,12 @@
 import { createPrivateKey, createPublicKey, hash, type KeyObject } from "node:crypto";
 import { join } from "node:path";
 import Value from "typebox/value";
-import { checkDelegation, type Delegation, recoveryKeyHash } from "../../contract/identity/delegation.ts";
-import { KEY_FILES } from "../../contract/documents/documents.ts";
-import { endsOf, isMoveSigned, SignedMoveSchema } from "../../contract/identity/moves.ts";
-import { nodeIdOf } from "../../contract/identity/node-id.ts";
 import { parseSealingKeys } from "../../contract/cryptography/sealing-keys.ts";
 import { ed25519Key } from "../../contract/cryptography/signature.ts";
+import { KEY_FILES } from "../../contract/documents/documents.ts";
+import { checkDelegation, type Delegation, recoveryKeyHash } from "../../contract/identity/delegation.ts";
+import { endsOf, isMoveSigned, SignedMoveSchema } from "../../contract/identity/moves.ts";
+import { nodeIdOf } from "../../contract/identity/node-id.ts";
 import { IdentityError } from "./errors.ts";
 import { IDENTITY_KEY_FILE, RECOVERY_PUBLIC_FILE, readKeyFile, readOwnMoves } from "./key-files.ts";
 

@@ -3,10 +3,10 @@ import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } fr
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import Value from "typebox/value";
-import type { Delegation } from "../../contract/identity/delegation.ts";
-import { KEY_FILES } from "../../contract/documents/documents.ts";
-import { type SignedMove, SignedMoveSchema } from "../../contract/identity/moves.ts";
 import { parseSealingKeys, sealingKeysText } from "../../contract/cryptography/sealing-keys.ts";
+import { KEY_FILES } from "../../contract/documents/documents.ts";
+import type { Delegation } from "../../contract/identity/delegation.ts";
+import { type SignedMove, SignedMoveSchema } from "../../contract/identity/moves.ts";
 import { readIfExists } from "../../platform/files/durable-file.ts";
 import { verifyDelegation } from "./delegation.ts";
 import { IdentityError } from "./errors.ts";

@@ -7,8 +7,8 @@ import { createPublicKey, generateKeyPairSync, type KeyObject, randomBytes, X509
 import { mkdir } from "node:fs/promises";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { DELEGATION_LIFETIME_MS, signDelegation } from "../../contract/identity/delegation.ts";
 import { KEY_FILES } from "../../contract/documents/documents.ts";
+import { DELEGATION_LIFETIME_MS, signDelegation } from "../../contract/identity/delegation.ts";
 import { endsOf, isRecovery } from "../../contract/identity/moves.ts";
 import { nodeIdOf } from "../../contract/identity/node-id.ts";
 import { writeDurably } from "../../platform/files/durable-file.ts";

@@ -5,8 +5,8 @@
 import { createPublicKey, generateKeyPairSync, type KeyObject } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { recoveryKeyHash } from "../../contract/identity/delegation.ts";
 import { KEY_FILES } from "../../contract/documents/documents.ts";
+import { recoveryKeyHash } from "../../contract/identity/delegation.ts";
 import { endsOf, movesTo, type SignedMove } from "../../contract/identity/moves.ts";
 import { nodeIdOf } from "../../contract/identity/node-id.ts";
 import { signRecovery } from "../../contract/identity/recovery.ts";

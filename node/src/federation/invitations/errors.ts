@@ -1,6 +1,10 @@
 /** Why an invitation is not issued, revoked or accepted. Codes appear in logs and the API: add new ones, never rename. */
 import { errorKind } from "../../contract/coded-error.ts";
-import { INVITATION_TEXT_PROBLEMS, type InvitationTextProblem, parseInvitation } from "../../contract/identity/invitation.ts";
+import {
+  INVITATION_TEXT_PROBLEMS,
+  type InvitationTextProblem,
+  parseInvitation,
+} from "../../contract/identity/invitation.ts";
 
 const OTHER_WAY = "invite the other archive from here instead, or switch on relaying at a peer that both archives have";
 

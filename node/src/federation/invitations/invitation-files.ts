@@ -5,8 +5,8 @@
 import { createReadStream } from "node:fs";
 import { text as readText } from "node:stream/consumers";
 import type { FederationPeerEntry } from "../../contract/documents/documents.ts";
-import type { InvitationResult } from "../../contract/reports/federation-reports.ts";
 import { INVITATION_LIMITS, type Invitation } from "../../contract/identity/invitation.ts";
+import type { InvitationResult } from "../../contract/reports/federation-reports.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import { InvitationError, isTemporary, readPeerInvitation } from "./errors.ts";

@@ -1,7 +1,6 @@
 /** Invitations as pages, commands, peers and the operator use them. */
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { AuditLogService } from "../../archive/edits/audit-log.ts";
-import type { AdminPeers } from "../../contract/reports/federation-reports.ts";
 import { federationUrl, isLoopbackUrl, NO_ADDRESS } from "../../contract/identity/federation-url.ts";
 import {
   formatInvitation,
@@ -12,6 +11,7 @@ import {
   type TitledOffer,
 } from "../../contract/identity/invitation.ts";
 import { cleanTitle } from "../../contract/identity/peer-name.ts";
+import type { AdminPeers } from "../../contract/reports/federation-reports.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";

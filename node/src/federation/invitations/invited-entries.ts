@@ -1,7 +1,7 @@
 /** Decides which entry an invitation gives a peer, and hands such entries over to the operator. */
 import type { ArchiveServices } from "../../archive/archive.ts";
-import type { InvitedPeer } from "../../contract/reports/federation-reports.ts";
 import { INVITATION_LIMITS } from "../../contract/identity/invitation.ts";
+import type { InvitedPeer } from "../../contract/reports/federation-reports.ts";
 import type { PeerSetting } from "../../contract/settings/peers.ts";
 import type { Trust } from "../peers/trust.ts";
 import type { FederationSettings } from "../settings/federation-settings.ts";

@@ -10,13 +10,13 @@ import {
   type StoredInvitation,
 } from "../../archive/settings/invitation-store.ts";
 import { PeerNameSchema } from "../../contract/documents/documents.ts";
-import { parseDurationMs } from "../../contract/input/duration-input.ts";
 import {
   INVITATION_LIMITS,
   InvitationOfferSchema,
   invitationId,
   newInvitationSecret,
 } from "../../contract/identity/invitation.ts";
+import { parseDurationMs } from "../../contract/input/duration-input.ts";
 import type { PeerSetting } from "../../contract/settings/peers.ts";
 import { wholeSeconds } from "../../model/whole-seconds.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";

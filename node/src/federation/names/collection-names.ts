@@ -2,9 +2,9 @@
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { type Caller, hasRole } from "../../archive/caller.ts";
-import { withoutOwner } from "../../model/collections/copy-name.ts";
 import { cleanTitle, shortId } from "../../contract/identity/peer-name.ts";
 import { type CollectionConfig, publicNameOf } from "../../contract/settings/collections.ts";
+import { withoutOwner } from "../../model/collections/copy-name.ts";
 import type { OriginMessage } from "../../protocol/search-messages.ts";
 import { skeletonOf } from "./display-name.ts";
 

@@ -1,8 +1,8 @@
 /** Recovers the recorded response from what another archive sends for an unchanged capture. Pure. */
 import type { RawCapture } from "../../archive/archive.ts";
 import { headerText } from "../../archive/warc/index.ts";
-import { fieldOf } from "../../model/captures/header-field.ts";
 import { DAY_SECONDS } from "../../contract/time-units.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
 import { epochSecondsOf } from "../../model/captures/timestamp.ts";
 import { asciiLocation } from "../../platform/outgoing/web-client.ts";
 import type { ArchiveResponse } from "./archive-requests.ts";

@@ -5,8 +5,8 @@
 
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
-import { NodeIdSchema } from "../../contract/documents/documents.ts";
 import { Sha256Hex } from "../../contract/cryptography/sha256.ts";
+import { NodeIdSchema } from "../../contract/documents/documents.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 

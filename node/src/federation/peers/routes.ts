@@ -1,6 +1,7 @@
 /** The ways to reach a peer, in the order in which they are tried. */
-import { PEER_ROUTES, type PeerRoute } from "../../contract/reports/federation-reports.ts";
+
 import { NO_ADDRESS } from "../../contract/identity/federation-url.ts";
+import { PEER_ROUTES, type PeerRoute } from "../../contract/reports/federation-reports.ts";
 import type { DialTarget, Lookup } from "../../platform/outgoing/tls-dialler.ts";
 import { openTunnel } from "../../platform/outgoing/tunnel-dialler.ts";
 import type { PeerEntry } from "./peer-table.ts";

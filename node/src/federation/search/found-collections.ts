@@ -1,8 +1,8 @@
 /** Finds out which collections of the responses are copies of each other, so that readers see each once. Pure. */
 import type { FederatedHit, FederatedResponse, FoundCollection } from "../../archive/services/search-services.ts";
-import { type CollectionOrigin, copyNameOf, withoutOwner } from "../../model/collections/copy-name.ts";
-import { cleanTitle } from "../../contract/identity/peer-name.ts";
 import { ALL_ARCHIVES } from "../../contract/collections/replay-path.ts";
+import { cleanTitle } from "../../contract/identity/peer-name.ts";
+import { type CollectionOrigin, copyNameOf, withoutOwner } from "../../model/collections/copy-name.ts";
 import type { OriginMessage } from "../../protocol/search-messages.ts";
 import { SHOWN_VALUES } from "../../search/query/facets.ts";
 import type { CollectionCount } from "./counts.ts";

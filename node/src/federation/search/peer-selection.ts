@@ -1,6 +1,7 @@
 /** Chooses the peers that a query is sent to, and says why the others are skipped. Pure. */
-import { isIndexPeer } from "../../model/peers/peer-roles.ts";
+
 import { MAX_SEARCH_PEERS } from "../../contract/documents/search-peers.ts";
+import { isIndexPeer } from "../../model/peers/peer-roles.ts";
 import { type KnownPeer, maySearch } from "../peers/peer-calls.ts";
 import type { PeerHealth } from "./peer-health.ts";
 

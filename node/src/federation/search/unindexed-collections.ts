@@ -4,8 +4,8 @@
  * instead. Pure.
  */
 import type { FederatedRequest, FederatedResponse, FoundCollection } from "../../archive/services/search-services.ts";
-import { copyNameOf, withoutOwner } from "../../model/collections/copy-name.ts";
 import { cleanTitle } from "../../contract/identity/peer-name.ts";
+import { copyNameOf, withoutOwner } from "../../model/collections/copy-name.ts";
 import type { OriginMessage } from "../../protocol/search-messages.ts";
 import { joinNotices, NOTICES } from "./federated-response.ts";
 import type { Leaf } from "./leaf-response.ts";

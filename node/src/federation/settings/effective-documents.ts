@@ -3,7 +3,12 @@
  * work with. Pure.
  */
 import type { Entry } from "../../archive/settings/settings.ts";
-import type { FederationDocument, FederationPeerEntry, PolicyEntry, TrustDocument } from "../../contract/documents/documents.ts";
+import type {
+  FederationDocument,
+  FederationPeerEntry,
+  PolicyEntry,
+  TrustDocument,
+} from "../../contract/documents/documents.ts";
 import { isAmong, type PresentId } from "../../contract/identity/present-id.ts";
 import type { PeerSetting } from "../../contract/settings/peers.ts";
 import { copyCountsOf, type PolicySetting } from "../../contract/settings/policies.ts";

@@ -1,7 +1,6 @@
 /** Lists, adds, changes and removes archives that speak Memento or CDX, for commands and their page. */
 import type { Entry, Settings } from "../../archive/settings/settings.ts";
 import { OTHER_PROTOCOLS, otherArchiveName } from "../../contract/config/other-archive-names.ts";
-import { KNOWN_ARCHIVES } from "../../model/peers/public-archives.ts";
 import { entryProblem } from "../../contract/settings/accept-entries.ts";
 import type { SettingOwner } from "../../contract/settings/kinds.ts";
 import {
@@ -9,6 +8,7 @@ import {
   OTHER_ARCHIVE_ID,
   type OtherArchiveSetting,
 } from "../../contract/settings/other-archives.ts";
+import { KNOWN_ARCHIVES } from "../../model/peers/public-archives.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { OtherArchiveClients } from "../other-archives/clients.ts";
 import type { ArchiveHealth } from "../other-archives/other-archive.ts";

@@ -1,8 +1,8 @@
 /** Reads and changes the setting for relaying, for commands and its page. */
 import type { Settings } from "../../archive/settings/settings.ts";
+import { parseBytes, sizeText } from "../../contract/input/size-input.ts";
 import type { SettingOwner } from "../../contract/settings/kinds.ts";
 import { RELAY_BYTES_PER_SECOND, RELAY_KEY } from "../../contract/settings/relay.ts";
-import { parseBytes, sizeText } from "../../contract/input/size-input.ts";
 import { PeerSettingsError } from "./errors.ts";
 
 export interface RelayState {

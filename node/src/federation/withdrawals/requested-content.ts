@@ -3,9 +3,9 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { hiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
+import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { addressProblem } from "../../model/takedowns/address-in-time.ts";
 import type { PageWithdrawal } from "../../model/takedowns/page-withdrawal.ts";
-import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { WithdrawalRequest } from "../../protocol/withdrawal-request.ts";
 
 type Services = Pick<ArchiveServices, "history" | "withdrawnPages" | "withdrawals">;

@@ -1,6 +1,7 @@
 /** Names the participants of a campaign, and the holders of a site, alike in pages, tables and CSV. Pure. */
-import type { CampaignSite } from "./campaign-view.ts";
+
 import { shortId } from "../../contract/identity/peer-name.ts";
+import type { CampaignSite } from "./campaign-view.ts";
 
 interface Named {
   /** By node id. */

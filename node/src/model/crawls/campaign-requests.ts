@@ -1,12 +1,17 @@
 /** What commands, forms and the HTTP API ask of a campaign, as JSON, and the defaults of a new one. */
 import Type, { type Static } from "typebox";
-import { SITE_STATES } from "./campaign-view.ts";
+import { Sha256Hex } from "../../contract/cryptography/sha256.ts";
 import { NodeIdSchema } from "../../contract/documents/documents.ts";
 import { CAMPAIGN_LIMITS, CampaignSettingSchema, NO_LIMIT } from "../../contract/settings/campaign.ts";
-import { type CrawlConfig, CrawlConfigSchema, DEFAULT_CAMPAIGN_LIMITS, DEFAULT_POLITENESS } from "../../contract/settings/crawls.ts";
+import {
+  type CrawlConfig,
+  CrawlConfigSchema,
+  DEFAULT_CAMPAIGN_LIMITS,
+  DEFAULT_POLITENESS,
+} from "../../contract/settings/crawls.ts";
 import { NAME } from "../../contract/settings/fields.ts";
 import { ParticipationSchema } from "../../contract/settings/participations.ts";
-import { Sha256Hex } from "../../contract/cryptography/sha256.ts";
+import { SITE_STATES } from "./campaign-view.ts";
 
 export const isLimit = (amount: number | undefined): amount is number => amount !== undefined && amount < NO_LIMIT;
 

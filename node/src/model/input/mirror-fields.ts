@@ -3,10 +3,10 @@
 import { dateProblemText, parseDate, writtenDate } from "../../contract/input/date-input.ts";
 import { parseDurationMs } from "../../contract/input/duration-input.ts";
 import { parseBytes, sizeText } from "../../contract/input/size-input.ts";
-import { DAY_SECONDS } from "../../contract/time-units.ts";
 import { entryProblem } from "../../contract/settings/accept-entries.ts";
 import { CONSENT_KINDS, type MirrorSetting } from "../../contract/settings/mirrors.ts";
 import { itemsOf, Refused, withoutAbsent } from "../../contract/settings/typed-text.ts";
+import { DAY_SECONDS } from "../../contract/time-units.ts";
 
 type Rules = NonNullable<MirrorSetting["rules"]>;
 

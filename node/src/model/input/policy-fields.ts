@@ -3,11 +3,11 @@
  * spec of a SyncPolicy. Pure.
  */
 
+import { isTimeZone } from "../../contract/config/time-zone.ts";
+import type { Window } from "../../contract/documents/speed-limits.ts";
 import { parseDurationMs } from "../../contract/input/duration-input.ts";
 import { parseHash } from "../../contract/input/hash-input.ts";
 import { parseBytes, sizeText } from "../../contract/input/size-input.ts";
-import type { Window } from "../../contract/documents/speed-limits.ts";
-import { isTimeZone } from "../../contract/config/time-zone.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import { NAME } from "../../contract/settings/fields.ts";
 import { DIRECTIONS, type PolicySetting } from "../../contract/settings/policies.ts";

@@ -1,8 +1,8 @@
 /** The result of `archive-node peer check`. */
 import Type from "typebox";
 import { PeerRouteSchema } from "../../contract/reports/federation-reports.ts";
-import { CHECK_REMEDIES, CHECK_SIDES, CHECK_STEPS } from "./peer-check.ts";
 import { text, type ValueOf } from "../../contract/schemas/schema-fields.ts";
+import { CHECK_REMEDIES, CHECK_SIDES, CHECK_STEPS } from "./peer-check.ts";
 
 const keysOf = <Key extends string>(texts: Readonly<Record<Key, string>>, description: string) =>
   Type.Unsafe<Key>({ type: "string", enum: Object.keys(texts), description });

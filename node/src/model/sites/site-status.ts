@@ -3,7 +3,10 @@
  * next. Pure.
  */
 import Type, { type Static } from "typebox";
+import type { SiteRecord } from "../../contract/collections/site-record.ts";
 import type { SiteFrequency } from "../../contract/settings/site-care.ts";
+import { DAY_MS } from "../../contract/time-units.ts";
+import { timestampOf } from "../captures/timestamp.ts";
 import {
   findingKey,
   findingOf,
@@ -15,9 +18,6 @@ import {
   STATE_CAUSES,
   type StateCause,
 } from "./site-history.ts";
-import type { SiteRecord } from "../../contract/collections/site-record.ts";
-import { DAY_MS } from "../../contract/time-units.ts";
-import { timestampOf } from "../captures/timestamp.ts";
 
 const SITE_REMEDIES = ["follow", "browser", "stop", "accept", "hide"] as const;
 export type SiteRemedy = (typeof SITE_REMEDIES)[number];

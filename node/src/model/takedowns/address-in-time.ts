@@ -1,6 +1,7 @@
 /** The captures that a page withdrawal covers. */
-import { type Bounds, parseDate } from "../../contract/input/date-input.ts";
+
 import { exclusionProblem } from "../../contract/collections/exclusions.ts";
+import { type Bounds, parseDate } from "../../contract/input/date-input.ts";
 
 const LEADING_YEAR = /^(?!\d{3,4}(?:199|20\d)\d$)(?:199|20\d)\d/;
 

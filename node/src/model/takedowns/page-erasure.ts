@@ -1,8 +1,8 @@
 /** The status of the erasure of a page, for the API, the web pages and the command line. */
 
 import Type from "typebox";
-import { PageWithdrawalSchema } from "./page-withdrawal.ts";
 import type { ValueOf } from "../../contract/schemas/schema-fields.ts";
+import { PageWithdrawalSchema } from "./page-withdrawal.ts";
 
 const optionalText = (description: string) => Type.Optional(Type.String({ description }));
 

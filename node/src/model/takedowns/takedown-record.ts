@@ -1,8 +1,8 @@
 /** The record of a takedown: what was hidden or erased, and where the content may remain. */
 import Type from "typebox";
+import type { ValueOf } from "../../contract/schemas/schema-fields.ts";
 import { ErasureStatusSchema } from "./page-erasure.ts";
 import { FirstWithdrawalSchema, PageWithdrawalSchema } from "./page-withdrawal.ts";
-import type { ValueOf } from "../../contract/schemas/schema-fields.ts";
 
 export const TakedownId = Type.String({
   pattern: "^([0-9a-f]{16}|[0-9a-f]{64})$",

@@ -4,9 +4,9 @@
  */
 
 import { parseDurationMs } from "../../contract/input/duration-input.ts";
+import { parseBytes } from "../../contract/input/size-input.ts";
 import { archiveNodeField, LINK_FIELDS } from "../../contract/settings/appearance.ts";
 import type { FieldProblem } from "../../contract/settings/entry-kind.ts";
-import { parseBytes } from "../../contract/input/size-input.ts";
 
 interface Unconverted extends FieldProblem {
   /** JSON pointer of the member with the file's name. */

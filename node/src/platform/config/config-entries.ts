@@ -1,10 +1,11 @@
 /** Finds the entries of the settings model among the members of a configuration file. Pure. */
-import { splitCredentials } from "../../model/crawls/seed-credentials.ts";
+
 import { acceptEntries, entryProblem, membersOf } from "../../contract/settings/accept-entries.ts";
 import { appearanceEntries } from "../../contract/settings/appearance.ts";
 import { DEFAULT_CAMPAIGN_LIMITS } from "../../contract/settings/crawls.ts";
 import type { FieldProblem, Members } from "../../contract/settings/entry-kind.ts";
 import { SETTING_KINDS, type SettingKind, type WrittenEntries } from "../../contract/settings/kinds.ts";
+import { splitCredentials } from "../../model/crawls/seed-credentials.ts";
 
 /** Omits a kind whose member is not a list. That of an absent member is `undefined`. */
 export function entriesOf(config: unknown): WrittenEntries {

@@ -6,13 +6,13 @@ import { dirname, resolve } from "node:path";
 import { messageOf } from "../../contract/coded-error.ts";
 import { DEFAULT_LIMITS, type NodeConfig, NodeConfigSchema } from "../../contract/config/config-schema.ts";
 import { publicUrlProblem } from "../../contract/config/public-url.ts";
+import { withoutEntries } from "../../contract/documents/settings-document.ts";
 import { isUnicode } from "../../contract/input/saved-text.ts";
 import { schemaProblemOf } from "../../contract/schemas/schema-problem.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { FieldProblem, Members } from "../../contract/settings/entry-kind.ts";
 import type { WrittenEntries } from "../../contract/settings/kinds.ts";
 import { packCatalog } from "../../contract/settings/translations.ts";
-import { withoutEntries } from "../../contract/documents/settings-document.ts";
 import { withFileNames } from "./archive-node-names.ts";
 import {
   entriesOf,

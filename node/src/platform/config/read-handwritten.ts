@@ -4,8 +4,8 @@
  */
 
 import type { TSchema } from "typebox";
-import { parseBoolean } from "./boolean-input.ts";
 import { decodeSavedText } from "../../contract/input/saved-text.ts";
+import { parseBoolean } from "./boolean-input.ts";
 
 /** Matches strings, which are kept, and JavaScript comments. */
 const STRING_OR_COMMENT = /"(?:\\.|[^"\\])*"|\/\/[^\r\n]*|\/\*.*?\*\//gs;

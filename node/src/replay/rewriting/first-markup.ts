@@ -1,7 +1,7 @@
 /** Builds the elements that run the archive's own scripts before anything else in an archived page. */
 import { readFileSync } from "node:fs";
-import type { BrowserSettings } from "../../model/replay/browser-settings.ts";
 import { MEMORY_DATABASE_PATH, type Purpose } from "../../contract/collections/replay-path.ts";
+import type { BrowserSettings } from "../../model/replay/browser-settings.ts";
 import { withoutComments } from "../../model/replay/script-text.ts";
 import type { FlashSettings } from "../flash/flash-settings.ts";
 import type { PageLocation } from "./archived-addresses.ts";

@@ -34,8 +34,8 @@ import {
   type WantedRange,
 } from "../../archive/warc/index.ts";
 import { fieldOf } from "../../model/captures/header-field.ts";
-import { holdsResults } from "../../model/crawls/site-search.ts";
 import { epochSecondsOf, timestampOf } from "../../model/captures/timestamp.ts";
+import { holdsResults } from "../../model/crawls/site-search.ts";
 import { isMedia, isSearchable, PAGE_URL, RENDERED_TEXT_URL } from "./capture-body.ts";
 import { OriginalFiles } from "./original-files.ts";
 import type {

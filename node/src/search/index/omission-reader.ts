@@ -3,8 +3,8 @@ import type { DatabaseSync } from "node:sqlite";
 import { setImmediate } from "node:timers/promises";
 import { type AccessScope, hiddenRangesOf, isVisible, type SeenCapture } from "../../archive/catalog/access.ts";
 import type { OmissionList, OmittedText } from "../../archive/services/omission-service.ts";
-import { parseOmission } from "../../model/search/text-omissions.ts";
 import { timestampText } from "../../model/captures/timestamp.ts";
+import { parseOmission } from "../../model/search/text-omissions.ts";
 import { renewalStateIn, type UnreadFiles } from "./renewal-state.ts";
 import { hasOmissions, inodeOf, isDatabaseError, openReader } from "./schema.ts";
 

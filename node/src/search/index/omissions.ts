@@ -3,8 +3,8 @@
  * load of a machine, and a volume can get space, so those two reasons lead to further attempts.
  */
 import type { DatabaseSync } from "node:sqlite";
-import type { Omission } from "../../model/search/text-omissions.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
+import type { Omission } from "../../model/search/text-omissions.ts";
 
 const FIRST_RETRY_MS = 15 * 60_000;
 const RETRIES: Partial<Record<Omission, number>> = { "too-slow": 3, "no-space": 30 };

@@ -4,8 +4,8 @@
  * writer, so replacing that alias shuts out the ledger of a former primary.
  */
 import { randomUUID } from "node:crypto";
-import type { LedgerIdentity } from "../../model/replicas/member-api.ts";
 import type { OpenSearchConfig } from "../../contract/config/opensearch.ts";
+import type { LedgerIdentity } from "../../model/replicas/member-api.ts";
 import type { ExportOptions } from "../index/indexer.ts";
 import type { Totals } from "../index/ledger.ts";
 import type { OpenSearchClient, OpenSearchRequest } from "./client.ts";

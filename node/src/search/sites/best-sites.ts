@@ -4,8 +4,8 @@
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { ListedSite, MatchingSite, SiteMatches } from "../../archive/services/site-list.ts";
-import type { SiteSetting } from "../../contract/settings/sites.ts";
 import type { Site } from "../../contract/collections/site-address.ts";
+import type { SiteSetting } from "../../contract/settings/sites.ts";
 import { descriptionScorer } from "./description-match.ts";
 
 /** A site that was found in a collection's list of sites. `at` is its index in the array of sites that were asked for. */

@@ -2,8 +2,8 @@
 import type { DatabaseSync } from "node:sqlite";
 import type { SiteListing, SiteQuery } from "../../archive/services/site-list.ts";
 import { prepared } from "../../archive/storage/database.ts";
-import { plainHost, type SiteNote } from "../../contract/settings/sites.ts";
 import type { Site } from "../../contract/collections/site-address.ts";
+import { plainHost, type SiteNote } from "../../contract/settings/sites.ts";
 import type { SiteOrder } from "../../model/sites/site-orders.ts";
 import type { PickedSite } from "./best-sites.ts";
 import { rowKeyOf } from "./site-layout.ts";

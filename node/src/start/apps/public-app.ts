@@ -31,11 +31,11 @@ import { type LeafSearchRoutesOptions, leafSearchRoutes } from "../../features/f
 import { syncRoutes } from "../../features/federate/peer-api/sync.ts";
 import type { SyncRoutesOptions } from "../../features/federate/peer-api/sync-options.ts";
 import { tunnelRoutes } from "../../features/federate/peer-api/tunnel.ts";
-import { type WithdrawalRequestRoutesOptions, withdrawalRequestRoutes } from "../../features/federate/peer-api/withdrawals.ts";
+import {
+  type WithdrawalRequestRoutesOptions,
+  withdrawalRequestRoutes,
+} from "../../features/federate/peer-api/withdrawals.ts";
 import { healthRoutes } from "../../features/operate/health/api.ts";
-import type { FeatureOptions } from "../../features/options.ts";
-import type { ReturningMembers } from "../../features/primary-services.ts";
-import { ON_REPLICA, type PrimaryServices } from "../../features/primary-services.ts";
 import { memberRoutes } from "../../features/operate/replicas/api.ts";
 import { type CommandRoutesOptions, commandRoutes } from "../../features/operate/replicas/commands-api.ts";
 import { confirmationRoutes } from "../../features/operate/replicas/confirmation-api.ts";
@@ -49,6 +49,9 @@ import { returnedTrashRoutes } from "../../features/operate/replicas/returned-tr
 import { returnedWithdrawalRoutes } from "../../features/operate/replicas/returned-withdrawals-api.ts";
 import { secretRoutes } from "../../features/operate/replicas/secrets-api.ts";
 import { type SnapshotRoutesOptions, snapshotRoutes } from "../../features/operate/replicas/snapshots-api.ts";
+import type { FeatureOptions } from "../../features/options.ts";
+import type { ReturningMembers } from "../../features/primary-services.ts";
+import { ON_REPLICA, type PrimaryServices } from "../../features/primary-services.ts";
 import { addRobotTags } from "../../features/read/robots-txt/routes.ts";
 import { shownNames } from "../../federation/names/collection-names.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";

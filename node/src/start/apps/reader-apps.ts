@@ -1,15 +1,15 @@
 /** The apps with the pages, the API and archived content. This file is loaded at the first request for one of them. */
 
 import type { FastifyInstance } from "fastify";
-import { FEDERATION_PATH } from "../../contract/identity/federation-url.ts";
 import { pathPrefixOf } from "../../contract/config/public-url.ts";
+import { FEDERATION_PATH } from "../../contract/identity/federation-url.ts";
 import { logoRoutes } from "../../features/curate/appearance/logo-routes.ts";
-import { collectionRoutes } from "../../features/read/collection-pages/api.ts";
 import { featureRoutes } from "../../features/features.ts";
-import { flashPlayerRoutes } from "../../features/read/replay/flash-routes.ts";
+import { collectionRoutes } from "../../features/read/collection-pages/api.ts";
 import { mementoRoutes } from "../../features/read/memento/api.ts";
 import { waybackAvailableRoutes } from "../../features/read/memento/wayback-api.ts";
 import { type CaptureRoutesOptions, captureRoutes } from "../../features/read/replay/api.ts";
+import { flashPlayerRoutes } from "../../features/read/replay/flash-routes.ts";
 import { addRobotRules } from "../../features/read/robots-txt/routes.ts";
 import { shownNames } from "../../federation/names/collection-names.ts";
 import { CAPTURES_PATH } from "../../protocol/search-messages.ts";

@@ -8,13 +8,13 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { ArchiveServices } from "../../archive/archive.ts";
-import { FLASH_PLAYER_PATH } from "../../model/replay/flash-player.ts";
-import type { ReplayMode } from "../../contract/config/replay-mode.ts";
 import { archivedPath, MEMORY_DATABASE_PATH } from "../../contract/collections/replay-path.ts";
-import { siteRoot } from "../../model/replay/site-host.ts";
+import type { ReplayMode } from "../../contract/config/replay-mode.ts";
 import type { OpenReplay } from "../../features/collect/checks/comparisons.ts";
 import type { Lookup } from "../../features/collect/checks/failed-requests.ts";
 import type { PageRef } from "../../features/collect/checks/page-ref.ts";
+import { FLASH_PLAYER_PATH } from "../../model/replay/flash-player.ts";
+import { siteRoot } from "../../model/replay/site-host.ts";
 import { SiteHosts } from "../../web/requests/site-request.ts";
 import { captureOptions, type PublicAppOptions } from "./public-app.ts";
 

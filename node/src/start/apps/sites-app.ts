@@ -6,12 +6,12 @@
 import type { IncomingMessage, RequestListener } from "node:http";
 import type { FastifyInstance } from "fastify";
 import type { SettingsView } from "../../archive/settings/settings.ts";
-import { OPEN_PATH } from "../../model/replay/site-host.ts";
 import { flashPlayerRoutes } from "../../features/read/replay/flash-routes.ts";
-import { asksForRobotRules, excludeRobots } from "../../features/read/robots-txt/routes.ts";
 import { siteCallers } from "../../features/read/replay-hosts/access-routes.ts";
 import { siteProbeRoutes } from "../../features/read/replay-hosts/probe-routes.ts";
 import { type SiteRoutesOptions, siteRoutes } from "../../features/read/replay-hosts/routes.ts";
+import { asksForRobotRules, excludeRobots } from "../../features/read/robots-txt/routes.ts";
+import { OPEN_PATH } from "../../model/replay/site-host.ts";
 import { type AppOptions, createApp } from "../../web/app.ts";
 import { limitUntrusted } from "../../web/limits/limit-untrusted.ts";
 import type { UntrustedLimits } from "../../web/limits/untrusted-slots.ts";

@@ -9,8 +9,8 @@ import type { FileIntegrity } from "../../archive/integrity/file-integrity.ts";
 import type { CaptureLimits, FileSelectionService, RevisitTarget } from "../../archive/services/file-selection.ts";
 import { type ArchiveRecord, endingWith, type FileSource, readRecordAt } from "../../archive/warc/index.ts";
 import type { HiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
-import { firstMoment, lastMoment } from "../../model/takedowns/address-in-time.ts";
 import { fieldOf } from "../../model/captures/header-field.ts";
+import { firstMoment, lastMoment } from "../../model/takedowns/address-in-time.ts";
 import { identifiesContent } from "../../replay/raw-capture.ts";
 
 interface Parts {

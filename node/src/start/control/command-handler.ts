@@ -2,10 +2,10 @@
 
 import type { TObject } from "typebox";
 import { messageOf } from "../../contract/coded-error.ts";
-import type { RemovedCopies } from "../../model/collections/effects.ts";
-import type { CommandResponse } from "../../model/replicas/member-api.ts";
 import { STRICT_SUFFIX } from "../../contract/operation-calls.ts";
 import type { FeatureOptions } from "../../features/options.ts";
+import type { RemovedCopies } from "../../model/collections/effects.ts";
+import type { CommandResponse } from "../../model/replicas/member-api.ts";
 import { invoke, LOCAL_USER } from "../../operations/invoke.ts";
 import { refuseUnknown } from "../../operations/unknown-fields.ts";
 import type { Logger } from "../../platform/observability/logging.ts";

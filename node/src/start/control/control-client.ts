@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { json } from "node:stream/consumers";
 import { messageOf } from "../../contract/coded-error.ts";
-import type { RemovedCopies } from "../../model/collections/effects.ts";
 import type { OperationInput, OperationName, OperationResult } from "../../features/operations.ts";
+import type { RemovedCopies } from "../../model/collections/effects.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { API_ACCESS_PATH, type ApiAccess, withSocketPath } from "./socket-path.ts";
 

@@ -4,9 +4,9 @@
  * open the files of mirrors either.
  */
 import { createHmac, createPrivateKey, timingSafeEqual } from "node:crypto";
-import { MEMBER_PROOF_HEADER, type MemberCredentials } from "../../model/replicas/member-api.ts";
 import { readToken } from "../../federation/identity/access-token.ts";
 import type { NodeIdentity } from "../../federation/identity/node-identity.ts";
+import { MEMBER_PROOF_HEADER, type MemberCredentials } from "../../model/replicas/member-api.ts";
 
 /** Parsing the key takes longer than most requests between members. */
 let last: { readonly tlsKey: string; readonly proof: string } | undefined;

@@ -5,16 +5,16 @@ import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import type { CrawlLifecycle } from "../../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import { obstacleText } from "../../collect/crawl/lifecycle/obstacle-text.ts";
 import { isLoss, seedsWithoutPageText } from "../../collect/crawl/report/crawl-report.ts";
-import type { CampaignProgress, CampaignViews, ParticipantState } from "../../model/crawls/campaign-view.ts";
-import { beyondHostLimit, cutOffBy, hasFailed } from "../../model/crawls/crawl-requests.ts";
 import {
   type AdminCrawl,
   type AdminCrawls,
   isCrawlObject,
   CRAWLS_REPORT_LIMITS as LIMITS,
 } from "../../contract/reports/crawls-report.ts";
-import { wholeSeconds } from "../../model/whole-seconds.ts";
 import type { ListedCampaign } from "../../features/collect/campaigns/campaign-service.ts";
+import type { CampaignProgress, CampaignViews, ParticipantState } from "../../model/crawls/campaign-view.ts";
+import { beyondHostLimit, cutOffBy, hasFailed } from "../../model/crawls/crawl-requests.ts";
+import { wholeSeconds } from "../../model/whole-seconds.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 
 interface Parts {

@@ -8,11 +8,15 @@ import { basename, join } from "node:path";
 import type { Settings } from "../../archive/settings/settings.ts";
 import type { BrowserPods } from "../../contract/admin/browser-pods.ts";
 import { documentDigest } from "../../contract/documents/sequenced-documents.ts";
-import { entryKey, membersOf } from "../../contract/settings/accept-entries.ts";
-import { type PinnedKind, pinOf } from "../../contract/settings/pins.ts";
-import { type BackupPolicy, type SettingsDocument, SettingsDocumentSchema } from "../../contract/documents/settings-document.ts";
+import {
+  type BackupPolicy,
+  type SettingsDocument,
+  SettingsDocumentSchema,
+} from "../../contract/documents/settings-document.ts";
 import { SETTINGS_FILE } from "../../contract/documents/settings-files.ts";
 import { compressedFile } from "../../contract/documents/stored-documents.ts";
+import { entryKey, membersOf } from "../../contract/settings/accept-entries.ts";
+import { type PinnedKind, pinOf } from "../../contract/settings/pins.ts";
 import { IdentityError } from "../../federation/identity/errors.ts";
 import { DocumentHolder, type Sequenced } from "../../federation/identity/sequenced-document.ts";
 import type { ResolvedConfig } from "../../platform/config/config.ts";

@@ -1,8 +1,13 @@
 /** Describes the groups of this archive for the admin port, without what changes while nothing happens. Pure. */
-import type { GroupView } from "../../contract/reports/group-view.ts";
-import { type AdminGroup, type AdminGroups, GROUPS_REPORT_LIMITS as LIMITS } from "../../contract/reports/groups-report.ts";
-import { adoptionStepsOf } from "../../contract/reports/lost-members.ts";
+
 import { documentDigest } from "../../contract/documents/sequenced-documents.ts";
+import type { GroupView } from "../../contract/reports/group-view.ts";
+import {
+  type AdminGroup,
+  type AdminGroups,
+  GROUPS_REPORT_LIMITS as LIMITS,
+} from "../../contract/reports/groups-report.ts";
+import { adoptionStepsOf } from "../../contract/reports/lost-members.ts";
 import type { GroupSetting } from "../../contract/settings/groups.ts";
 
 /** @param declared - the entry of this name, if it is the operator's */

@@ -7,7 +7,12 @@ import Value from "typebox/value";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { type CachedEdits, internalEdit } from "../../archive/edits/edits.ts";
 import type { AdminStatus } from "../../contract/admin/admin-api.ts";
-import { lostPeerId, PEER_OBJECT_LIMITS, type PeerObject, PeerObjectSchema } from "../../contract/admin/peer-objects.ts";
+import {
+  lostPeerId,
+  PEER_OBJECT_LIMITS,
+  type PeerObject,
+  PeerObjectSchema,
+} from "../../contract/admin/peer-objects.ts";
 import type { NodeIdentity } from "../../federation/identity/node-identity.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";

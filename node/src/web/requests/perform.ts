@@ -1,8 +1,8 @@
 /** Runs an operation for the sender of a request. Routes change the archive only this way. */
 import type { FastifyRequest } from "fastify";
 import type { Static, TObject } from "typebox";
-import type { RemovedCopies } from "../../model/collections/effects.ts";
 import type { Accepted } from "../../contract/schemas/schema-fields.ts";
+import type { RemovedCopies } from "../../model/collections/effects.ts";
 import { type Invocation, type InvokeServices, invoke } from "../../operations/invoke.ts";
 import type { Operation } from "../../operations/operation.ts";
 import { originOf } from "../links.ts";

@@ -1,7 +1,7 @@
 /** Converts the paths that pywb accepts below a collection to those of this archive. Pure. */
 
-import { firstMoment } from "../../model/takedowns/address-in-time.ts";
 import { timestampOf } from "../../model/captures/timestamp.ts";
+import { firstMoment } from "../../model/takedowns/address-in-time.ts";
 
 /** `2014mp_/`, `id_/` or `20140126200624123/`. `$br:chrome` chooses a remote browser, and is ignored. */
 const REPLAY = /^(\d*)(?:([a-z]+_)|\$[a-z0-9:.-]+)?\/+(.+)$/s;

@@ -1,6 +1,12 @@
 /** Dates in the parameters of requests, in the spellings of `contract/input/date-input.ts`. */
 import Type from "typebox";
-import { DATE_EXAMPLES, dateProblemText, MAX_DATE_CHARS, type Period, parseDate } from "../../contract/input/date-input.ts";
+import {
+  DATE_EXAMPLES,
+  dateProblemText,
+  MAX_DATE_CHARS,
+  type Period,
+  parseDate,
+} from "../../contract/input/date-input.ts";
 import { HttpProblem } from "../responses/problem.ts";
 
 export const typedDate = (description: string) =>

@@ -1,8 +1,13 @@
 /** Builds the headers of a replayed capture: the recorded ones, made harmless, and the Memento headers. */
 
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
+import {
+  archivedPath,
+  MEMORY_DATABASE_PATH,
+  type Purpose,
+  replayPath,
+} from "../../contract/collections/replay-path.ts";
 import { FLASH_PLAYER_PATH } from "../../model/replay/flash-player.ts";
-import { archivedPath, MEMORY_DATABASE_PATH, type Purpose, replayPath } from "../../contract/collections/replay-path.ts";
 import { type Header, needed, type WantedHeader, withinBudget } from "./header-budget.ts";
 
 /** These headers describe the body, so they keep their original names, like {@link bodyHeaders}. */

@@ -10,7 +10,6 @@ import type { WarcError } from "../../archive/warc/errors.ts";
 import type { CrawlError } from "../../collect/crawl/errors.ts";
 import { CodedError } from "../../contract/coded-error.ts";
 import type { KeyExportError } from "../../contract/identity/key-export.ts";
-import type { RefusalFacts } from "../../model/replicas/member-api.ts";
 import { patternAdvice } from "../../contract/schemas/pattern-advice.ts";
 import type { MementoError } from "../../federation/captures/errors.ts";
 import type { IdentityError } from "../../federation/identity/errors.ts";
@@ -18,6 +17,7 @@ import { InvitationError, isTemporary } from "../../federation/invitations/error
 import type { MirrorError } from "../../federation/mirrors/follow/errors.ts";
 import type { OtherArchiveError } from "../../federation/other-archives/errors.ts";
 import { PeerSettingsError } from "../../federation/settings/errors.ts";
+import type { RefusalFacts } from "../../model/replicas/member-api.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { HandshakeError, SignatureRefusal } from "../../platform/outgoing/errors.ts";
 import type { ThreadError } from "../../platform/threads/errors.ts";

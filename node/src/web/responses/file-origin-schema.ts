@@ -1,7 +1,7 @@
 /** The origin of a file in the API. It has its own module, so that the threads of the catalog do not load TypeBox. */
 import Type, { type TSchema } from "typebox";
-import { type FileOrigin, ORIGIN_KINDS, ORIGIN_WAYS } from "../../model/files/file-origin.ts";
 import { optionalText } from "../../contract/schemas/schema-fields.ts";
+import { type FileOrigin, ORIGIN_KINDS, ORIGIN_WAYS } from "../../model/files/file-origin.ts";
 
 export const FileOriginSchema = Type.Object(
   {

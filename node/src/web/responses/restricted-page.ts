@@ -7,8 +7,8 @@ import type { AccessPolicy } from "../../archive/access.ts";
 import { ANONYMOUS } from "../../archive/caller.ts";
 import type { ViewReader } from "../../archive/reader.ts";
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
-import { allCaptures } from "../../model/captures/listed-captures.ts";
 import { ALL_ARCHIVES, PEER_ARCHIVES } from "../../contract/collections/replay-path.ts";
+import { allCaptures } from "../../model/captures/listed-captures.ts";
 
 /**
  * The view that is offered for an address that this one lacks. The address may come from a link in a restricted page.

@@ -1,7 +1,7 @@
 /** JSON schemas of `/api/v1`. The OpenAPI document is generated from them, too. */
 import Type from "typebox";
-import { FileOriginSchema } from "./file-origin-schema.ts";
 import { count } from "../../contract/schemas/schema-fields.ts";
+import { FileOriginSchema } from "./file-origin-schema.ts";
 import { PROBLEM_TYPE, PROBLEMS } from "./problem.ts";
 
 export const COLLECTION_NAME_PATTERN = "^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$";

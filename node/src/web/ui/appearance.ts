@@ -1,8 +1,8 @@
 /** What pages show of the archive itself: its name, logo, colours, introduction and links. Pure. */
 
 import { createHash } from "node:crypto";
-import { parseDurationMs } from "../../contract/input/duration-input.ts";
 import { checkImage, type ImageType } from "../../contract/collections/raster-image.ts";
+import { parseDurationMs } from "../../contract/input/duration-input.ts";
 import {
   APPEARANCE_DEFAULTS,
   type AppearanceSetting,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { CHECK_REMEDIES, CHECK_SIDES, CHECK_STEPS } from "../../model/peers/peer-check.ts";
 import { packCatalog, readCatalog } from "../../contract/settings/translations.ts";
+import { CHECK_REMEDIES, CHECK_SIDES, CHECK_STEPS } from "../../model/peers/peer-check.ts";
 import { OMISSIONS } from "../../model/search/text-omissions.ts";
 import { languageOf } from "../requests/language.ts";
 import { shownAppearance } from "./appearance.ts";

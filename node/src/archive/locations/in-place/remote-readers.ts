@@ -1,8 +1,8 @@
 /** Reads files in place over the network, by ranges: objects of a bucket, and files at URLs. */
 
-import { fieldOf } from "../../../model/captures/header-field.ts";
 import { type Allowance, allowsSite } from "../../../contract/settings/allowances.ts";
 import type { SourceConfig } from "../../../contract/settings/sources.ts";
+import { fieldOf } from "../../../model/captures/header-field.ts";
 import { READ_ONLY } from "../../bucket/access.ts";
 import { type Bucket, beginningOf } from "../../bucket/bucket.ts";
 import type { ObjectRange } from "../../bucket/bucket-service.ts";

@@ -3,10 +3,11 @@
  * successor is the replica that the operator has chosen to replace it in a failover. Work that has paused for lack of a
  * confirmation continues when one arrives. See docs/internals/fencing.md.
  */
-import { messageOf } from "../../../contract/coded-error.ts";
+
 import type { ConfirmationRequest, ConfirmationResponse, Fencing } from "../../../contract/admin/fencing.ts";
-import { MEMBER_PATHS, type MemberCredentials } from "../../../model/replicas/member-api.ts";
 import type { PrimaryAssignment } from "../../../contract/admin/primary-assignment.ts";
+import { messageOf } from "../../../contract/coded-error.ts";
+import { MEMBER_PATHS, type MemberCredentials } from "../../../model/replicas/member-api.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { Deadline, SYSTEM_CLOCK } from "../../../platform/lifecycle/deadline.ts";

@@ -4,7 +4,11 @@
  * off stops writing before it is replaced. Does no I/O. See docs/internals/fencing.md.
  */
 import { randomUUID } from "node:crypto";
-import { CONFIRMATION_MS, type ConfirmationRequest, type ConfirmationResponse } from "../../../contract/admin/fencing.ts";
+import {
+  CONFIRMATION_MS,
+  type ConfirmationRequest,
+  type ConfirmationResponse,
+} from "../../../contract/admin/fencing.ts";
 import type { PrimaryAssignment } from "../../../contract/admin/primary-assignment.ts";
 import type { SuccessorAnswer } from "./successor.ts";
 

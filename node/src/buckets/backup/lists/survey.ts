@@ -1,9 +1,9 @@
 /** Finds out what the plain lists say: the collections, their files in parts, and which files must not be published. */
 import { hash as digestOf } from "node:crypto";
 import type { ArchiveServices, BlobInfo } from "../../../archive/archive.ts";
-import type { AddressInTime } from "../../../model/takedowns/address-in-time.ts";
 import { CLOSED_RULES, hidesCaptures, rulesOf } from "../../../contract/collections/collection-rules.ts";
 import { type CollectionConfig, DEFAULT_COLLECTION } from "../../../contract/settings/collections.ts";
+import type { AddressInTime } from "../../../model/takedowns/address-in-time.ts";
 
 export type ListServices = Pick<
   ArchiveServices,

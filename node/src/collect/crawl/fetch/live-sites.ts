@@ -2,8 +2,8 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import { storageErrorOf } from "../../../archive/storage/errors.ts";
-import { fieldOf } from "../../../model/captures/header-field.ts";
 import { hostMatcher } from "../../../contract/input/host-matcher.ts";
+import { fieldOf } from "../../../model/captures/header-field.ts";
 import { PeerError } from "../../../platform/outgoing/errors.ts";
 import { configuredSites } from "../../../platform/outgoing/web-client.ts";
 import { mayRequest, UNSAFE_REQUEST, type UrlCause } from "../../safety/request-rule.ts";

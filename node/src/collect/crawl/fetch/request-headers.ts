@@ -2,8 +2,8 @@
 import { unescape as percentDecoded } from "node:querystring";
 import { isPageOrData, PART_HEADERS, variedHeaders } from "../../../archive/captures/variant-choice.ts";
 import type { HeaderField } from "../../../archive/warc/index.ts";
-import type { SeedCredentials } from "../../../model/crawls/seed-credentials.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
+import type { SeedCredentials } from "../../../model/crawls/seed-credentials.ts";
 import type { SecretMasker } from "../../sessions/secret-masker.ts";
 import { siteOf } from "../scope/scope.ts";
 import { ROBOT_NAME } from "./robots.ts";

@@ -2,8 +2,8 @@
 
 import { readFileSync } from "node:fs";
 import { messageOf } from "../../../contract/coded-error.ts";
-import type { SeedCredentials } from "../../../model/crawls/seed-credentials.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
+import type { SeedCredentials } from "../../../model/crawls/seed-credentials.ts";
 import {
   AS_SEEDS,
   candidatesOf,

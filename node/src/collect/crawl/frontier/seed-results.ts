@@ -3,8 +3,8 @@
 import { existsSync } from "node:fs";
 import type { DatabaseSync } from "node:sqlite";
 import { openForReading, prepared } from "../../../archive/storage/database.ts";
-import { KEPT_RUNS } from "../../../model/crawls/crawl-requests.ts";
 import { plainHost } from "../../../contract/collections/site-address.ts";
+import { KEPT_RUNS } from "../../../model/crawls/crawl-requests.ts";
 import { SEED_RESULTS_VERSION } from "./frontier-schema.ts";
 import { countIncomplete, hasPageOmissions } from "./page-omissions.ts";
 import { countResourceErrors, startPageOf } from "./site-findings.ts";

@@ -6,8 +6,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { SettingsError } from "../../../archive/errors.ts";
 import type { Entry, Settings } from "../../../archive/settings/settings.ts";
-import { isSinglePage, REQUEST_LIMITS } from "../../../model/crawls/crawl-requests.ts";
 import { crawlObjectOf } from "../../../contract/reports/crawls-report.ts";
+import { isSinglePage, REQUEST_LIMITS } from "../../../model/crawls/crawl-requests.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { SavedSessions } from "../../sessions/saved-sessions.ts";
 import type { CrawlChange, CrawlObstacle, CrawlRequest, CrawlSettings, CrawlStatus } from "../crawl-service.ts";

@@ -1,7 +1,7 @@
 /** Validates what a user entered for a crawl, and turns it into settings. */
 
 import { randomBytes } from "node:crypto";
-import { isSinglePage, REQUEST_LIMITS } from "../../../model/crawls/crawl-requests.ts";
+import type { Scheduled } from "../../../contract/config/time-zone.ts";
 import { withCrawlFields } from "../../../contract/settings/crawl-fields.ts";
 import {
   type CrawlConfig,
@@ -10,7 +10,7 @@ import {
   postsProblem,
 } from "../../../contract/settings/crawls.ts";
 import { urlProblem } from "../../../contract/settings/fields.ts";
-import type { Scheduled } from "../../../contract/config/time-zone.ts";
+import { isSinglePage, REQUEST_LIMITS } from "../../../model/crawls/crawl-requests.ts";
 import { patternProblem } from "../../../platform/config/url-patterns.ts";
 import { scheduleProblem } from "../../../platform/scheduling/schedule.ts";
 import { asWritten, readUrlFields } from "../../../platform/url-lists/url-list.ts";

@@ -1,9 +1,9 @@
 /** Calls and results of the crawl thread. They are plain data, because they are sent between threads. */
 
+import type { Site } from "../../../contract/collections/site-address.ts";
+import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import type { RetryKind } from "../../../model/crawls/crawl-requests.ts";
 import type { FileOrigin } from "../../../model/files/file-origin.ts";
-import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
-import type { Site } from "../../../contract/collections/site-address.ts";
 import type { BrowserPod } from "../../../platform/config/env.ts";
 import type { SharedCrawl } from "../../../protocol/shared-crawl.ts";
 import type { SavedCookie, SessionState } from "../../sessions/session-state.ts";

@@ -3,8 +3,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { type StorageError, storageErrorOf } from "../../../archive/storage/errors.ts";
-import { isLimit } from "../../../model/crawls/crawl-requests.ts";
 import { hostMatcher } from "../../../contract/input/host-matcher.ts";
+import { isLimit } from "../../../model/crawls/crawl-requests.ts";
 import { urlMatcher } from "../../../platform/config/url-patterns.ts";
 import { PeerError } from "../../../platform/outgoing/errors.ts";
 import type { PoolsInUse } from "../../browser/tab-pool.ts";

@@ -1,6 +1,6 @@
-import type { BrowserSettings } from "../../../model/replay/browser-settings.ts";
 import { fieldOf } from "../../../model/captures/header-field.ts";
 import { routeOf, withoutRoute } from "../../../model/captures/page-route.ts";
+import type { BrowserSettings } from "../../../model/replay/browser-settings.ts";
 import { BrowserContexts } from "../../browser/browser-context.ts";
 import { crawlBrowserSettings } from "../../browser/crawl-browser-settings.ts";
 import { PageBrowser, type RenderedPage } from "../../browser/page-browser.ts";

@@ -1,7 +1,7 @@
 /** Decides which links a crawl follows. Pure except for the list of public suffixes. */
 
-import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import { type Site, siteFinder } from "../../../contract/collections/site-address.ts";
+import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import { PackedSet } from "../../../platform/limits/packed-set.ts";
 import { publicSuffixes } from "../../../protocol/public-suffixes.ts";
 

@@ -1,10 +1,10 @@
 /** Describes what was fetched as the records of a WARC file. Pure. */
 
 import { renderedTextPage } from "../../../archive/ingest/page-texts.ts";
-import { BROWSER_FIELD, type BrowserSettings, browserFieldOf } from "../../../model/replay/browser-settings.ts";
-import { fieldOf } from "../../../model/captures/header-field.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
+import { fieldOf } from "../../../model/captures/header-field.ts";
 import { RESULTS_FIELD } from "../../../model/crawls/site-search.ts";
+import { BROWSER_FIELD, type BrowserSettings, browserFieldOf } from "../../../model/replay/browser-settings.ts";
 import type { RenderedPage } from "../../browser/page-browser.ts";
 import type { FetchedPage } from "../fetch/fetched-page.ts";
 import type { Original } from "../frontier/targets.ts";

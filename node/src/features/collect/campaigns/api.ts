@@ -1,6 +1,9 @@
 /** The routes of campaigns and their offers whose requests or responses differ from those of their operations. */
 
 import Type, { type TSchema } from "typebox";
+import { NodeIdSchema } from "../../../contract/documents/documents.ts";
+import { CAMPAIGN_LIMITS } from "../../../contract/settings/campaign.ts";
+import { NAME } from "../../../contract/settings/fields.ts";
 import {
   AcceptanceSchema,
   CommandSchema,
@@ -11,18 +14,15 @@ import {
   SeedChangeSchema,
   SiteQuerySchema,
 } from "../../../model/crawls/campaign-requests.ts";
-import { NodeIdSchema } from "../../../contract/documents/documents.ts";
-import { CAMPAIGN_LIMITS } from "../../../contract/settings/campaign.ts";
-import { NAME } from "../../../contract/settings/fields.ts";
 import { CampaignStatusSchema } from "../../../protocol/campaign-status.ts";
 import { ADMINISTRATION, type RouteDeclaration } from "../../../web/requests/declarations.ts";
 import { refuseIgnoredOptions } from "../../../web/requests/ignored-options.ts";
 import { strictBody } from "../../../web/requests/strict-body.ts";
 import { textReply } from "../../../web/responses/schemas.ts";
 import { call, describedAs, openDownload, tokenRoute } from "../../calls.ts";
-import { CRAWLING } from "../crawls/options.ts";
 import type { Routes } from "../../feature.ts";
 import type { OperationName } from "../../operations.ts";
+import { CRAWLING } from "../crawls/options.ts";
 import type { SeedChange } from "./campaign-service.ts";
 import { CAMPAIGN_OPERATIONS } from "./operations.ts";
 import { visibleCampaign } from "./permissions.ts";

@@ -1,10 +1,10 @@
 /** The operations on campaigns that pages, commands and the admin API use. Progress has a service of its own. */
 
 import type { CrawlCommand, CrawlRequest } from "../../../collect/crawl/crawl-service.ts";
-import type { SeedChangeSchema } from "../../../model/crawls/campaign-requests.ts";
 import type { ValueOf } from "../../../contract/schemas/schema-fields.ts";
 import type { SettingOwner } from "../../../contract/settings/kinds.ts";
 import type { Participation } from "../../../contract/settings/participations.ts";
+import type { SeedChangeSchema } from "../../../model/crawls/campaign-requests.ts";
 import type { CampaignRef, CampaignTerms } from "../../../protocol/campaign.ts";
 import type { Offer } from "../../../protocol/campaign-status.ts";
 import type { HeldCampaign } from "./definitions/interfaces.ts";

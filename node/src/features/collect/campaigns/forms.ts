@@ -1,6 +1,7 @@
 /** The fields of the forms about campaigns. Pure. */
-import { SEED_LIST_BYTES } from "../../../model/crawls/campaign-requests.ts";
+
 import { CAMPAIGN_LIMITS } from "../../../contract/settings/campaign.ts";
+import { SEED_LIST_BYTES } from "../../../model/crawls/campaign-requests.ts";
 import { checkboxField, type FormValues, inputField, linesField, selectField } from "../../../web/ui/form-controls.ts";
 import { Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";

@@ -2,9 +2,9 @@
 
 import type { FastifyReply } from "fastify";
 import Type, { type Static } from "typebox";
-import { AcceptanceSchema } from "../../../model/crawls/campaign-requests.ts";
 import { NodeIdSchema } from "../../../contract/documents/documents.ts";
 import { NAME } from "../../../contract/settings/fields.ts";
+import { AcceptanceSchema } from "../../../model/crawls/campaign-requests.ts";
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
 import { TypedFields } from "../../../web/requests/entry-forms.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";

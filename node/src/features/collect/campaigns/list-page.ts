@@ -9,8 +9,8 @@ import { type Html, html, type Part } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
 import { CAMPAIGN_PATHS, campaignPath } from "../../../web/ui/paths.ts";
-import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import { type StateItem, stepAt } from "../../operate/status/archive-state.ts";
+import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import { CAMPAIGN_TEXTS, invitationPath, isActive, stateLevel, stateText } from "./campaign-items.ts";
 import type { CampaignList } from "./listed.ts";
 

@@ -1,8 +1,8 @@
 /** The forms with which an archive creates a campaign, or joins that of a peer. Pure. */
 
-import { nameIn, withOwnName } from "../../../model/crawls/campaign-names.ts";
 import type { PresentNodeId } from "../../../contract/identity/present-id.ts";
 import { CAMPAIGN_LIMITS } from "../../../contract/settings/campaign.ts";
+import { nameIn, withOwnName } from "../../../model/crawls/campaign-names.ts";
 import type { Offer, Offers } from "../../../protocol/campaign-status.ts";
 import { formTokenField } from "../../../web/ui/elements.ts";
 import { ENTRY_TEXTS, NAME_ATTRIBUTES } from "../../../web/ui/entries.ts";

@@ -1,6 +1,9 @@
 /** The operations on campaigns. The service writes their entries in the audit log. */
 
 import Type from "typebox";
+import { NodeIdSchema } from "../../../contract/documents/documents.ts";
+import { SITE } from "../../../contract/settings/campaign.ts";
+import type { PartnerEffect } from "../../../model/collections/effects.ts";
 import {
   AcceptanceSchema,
   CommandSchema,
@@ -11,18 +14,15 @@ import {
   SiteQuerySchema,
 } from "../../../model/crawls/campaign-requests.ts";
 import { CampaignSiteSchema } from "../../../model/crawls/campaign-view.ts";
-import { NodeIdSchema } from "../../../contract/documents/documents.ts";
-import type { PartnerEffect } from "../../../model/collections/effects.ts";
 import { COMMAND_BYTES } from "../../../model/replicas/member-api.ts";
-import { SITE } from "../../../contract/settings/campaign.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import type { Call, Previewed } from "../../../operations/operation.ts";
 import { CampaignStatusSchema, OffersSchema } from "../../../protocol/campaign-status.ts";
-import { INCOMPLETE_PAGES, incompletePages } from "../crawls/incomplete-pages.ts";
-import { OF_CONTRIBUTORS } from "../crawls/permissions.ts";
 import { operation } from "../../declare.ts";
 import { download, readReport } from "../../downloads.ts";
 import type { FeatureOptions } from "../../options.ts";
+import { INCOMPLETE_PAGES, incompletePages } from "../crawls/incomplete-pages.ts";
+import { OF_CONTRIBUTORS } from "../crawls/permissions.ts";
 import { seedsText } from "./downloads.ts";
 import { visibleCampaigns } from "./listed.ts";
 import { elsewhereOf, ownOmissions, unfinishedSitesOf } from "./omissions.ts";

@@ -3,9 +3,9 @@
 import { randomBytes } from "node:crypto";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { Entry, Settings } from "../../../archive/settings/settings.ts";
-import { newEntry } from "../../../model/crawls/campaign-requests.ts";
 import { invitedBy } from "../../../contract/settings/campaign.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
+import { newEntry } from "../../../model/crawls/campaign-requests.ts";
 import type { CampaignOptions, Campaigns } from "./campaign-service.ts";
 import type { CampaignPeers } from "./definitions/campaign-peers.ts";
 import type { Publisher } from "./definitions/publisher.ts";

@@ -3,8 +3,8 @@ import { requireRole } from "../../../archive/access.ts";
 import { type Caller, hasRole, type Role } from "../../../archive/caller.ts";
 import type { Creation, Options } from "../../../model/crawls/campaign-requests.ts";
 import type { CampaignStatus } from "../../../protocol/campaign-status.ts";
-import { requireRoleFor, roleFor } from "../crawls/permissions.ts";
 import type { FeatureOptions } from "../../options.ts";
+import { requireRoleFor, roleFor } from "../crawls/permissions.ts";
 import { governingCollection } from "./listed.ts";
 
 type Parts = Pick<FeatureOptions, "campaigns" | "access">;

@@ -2,17 +2,17 @@
 
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
+import { CAMPAIGN_LIMITS, SITE } from "../../../contract/settings/campaign.ts";
 import { SiteQuerySchema } from "../../../model/crawls/campaign-requests.ts";
 import { SITE_STATES } from "../../../model/crawls/campaign-view.ts";
-import { CAMPAIGN_LIMITS, SITE } from "../../../contract/settings/campaign.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { CAMPAIGN_PATHS, campaignPath } from "../../../web/ui/paths.ts";
 import { call, openDownload } from "../../calls.ts";
-import { CRAWLING } from "../crawls/options.ts";
 import type { Routes } from "../../feature.ts";
 import type { FeatureOptions } from "../../options.ts";
+import { CRAWLING } from "../crawls/options.ts";
 import { CAMPAIGN_TEXTS } from "./campaign-items.ts";
 import { campaignPage } from "./campaign-page.ts";
 import { sitesInBatches } from "./downloads.ts";

@@ -1,9 +1,9 @@
 /** Converts between the fields of the forms about campaigns and what the service takes. */
 import type { Static, TSchema } from "typebox";
 import Value from "typebox/value";
-import { type Options, OptionsSchema, type OwnTerms, OwnTermsSchema } from "../../../model/crawls/campaign-requests.ts";
 import { CAMPAIGN_DEFAULTS } from "../../../contract/settings/campaign.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
+import { type Options, OptionsSchema, type OwnTerms, OwnTermsSchema } from "../../../model/crawls/campaign-requests.ts";
 import type { FormValues } from "../../../web/ui/form-controls.ts";
 import { filled, type TypedValues, withoutUndefined } from "../../../web/ui/typed-values.ts";
 import { crawlFormValues, readCrawlForm } from "../crawls/form-values.ts";

@@ -20,9 +20,9 @@ import type { BrowserLimit, BrowserPermit } from "../../../collect/browser/brows
 import { stepsFor } from "../../../collect/browser/page-steps.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import type { NodeConfig } from "../../../contract/config/config-schema.ts";
-import { routeOf, withoutRoute } from "../../../model/captures/page-route.ts";
 import type { ReplayMode } from "../../../contract/config/replay-mode.ts";
 import type { CrawlSteps } from "../../../contract/settings/crawls.ts";
+import { routeOf, withoutRoute } from "../../../model/captures/page-route.ts";
 import { epochSecondsOf } from "../../../model/captures/timestamp.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";

@@ -1,8 +1,8 @@
 /** Quality checks: compares replayed pages with their screenshots, fetches what they lack, and keeps reviews. */
 
 import { siteOfCrawl } from "../../../collect/site-care/site-crawl.ts";
-import type { Campaigns } from "../campaigns/campaign-service.ts";
 import type { Core, Feature } from "../../feature.ts";
+import type { Campaigns } from "../campaigns/campaign-service.ts";
 import { Comparisons, type ComparisonsParts } from "./comparisons.ts";
 import { MissingFetches } from "./missing-fetches.ts";
 import { Reviews } from "./reviews.ts";

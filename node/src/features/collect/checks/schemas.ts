@@ -1,8 +1,8 @@
 /** The input and the results of the operations that check pages. */
 import Type from "typebox";
 import { REPLAY_MODES } from "../../../contract/config/replay-mode.ts";
-import { optionalText } from "../../../contract/schemas/schema-fields.ts";
 import { STEP_VERDICTS } from "../../../contract/reports/step-texts.ts";
+import { optionalText } from "../../../contract/schemas/schema-fields.ts";
 
 const Timestamp = Type.String({ pattern: "^\\d{14}$", description: "When it was captured, 14 digits" });
 

@@ -1,8 +1,8 @@
 /** The two routes of `/api/v1/archive-copies` that add to the result of their operation. */
 
 import Type from "typebox";
-import { ArchiveCopySchema, CopyRequestSchema } from "../../../model/crawls/archive-copies.ts";
 import { OTHER_PROTOCOLS } from "../../../contract/config/other-archive-names.ts";
+import { ArchiveCopySchema, CopyRequestSchema } from "../../../model/crawls/archive-copies.ts";
 import { linkTo } from "../../../web/links.ts";
 import { call, describedAs, tokenRoute } from "../../calls.ts";
 import type { Routes } from "../../feature.ts";

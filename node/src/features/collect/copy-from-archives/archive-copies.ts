@@ -1,8 +1,8 @@
 /** Starts, lists and cancels copies from other archives, and continues them after a restart. */
 import { randomBytes } from "node:crypto";
-import { type ArchiveCopy, COPY_LIMITS, type CopyRequest, isCopyActive } from "../../../model/crawls/archive-copies.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import { dateProblemText, parseBounds } from "../../../contract/input/date-input.ts";
+import { type ArchiveCopy, COPY_LIMITS, type CopyRequest, isCopyActive } from "../../../model/crawls/archive-copies.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { isCausedBy } from "../../../platform/lifecycle/unless-aborted.ts";

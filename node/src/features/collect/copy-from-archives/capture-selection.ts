@@ -1,7 +1,7 @@
 /** Chooses the captures to copy among those that an archive lists. Pure. */
 import { surt } from "../../../archive/captures/surt.ts";
-import type { ArchiveCopy } from "../../../model/crawls/archive-copies.ts";
 import type { OtherCapture } from "../../../federation/other-archives/other-archive.ts";
+import type { ArchiveCopy } from "../../../model/crawls/archive-copies.ts";
 import type { Task } from "./copy-store.ts";
 
 /** The latest capture of an address, and those that are tried if it turns out to be an error or a redirect. */

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import type { IntakeService } from "../../../archive/archive.ts";
 import { ingestCrawlFile } from "../../../collect/crawl/lifecycle/crawl-files.ts";
 import { blockOf, type NewRecord, WarcWriter } from "../../../collect/crawl/warc/warc-writer.ts";
+import { timestampOf } from "../../../model/captures/timestamp.ts";
 import type { ArchiveCopy } from "../../../model/crawls/archive-copies.ts";
 import type { FileOrigin } from "../../../model/files/file-origin.ts";
-import { timestampOf } from "../../../model/captures/timestamp.ts";
 
 export class CopyFiles {
   readonly #folder: string;

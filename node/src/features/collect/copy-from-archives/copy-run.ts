@@ -12,10 +12,10 @@ import { isOfSite, siteKeyOf, withoutStartPage } from "../../../archive/catalog/
 import { HAS_REFERENCES, referencesOf } from "../../../collect/capture-references.ts";
 import { copyCapture } from "../../../collect/copied-capture.ts";
 import { type HeldBody, streamOf } from "../../../collect/crawl/warc/held-body.ts";
-import { type ArchiveCopy, COPY_LIMITS } from "../../../model/crawls/archive-copies.ts";
 import type { OtherArchiveClients } from "../../../federation/other-archives/clients.ts";
 import { OtherArchiveError } from "../../../federation/other-archives/errors.ts";
 import type { OtherArchive, OtherRawCapture } from "../../../federation/other-archives/other-archive.ts";
+import { type ArchiveCopy, COPY_LIMITS } from "../../../model/crawls/archive-copies.ts";
 import { background } from "../../../platform/scheduling/background.ts";
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 import { CaptureSelection } from "./capture-selection.ts";

@@ -1,8 +1,8 @@
 /** Keeps each copy in one file: its status and, until it has ended, what is left to do. */
 import { mkdir, readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { ArchiveCopy } from "../../../model/crawls/archive-copies.ts";
 import type { OtherCapture } from "../../../federation/other-archives/other-archive.ts";
+import type { ArchiveCopy } from "../../../model/crawls/archive-copies.ts";
 import { writeDurably } from "../../../platform/files/durable-file.ts";
 
 export type CaptureRef = Pick<OtherCapture, "url" | "timestamp" | "location"> & Partial<Pick<OtherCapture, "status">>;

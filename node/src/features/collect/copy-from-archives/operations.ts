@@ -2,7 +2,12 @@
 
 import Type from "typebox";
 import type { ChangeDetails } from "../../../archive/edits/audit-log.ts";
-import { type ArchiveCopy, ArchiveCopySchema, CopyRequestSchema, isCopyActive } from "../../../model/crawls/archive-copies.ts";
+import {
+  type ArchiveCopy,
+  ArchiveCopySchema,
+  CopyRequestSchema,
+  isCopyActive,
+} from "../../../model/crawls/archive-copies.ts";
 import { type Call, unchanged } from "../../../operations/operation.ts";
 import { operation } from "../../declare.ts";
 import type { FeatureOptions } from "../../options.ts";

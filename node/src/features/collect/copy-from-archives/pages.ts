@@ -1,8 +1,8 @@
 /** The form that starts a copy from another archive, and the progress of the copies. Pure. */
 
-import { type ArchiveCopy, COPY_LIMITS, isCopyActive } from "../../../model/crawls/archive-copies.ts";
 import { writtenDate } from "../../../contract/input/date-input.ts";
 import { sizeText } from "../../../contract/input/size-input.ts";
+import { type ArchiveCopy, COPY_LIMITS, isCopyActive } from "../../../model/crawls/archive-copies.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, urlText } from "../../../web/ui/elements.ts";
 import { entryActions, entryButton, entryList, type ListedEntry } from "../../../web/ui/entries.ts";

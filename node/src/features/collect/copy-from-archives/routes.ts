@@ -3,8 +3,8 @@
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { hasRole } from "../../../archive/caller.ts";
-import { COPY_LIMITS, CopyRequestSchema } from "../../../model/crawls/archive-copies.ts";
 import { parseBytes, sizeText } from "../../../contract/input/size-input.ts";
+import { COPY_LIMITS, CopyRequestSchema } from "../../../model/crawls/archive-copies.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { call } from "../../calls.ts";

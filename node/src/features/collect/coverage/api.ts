@@ -1,7 +1,6 @@
 /** `/api/v1/coverage`: which archives hold the sites of a list. */
 
 import Type from "typebox";
-import { CHECK_SCOPES, LIST_LIMITS } from "./limits.ts";
 import { MAX_OTHER_ARCHIVES } from "../../../contract/settings/other-archives.ts";
 import { linkTo } from "../../../web/links.ts";
 import { textReply } from "../../../web/responses/schemas.ts";
@@ -9,6 +8,7 @@ import { call, describedAs, tokenRoute } from "../../calls.ts";
 import type { Routes } from "../../feature.ts";
 import { CHECKING, FilterFields, requireResults, sendSites, siteQueryOf } from "./downloads.ts";
 import { checkMessage, siteMessage } from "./exports.ts";
+import { CHECK_SCOPES, LIST_LIMITS } from "./limits.ts";
 import { CheckId, CheckSchema, SiteSchema } from "./schemas.ts";
 
 const PATH = "/api/v1/coverage";

@@ -9,15 +9,15 @@ import type { SiteSummary } from "../../../archive/services/site-summaries.ts";
 import type { Audience } from "../../../archive/services/view.ts";
 import type { Withheld } from "../../../archive/withdrawals/withheld.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
-import { type ArchiveState, START_PAGES } from "./limits.ts";
-import { timestampOf } from "../../../model/captures/timestamp.ts";
 import type { KnownPeer, PeerCalls, PeerDirectory } from "../../../federation/peers/peer-calls.ts";
+import { timestampOf } from "../../../model/captures/timestamp.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { COVERAGE } from "../../../protocol/coverage-messages.ts";
 import type { Answers } from "./answers.ts";
 import type { IndexedPages } from "./cdx-pages.ts";
 import { CoverageError } from "./errors.ts";
+import { type ArchiveState, START_PAGES } from "./limits.ts";
 import { type DatedCapture, PeerSites } from "./peer-sites.ts";
 import type { ListedSite } from "./site-list.ts";
 

@@ -3,7 +3,6 @@
 import { randomBytes } from "node:crypto";
 import { type AccessPolicy, audienceOf } from "../../../archive/access.ts";
 import { type Caller, identityOf } from "../../../archive/caller.ts";
-import type { CheckScope } from "./limits.ts";
 import { MAX_SEARCH_PEERS } from "../../../contract/documents/search-peers.ts";
 import { type KnownPeer, maySearch } from "../../../federation/peers/peer-calls.ts";
 import { ThreadPool } from "../../../platform/threads/thread-pool.ts";
@@ -12,6 +11,7 @@ import { Asking, type AskingDeps, type Question } from "./ask-archives.ts";
 import { askOtherArchive, type OtherAskingDeps } from "./ask-other-archive.ts";
 import type { CheckResults, Recipients } from "./coverage-service.ts";
 import { CoverageError } from "./errors.ts";
+import type { CheckScope } from "./limits.ts";
 import type { CheckStatus } from "./schemas.ts";
 import type { readSiteList, SiteList } from "./site-list.ts";
 import { siteResults } from "./site-results.ts";

@@ -3,7 +3,6 @@ import type { FastifyReply } from "fastify";
 import Type, { type Static, type TObject } from "typebox";
 import type { Caller } from "../../../archive/caller.ts";
 import { firstMoment } from "../../../model/takedowns/address-in-time.ts";
-import { SITE_FILTERS } from "./limits.ts";
 import { periodIn, typedDate } from "../../../web/requests/typed-date.ts";
 import { csvStart } from "../../../web/responses/csv.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
@@ -11,6 +10,7 @@ import { sendText } from "../../../web/responses/stream-reply.ts";
 import type { CoverageChecks } from "./coverage-checks.ts";
 import type { CheckResults, SiteQuery } from "./coverage-service.ts";
 import { CSV_HEADER, csvLineOf, seedLineOf } from "./exports.ts";
+import { SITE_FILTERS } from "./limits.ts";
 
 /** A check makes work for all peers, and its purpose is a crawl. */
 export const CHECKING = { role: "contributor", in: "any-collection", runsOn: "primary" } as const;

@@ -1,9 +1,9 @@
 /** The operations on coverage checks. A check belongs to whoever started it, and changes nothing in the archive. */
 
 import Type from "typebox";
-import { CHECK_SCOPES, LIST_LIMITS, SITE_FILTERS } from "./limits.ts";
-import { OF_CONTRIBUTORS } from "../crawls/permissions.ts";
 import { operation } from "../../declare.ts";
+import { OF_CONTRIBUTORS } from "../crawls/permissions.ts";
+import { CHECK_SCOPES, LIST_LIMITS, SITE_FILTERS } from "./limits.ts";
 import { CheckId, CheckStatusSchema, SitePageSchema } from "./schemas.ts";
 
 const SITES_PER_CALL = 2_000;

@@ -1,6 +1,5 @@
 /** The form that takes a list of sites, and the paths of the feature. Pure. */
 
-import { CHECK_SCOPES, type CheckScope, LIST_LIMITS } from "./limits.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { errorNotice, formTokenField } from "../../../web/ui/elements.ts";
 import { checkbox } from "../../../web/ui/form-controls.ts";
@@ -8,6 +7,7 @@ import { Html, html, type Part } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
 import type { CoverageError } from "./errors.ts";
+import { CHECK_SCOPES, type CheckScope, LIST_LIMITS } from "./limits.ts";
 
 export const COVERAGE_TEXTS = catalog("coverage");
 

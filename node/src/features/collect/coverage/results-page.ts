@@ -1,8 +1,7 @@
 /** The page of a coverage check: its progress, and then the result for each site. Pure. */
 
-import { SITE_FILTERS, SITE_STATES, type SiteFilter, START_PAGES } from "./limits.ts";
-import { type DateProblem, dateProblemText } from "../../../contract/input/date-input.ts";
 import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
+import { type DateProblem, dateProblemText } from "../../../contract/input/date-input.ts";
 import { withScheme } from "../../../model/input/with-scheme.ts";
 import { errorNotice, formTokenField } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
@@ -13,6 +12,7 @@ import { CAMPAIGN_PATHS, calendarPath } from "../../../web/ui/paths.ts";
 import { meter, note, stackedTable } from "../../federate/copies/map-items.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import type { Filter } from "./downloads.ts";
+import { SITE_FILTERS, SITE_STATES, type SiteFilter, START_PAGES } from "./limits.ts";
 import { COVERAGE_PATHS, COVERAGE_TEXTS, resultsPath } from "./pages.ts";
 import type { CheckedArchive, CheckStatus, Holding, SitePage, SiteResult } from "./schemas.ts";
 

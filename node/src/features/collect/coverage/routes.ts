@@ -1,7 +1,6 @@
 /** `/coverage` takes a list of sites, and `/coverage/results` shows which archives hold them. */
 
 import Type from "typebox";
-import { CHECK_SCOPES, LIST_LIMITS } from "./limits.ts";
 import { parseDate } from "../../../contract/input/date-input.ts";
 import { addMultipartForms } from "../../../web/requests/multipart-forms.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
@@ -10,6 +9,7 @@ import { call } from "../../calls.ts";
 import type { Routes } from "../../feature.ts";
 import { CHECKING, FilterFields, sendSites, siteQueryOf } from "./downloads.ts";
 import { CoverageError } from "./errors.ts";
+import { CHECK_SCOPES, LIST_LIMITS } from "./limits.ts";
 import { archiveField, COVERAGE_PATHS, COVERAGE_TEXTS, type ListForm, listPage, resultsPath } from "./pages.ts";
 import { resultsPage, SITES_PER_PAGE } from "./results-page.ts";
 import { CheckId } from "./schemas.ts";

@@ -1,10 +1,10 @@
 /** The results of coverage checks. Routes and exports name their members in snake case, and operations in camel case. */
 import Type, { type Static } from "typebox";
-import { ARCHIVE_STATES, CHECK_SCOPES, SITE_STATES } from "./limits.ts";
 import { OTHER_PROTOCOLS } from "../../../contract/config/other-archive-names.ts";
 import type { ValueOf } from "../../../contract/schemas/schema-fields.ts";
 import { count } from "../../../contract/schemas/schema-fields.ts";
 import type { Skipped } from "../../../platform/url-lists/url-list.ts";
+import { ARCHIVE_STATES, CHECK_SCOPES, SITE_STATES } from "./limits.ts";
 
 export const CheckId = Type.String({ maxLength: 64, description: "Id of the check" });
 

@@ -1,6 +1,5 @@
 /** Reads the list of sites of a coverage check, in any form in which people save lists of seeds. Pure. */
 import { siteKeyOf } from "../../../archive/catalog/sites/site-keys.ts";
-import { LIST_LIMITS } from "./limits.ts";
 import {
   asWritten,
   type ListedUrl,
@@ -11,6 +10,7 @@ import {
 } from "../../../platform/url-lists/url-list.ts";
 import { isSiteKey } from "../../../protocol/coverage-messages.ts";
 import { CoverageError } from "./errors.ts";
+import { LIST_LIMITS } from "./limits.ts";
 
 export interface ListedSite {
   /** As a crawl takes it for a seed. */

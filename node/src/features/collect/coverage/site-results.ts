@@ -1,9 +1,9 @@
 /** Combines the answers of the archives into the result for each site. Pure. */
 
-import { SITE_STATES, type SiteFilter, type SiteState } from "./limits.ts";
 import { timestampText } from "../../../model/captures/timestamp.ts";
 import type { Answers } from "./answers.ts";
 import type { CheckResults, SiteQuery } from "./coverage-service.ts";
+import { SITE_STATES, type SiteFilter, type SiteState } from "./limits.ts";
 import type { CheckStatus, SiteResult } from "./schemas.ts";
 import type { ListedSite } from "./site-list.ts";
 

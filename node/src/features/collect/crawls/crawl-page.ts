@@ -3,7 +3,13 @@
 import type { CrawlChange, CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
 import type { CrawledUrl, UrlList, UrlListing } from "../../../collect/crawl/frontier/frontier-urls.ts";
 import type { OmissionCause } from "../../../collect/crawl/report/crawl-report.ts";
-import { beyondHostLimit, isCutShort, isLimit, isSinglePage, retriedCount } from "../../../model/crawls/crawl-requests.ts";
+import {
+  beyondHostLimit,
+  isCutShort,
+  isLimit,
+  isSinglePage,
+  retriedCount,
+} from "../../../model/crawls/crawl-requests.ts";
 import { omissionDetail } from "../../../model/crawls/omission-detail.ts";
 import { formTokenField, minorButtonClass } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";

@@ -1,7 +1,8 @@
 /** Converts between the options of a crawl and the fields of the forms about crawls and campaigns. Pure. */
 
-import { isLimit } from "../../../model/crawls/campaign-requests.ts";
+import type { Scheduled } from "../../../contract/config/time-zone.ts";
 import { parseDurationMs } from "../../../contract/input/duration-input.ts";
+import { parseBytes } from "../../../contract/input/size-input.ts";
 import {
   CRAWL_FIELDS,
   type CrawlField,
@@ -10,8 +11,7 @@ import {
   crawlOptionOf,
   withCrawlFields,
 } from "../../../contract/settings/crawl-fields.ts";
-import { parseBytes } from "../../../contract/input/size-input.ts";
-import type { Scheduled } from "../../../contract/config/time-zone.ts";
+import { isLimit } from "../../../model/crawls/campaign-requests.ts";
 import type { FormValues } from "../../../web/ui/form-controls.ts";
 import { scheduleOf, scheduleValues } from "./forms.ts";
 

@@ -1,7 +1,7 @@
 /** The form fields of the pages about crawls. Pure. */
 
-import { DEFAULT_CRAWL_LIMITS } from "../../../contract/settings/crawls.ts";
 import type { Scheduled } from "../../../contract/config/time-zone.ts";
+import { DEFAULT_CRAWL_LIMITS } from "../../../contract/settings/crawls.ts";
 import { type FormValues, inputField, linesField, selectField } from "../../../web/ui/form-controls.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";

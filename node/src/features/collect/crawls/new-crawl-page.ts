@@ -2,8 +2,8 @@
 
 import type { CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
 import type { SeedPreview } from "../../../collect/crawl/scope/scope-preview.ts";
-import { REQUEST_LIMITS } from "../../../model/crawls/crawl-requests.ts";
 import { CRAWL_TITLE_CHARS } from "../../../contract/settings/crawls.ts";
+import { REQUEST_LIMITS } from "../../../model/crawls/crawl-requests.ts";
 import type { UrlList } from "../../../platform/url-lists/url-list.ts";
 import { formTokenField } from "../../../web/ui/elements.ts";
 import { checkboxField, type FormValues, inputField, linesField, selectField } from "../../../web/ui/form-controls.ts";

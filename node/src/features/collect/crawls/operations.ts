@@ -13,8 +13,8 @@ import type {
 } from "../../../collect/crawl/crawl-service.ts";
 import { CrawlRequestSchema, Patterns, Schedule } from "../../../collect/crawl/crawl-service.ts";
 import { checkDeletable } from "../../../collect/crawl/errors.ts";
-import { crawlName, cutOffBy } from "../../../model/crawls/crawl-requests.ts";
 import { ScheduleZoneInput, scheduleText } from "../../../contract/config/time-zone.ts";
+import { crawlName, cutOffBy } from "../../../model/crawls/crawl-requests.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { type Call, type Fields, operationsWith, unchanged } from "../../../operations/operation.ts";
 import { entryRemoved } from "../../../operations/preview.ts";

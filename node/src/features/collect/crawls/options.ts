@@ -6,8 +6,8 @@ import { CrawlError } from "../../../collect/crawl/errors.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import type { PerformServices } from "../../../web/requests/perform.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
-import type { CampaignLists } from "../campaigns/listed.ts";
 import type { CollectionOwner } from "../../curate/collection-settings/pages.ts";
+import type { CampaignLists } from "../campaigns/listed.ts";
 import type { CrawlNeeds } from "./operations.ts";
 import { OF_CONTRIBUTORS } from "./permissions.ts";
 

@@ -3,16 +3,16 @@
  */
 
 import type { CrawlChange, CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
-import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import { stepName } from "../../../contract/reports/step-texts.ts";
+import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import { formTokenField, minorButtonClass } from "../../../web/ui/elements.ts";
 import type { FormValues } from "../../../web/ui/form-controls.ts";
 import { type Html, html, type Part } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { collectionPath } from "../../../web/ui/paths.ts";
 import { shownName } from "../../../web/ui/slots.ts";
-import type { CollectionOwner } from "../../curate/collection-settings/pages.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
+import type { CollectionOwner } from "../../curate/collection-settings/pages.ts";
 import { seedsToSitesForm } from "../sites/table/crawl-forms.ts";
 import { exclusionsField, scheduleFields, scheduleValues } from "./forms.ts";
 import { CRAWL_TEXTS, crawlPath, editCrawlPath } from "./pages.ts";

@@ -5,8 +5,9 @@
  * writes `allow` for the key and `exclude` for each period. Where pywb's behaviour differs from what its settings say,
  * the one that hides more applies.
  */
-import { membersOf } from "../../../contract/settings/accept-entries.ts";
+
 import { RULE_LIMITS, rulesProblem } from "../../../contract/collections/visibility-rule.ts";
+import { membersOf } from "../../../contract/settings/accept-entries.ts";
 import type { PywbRule } from "./access-file.ts";
 import type { Note, Unreadable } from "./notes.ts";
 import { ALWAYS, CONDITIONS, conditionOf, intersection, optionsOf, type Period } from "./periods.ts";

@@ -1,8 +1,8 @@
 /** Decides which collections and sources an archive needs to serve a pywb installation. Nothing is changed. */
 import { join } from "node:path";
+import { EVERY_ADDRESS } from "../../../contract/collections/visibility-rule.ts";
 import { ALIAS, type CollectionConfig, MAX_ALIASES } from "../../../contract/settings/collections.ts";
 import type { Members } from "../../../contract/settings/entry-kind.ts";
-import { EVERY_ADDRESS } from "../../../contract/collections/visibility-rule.ts";
 import { StartError } from "../../../platform/config/errors.ts";
 import { isInside } from "../sources/folder-source.ts";
 import type { PywbRule } from "./access-file.ts";

@@ -2,8 +2,8 @@
 
 import { surt } from "../../../archive/captures/surt.ts";
 import { excludedPrefixes } from "../../../archive/catalog/exclusion.ts";
-import { correctedAddress, readingsOf, typingMistake } from "../../../contract/input/typed-address.ts";
 import { EVERY_ADDRESS, isKeyPrefix, parseRule, RULE_LIMITS } from "../../../contract/collections/visibility-rule.ts";
+import { correctedAddress, readingsOf, typingMistake } from "../../../contract/input/typed-address.ts";
 
 export const EVERY_KEY = "*,";
 const EXACT = "###";

@@ -3,11 +3,11 @@
 import Type from "typebox";
 import type { ChangeDetails } from "../../../archive/edits/audit-log.ts";
 import { ServiceUrl } from "../../../contract/config/bucket-fields.ts";
+import { ScheduleZoneInput } from "../../../contract/config/time-zone.ts";
 import { allowanceOf } from "../../../contract/settings/allowances.ts";
 import { NAME, PATH } from "../../../contract/settings/fields.ts";
 import { type SourceConfig, SourceConfigSchema } from "../../../contract/settings/sources.ts";
 import { type SourceView, SourceViewSchema } from "../../../model/files/source-view.ts";
-import { ScheduleZoneInput } from "../../../contract/config/time-zone.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { refuseUnknown } from "../../../operations/unknown-fields.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";

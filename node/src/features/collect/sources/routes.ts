@@ -9,9 +9,9 @@ import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { shownOwner } from "../../../web/ui/entries.ts";
 import { call, previewCall } from "../../calls.ts";
-import type { Routes } from "../../feature.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { sendReview } from "../../curate/change-previews/send-review.ts";
+import type { Routes } from "../../feature.ts";
 import { SOURCE_TYPES, sourceOf, typeOf, valuesOf } from "./forms.ts";
 import { type SourceForm, sourcePage, sourcesPage, TEXTS } from "./pages.ts";
 

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { AccessPolicy } from "../../../archive/access.ts";
 import type { Caller } from "../../../archive/caller.ts";
-import type { Shown } from "../../../model/collections/effects.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
+import type { Shown } from "../../../model/collections/effects.ts";
 import { readersAfter } from "./audiences.ts";
 
 const peer = (isTrusted: boolean) => ({ kind: "peer", nodeId: "a".repeat(64), isTrusted }) as Caller;

@@ -1,6 +1,7 @@
 /** Who can read a collection after a change, and whether they could before. It follows `mayRead`. Pure. */
-import type { Shown } from "../../../model/collections/effects.ts";
+
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
+import type { Shown } from "../../../model/collections/effects.ts";
 
 export interface Readers {
   readonly audience: Shown["audience"];

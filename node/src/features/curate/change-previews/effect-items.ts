@@ -1,7 +1,7 @@
 /** Says what a change will do, on a page and on the command line. Pure. */
 
-import type { Effects, RemovedCopies, Shown } from "../../../model/collections/effects.ts";
 import type { Accepted } from "../../../contract/schemas/schema-fields.ts";
+import type { Effects, RemovedCopies, Shown } from "../../../model/collections/effects.ts";
 import { catalog, type Texts } from "../../../web/ui/catalog.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html, plainText } from "../../../web/ui/html.ts";

@@ -1,12 +1,12 @@
 /** What a change makes visible, and to whom. */
 import type { Opening } from "../../../archive/services/withdrawal-service.ts";
 import { areAsStrict, areClosed } from "../../../contract/collections/collection-rules.ts";
-import type { EffectNote, Shown } from "../../../model/collections/effects.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
+import type { EffectNote, Shown } from "../../../model/collections/effects.ts";
 import { doubtfulMinutes } from "../../../model/collections/short-ages.ts";
 import type { Previewed } from "../../../operations/operation.ts";
-import { readersAfter } from "./audiences.ts";
 import type { ContentNeeds } from "../takedowns/content-effects.ts";
+import { readersAfter } from "./audiences.ts";
 
 interface Change extends Opening {
   /** Content comes back that cannot be counted, such as files whose captures are not indexed. */

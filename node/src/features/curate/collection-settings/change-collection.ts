@@ -3,7 +3,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { requireRole } from "../../../archive/access.ts";
 import type { NameConflict } from "../../../archive/collections/new-collection.ts";
-import { type HasFiles, PUBLIC_NAME_REFUSALS, type PublicNameRefusal } from "../../../archive/collections/public-names.ts";
+import {
+  type HasFiles,
+  PUBLIC_NAME_REFUSALS,
+  type PublicNameRefusal,
+} from "../../../archive/collections/public-names.ts";
 import { type CollectionCosts, costsOf } from "../../../contract/collections/collection-costs.ts";
 import { type CollectionRules, rulesOf } from "../../../contract/collections/collection-rules.ts";
 import {
@@ -12,7 +16,9 @@ import {
   collectionProblem,
 } from "../../../contract/collections/collection-settings.ts";
 import { type Custody, MAX_HOLDERS } from "../../../contract/collections/custody.ts";
+import { sizeText } from "../../../contract/input/size-input.ts";
 import { type CollectionConfig, publicNameOf } from "../../../contract/settings/collections.ts";
+import { DAY_SECONDS } from "../../../contract/time-units.ts";
 import {
   COPY_FIELDS,
   type CustodyFields,
@@ -20,8 +26,6 @@ import {
   custodyText,
   withCustodyFields,
 } from "../../../model/input/custody-fields.ts";
-import { sizeText } from "../../../contract/input/size-input.ts";
-import { DAY_SECONDS } from "../../../contract/time-units.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import type { Call, Previewed } from "../../../operations/operation.ts";
 import { catalog } from "../../../web/ui/catalog.ts";

@@ -1,11 +1,11 @@
 /** What a change or the deletion of a collection takes away or makes visible. */
 import { areAsStrict, hidesCaptures, isRestricted, rulesOf } from "../../../contract/collections/collection-rules.ts";
-import type { EffectNote } from "../../../model/collections/effects.ts";
 import { type CollectionConfig, groupCopiesOf } from "../../../contract/settings/collections.ts";
+import type { EffectNote } from "../../../model/collections/effects.ts";
 import type { Previewed } from "../../../operations/operation.ts";
 import type { FeatureOptions } from "../../options.ts";
-import { atHolders, type ContentNeeds, combined, erasedNote } from "../takedowns/content-effects.ts";
 import { minutesNotes, shownEffects } from "../change-previews/shown-effects.ts";
+import { atHolders, type ContentNeeds, combined, erasedNote } from "../takedowns/content-effects.ts";
 
 export type EffectNeeds = ContentNeeds &
   Pick<FeatureOptions, "collectionHolders" | "collectionList" | "collections" | "tags" | "trash">;

@@ -3,8 +3,8 @@ import type { FastifyPluginAsync } from "fastify";
 import { hasRole } from "../../../archive/caller.ts";
 import { pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
-import { shownCollections } from "../../read/collection-pages/home-routes.ts";
 import type { ConsoleRoutesOptions } from "../../options.ts";
+import { shownCollections } from "../../read/collection-pages/home-routes.ts";
 import { collectionListPage } from "./list-page.ts";
 import { COLLECTION_SETTINGS_PATH, TEXTS } from "./pages.ts";
 

@@ -33,8 +33,8 @@ import { sendBlob } from "../../../web/responses/send-blob.ts";
 import { sendHeadOnly, sendStream } from "../../../web/responses/stream-reply.ts";
 import { call, describedAs, tokenRoute } from "../../calls.ts";
 import type { Routes } from "../../feature.ts";
-import type { FeatureOptions } from "../../options.ts";
 import { isHandOver } from "../../operate/replicas/member-check.ts";
+import type { FeatureOptions } from "../../options.ts";
 import { INTO_TRASH } from "../trash/deletions.ts";
 import { showsFileNames } from "./operations.ts";
 

@@ -18,7 +18,6 @@ import { BlobInfoSchema, CollectionName, Hash, ListCursor } from "../../../web/r
 import { operation } from "../../declare.ts";
 import type { FeatureOptions } from "../../options.ts";
 import { fileEffects, fileRemoval } from "../takedowns/content-effects.ts";
-import { erasureEffects, INTO_TRASH, withTrash } from "../trash/deletions.ts";
 import { LOST_REVISITS, lostRevisits } from "../takedowns/lost-revisits.ts";
 import {
   ASK_PEERS,
@@ -31,6 +30,7 @@ import {
   withNames,
   withReach,
 } from "../takedowns/reach.ts";
+import { erasureEffects, INTO_TRASH, withTrash } from "../trash/deletions.ts";
 
 export interface FileWithdrawalNeeds extends ReachNeeds {
   readonly blobs: Pick<BlobQueries, "blob">;

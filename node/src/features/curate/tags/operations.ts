@@ -2,12 +2,12 @@
 
 import Type from "typebox";
 import type { TagSubject } from "../../../archive/edits/tags.ts";
-import { TAG_LIMITS } from "./limits.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { contributorOf } from "../../../operations/operation.ts";
 import { CollectionName, Hash } from "../../../web/responses/schemas.ts";
 import { operation } from "../../declare.ts";
 import type { FeatureOptions } from "../../options.ts";
+import { TAG_LIMITS } from "./limits.ts";
 
 const PATH = "/api/v1/collections/:collection/tags";
 export const TaggedSchema = Type.Object({

@@ -1,7 +1,6 @@
 /** Tags of a page or a file. Pure. */
 
 import type { Tagged, TagSubject } from "../../../archive/edits/tags.ts";
-import { TAG_LIMITS } from "./limits.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, successNotice, urlText } from "../../../web/ui/elements.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
@@ -9,6 +8,7 @@ import type { Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
 import { searchPath } from "../../../web/ui/paths.ts";
 import { naming } from "../../../web/ui/slots.ts";
+import { TAG_LIMITS } from "./limits.ts";
 
 export const TEXTS = catalog("tags");
 

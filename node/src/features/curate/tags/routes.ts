@@ -2,7 +2,6 @@
 
 import Type from "typebox";
 import type { Tagged } from "../../../archive/edits/tags.ts";
-import { TAG_LIMITS } from "./limits.ts";
 import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
 import { contributorIn, PUBLIC } from "../../../web/requests/declarations.ts";
 import { redirectToLogin } from "../../../web/requests/enforce-roles.ts";
@@ -11,8 +10,9 @@ import { deadlineSignal } from "../../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { call } from "../../calls.ts";
-import { headOf } from "../../read/collection-pages/head.ts";
 import type { Routes } from "../../feature.ts";
+import { headOf } from "../../read/collection-pages/head.ts";
+import { TAG_LIMITS } from "./limits.ts";
 import { tagsPage } from "./list-page.ts";
 import { distinctTags, subjectOf, TaggedSchema } from "./operations.ts";
 import { editTagsPage, TAGS_PATH, type TaggedItems, tagsPath } from "./pages.ts";

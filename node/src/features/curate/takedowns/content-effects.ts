@@ -3,10 +3,10 @@
 import { placeFor } from "../../../archive/access.ts";
 import type { ArchiveServices, BlobInfo } from "../../../archive/archive.ts";
 import type { BackupsOnDemand } from "../../../buckets/backup/backups.ts";
-import type { AddressInTime } from "../../../model/takedowns/address-in-time.ts";
+import type { Holders } from "../../../federation/mirrors/owner/holders.ts";
 import type { CollectionHolder } from "../../../model/collections/collection-holders.ts";
 import type { EffectNote, PartnerEffect } from "../../../model/collections/effects.ts";
-import type { Holders } from "../../../federation/mirrors/owner/holders.ts";
+import type { AddressInTime } from "../../../model/takedowns/address-in-time.ts";
 import type { Call, Previewed, Removal } from "../../../operations/operation.ts";
 import type { CopyService } from "../../federate/copies/service.ts";
 

@@ -11,11 +11,11 @@ import { OperationError } from "../../../operations/errors.ts";
 import { type Call, operationsWith } from "../../../operations/operation.ts";
 import { NoInput } from "../../../operations/setting-operations.ts";
 import { CollectionName, Hash } from "../../../web/responses/schemas.ts";
-import { deletionEffects, type EffectNeeds } from "../collection-settings/effects.ts";
-import type { FeatureOptions } from "../../options.ts";
-import { combined } from "../takedowns/content-effects.ts";
-import { shownEffects } from "../change-previews/shown-effects.ts";
 import { type ReasonNeeds, reasonNotes } from "../../operate/restore/recovery-effects.ts";
+import type { FeatureOptions } from "../../options.ts";
+import { shownEffects } from "../change-previews/shown-effects.ts";
+import { deletionEffects, type EffectNeeds } from "../collection-settings/effects.ts";
+import { combined } from "../takedowns/content-effects.ts";
 import { erasureEffects } from "./deletions.ts";
 
 type Needs = Pick<

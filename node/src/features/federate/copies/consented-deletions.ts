@@ -3,8 +3,8 @@
  * consented. A holder can consent in advance, and then nobody sees a preview of these files.
  */
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
-import { filesText } from "../../../model/files/files-text.ts";
 import type { Sync } from "../../../federation/sync/sync.ts";
+import { filesText } from "../../../model/files/files-text.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 
 const MAX_NAMED = 20;

@@ -1,8 +1,8 @@
 /** Decides when a lack of copies is reported, and when its end is. Pure. */
 
 import type { CopySummary } from "../../../contract/reports/copy-map.ts";
-import { filesText } from "../../../model/files/files-text.ts";
 import { lacksCopies, needsHelp, safetyIn } from "../../../model/collections/read-safety.ts";
+import { filesText } from "../../../model/files/files-text.ts";
 import { safetyAdvice } from "./safety-items.ts";
 
 export const COPY_EVENTS = ["copies-too-few", "copies-unattainable", "copies-restored"] as const;

@@ -4,13 +4,13 @@
  */
 
 import type { ArchiveServices, BlobInfo } from "../../../archive/archive.ts";
-import type { RemovedCopies } from "../../../model/collections/effects.ts";
-import { wholeSeconds } from "../../../model/whole-seconds.ts";
 import type { CopyMapService, KeptElsewhere } from "../../../federation/copy-map/copy-map-service.ts";
 import type { CopyComparer } from "../../../federation/mirrors/follow/copy-comparer.ts";
 import type { OwnerWithdrawals } from "../../../federation/mirrors/follow/owner-withdrawals.ts";
 import { filesOf } from "../../../federation/mirrors/follow/stored-files.ts";
 import type { Sync } from "../../../federation/sync/sync.ts";
+import type { RemovedCopies } from "../../../model/collections/effects.ts";
+import { wholeSeconds } from "../../../model/whole-seconds.ts";
 import type { Removal } from "../../../operations/operation.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";

@@ -4,9 +4,9 @@
  */
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { type EditService, internalEdit } from "../../../archive/edits/edits.ts";
-import { filesText } from "../../../model/files/files-text.ts";
 import { DAY_MS } from "../../../contract/time-units.ts";
 import type { DroppedCopies } from "../../../federation/copy-map/copy-map-service.ts";
+import { filesText } from "../../../model/files/files-text.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import type { Notice } from "../../operate/notifications/notices.ts";
 

@@ -2,14 +2,14 @@
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { hasPartedOwner } from "../../../archive/lifecycle/stored-mirror.ts";
 import type { AdminStatus } from "../../../contract/admin/admin-api.ts";
+import type { PresentId } from "../../../contract/identity/present-id.ts";
 import type { Actor } from "../../../contract/reports/collection-safety.ts";
 import type { CopySummary } from "../../../contract/reports/copy-map.ts";
-import type { PresentId } from "../../../contract/identity/present-id.ts";
-import { lacksCopies } from "../../../model/collections/read-safety.ts";
 import type { CopyMapService } from "../../../federation/copy-map/copy-map-service.ts";
 import { isDeletedByOwner } from "../../../federation/mirrors/follow/mirror-condition.ts";
 import type { Holders } from "../../../federation/mirrors/owner/holders.ts";
 import type { CollectionRecords } from "../../../federation/mirrors/records/interfaces.ts";
+import { lacksCopies } from "../../../model/collections/read-safety.ts";
 import { LastArrivals, usableBackupMs } from "./backup-coverage.ts";
 import type { Obstacle, SafetyFacts } from "./safety.ts";
 import { sharedReading } from "./shared-reading.ts";

@@ -1,6 +1,13 @@
 /** The parts of a copy map that its pages and its report share. Pure. */
 
-import type { CopyHolder, CopyIndex, CopyLevel, CopyMap, CopySummary, FileCopies } from "../../../contract/reports/copy-map.ts";
+import type {
+  CopyHolder,
+  CopyIndex,
+  CopyLevel,
+  CopyMap,
+  CopySummary,
+  FileCopies,
+} from "../../../contract/reports/copy-map.ts";
 import { VERIFICATION_VALID_DAYS } from "../../../contract/reports/copy-map.ts";
 import { lacksCopies, missesTarget, safetyIn } from "../../../model/collections/read-safety.ts";
 import { catalog } from "../../../web/ui/catalog.ts";

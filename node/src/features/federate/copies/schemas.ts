@@ -1,8 +1,8 @@
 /** JSON schemas of the copy map in the API. */
 import Type from "typebox";
 import { CopyMapSchema, FileCopiesSchema, nodeIds } from "../../../contract/reports/copy-map.ts";
-import { count, list, text } from "../../../contract/schemas/schema-fields.ts";
 import { TransferProgressSchema } from "../../../contract/reports/transfer-progress.ts";
+import { count, list, text } from "../../../contract/schemas/schema-fields.ts";
 import { CollectionName, Hash } from "../../../web/responses/schemas.ts";
 import { JournalCheckSchema } from "../../operate/journal/schemas.ts";
 

@@ -1,8 +1,8 @@
 /** The copies of the collections, for the status and the problems of the archive. */
 
 import type { CopySummary } from "../../../contract/reports/copy-map.ts";
-import { lacksCopies, missesTarget, needsHelp, safetyIn } from "../../../model/collections/read-safety.ts";
 import type { Mirrors } from "../../../federation/mirrors/follow/mirrors.ts";
+import { lacksCopies, missesTarget, needsHelp, safetyIn } from "../../../model/collections/read-safety.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { copiesPath } from "../../../web/ui/paths.ts";
 import { naming } from "../../../web/ui/slots.ts";

@@ -1,8 +1,8 @@
 /** The operations that give the collections of a lost member a new owner. Their services write the audit log. */
 import Type from "typebox";
 import { NodeIdSchema } from "../../../contract/documents/documents.ts";
-import type { EffectNote } from "../../../model/collections/effects.ts";
 import { list } from "../../../contract/schemas/schema-fields.ts";
+import type { EffectNote } from "../../../model/collections/effects.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { operationsWith, type Previewed } from "../../../operations/operation.ts";
 import { Named } from "../../../operations/setting-operations.ts";

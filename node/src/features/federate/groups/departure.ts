@@ -1,8 +1,9 @@
 /** Says what an archive that leaves a group waits for, and which files it could not delete. In English. Pure. */
-import { takesCopies } from "../../../model/peers/group-figures.ts";
-import type { GroupMember, GroupView, KeptState } from "../../../contract/reports/group-view.ts";
+
 import type { PresentNodeId } from "../../../contract/identity/present-id.ts";
+import type { GroupMember, GroupView, KeptState } from "../../../contract/reports/group-view.ts";
 import type { HeldGroup, KeptCopy } from "../../../federation/groups/interfaces.ts";
+import { takesCopies } from "../../../model/peers/group-figures.ts";
 
 interface Departure {
   readonly held: HeldGroup;

@@ -1,8 +1,8 @@
 /** The sentences about a group's collections that its page, its problems and its commands have in common. Pure. */
 
-import { takesCopies } from "../../../model/peers/group-figures.ts";
 import type { GroupView, WhatIf } from "../../../contract/reports/group-view.ts";
 import { needsHelp, safetyIn, worstFirst } from "../../../model/collections/read-safety.ts";
+import { takesCopies } from "../../../model/peers/group-figures.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { joined } from "../../../web/ui/elements.ts";
 import { type Html, html } from "../../../web/ui/html.ts";

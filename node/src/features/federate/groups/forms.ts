@@ -1,7 +1,7 @@
 /** The forms of groups, and how their fields are read. Pure. */
 import { parseDurationMs } from "../../../contract/input/duration-input.ts";
-import { GROUP_CONSENTS, GROUP_LIMITS, type GroupSetting } from "../../../contract/settings/groups.ts";
 import { parseBytes } from "../../../contract/input/size-input.ts";
+import { GROUP_CONSENTS, GROUP_LIMITS, type GroupSetting } from "../../../contract/settings/groups.ts";
 import { DAY_SECONDS } from "../../../contract/time-units.ts";
 import { errorNotice, formTokenField } from "../../../web/ui/elements.ts";
 import { advancedFields, notSavedNotice } from "../../../web/ui/entries.ts";

@@ -1,12 +1,12 @@
 /** The page of one group. Pure. */
 
-import { sum, takesCopies } from "../../../model/peers/group-figures.ts";
 import type { GroupMember, GroupView, WhatIf } from "../../../contract/reports/group-view.ts";
 import { adoptionStepsOf } from "../../../contract/reports/lost-members.ts";
-import { needsHelp, worstFirst } from "../../../model/collections/read-safety.ts";
 import type { GroupSetting } from "../../../contract/settings/groups.ts";
 import type { SettingOwner } from "../../../contract/settings/kinds.ts";
 import type { GroupInvitation } from "../../../federation/groups/interfaces.ts";
+import { needsHelp, worstFirst } from "../../../model/collections/read-safety.ts";
+import { sum, takesCopies } from "../../../model/peers/group-figures.ts";
 import { COPY_SCRIPT, copyButton } from "../../../web/ui/copy-button.ts";
 import { joined, successNotice } from "../../../web/ui/elements.ts";
 import { checkbox, selectField, textField } from "../../../web/ui/form-controls.ts";
@@ -15,11 +15,11 @@ import { type Html, html, type Part } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
 import { shownName } from "../../../web/ui/slots.ts";
+import { REVIEW } from "../../curate/change-previews/pages.ts";
 import type { CollectionOwner } from "../../curate/collection-settings/pages.ts";
 import { banner } from "../copies/map-items.ts";
 import { ownerNote } from "../peers/forms.ts";
 import { live } from "../peers/pages.ts";
-import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { GROUP_ACTIONS, type GroupAction } from "./action-forms.ts";
 import { choiceInputs, type FormState, fieldsOf, form, graceInput, refusalNotice, spaceInput } from "./forms.ts";
 import {

@@ -5,8 +5,8 @@ import { text } from "../../../contract/schemas/schema-fields.ts";
 import { NAME } from "../../../contract/settings/fields.ts";
 import { operationsWith, type Previewed } from "../../../operations/operation.ts";
 import { Named, NoResult } from "../../../operations/setting-operations.ts";
-import type { FeatureOptions } from "../../options.ts";
 import { siteHandoverNotes } from "../../collect/sites/records/handover-notes.ts";
+import type { FeatureOptions } from "../../options.ts";
 
 const operation = operationsWith<Pick<FeatureOptions, "groups" | "settings">>();
 

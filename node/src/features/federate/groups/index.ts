@@ -1,8 +1,8 @@
 /** Groups as users see them. `federation/groups` makes their decisions. */
 
 import { titleOf } from "../../../federation/names/collection-names.ts";
-import type { LocalFacts } from "../copies/local-facts.ts";
 import type { Core, Feature } from "../../feature.ts";
+import type { LocalFacts } from "../copies/local-facts.ts";
 import { createGroupMetrics } from "./metrics.ts";
 import { groupService, type LoadedGroups } from "./service.ts";
 

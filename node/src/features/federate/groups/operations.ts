@@ -3,18 +3,23 @@
 import { isDeepStrictEqual } from "node:util";
 import Type from "typebox";
 import { NodeIdSchema } from "../../../contract/documents/documents.ts";
-import { parseDurationMs } from "../../../contract/input/duration-input.ts";
-import type { EffectNote } from "../../../model/collections/effects.ts";
-import { type GroupMember, type GroupView, GroupViewSchema, WhatIfSchema } from "../../../contract/reports/group-view.ts";
 import { INVITATION_LIMITS } from "../../../contract/identity/invitation.ts";
+import { parseDurationMs } from "../../../contract/input/duration-input.ts";
+import {
+  type GroupMember,
+  type GroupView,
+  GroupViewSchema,
+  WhatIfSchema,
+} from "../../../contract/reports/group-view.ts";
 import { list, text, type ValueOf } from "../../../contract/schemas/schema-fields.ts";
 import { type GroupSetting, GroupSettingSchema } from "../../../contract/settings/groups.ts";
+import type { EffectNote } from "../../../model/collections/effects.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { type Call, operationsWith, type Previewed } from "../../../operations/operation.ts";
 import { entryOf, Named, NoInput, NoResult, OwnerSchema } from "../../../operations/setting-operations.ts";
-import type { FeatureOptions } from "../../options.ts";
-import { erasedNote } from "../../curate/takedowns/content-effects.ts";
 import { siteHandoverNotes } from "../../collect/sites/records/handover-notes.ts";
+import { erasedNote } from "../../curate/takedowns/content-effects.ts";
+import type { FeatureOptions } from "../../options.ts";
 import { ADOPTION_OPERATIONS } from "./adoption-operations.ts";
 import { HANDOVER_OPERATIONS } from "./handover-operations.ts";
 

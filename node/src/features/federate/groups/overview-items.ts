@@ -1,9 +1,9 @@
 /** The finding, the figures and the tables on the page of a group. Pure. */
 
-import { withoutOwner } from "../../../model/collections/copy-name.ts";
-import { isGone, sum } from "../../../model/peers/group-figures.ts";
 import type { GroupCollection, GroupMember, GroupView, WhatIf } from "../../../contract/reports/group-view.ts";
 import { adoptionStepsOf } from "../../../contract/reports/lost-members.ts";
+import { withoutOwner } from "../../../model/collections/copy-name.ts";
+import { isGone, sum } from "../../../model/peers/group-figures.ts";
 import { joined } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../../web/ui/html.ts";

@@ -1,6 +1,7 @@
 /** The list of groups with the forms to join and to found one, and the page that confirms joining. Pure. */
-import type { GroupView } from "../../../contract/reports/group-view.ts";
+
 import { shortId } from "../../../contract/identity/peer-name.ts";
+import type { GroupView } from "../../../contract/reports/group-view.ts";
 import type { InvitedGroup } from "../../../federation/groups/interfaces.ts";
 import { joined } from "../../../web/ui/elements.ts";
 import { ENTRY_TEXTS, NAME_ATTRIBUTES } from "../../../web/ui/entries.ts";

@@ -1,7 +1,7 @@
 /** The picture of a group: its members on a circle, and an arrow from each owner to the holders of its collections. Pure. */
 
-import { hasCopy, isSilent, shareOf } from "../../../model/peers/group-figures.ts";
 import type { GroupMember, GroupView } from "../../../contract/reports/group-view.ts";
+import { hasCopy, isSilent, shareOf } from "../../../model/peers/group-figures.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { visibleShare } from "../copies/map-items.ts";

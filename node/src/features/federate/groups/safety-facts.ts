@@ -1,9 +1,9 @@
 /** Adds what the members of a group report to this archive's own facts about a collection. Pure. */
 
 import type { Actor } from "../../../contract/reports/collection-safety.ts";
-import { freeBytesOf, isGone, sum, takesCopies } from "../../../model/peers/group-figures.ts";
 import type { GroupCollection, GroupMember, KeptState } from "../../../contract/reports/group-view.ts";
 import type { Orphan } from "../../../federation/groups/interfaces.ts";
+import { freeBytesOf, isGone, sum, takesCopies } from "../../../model/peers/group-figures.ts";
 import type { MemberStatus } from "../../../protocol/group-status.ts";
 import type { LocalFacts } from "../copies/local-facts.ts";
 import { type Obstacle, type SafetyFacts, safetyOf } from "../copies/safety.ts";

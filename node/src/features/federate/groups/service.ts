@@ -1,7 +1,7 @@
 /** What pages, operations and reports are given of the groups of this archive. */
 
-import type { GroupView, WhatIf } from "../../../contract/reports/group-view.ts";
 import type { PresentNodeId } from "../../../contract/identity/present-id.ts";
+import type { GroupView, WhatIf } from "../../../contract/reports/group-view.ts";
 import type {
   Adoptions,
   GroupEditor,

@@ -1,6 +1,10 @@
 /** Which buttons an archive gets for a lost member. */
 import { expect, test } from "vitest";
-import { type DescribedMember, describedGroup, memberId } from "../../../../../test/testkit/components/described-group.ts";
+import {
+  type DescribedMember,
+  describedGroup,
+  memberId,
+} from "../../../../../test/testkit/components/described-group.ts";
 import type { Orphan } from "../../../federation/groups/interfaces.ts";
 import { GROUP_ACTIONS } from "./action-forms.ts";
 import { findingOf } from "./overview-items.ts";

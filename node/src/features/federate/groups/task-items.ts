@@ -1,18 +1,18 @@
 /** What an administrator has to decide or to know about a group, for its page and for the list of problems. Pure. */
 
 import type { ProblemCode } from "../../../contract/admin/archive-problems.ts";
-import { freeBytesOf, isGone, shareOf, takesCopies } from "../../../model/peers/group-figures.ts";
+import { shortId } from "../../../contract/identity/peer-name.ts";
 import type { GroupCollection, GroupView } from "../../../contract/reports/group-view.ts";
 import { type AdoptionStep, adoptionStepsOf } from "../../../contract/reports/lost-members.ts";
-import { shortId } from "../../../contract/identity/peer-name.ts";
+import { freeBytesOf, isGone, shareOf, takesCopies } from "../../../model/peers/group-figures.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { joined } from "../../../web/ui/elements.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { naming, shownName } from "../../../web/ui/slots.ts";
-import { safetyAdvice, safetyLabel } from "../copies/safety-items.ts";
 import { type StateItem, stepAt } from "../../operate/status/archive-state.ts";
 import { absenceOf, originOf } from "../../operate/status/cause-items.ts";
+import { safetyAdvice, safetyLabel } from "../copies/safety-items.ts";
 import type { GroupAction } from "./action-forms.ts";
 import { lackOf } from "./finding-items.ts";
 import { groupPath } from "./paths.ts";

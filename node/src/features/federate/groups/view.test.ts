@@ -1,6 +1,10 @@
 import Value from "typebox/value";
 import { expect, test } from "vitest";
-import { type DescribedMember, describedGroup, memberId } from "../../../../../test/testkit/components/described-group.ts";
+import {
+  type DescribedMember,
+  describedGroup,
+  memberId,
+} from "../../../../../test/testkit/components/described-group.ts";
 import { GroupViewSchema } from "../../../contract/reports/group-view.ts";
 import { summariesOf } from "../../operate/status/problem-summaries.ts";
 import { problemsAmong } from "../../operate/status/problems.ts";

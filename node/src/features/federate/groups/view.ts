@@ -1,12 +1,12 @@
 /** Builds the view of a group from what this archive knows and what the other members have reported. Pure. */
 
-import { freeBytesOf, isGone, isSilent, sum, takesCopies } from "../../../model/peers/group-figures.ts";
-import type { GroupMember, GroupView, KeptState, LostMember } from "../../../contract/reports/group-view.ts";
-import { cleanTitle } from "../../../contract/identity/peer-name.ts";
 import type { WithPresentIds } from "../../../contract/collections/placement.ts";
+import { cleanTitle } from "../../../contract/identity/peer-name.ts";
 import type { PresentId, PresentNodeId } from "../../../contract/identity/present-id.ts";
-import { wholeSeconds } from "../../../model/whole-seconds.ts";
+import type { GroupMember, GroupView, KeptState, LostMember } from "../../../contract/reports/group-view.ts";
 import type { HeldGroup, KeptCopy, Member, Orphan, Presence } from "../../../federation/groups/interfaces.ts";
+import { freeBytesOf, isGone, isSilent, sum, takesCopies } from "../../../model/peers/group-figures.ts";
+import { wholeSeconds } from "../../../model/whole-seconds.ts";
 import type { KeptCollection, MemberStatus, OwnCollection } from "../../../protocol/group-status.ts";
 import { departureMessageOf } from "./departure.ts";
 import { type CountedCollection, type Former, type SafetyContext, withSafety } from "./safety-facts.ts";

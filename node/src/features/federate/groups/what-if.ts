@@ -1,7 +1,21 @@
 /** Estimates what the loss of one member would do to the collections of a group. Pure. */
 
-import { freeBytesOf, hasCopy, isGone, isSilent, shareOf, sum, takesCopies } from "../../../model/peers/group-figures.ts";
-import type { Consequence, GroupCollection, GroupMember, GroupView, WhatIf } from "../../../contract/reports/group-view.ts";
+import type {
+  Consequence,
+  GroupCollection,
+  GroupMember,
+  GroupView,
+  WhatIf,
+} from "../../../contract/reports/group-view.ts";
+import {
+  freeBytesOf,
+  hasCopy,
+  isGone,
+  isSilent,
+  shareOf,
+  sum,
+  takesCopies,
+} from "../../../model/peers/group-figures.ts";
 import type { LocalFacts } from "../copies/local-facts.ts";
 import type { Approves, GroupFacts, States } from "./view.ts";
 

@@ -1,8 +1,8 @@
 /** The operations on the holders of this archive's collections. */
 
 import Type from "typebox";
-import { ADMISSION_PROBLEMS, CollectionHoldersSchema } from "../../../model/collections/collection-holders.ts";
 import { NodeIdSchema } from "../../../contract/documents/documents.ts";
+import { ADMISSION_PROBLEMS, CollectionHoldersSchema } from "../../../model/collections/collection-holders.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { adminOf } from "../../../operations/operation.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";

@@ -1,6 +1,10 @@
 /** The holders of a collection with the rules that they have confirmed, and what new rules would mean for them. Pure. */
 
-import type { CollectionHolder, CollectionHolders, CustodyNeed } from "../../../model/collections/collection-holders.ts";
+import type {
+  CollectionHolder,
+  CollectionHolders,
+  CustodyNeed,
+} from "../../../model/collections/collection-holders.ts";
 import { catalog, type Texts } from "../../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, joined, successNotice, urlText } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";

@@ -1,10 +1,10 @@
 /** The holders that have stopped copying a collection of this archive because they lack room. */
 import { copiesPath } from "../../../web/ui/paths.ts";
 import { naming } from "../../../web/ui/slots.ts";
-import { COPY_TEXTS } from "../copies/map-items.ts";
-import type { FeatureOptions } from "../../options.ts";
 import type { StateItem } from "../../operate/status/archive-state.ts";
 import type { ProblemSource } from "../../operate/status/problems.ts";
+import type { FeatureOptions } from "../../options.ts";
+import { COPY_TEXTS } from "../copies/map-items.ts";
 
 type Needs = Pick<FeatureOptions, "collectionHolders" | "collectionList">;
 

@@ -4,8 +4,8 @@ import Type from "typebox";
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
 import { pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
-import { offersOf, offersView } from "../mirrors/offer-routes.ts";
 import type { FeatureOptions } from "../../options.ts";
+import { offersOf, offersView } from "../mirrors/offer-routes.ts";
 import { connectedPage } from "./connected-page.ts";
 
 const Id = Type.Object({ id: Type.String({ maxLength: 1_000 }) });

@@ -15,8 +15,8 @@ import { type Html, html } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
 import { naming, shownName } from "../../../web/ui/slots.ts";
-import { live } from "../peers/pages.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
+import { live } from "../peers/pages.ts";
 
 export const INVITATION_TEXTS = catalog("invitations");
 

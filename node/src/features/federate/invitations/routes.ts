@@ -8,9 +8,9 @@ import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { call, previewCall } from "../../calls.ts";
-import type { Routes } from "../../feature.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { sendReview } from "../../curate/change-previews/send-review.ts";
+import type { Routes } from "../../feature.ts";
 import {
   connectedPath,
   INVITATION_TEXTS,

@@ -2,14 +2,14 @@
 
 import { mirroredCollection } from "../../../archive/collections/mirror-states.ts";
 import { areAsStrict, rulesOf, stricterRules } from "../../../contract/collections/collection-rules.ts";
-import type { PartnerEffect } from "../../../model/collections/effects.ts";
 import type { MirrorStatus, PendingConsent } from "../../../contract/reports/mirror-status.ts";
 import { localRulesOf, type MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import { MirrorError } from "../../../federation/mirrors/follow/errors.ts";
+import type { PartnerEffect } from "../../../model/collections/effects.ts";
 import type { Call, Previewed, Removal } from "../../../operations/operation.ts";
-import type { FeatureOptions } from "../../options.ts";
-import { combined, erasedNote } from "../../curate/takedowns/content-effects.ts";
 import { minutesNotes, shownEffects } from "../../curate/change-previews/shown-effects.ts";
+import { combined, erasedNote } from "../../curate/takedowns/content-effects.ts";
+import type { FeatureOptions } from "../../options.ts";
 
 export type MirrorEffectNeeds = Pick<
   FeatureOptions,

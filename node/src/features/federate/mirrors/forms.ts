@@ -1,9 +1,9 @@
 /** The form of a mirror, and why it was refused. Pure. */
 
-import { MIRROR_FIELDS, type MirrorField, type MirrorFields } from "../../../model/input/mirror-fields.ts";
-import { CONSENT_KINDS } from "../../../contract/settings/mirrors.ts";
 import { spelledSize } from "../../../contract/input/size-input.ts";
+import { CONSENT_KINDS } from "../../../contract/settings/mirrors.ts";
 import type { MirrorError } from "../../../federation/mirrors/follow/errors.ts";
+import { MIRROR_FIELDS, type MirrorField, type MirrorFields } from "../../../model/input/mirror-fields.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { errorNotice } from "../../../web/ui/elements.ts";
 import { advancedFields } from "../../../web/ui/entries.ts";

@@ -1,7 +1,7 @@
 /** What peers offer, and the form for a new mirror. Pure. */
 
-import { withoutOwner } from "../../../model/collections/copy-name.ts";
 import type { MirrorOffer } from "../../../contract/reports/mirror-status.ts";
+import { withoutOwner } from "../../../model/collections/copy-name.ts";
 import type { MirrorFields } from "../../../model/input/mirror-fields.ts";
 import { formTokenField, joined } from "../../../web/ui/elements.ts";
 import { checkbox, hiddenFields, textField } from "../../../web/ui/form-controls.ts";

@@ -2,15 +2,15 @@
 
 import type { Safety } from "../../../contract/reports/collection-safety.ts";
 import { type MirrorStatus, mayDeleteLastCopy } from "../../../contract/reports/mirror-status.ts";
+import { CONSENT_KINDS, type MirrorSetting } from "../../../contract/settings/mirrors.ts";
+import type { ListedMirror } from "../../../federation/mirrors/follow/mirrors.ts";
+import type { MirrorFiles } from "../../../federation/sync/mirrors/mirror-source.ts";
 import {
   MIRROR_FIELDS,
   type MirrorField,
   type MirrorFields,
   mirrorFieldsOf,
 } from "../../../model/input/mirror-fields.ts";
-import { CONSENT_KINDS, type MirrorSetting } from "../../../contract/settings/mirrors.ts";
-import type { ListedMirror } from "../../../federation/mirrors/follow/mirrors.ts";
-import type { MirrorFiles } from "../../../federation/sync/mirrors/mirror-source.ts";
 import { formTokenField, joined, pageHeading, urlText } from "../../../web/ui/elements.ts";
 import { checkbox } from "../../../web/ui/form-controls.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
@@ -19,15 +19,15 @@ import type { Language } from "../../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../../web/ui/layout.ts";
 import { collectionPath, copiesPath, mirrorPath, peerPath } from "../../../web/ui/paths.ts";
 import { transferProgress } from "../../../web/ui/transfer-progress.ts";
+import { REVIEW } from "../../curate/change-previews/pages.ts";
 import type { CollectionOwner } from "../../curate/collection-settings/pages.ts";
-import { banner } from "../copies/map-items.ts";
-import { safetyAdvice, safetyMark } from "../copies/safety-items.ts";
 import type { DecisionList } from "../../operate/decisions/decision-list.ts";
 import { DECISION_TEXTS, decisionItems, decisionText, failureNotices } from "../../operate/decisions/pages.ts";
+import { banner } from "../copies/map-items.ts";
+import { safetyAdvice, safetyMark } from "../copies/safety-items.ts";
 import { groupPath } from "../groups/paths.ts";
 import { ownerNote } from "../peers/forms.ts";
 import { live } from "../peers/pages.ts";
-import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { consentDecision } from "./consent-items.ts";
 import { findingOf, type MirrorNames, mayBeOrphaned } from "./finding-items.ts";
 import { MIRROR_TEXTS, type MirrorRefusal, mirrorInputs, mirrorRefusalNotice } from "./forms.ts";

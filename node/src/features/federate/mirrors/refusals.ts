@@ -1,7 +1,8 @@
 /** Turns the errors of changes to mirrors into what a form shows. */
-import { type MirrorFields, withMirrorFields } from "../../../model/input/mirror-fields.ts";
+
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import { MirrorError } from "../../../federation/mirrors/follow/errors.ts";
+import { type MirrorFields, withMirrorFields } from "../../../model/input/mirror-fields.ts";
 import { refusalOf } from "../peers/refusals.ts";
 import type { MirrorRefusal } from "./forms.ts";
 

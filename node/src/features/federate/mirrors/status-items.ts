@@ -5,7 +5,13 @@ import type { MirrorFiles } from "../../../federation/sync/mirrors/mirror-source
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { mirrorPath } from "../../../web/ui/paths.ts";
 import { naming, shownName } from "../../../web/ui/slots.ts";
-import { isProblem, type MirrorWithFiles, STATE_TEXTS, type StateItem, stepAt } from "../../operate/status/archive-state.ts";
+import {
+  isProblem,
+  type MirrorWithFiles,
+  STATE_TEXTS,
+  type StateItem,
+  stepAt,
+} from "../../operate/status/archive-state.ts";
 import { copyLevel } from "../../operate/status/federation-items.ts";
 import type { ProblemSource } from "../../operate/status/problems.ts";
 import { findingOf, type MirrorNames } from "./finding-items.ts";

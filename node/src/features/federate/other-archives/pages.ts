@@ -1,7 +1,7 @@
 /** The archives that speak Memento or CDX, the well-known ones that can be switched on, and the form for others. Pure. */
 
-import { PUBLIC_ARCHIVES } from "../../../model/peers/public-archives.ts";
 import type { OtherArchiveFields, OtherArchiveRow } from "../../../federation/settings/other-archive-editor.ts";
+import { PUBLIC_ARCHIVES } from "../../../model/peers/public-archives.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { errorNotice, formTokenField, successNotice, urlText } from "../../../web/ui/elements.ts";
 import { entryActions, entryButton, entryList, type ListedEntry, ownerNote } from "../../../web/ui/entries.ts";
@@ -10,8 +10,8 @@ import { type Html, html } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
 import { withoutCredentials } from "../../collect/crawls/forms.ts";
-import { type Refusal, refusalNotice } from "../peers/forms.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
+import { type Refusal, refusalNotice } from "../peers/forms.ts";
 
 export const TEXTS = catalog("otherArchives");
 export const PATHS = { list: "/other-archives", action: "/other-archives/action" } as const;

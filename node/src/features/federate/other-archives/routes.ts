@@ -7,10 +7,10 @@ import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { shownOwner } from "../../../web/ui/entries.ts";
 import { call, previewCall } from "../../calls.ts";
-import type { Routes } from "../../feature.ts";
-import { refusalOf } from "../peers/refusals.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { sendReview } from "../../curate/change-previews/send-review.ts";
+import type { Routes } from "../../feature.ts";
+import { refusalOf } from "../peers/refusals.ts";
 import { type OtherArchivesPage, otherArchivesPage, PATHS, TEXTS } from "./pages.ts";
 
 const Text = Type.String({ maxLength: 4096 });

@@ -13,8 +13,8 @@ import type {
   RawCaptureService,
 } from "../../../archive/services/raw-capture-service.ts";
 import { localView, type View } from "../../../archive/services/view.ts";
-import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
+import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import { CAPTURE_LIST, CaptureListQuery, CaptureListSchema } from "../../../protocol/capture-messages.ts";
 import {
   IndexPageSchema,

@@ -7,9 +7,9 @@ import type { FastifyRequest } from "fastify";
 import type { AccessPolicy } from "../../../archive/access.ts";
 import type { LeafSearchService } from "../../../archive/archive.ts";
 import { ANONYMOUS, type Caller, isKnown, isKnownOrMember } from "../../../archive/caller.ts";
-import { searchNamesOf } from "../../../model/collections/copy-name.ts";
 import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import { originsOf, type TitleSources } from "../../../federation/names/collection-names.ts";
+import { searchNamesOf } from "../../../model/collections/copy-name.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { TokenBuckets } from "../../../platform/limits/token-buckets.ts";
 import {

@@ -3,9 +3,9 @@
 import { urlText } from "../../../web/ui/elements.ts";
 import { peerPath } from "../../../web/ui/paths.ts";
 import type { Choice, Decision, DecisionSource } from "../../operate/decisions/decision.ts";
-import type { FeatureOptions } from "../../options.ts";
 import { STATE_TEXTS } from "../../operate/status/archive-state.ts";
 import { applicantsOf, SHOWN_APPLICANTS } from "../../operate/status/federation-items.ts";
+import type { FeatureOptions } from "../../options.ts";
 import { PEER_TEXTS } from "./forms.ts";
 
 export const peerDecisions: DecisionSource<FeatureOptions> = ({ archiveState, federation, settings }, { language }) => {

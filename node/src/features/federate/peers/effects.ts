@@ -1,12 +1,13 @@
 /** What blocking or removing a peer does to the mirrors and policies between the two archives. */
-import type { CollectionHolder } from "../../../model/collections/collection-holders.ts";
+
 import { isRestricted } from "../../../contract/collections/collection-rules.ts";
 import type { TrustDocument } from "../../../contract/documents/documents.ts";
-import type { EffectNote, PartnerEffect } from "../../../model/collections/effects.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
+import type { CollectionHolder } from "../../../model/collections/collection-holders.ts";
+import type { EffectNote, PartnerEffect } from "../../../model/collections/effects.ts";
 import type { Previewed } from "../../../operations/operation.ts";
-import type { FeatureOptions } from "../../options.ts";
 import { confirmedBy } from "../../curate/takedowns/content-effects.ts";
+import type { FeatureOptions } from "../../options.ts";
 
 type Standing = "blocked" | "refused" | "untrusted" | "unknown";
 

@@ -2,9 +2,9 @@
 
 import type { Entry } from "../../../archive/settings/settings.ts";
 import { isLoopbackUrl, preferredAddress, shownAddress } from "../../../contract/identity/federation-url.ts";
-import { isIndexPeer, omittedRoles } from "../../../model/peers/peer-roles.ts";
 import type { PeerSetting } from "../../../contract/settings/peers.ts";
 import type { PeerRow } from "../../../federation/settings/peer-rows.ts";
+import { isIndexPeer, omittedRoles } from "../../../model/peers/peer-roles.ts";
 import { formTokenField, minorButtonClass, pageHeading, successNotice, urlText } from "../../../web/ui/elements.ts";
 import { advancedFields } from "../../../web/ui/entries.ts";
 import { checkbox, textField } from "../../../web/ui/form-controls.ts";

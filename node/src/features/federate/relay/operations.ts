@@ -1,8 +1,8 @@
 /** The operations on relaying for peers that cannot reach each other. */
 import Type from "typebox";
 import type { ChangeDetails } from "../../../archive/edits/audit-log.ts";
-import { RelaySchema } from "../../../contract/settings/relay.ts";
 import { sizeText } from "../../../contract/input/size-input.ts";
+import { RelaySchema } from "../../../contract/settings/relay.ts";
 import { RelayedPeerSchema } from "../../../federation/reverse/relay.ts";
 import type { FederationEditors } from "../../../federation/settings/editors.ts";
 import type { RelayFields, RelayState } from "../../../federation/settings/relay-editor.ts";

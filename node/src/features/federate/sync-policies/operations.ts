@@ -2,8 +2,8 @@
 import Type, { type Static } from "typebox";
 import type { ChangeDetails } from "../../../archive/edits/audit-log.ts";
 import { type PolicySetting, PolicySettingSchema } from "../../../contract/settings/policies.ts";
-import { POLICY_FIELDS, policyFieldsOf } from "../../../model/input/policy-fields.ts";
 import type { FederationEditors } from "../../../federation/settings/editors.ts";
+import { POLICY_FIELDS, policyFieldsOf } from "../../../model/input/policy-fields.ts";
 import { operationsWith } from "../../../operations/operation.ts";
 import { NoResult, OwnerSchema } from "../../../operations/setting-operations.ts";
 import type { FeatureOptions } from "../../options.ts";

@@ -9,12 +9,12 @@ import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../../web/ui/layout.ts";
 import { policyPath } from "../../../web/ui/paths.ts";
-import { ownerNote, PEER_TEXTS, type Refusal, refusalNotice } from "../peers/forms.ts";
-import { live } from "../peers/pages.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { type FederationState, STATE_TEXTS, type StateItem } from "../../operate/status/archive-state.ts";
 import { copyItems, stoppedPeerItems } from "../../operate/status/federation-items.ts";
 import { itemDetails, itemSummary } from "../../operate/status/pages.ts";
+import { ownerNote, PEER_TEXTS, type Refusal, refusalNotice } from "../peers/forms.ts";
+import { live } from "../peers/pages.ts";
 import { choicesOf, POLICY_TEXTS, policyInputs } from "./forms.ts";
 
 export interface PoliciesPage {

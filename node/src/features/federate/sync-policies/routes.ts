@@ -7,13 +7,13 @@ import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { call, previewCall } from "../../calls.ts";
+import { REVIEW } from "../../curate/change-previews/pages.ts";
+import { sendReview } from "../../curate/change-previews/send-review.ts";
 import type { Routes } from "../../feature.ts";
+import { readFederationState } from "../../operate/status/read-state.ts";
 import type { FeatureOptions } from "../../options.ts";
 import type { Refusal } from "../peers/forms.ts";
 import { refusalOf } from "../peers/refusals.ts";
-import { REVIEW } from "../../curate/change-previews/pages.ts";
-import { sendReview } from "../../curate/change-previews/send-review.ts";
-import { readFederationState } from "../../operate/status/read-state.ts";
 import { POLICY_TEXTS, sentFields } from "./forms.ts";
 import { type PoliciesPage, type PolicyPage, policiesPage, policyPage } from "./pages.ts";
 

@@ -5,13 +5,13 @@ import { initializeFolder } from "../../../archive/bucket/open-bucket.ts";
 import type { BackupsOnDemand } from "../../../buckets/backup/backups.ts";
 import { ENDINGS, reportedMessage } from "../../../buckets/backup/requests.ts";
 import { AdminBackupSchema } from "../../../contract/admin/admin-api.ts";
-import { DrillReportSchema } from "../../../contract/reports/backup-drill.ts";
 import {
   BackupRequestsSchema,
   ListedBackupSchema,
   RestoreReportSchema,
   RestoreRequestSchema,
 } from "../../../contract/admin/backup-requests.ts";
+import { DrillReportSchema } from "../../../contract/reports/backup-drill.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { operationsWith } from "../../../operations/operation.ts";
 import { operation } from "../../declare.ts";

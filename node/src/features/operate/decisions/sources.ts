@@ -2,19 +2,19 @@
 
 import type { FastifyRequest } from "fastify";
 import { campaignDecisions } from "../../collect/campaigns/decisions.ts";
+import { siteDecisions } from "../../collect/sites/care/attention.ts";
 import { inheritedRuleDecisions } from "../../curate/collection-settings/decisions.ts";
 import { erasureDecisions } from "../../curate/takedowns/erasures/attention.ts";
-import { groupDecisions } from "../../federate/groups/decision-items.ts";
-import { journalDecisions } from "../journal/decisions.ts";
-import { mirrorDecisions } from "../../federate/mirrors/decisions.ts";
-import type { FeatureOptions } from "../../options.ts";
-import { peerDecisions } from "../../federate/peers/decisions.ts";
-import { newRuleDecisions, reopeningDecisions } from "../restore/decisions.ts";
-import { siteDecisions } from "../../collect/sites/care/attention.ts";
-import { warningDecisions } from "../status/decisions.ts";
-import { trashDecisions } from "../../curate/trash/decisions.ts";
-import { unknownFileDecisions } from "../restore/unknown-files/decisions.ts";
 import { withdrawalDecisions } from "../../curate/takedowns/requests/decisions.ts";
+import { trashDecisions } from "../../curate/trash/decisions.ts";
+import { groupDecisions } from "../../federate/groups/decision-items.ts";
+import { mirrorDecisions } from "../../federate/mirrors/decisions.ts";
+import { peerDecisions } from "../../federate/peers/decisions.ts";
+import type { FeatureOptions } from "../../options.ts";
+import { journalDecisions } from "../journal/decisions.ts";
+import { newRuleDecisions, reopeningDecisions } from "../restore/decisions.ts";
+import { unknownFileDecisions } from "../restore/unknown-files/decisions.ts";
+import { warningDecisions } from "../status/decisions.ts";
 import type { DecisionSource } from "./decision.ts";
 import { type DecisionList, gatherDecisions, queryOf } from "./decision-list.ts";
 

@@ -5,8 +5,8 @@
 import { catalog } from "../../../web/ui/catalog.ts";
 import { urlText } from "../../../web/ui/elements.ts";
 import { html } from "../../../web/ui/html.ts";
-import type { Decision, DecisionSource } from "../decisions/decision.ts";
 import type { FeatureOptions } from "../../options.ts";
+import type { Decision, DecisionSource } from "../decisions/decision.ts";
 
 const TEXTS = catalog("journal");
 

@@ -6,7 +6,11 @@ import { type AddressInfo, createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
-import { type DescribedArchive, HEALTHY, problemsOf } from "../../../../../test/testkit/components/described-archive.ts";
+import {
+  type DescribedArchive,
+  HEALTHY,
+  problemsOf,
+} from "../../../../../test/testkit/components/described-archive.ts";
 import { settingsInMemory } from "../../../../../test/testkit/components/settings-in-memory.ts";
 import { startWebsite } from "../../../../../test/testkit/servers/website.ts";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";

@@ -12,6 +12,19 @@ import {
   DrainRequestSchema,
   SeedListSchema,
 } from "../../../contract/admin/admin-api.ts";
+import {
+  type ConfirmationRequest,
+  ConfirmationRequestSchema,
+  type ConfirmationResponse,
+  ConfirmationResponseSchema,
+} from "../../../contract/admin/fencing.ts";
+import {
+  type StopQuestion,
+  StopQuestionSchema,
+  type StopResponse,
+  StopResponseSchema,
+} from "../../../contract/admin/stop-notice.ts";
+import { DOCUMENT_NAMES, DOCUMENTS, type DocumentName } from "../../../contract/documents/sequenced-documents.ts";
 import { type AdminCollections, AdminCollectionsSchema } from "../../../contract/reports/collections-report.ts";
 import { type AdminCrawls, AdminCrawlsSchema } from "../../../contract/reports/crawls-report.ts";
 import {
@@ -22,20 +35,7 @@ import {
   type AdminPolicies,
   AdminPoliciesSchema,
 } from "../../../contract/reports/federation-reports.ts";
-import {
-  type ConfirmationRequest,
-  ConfirmationRequestSchema,
-  type ConfirmationResponse,
-  ConfirmationResponseSchema,
-} from "../../../contract/admin/fencing.ts";
 import { type AdminGroups, AdminGroupsSchema } from "../../../contract/reports/groups-report.ts";
-import { DOCUMENT_NAMES, DOCUMENTS, type DocumentName } from "../../../contract/documents/sequenced-documents.ts";
-import {
-  type StopQuestion,
-  StopQuestionSchema,
-  type StopResponse,
-  StopResponseSchema,
-} from "../../../contract/admin/stop-notice.ts";
 
 /** A report that is the same object as before has not changed, and is not hashed again. */
 export interface AdminReports {

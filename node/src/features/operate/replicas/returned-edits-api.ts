@@ -2,8 +2,8 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import type { EditService } from "../../../archive/edits/edits.ts";
-import { MEMBER_NAME_HEADER } from "../../../model/replicas/member-api.ts";
 import { RETURNED_EDITS_PATH } from "../../../contract/admin/primary-assignment.ts";
+import { MEMBER_NAME_HEADER } from "../../../model/replicas/member-api.ts";
 import type { ReturningMembers } from "../../primary-services.ts";
 import { MEMBERS } from "./api.ts";
 

@@ -1,7 +1,7 @@
 /** Exchanges the encrypted secrets with another member (`archive/secrets/secret-replication.ts`). */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
-import { MEMBER_PATHS } from "../../../model/replicas/member-api.ts";
 import { type SealedSecret, SealedSecretSchema } from "../../../archive/secrets/sealed-secret.ts";
+import { MEMBER_PATHS } from "../../../model/replicas/member-api.ts";
 import { MEMBERS } from "./api.ts";
 import { type MemberCheck, requireMember } from "./member-check.ts";
 

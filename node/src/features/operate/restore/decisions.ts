@@ -2,8 +2,8 @@
 
 import { inEnglish } from "../../../web/ui/language.ts";
 import { collectionSettingsPath } from "../../curate/collection-settings/pages.ts";
-import type { Decision, DecisionSource } from "../decisions/decision.ts";
 import type { FeatureOptions } from "../../options.ts";
+import type { Decision, DecisionSource } from "../decisions/decision.ts";
 import { RESTORE_PATH, TEXTS } from "./pages.ts";
 
 export const reopeningDecisions: DecisionSource<FeatureOptions> = async (

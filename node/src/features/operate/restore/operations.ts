@@ -2,17 +2,17 @@
 
 import Type from "typebox";
 import { CodedError } from "../../../contract/coded-error.ts";
-import { PASSPHRASE_CHARS } from "../../../contract/identity/identity-export.ts";
-import { RecoverableSchema, RecoveredSchema, RestoreStatusSchema } from "../../../model/collections/restore-status.ts";
-import { GROUP_LIMITS } from "../../../contract/settings/groups.ts";
 import { Sha256Hex } from "../../../contract/cryptography/sha256.ts";
+import { PASSPHRASE_CHARS } from "../../../contract/identity/identity-export.ts";
+import { GROUP_LIMITS } from "../../../contract/settings/groups.ts";
+import { RecoverableSchema, RecoveredSchema, RestoreStatusSchema } from "../../../model/collections/restore-status.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { type Call, operationsWith, type Previewed } from "../../../operations/operation.ts";
 import { NoInput } from "../../../operations/setting-operations.ts";
-import { TypedName } from "../../curate/collection-settings/schemas.ts";
-import type { FeatureOptions } from "../../options.ts";
-import { atHolders, combined, ofWithdrawnFile } from "../../curate/takedowns/content-effects.ts";
 import { shownEffects } from "../../curate/change-previews/shown-effects.ts";
+import { TypedName } from "../../curate/collection-settings/schemas.ts";
+import { atHolders, combined, ofWithdrawnFile } from "../../curate/takedowns/content-effects.ts";
+import type { FeatureOptions } from "../../options.ts";
 import { checkNotErased, type ErasedNeeds, type ReasonNeeds, recoveryEffects } from "./recovery-effects.ts";
 
 type Needs = ErasedNeeds & Pick<FeatureOptions, "access" | "recovery" | "identityExports" | "nodeId">;

@@ -10,8 +10,8 @@ import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
 import { naming, shownName } from "../../../web/ui/slots.ts";
-import { collectionSettingsPath } from "../../curate/collection-settings/pages.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
+import { collectionSettingsPath } from "../../curate/collection-settings/pages.ts";
 import { groupsSection, type Rejoined } from "./group-items.ts";
 
 export const TEXTS = catalog("restore");

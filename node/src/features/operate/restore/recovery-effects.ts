@@ -6,9 +6,9 @@ import type { FileName } from "../../../archive/history/file-state.ts";
 import type { EffectNote } from "../../../model/collections/effects.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import type { Call, Previewed } from "../../../operations/operation.ts";
-import type { FeatureOptions } from "../../options.ts";
-import { combined } from "../../curate/takedowns/content-effects.ts";
 import { shownEffects } from "../../curate/change-previews/shown-effects.ts";
+import { combined } from "../../curate/takedowns/content-effects.ts";
+import type { FeatureOptions } from "../../options.ts";
 
 export type ReasonNeeds = Pick<FeatureOptions, "history" | "withdrawals">;
 

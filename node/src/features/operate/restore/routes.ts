@@ -14,10 +14,10 @@ import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { CollectionName, Hash } from "../../../web/responses/schemas.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { call } from "../../calls.ts";
-import { spaceIn } from "../../federate/groups/forms.ts";
-import type { FeatureOptions } from "../../options.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { sendReview } from "../../curate/change-previews/send-review.ts";
+import { spaceIn } from "../../federate/groups/forms.ts";
+import type { FeatureOptions } from "../../options.ts";
 import { APPROVE_PATH, approvalField, type Rejoined } from "./group-items.ts";
 import { KEY_FILE_BYTES, RESTORE_OPERATIONS } from "./operations.ts";
 import {

@@ -2,13 +2,13 @@
 import { isDeepStrictEqual } from "node:util";
 import Type from "typebox";
 import type { CrawlSettings } from "../../../collect/crawl/crawl-service.ts";
+import { type UserSetting, UserSettingSchema } from "../../../contract/admin/user-settings.ts";
 import { rulesOf } from "../../../contract/collections/collection-rules.ts";
 import { SETTING_KINDS, type SettingKind, type SettingValue } from "../../../contract/settings/kinds.ts";
 import { isForProvider } from "../../../contract/settings/roles.ts";
-import { type UserSetting, UserSettingSchema } from "../../../contract/admin/user-settings.ts";
+import { hasQuery } from "../../collect/sources/saved-queries.ts";
 import { operation } from "../../declare.ts";
 import type { FeatureOptions } from "../../options.ts";
-import { hasQuery } from "../../collect/sources/saved-queries.ts";
 
 export const USER_SETTING_OPERATIONS = {
   "settings-list": operation.readOnly({

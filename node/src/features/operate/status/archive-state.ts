@@ -3,14 +3,14 @@
 import type { ConfiguredFolders } from "../../../buckets/configured-folders.ts";
 import type { AdminStatus } from "../../../contract/admin/admin-api.ts";
 import type { ProblemCode } from "../../../contract/admin/archive-problems.ts";
-import type { CopySummary } from "../../../contract/reports/copy-map.ts";
 import type { FederationDocument, TrustDocument } from "../../../contract/documents/documents.ts";
+import type { CopySummary } from "../../../contract/reports/copy-map.ts";
 import type { AdminDiscoveries, AdminPeers, AdminPolicies } from "../../../contract/reports/federation-reports.ts";
 import type { MirrorStatus } from "../../../contract/reports/mirror-status.ts";
-import type { TextBacklog } from "../../../model/search/text-backlog.ts";
 import type { TransferProgress } from "../../../contract/reports/transfer-progress.ts";
 import type { MirrorFiles } from "../../../federation/sync/mirrors/mirror-source.ts";
 import type { PolicyLine } from "../../../federation/sync/report.ts";
+import type { TextBacklog } from "../../../model/search/text-backlog.ts";
 import type { ConfigProblem } from "../../../platform/config/config-problems.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { type Html, html, type Part } from "../../../web/ui/html.ts";

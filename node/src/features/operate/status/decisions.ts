@@ -4,9 +4,9 @@
  */
 import { LASTING_CODES } from "../../../platform/lifecycle/lasting-warnings.ts";
 import { inEnglish } from "../../../web/ui/language.ts";
+import type { FeatureOptions } from "../../options.ts";
 import type { Decision, DecisionSource } from "../decisions/decision.ts";
 import { DECISION_TEXTS } from "../decisions/pages.ts";
-import type { FeatureOptions } from "../../options.ts";
 
 export const warningDecisions: DecisionSource<FeatureOptions> = ({ lastingWarnings }, { language }) => {
   const t = DECISION_TEXTS[language].warnings;

@@ -1,9 +1,10 @@
 /** Describes peers, policies and copies for the pages that show them. Pure. */
-import type { AdminPeers, MissingReason, SyncTarget } from "../../../contract/reports/federation-reports.ts";
+
 import { NO_ADDRESS } from "../../../contract/identity/federation-url.ts";
+import type { AdminPeers, MissingReason, SyncTarget } from "../../../contract/reports/federation-reports.ts";
 import type { GroupView } from "../../../contract/reports/group-view.ts";
-import { safetyIn } from "../../../model/collections/read-safety.ts";
 import type { PeerRow } from "../../../federation/settings/peer-rows.ts";
+import { safetyIn } from "../../../model/collections/read-safety.ts";
 import { urlText } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
 import type { Part } from "../../../web/ui/html.ts";

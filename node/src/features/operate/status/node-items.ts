@@ -1,8 +1,8 @@
 /** Describes the node, its files, backups and keys for the status page and the list of problems. Pure. */
 
 import type { AdminBackup } from "../../../contract/admin/admin-api.ts";
-import type { IdentityExportState } from "../../../contract/identity/identity-export.ts";
 import { REPLAY_MODES } from "../../../contract/config/replay-mode.ts";
+import type { IdentityExportState } from "../../../contract/identity/identity-export.ts";
 import { joined, urlText } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";

@@ -10,11 +10,11 @@ import { campaignStateItems } from "../../collect/campaigns/list-page.ts";
 import type { CampaignList } from "../../collect/campaigns/listed.ts";
 import { COPY_TEXTS } from "../../federate/copies/map-items.ts";
 import { ownCopyItems } from "../../federate/copies/status-items.ts";
-import { DECISION_TEXTS, DECISIONS_PATH } from "../decisions/pages.ts";
 import { MIRROR_TEXTS } from "../../federate/mirrors/forms.ts";
 import { mirrorItems } from "../../federate/mirrors/status-items.ts";
 import { PEER_TEXTS } from "../../federate/peers/forms.ts";
 import { POLICY_TEXTS } from "../../federate/sync-policies/forms.ts";
+import { DECISION_TEXTS, DECISIONS_PATH } from "../decisions/pages.ts";
 import {
   type Damage,
   type FederationState,

@@ -7,10 +7,10 @@ import type { ConfigProblem } from "../../../platform/config/config-problems.ts"
 import { shownOwner } from "../../../web/ui/entries.ts";
 import { html } from "../../../web/ui/html.ts";
 import { inEnglish } from "../../../web/ui/language.ts";
-import type { FeatureOptions } from "../../options.ts";
-import { TRASH_PATH } from "../../curate/trash/pages.ts";
-import { WITHDRAWAL_REQUESTS_PATH } from "../../curate/takedowns/requests/pages.ts";
 import { withdrawnPagesPath } from "../../curate/takedowns/pages/pages.ts";
+import { WITHDRAWAL_REQUESTS_PATH } from "../../curate/takedowns/requests/pages.ts";
+import { TRASH_PATH } from "../../curate/trash/pages.ts";
+import type { FeatureOptions } from "../../options.ts";
 import { STATE_TEXTS, type StateItem, stepAt } from "./archive-state.ts";
 import type { ProblemSource } from "./problems.ts";
 

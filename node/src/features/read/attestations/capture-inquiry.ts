@@ -7,8 +7,8 @@ import type { Caller } from "../../../archive/caller.ts";
 import type { ViewReader } from "../../../archive/reader.ts";
 import type { NamedCapture, RawCapture } from "../../../archive/services/raw-capture-service.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
-import { wholeSeconds } from "../../../model/whole-seconds.ts";
 import { maySearch, type PeerDirectory } from "../../../federation/peers/peer-calls.ts";
+import { wholeSeconds } from "../../../model/whole-seconds.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import {
   type AttestedContent,

@@ -1,7 +1,7 @@
 /** What is known about a capture, as the API and the pages get it. */
 import Type from "typebox";
-import { ORIGIN_KINDS } from "../../../model/files/file-origin.ts";
 import { optionalText, text, type ValueOf } from "../../../contract/schemas/schema-fields.ts";
+import { ORIGIN_KINDS } from "../../../model/files/file-origin.ts";
 
 const ARRIVALS = [...ORIGIN_KINDS, "restore"] as const;
 export type Arrival = (typeof ARRIVALS)[number];

@@ -12,10 +12,10 @@ import type { Language } from "../../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../../web/ui/layout.ts";
 import { COMPARE_PATH, calendarPath, comparePath, pagePath } from "../../../web/ui/paths.ts";
 import { holdersNotice, placeName } from "../../../web/ui/problem-page.ts";
-import { COMPARE_TEXTS, pendingNote, phraseForm, shareBar, shareText } from "../compare/compare-items.ts";
 import { tagList, tagsPath } from "../../curate/tags/pages.ts";
-import { feedOf, watchLink } from "../watches/watch-items.ts";
 import { withdrawnPagesPath } from "../../curate/takedowns/pages/pages.ts";
+import { COMPARE_TEXTS, pendingNote, phraseForm, shareBar, shareText } from "../compare/compare-items.ts";
+import { feedOf, watchLink } from "../watches/watch-items.ts";
 import type { CalendarChanges } from "./changes.ts";
 import type { CaptureTimes, Period } from "./times.ts";
 

@@ -11,10 +11,10 @@ import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
 import { filesPath } from "../../../web/ui/paths.ts";
 import { shownName } from "../../../web/ui/slots.ts";
-import { collectionExports } from "../exports/export-items.ts";
 import { hollowSection } from "../../curate/files/hollow-revisits/hollow-items.ts";
-import { omissionSection } from "../search/omissions/omission-items.ts";
 import { tagList, tagsPath } from "../../curate/tags/pages.ts";
+import { collectionExports } from "../exports/export-items.ts";
+import { omissionSection } from "../search/omissions/omission-items.ts";
 import { originText } from "./origin-items.ts";
 import { type CollectionHead, collectionHead, TEXTS } from "./pages.ts";
 

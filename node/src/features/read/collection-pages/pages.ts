@@ -9,12 +9,12 @@ import type { Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
 import { collectionPath, copiesPath, filesPath, mirrorPath } from "../../../web/ui/paths.ts";
 import { shownName } from "../../../web/ui/slots.ts";
-import { chartsPath } from "../statistics/paths.ts";
 import { collectionSettingsPath } from "../../curate/collection-settings/pages.ts";
-import { notesPath } from "../site-list/paths.ts";
-import { type ShownSites, SITE_TEXTS, siteCards } from "../site-list/site-items.ts";
 import { tagsPath } from "../../curate/tags/pages.ts";
 import { withdrawnPagesPath } from "../../curate/takedowns/pages/pages.ts";
+import { notesPath } from "../site-list/paths.ts";
+import { type ShownSites, SITE_TEXTS, siteCards } from "../site-list/site-items.ts";
+import { chartsPath } from "../statistics/paths.ts";
 import {
   accessMark,
   collectionImage,

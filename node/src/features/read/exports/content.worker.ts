@@ -10,7 +10,12 @@ import { threadCpuMs } from "../../../search/index/thread-time.ts";
 import { decodeText } from "../../../search/text/charset.ts";
 import { DEFAULT_CAPS } from "../../../search/text/extraction-caps.ts";
 import { detectLanguage } from "../../../search/text/language.ts";
-import { type ExtractionInput, extractText, type PageText, pageOfDocument } from "../../../search/text/text-extractor.ts";
+import {
+  type ExtractionInput,
+  extractText,
+  type PageText,
+  pageOfDocument,
+} from "../../../search/text/text-extractor.ts";
 import type { ContentCalls } from "./content-reader.ts";
 
 /** The size of a body already limits its text. */

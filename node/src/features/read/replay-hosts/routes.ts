@@ -9,12 +9,17 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import { ANONYMOUS } from "../../../archive/caller.ts";
 import type { RawCapture } from "../../../archive/services/raw-capture-service.ts";
-import { fieldOf } from "../../../model/captures/header-field.ts";
 import type { Purpose } from "../../../contract/collections/replay-path.ts";
+import { fieldOf } from "../../../model/captures/header-field.ts";
 import { archiveUrl, OPEN_PATH, readSiteName, type SiteSpace } from "../../../model/replay/site-host.ts";
 import { ThreadError } from "../../../platform/threads/errors.ts";
 import { chooseCoding } from "../../../replay/accepted-coding.ts";
-import { findRequestedCapture, findResponse, outcomeOf, sentIn } from "../../../replay/lookup/find-requested-capture.ts";
+import {
+  findRequestedCapture,
+  findResponse,
+  outcomeOf,
+  sentIn,
+} from "../../../replay/lookup/find-requested-capture.ts";
 import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
 import { appearanceOf } from "../../../web/requests/appearance.ts";
 import { PUBLIC } from "../../../web/requests/declarations.ts";

@@ -14,7 +14,9 @@ import { ANONYMOUS, type Caller, grantsOf } from "../../../archive/caller.ts";
 import type { ViewReader } from "../../../archive/reader.ts";
 import type { PageService } from "../../../archive/services/page-service.ts";
 import type { RawCapture } from "../../../archive/services/raw-capture-service.ts";
+import { archivedPath, PEER_ARCHIVES, type Purpose } from "../../../contract/collections/replay-path.ts";
 import { fieldOf } from "../../../model/captures/header-field.ts";
+import { SUBSTITUTE_HEADER } from "../../../model/replay/substitution.ts";
 import {
   CAPTURE_PUBLIC_HEADER,
   CAPTURE_REPLAY_HEADER,
@@ -22,10 +24,13 @@ import {
   REQUESTED_URL_HEADER,
   SAME_URL,
 } from "../../../model/replicas/member-api.ts";
-import { archivedPath, PEER_ARCHIVES, type Purpose } from "../../../contract/collections/replay-path.ts";
-import { SUBSTITUTE_HEADER } from "../../../model/replay/substitution.ts";
 import { chooseCoding } from "../../../replay/accepted-coding.ts";
-import { findRequestedCapture, findResponse, outcomeOf, sentIn } from "../../../replay/lookup/find-requested-capture.ts";
+import {
+  findRequestedCapture,
+  findResponse,
+  outcomeOf,
+  sentIn,
+} from "../../../replay/lookup/find-requested-capture.ts";
 import { takeSlot } from "../../../web/limits/caller-slots.ts";
 import type { UntrustedLimits } from "../../../web/limits/untrusted-slots.ts";
 import { keepLocation } from "../../../web/links.ts";

@@ -3,8 +3,8 @@
 import type { FastifyReply } from "fastify";
 import { surt } from "../../../archive/captures/surt.ts";
 import type { ViewReader } from "../../../archive/reader.ts";
-import { allCaptures } from "../../../model/captures/listed-captures.ts";
 import { DAY_SECONDS } from "../../../contract/time-units.ts";
+import { allCaptures } from "../../../model/captures/listed-captures.ts";
 import { reportHolders } from "../../../web/responses/holder-coverage.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { widerView } from "../../../web/responses/restricted-page.ts";

@@ -12,9 +12,9 @@ import { pageRoute } from "../../../web/requests/page-routes.ts";
 import { deadlineSignal } from "../../../web/requests/request-signal.ts";
 import { requestedView } from "../../../web/requests/requested-view.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";
+import type { ConsoleRoutesOptions } from "../../options.ts";
 import { ChangeMeter } from "../calendar/changes.ts";
 import { sendCaptures } from "../calendar/routes.ts";
-import type { ConsoleRoutesOptions } from "../../options.ts";
 import { sendFramed } from "./framed.ts";
 
 const Params = Type.Object({ collection: CollectionName, time: Type.String(), "*": Type.String() });

@@ -2,7 +2,10 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { withReader } from "../../../../../test/testkit/components/readers.ts";
 import { federationOf, leafPeer, SELF } from "../../../../../test/testkit/search/federation-in-process.ts";
-import { type FullTextArchive, temporaryFullTextArchive } from "../../../../../test/testkit/search/full-text-archive.ts";
+import {
+  type FullTextArchive,
+  temporaryFullTextArchive,
+} from "../../../../../test/testkit/search/full-text-archive.ts";
 import { AccessPolicy } from "../../../archive/access.ts";
 import { ANONYMOUS, type Caller } from "../../../archive/caller.ts";
 import type { ExportService, HitBatch } from "../../../archive/services/export-service.ts";

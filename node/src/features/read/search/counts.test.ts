@@ -15,7 +15,10 @@ import {
   type PeerHandler,
   SELF,
 } from "../../../../../test/testkit/search/federation-in-process.ts";
-import { type FullTextArchive, temporaryFullTextArchive } from "../../../../../test/testkit/search/full-text-archive.ts";
+import {
+  type FullTextArchive,
+  temporaryFullTextArchive,
+} from "../../../../../test/testkit/search/full-text-archive.ts";
 import { AccessPolicy } from "../../../archive/access.ts";
 import type { FederatedResponse } from "../../../archive/archive.ts";
 import { ANONYMOUS } from "../../../archive/caller.ts";

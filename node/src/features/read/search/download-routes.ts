@@ -25,8 +25,8 @@ import { downloadHeaders, lacksArchivesOf } from "../../../web/responses/downloa
 import { isStillAllowed, whileAllowed } from "../../../web/responses/running-permission.ts";
 import { sendBytes, sendHeadOnly, sendStream } from "../../../web/responses/stream-reply.ts";
 import { pagePath } from "../../../web/ui/paths.ts";
-import { rowLimitOf } from "../exports/row-limit.ts";
 import type { ConsoleRoutesOptions } from "../../options.ts";
+import { rowLimitOf } from "../exports/row-limit.ts";
 import { allResults, type BestHits } from "./all-results.ts";
 
 export interface ResultsFilesOptions extends ConsoleRoutesOptions {

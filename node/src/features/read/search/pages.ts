@@ -1,7 +1,12 @@
 /** The page of search results: hits, filters and coverage. Pure. */
 
 import type { NamedCapture } from "../../../archive/services/raw-capture-service.ts";
-import type { ArchiveReport, Facet, FederatedHit, FederatedResponse } from "../../../archive/services/search-services.ts";
+import type {
+  ArchiveReport,
+  Facet,
+  FederatedHit,
+  FederatedResponse,
+} from "../../../archive/services/search-services.ts";
 import type { MatchingSite } from "../../../archive/services/site-list.ts";
 import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
 import { MAX_PAGED_HITS } from "../../../model/search/search-results.ts";
@@ -12,10 +17,9 @@ import { type Html, html, markedText } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
 import { calendarPath, pagePath, type SearchLink, searchPath } from "../../../web/ui/paths.ts";
-import { searchExports } from "../exports/export-items.ts";
-import { omissionNote, partlyIndexedNote } from "./omissions/omission-items.ts";
-import { missingSitesNotice, siteMatches } from "../site-list/match-items.ts";
 import { fileLink, type TaggedFile } from "../../curate/tags/pages.ts";
+import { searchExports } from "../exports/export-items.ts";
+import { missingSitesNotice, siteMatches } from "../site-list/match-items.ts";
 import { feedOf, watchLink } from "../watches/watch-items.ts";
 import {
   activeFilters,
@@ -27,6 +31,7 @@ import {
   sortLinks,
   TEXTS,
 } from "./filter-items.ts";
+import { omissionNote, partlyIndexedNote } from "./omissions/omission-items.ts";
 import { spanOf, timeline } from "./timeline.ts";
 import { yearChart } from "./year-chart-items.ts";
 

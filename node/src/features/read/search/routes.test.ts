@@ -2,7 +2,11 @@
 
 import { expect, test } from "vitest";
 import { withReader } from "../../../../../test/testkit/components/readers.ts";
-import { type FederationOptions, federationOf, SELF } from "../../../../../test/testkit/search/federation-in-process.ts";
+import {
+  type FederationOptions,
+  federationOf,
+  SELF,
+} from "../../../../../test/testkit/search/federation-in-process.ts";
 import {
   failingPeer,
   fastPeer,

@@ -6,9 +6,8 @@ import type { Facet, FederatedResponse } from "../../../archive/archive.ts";
 import type { Caller } from "../../../archive/caller.ts";
 import type { Reader, Search } from "../../../archive/reader.ts";
 import type { NamedCapture } from "../../../archive/services/raw-capture-service.ts";
-import { allCaptures } from "../../../model/captures/listed-captures.ts";
 import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
-import { withoutYears, yearsIn } from "./year-filter-items.ts";
+import { allCaptures } from "../../../model/captures/listed-captures.ts";
 import { understoodQuery } from "../../../search/syntax/understood-query.ts";
 import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
 import { withScheme } from "../../../web/requests/archived-url.ts";
@@ -19,11 +18,12 @@ import { SearchQuery, searchKnown, searchOf } from "../../../web/requests/search
 import { shownNamesOf } from "../../../web/requests/shown-names.ts";
 import { toProblem } from "../../../web/responses/error-mapping.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
-import { rowLimitOf } from "../exports/row-limit.ts";
-import type { ConsoleRoutesOptions } from "../../options.ts";
 import { taggedFiles } from "../../curate/tags/tagged-files.ts";
+import type { ConsoleRoutesOptions } from "../../options.ts";
+import { rowLimitOf } from "../exports/row-limit.ts";
 import { matchingSites } from "./matching-sites.ts";
 import { HITS, type SearchPage, searchPage } from "./pages.ts";
+import { withoutYears, yearsIn } from "./year-filter-items.ts";
 
 /** An empty field is not an error, and external links may have additional parameters. */
 const Query = Type.Object({ ...SearchQuery.properties, q: Type.String({ maxLength: 1024, default: "" }) });

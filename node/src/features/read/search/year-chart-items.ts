@@ -1,11 +1,11 @@
 /** The chart of matching pages by year. It is a list of links: each bar filters by its year. Pure. */
 import type { Facet } from "../../../archive/services/search-services.ts";
-import { withoutYears, yearsIn } from "./year-filter-items.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import type { SearchLink } from "../../../web/ui/paths.ts";
 import { firstPagePath, TEXTS } from "./filter-items.ts";
+import { withoutYears, yearsIn } from "./year-filter-items.ts";
 
 /** In a longer span, years without matches get no column. */
 const MAX_COLUMNS = 50;

@@ -1,7 +1,7 @@
 /** Renders the box above the results of a search that lists the sites whose descriptions match the query. Pure. */
 import type { MatchingSite } from "../../../archive/services/site-list.ts";
-import { MAX_MATCHING_SITES } from "../../../model/search/search-results.ts";
 import { addressOfSite } from "../../../contract/collections/site-address.ts";
+import { MAX_MATCHING_SITES } from "../../../model/search/search-results.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { shownName } from "../../../web/ui/slots.ts";

@@ -1,8 +1,8 @@
 /** `/_site`: the page of a site. */
 
 import Type from "typebox";
-import { plainHost } from "../../../contract/settings/sites.ts";
 import { parseSite } from "../../../contract/collections/site-address.ts";
+import { plainHost } from "../../../contract/settings/sites.ts";
 import { typedHost } from "../../../model/input/typed-host.ts";
 import { PUBLIC } from "../../../web/requests/declarations.ts";
 import { pageRoute } from "../../../web/requests/page-routes.ts";

@@ -2,8 +2,8 @@
 
 import { domainToUnicode } from "node:url";
 import type { ListedSite, SiteListing } from "../../../archive/services/site-list.ts";
-import { plainHost } from "../../../contract/settings/sites.ts";
 import { addressOfSite, type Site } from "../../../contract/collections/site-address.ts";
+import { plainHost } from "../../../contract/settings/sites.ts";
 import { SITE_ORDERS } from "../../../model/sites/site-orders.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";

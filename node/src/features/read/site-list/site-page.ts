@@ -1,8 +1,7 @@
 /** The page of a site: what it is, how its front page changed, and its main pages. Pure. */
 import type { ListedSite, SiteDetails } from "../../../archive/services/site-list.ts";
-import { plainHost } from "../../../contract/settings/sites.ts";
-import { shortTitles } from "./title-items.ts";
 import { addressOfSite } from "../../../contract/collections/site-address.ts";
+import { plainHost } from "../../../contract/settings/sites.ts";
 import { joined } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
@@ -13,6 +12,7 @@ import { shownName } from "../../../web/ui/slots.ts";
 import { thumbnail } from "../thumbnails/pages.ts";
 import { notesPath, SITE_PATH, sitePath, sitesPath } from "./paths.ts";
 import { decodedPath, SITE_TEXTS, shownAddress, shownHost, sitePicture, siteTitle } from "./site-items.ts";
+import { shortTitles } from "./title-items.ts";
 
 export interface SitePlace {
   readonly collection: string;

@@ -4,8 +4,8 @@
  */
 import { createHash } from "node:crypto";
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { parseRule } from "../../../contract/collections/visibility-rule.ts";
+import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 
 export type StampServices = Pick<ArchiveServices, "collectionList" | "withdrawals" | "withdrawnPages">;
 

@@ -5,8 +5,8 @@ import { placementEdit } from "../../../archive/collections/collection-overrides
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { handoverEdit, withoutOffer } from "../../../archive/lifecycle/stored-handovers.ts";
 import { rulesOf, stricterRules } from "../../../contract/collections/collection-rules.ts";
-import type { GroupHandover } from "../../../contract/reports/group-view.ts";
 import { literalId, type PresentId, type PresentNodeId } from "../../../contract/identity/present-id.ts";
+import type { GroupHandover } from "../../../contract/reports/group-view.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { copyCountsOf } from "../../../contract/settings/policies.ts";
 import { type Offer, type SignedHandover, signHandover } from "../../../protocol/collection-handover.ts";

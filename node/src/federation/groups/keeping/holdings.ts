@@ -2,8 +2,8 @@
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { Shelf } from "../../../archive/history/file-state.ts";
 import { isUnreadable, type MirrorState } from "../../../archive/lifecycle/stored-mirror.ts";
-import { copyNameOf } from "../../../model/collections/copy-name.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
+import { copyNameOf } from "../../../model/collections/copy-name.ts";
 import { freeName } from "../../mirrors/follow/binding.ts";
 import type { Mirrors } from "../../mirrors/follow/mirrors.ts";
 import type { MirrorFiles } from "../../sync/mirrors/mirror-source.ts";

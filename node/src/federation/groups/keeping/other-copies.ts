@@ -3,8 +3,8 @@
  * because whoever has stolen the owner's key can claim anything.
  */
 import { isDeepStrictEqual } from "node:util";
-import type { KeptState } from "../../../contract/reports/group-view.ts";
 import type { PresentId } from "../../../contract/identity/present-id.ts";
+import type { KeptState } from "../../../contract/reports/group-view.ts";
 import type { MemberStatus } from "../../../protocol/group-status.ts";
 import type { CopyMapService } from "../../copy-map/copy-map-service.ts";
 import type { FetchStatus, HeldGroup, Memberships } from "../interfaces.ts";

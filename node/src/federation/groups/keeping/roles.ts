@@ -1,8 +1,8 @@
 /** Decides what this archive is for one collection of another member: a holder, a substitute, or neither. Pure. */
 
-import type { KeptState } from "../../../contract/reports/group-view.ts";
 import type { WithPresentIds } from "../../../contract/collections/placement.ts";
 import type { PresentNodeId } from "../../../contract/identity/present-id.ts";
+import type { KeptState } from "../../../contract/reports/group-view.ts";
 import type { OwnCollection } from "../../../protocol/group-status.ts";
 import type { PlacedCopy } from "../../mirrors/follow/placed-mirrors.ts";
 

@@ -1,7 +1,8 @@
 /** What an owner knows when it places its collections, and what follows from that for one member. Pure. */
-import type { KeptState } from "../../../contract/reports/group-view.ts";
+
 import type { Placement, WithPresentIds } from "../../../contract/collections/placement.ts";
 import type { PresentNodeId } from "../../../contract/identity/present-id.ts";
+import type { KeptState } from "../../../contract/reports/group-view.ts";
 
 export interface MemberFacts {
   /**

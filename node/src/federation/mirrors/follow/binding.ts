@@ -2,8 +2,8 @@
 import { isMirror, type MirrorState } from "../../../archive/collections/mirror-states.ts";
 import { isUnreadable } from "../../../archive/lifecycle/stored-mirror.ts";
 import { newNameProblem } from "../../../contract/collections/collection-settings.ts";
-import type { PresentId } from "../../../contract/identity/present-id.ts";
 import { otherArchiveIn } from "../../../contract/collections/replay-path.ts";
+import type { PresentId } from "../../../contract/identity/present-id.ts";
 import { NAME } from "../../../contract/settings/fields.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import { MirrorError } from "./errors.ts";

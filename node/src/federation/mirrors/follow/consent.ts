@@ -5,11 +5,16 @@
 
 import { createHash, hash } from "node:crypto";
 import type { MirrorState } from "../../../archive/collections/mirror-states.ts";
-import { canonicalJson } from "../../../contract/cryptography/canonical-json.ts";
-import { areAsStrict, areClosed, CLOSED_RULES, type CollectionRules } from "../../../contract/collections/collection-rules.ts";
-import type { PendingConsent } from "../../../contract/reports/mirror-status.ts";
-import type { PresentId } from "../../../contract/identity/present-id.ts";
+import {
+  areAsStrict,
+  areClosed,
+  CLOSED_RULES,
+  type CollectionRules,
+} from "../../../contract/collections/collection-rules.ts";
 import { type LayeredRules, validLayers, withLayer } from "../../../contract/collections/rule-layers.ts";
+import { canonicalJson } from "../../../contract/cryptography/canonical-json.ts";
+import type { PresentId } from "../../../contract/identity/present-id.ts";
+import type { PendingConsent } from "../../../contract/reports/mirror-status.ts";
 import type { ConsentKind } from "../../../contract/settings/mirrors.ts";
 import { copyCountsOf } from "../../../contract/settings/policies.ts";
 import {

@@ -1,8 +1,8 @@
 /** Describes the followed mirrors for the other parts of the node, above all for those that copy files. */
 import { isDeepStrictEqual } from "node:util";
-import type { MirrorHolder } from "../../../contract/reports/mirror-status.ts";
 import { type Placement, placedMembers } from "../../../contract/collections/placement.ts";
 import { isAmong, type PresentId } from "../../../contract/identity/present-id.ts";
+import type { MirrorHolder } from "../../../contract/reports/mirror-status.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { admittedBy, recordRules } from "../../../protocol/collection-record.ts";
 import type { DocumentWatch } from "../../documents/document-watch.ts";

@@ -1,10 +1,15 @@
 /** The mirrors of this archive, as pages, commands, the admin API and other parts of the node use them. */
 
 import type { NewEdit } from "../../../archive/edits/edits.ts";
-import type { IndexProgress } from "../../../contract/reports/copy-map.ts";
 import type { Custody } from "../../../contract/collections/custody.ts";
+import type { IndexProgress } from "../../../contract/reports/copy-map.ts";
 import type { Shortage } from "../../../contract/reports/federation-reports.ts";
-import type { MirrorHolder, MirrorOffer, MirrorStatus, PendingConsent } from "../../../contract/reports/mirror-status.ts";
+import type {
+  MirrorHolder,
+  MirrorOffer,
+  MirrorStatus,
+  PendingConsent,
+} from "../../../contract/reports/mirror-status.ts";
 import type { SettingOwner } from "../../../contract/settings/kinds.ts";
 import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import type { CollectionRef } from "../../../protocol/collection-record.ts";

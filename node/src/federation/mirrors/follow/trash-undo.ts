@@ -6,8 +6,8 @@ import type { MirrorState } from "../../../archive/collections/mirror-states.ts"
 import type { FileState } from "../../../archive/history/file-state.ts";
 import { TRASH_DAYS } from "../../../archive/lifecycle/describe-collection.ts";
 import { CLOSED_RULES, type CollectionRules } from "../../../contract/collections/collection-rules.ts";
-import { isAmong, type PresentId } from "../../../contract/identity/present-id.ts";
 import { withLayer } from "../../../contract/collections/rule-layers.ts";
+import { isAmong, type PresentId } from "../../../contract/identity/present-id.ts";
 import { DAY_SECONDS } from "../../../contract/time-units.ts";
 import { beforeDeletion, type CollectionRecord, isDeletion, recordRules } from "../../../protocol/collection-record.ts";
 import { isAhead } from "../../../protocol/signed-versions.ts";

@@ -6,8 +6,8 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { Cause, FileState } from "../../../archive/history/file-state.ts";
-import { latestVersions } from "../../../archive/withdrawals/replacements.ts";
 import { CAUSES } from "../../../archive/history/withdrawal-cause.ts";
+import { latestVersions } from "../../../archive/withdrawals/replacements.ts";
 import {
   type CollectionChange,
   type FeedCause,

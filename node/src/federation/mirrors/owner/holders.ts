@@ -2,15 +2,15 @@
 
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
+import { type CollectionRules, hidesCaptures } from "../../../contract/collections/collection-rules.ts";
+import { isAmong } from "../../../contract/identity/present-id.ts";
+import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import type {
   AdmissionProblem,
   CollectionHolder,
   CollectionHolders,
   CustodyNeed,
 } from "../../../model/collections/collection-holders.ts";
-import { type CollectionRules, hidesCaptures } from "../../../contract/collections/collection-rules.ts";
-import { isAmong } from "../../../contract/identity/present-id.ts";
-import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { type CollectionRecord, knownHolders, rulesVersionOf } from "../../../protocol/collection-record.ts";
 import { filesOf } from "../follow/stored-files.ts";
 import { ownRef, type RecordStore } from "../records/record-store.ts";

@@ -6,9 +6,9 @@ import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { handoverEdit } from "../../../archive/lifecycle/stored-handovers.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
 import { areAsStrict, type CollectionRules } from "../../../contract/collections/collection-rules.ts";
+import { checkImage } from "../../../contract/collections/raster-image.ts";
 import { typedAddress } from "../../../contract/identity/federation-url.ts";
 import { isAmong } from "../../../contract/identity/present-id.ts";
-import { checkImage } from "../../../contract/collections/raster-image.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { RecordResponse } from "../../../protocol/collection-messages.ts";
 import {

@@ -1,7 +1,12 @@
 /** Decides with which rules an erased collection comes back. */
 
 import { costsOf } from "../../../contract/collections/collection-costs.ts";
-import { type CollectionRules, rulesOf, stricterRules, tightened } from "../../../contract/collections/collection-rules.ts";
+import {
+  type CollectionRules,
+  rulesOf,
+  stricterRules,
+  tightened,
+} from "../../../contract/collections/collection-rules.ts";
 import { custodyOf, narrowerCustody } from "../../../contract/collections/custody.ts";
 import type { PresentId } from "../../../contract/identity/present-id.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";

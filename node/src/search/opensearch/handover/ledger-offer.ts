@@ -4,8 +4,8 @@
  */
 import { createReadStream, existsSync } from "node:fs";
 import type { Readable } from "node:stream";
-import type { LedgerIdentity, OfferedLedger } from "../../../model/replicas/member-api.ts";
 import type { OpenSearchConfig } from "../../../contract/config/opensearch.ts";
+import type { LedgerIdentity, OfferedLedger } from "../../../model/replicas/member-api.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";

@@ -1,5 +1,6 @@
 /** Combines the definitions and the progress of campaigns for pages, commands and the HTTP API. */
 
+import type { CrawlConfig } from "../../../../contract/settings/crawls.ts";
 import {
   type CampaignCommand,
   type Creation,
@@ -9,7 +10,6 @@ import {
   type OwnTerms,
 } from "../../../../model/crawls/campaign-requests.ts";
 import type { CampaignSitePage, CampaignSiteQuery, CampaignViews } from "../../../../model/crawls/campaign-view.ts";
-import type { CrawlConfig } from "../../../../contract/settings/crawls.ts";
 import { untilAborted } from "../../../../platform/lifecycle/unless-aborted.ts";
 import type { CampaignStatus, Offers } from "../../../../protocol/campaign-status.ts";
 import type { CampaignOffers, Campaigns, ListedCampaign, SeedInput } from "../campaign-service.ts";

@@ -1,7 +1,8 @@
 /** Converts what commands, forms and the HTTP API ask of a campaign for the service. Pure. */
-import type { CampaignCommand, Options } from "../../../../model/crawls/campaign-requests.ts";
+
 import { NO_LIMIT } from "../../../../contract/settings/campaign.ts";
 import type { CrawlConfig } from "../../../../contract/settings/crawls.ts";
+import type { CampaignCommand, Options } from "../../../../model/crawls/campaign-requests.ts";
 import type { CampaignChange, CampaignOptions } from "../campaign-service.ts";
 import { CampaignError } from "../errors.ts";
 

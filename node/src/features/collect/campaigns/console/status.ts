@@ -1,9 +1,10 @@
 /** Puts together what pages, commands and the HTTP API show of a campaign and an invitation, without secrets. Pure. */
-import { OWN_TERMS, type OwnTerms } from "../../../../model/crawls/campaign-requests.ts";
-import type { CampaignProgress } from "../../../../model/crawls/campaign-view.ts";
+
 import { shortId } from "../../../../contract/identity/peer-name.ts";
 import type { PresentNodeId } from "../../../../contract/identity/present-id.ts";
 import { CAMPAIGN_DEFAULTS, CAMPAIGN_LIMITS } from "../../../../contract/settings/campaign.ts";
+import { OWN_TERMS, type OwnTerms } from "../../../../model/crawls/campaign-requests.ts";
+import type { CampaignProgress } from "../../../../model/crawls/campaign-view.ts";
 import type { CampaignStatus, Offers } from "../../../../protocol/campaign-status.ts";
 import type { CampaignOffer, ListedCampaign } from "../campaign-service.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";

@@ -1,8 +1,8 @@
 /** Converts between the owner's entry and the definition that it signs. Pure. */
 
+import { zoneOf } from "../../../../contract/config/time-zone.ts";
 import { CAMPAIGN_DEFAULTS } from "../../../../contract/settings/campaign.ts";
 import type { CrawlConfig } from "../../../../contract/settings/crawls.ts";
-import { zoneOf } from "../../../../contract/config/time-zone.ts";
 import { type CampaignDefinition, type CampaignTerms, DEFINITION_LIMITS } from "../../../../protocol/campaign.ts";
 import { widenedTerms } from "../../../../protocol/campaign-terms.ts";
 

@@ -5,8 +5,8 @@
 
 import { crawlableUrl, isEndless, siteOf } from "../../../../collect/crawl/scope/scope.ts";
 import { messageOf } from "../../../../contract/coded-error.ts";
-import { routeOf } from "../../../../model/captures/page-route.ts";
 import { CAMPAIGN_LIMITS } from "../../../../contract/settings/campaign.ts";
+import { routeOf } from "../../../../model/captures/page-route.ts";
 import { withScheme } from "../../../../model/input/with-scheme.ts";
 import { PackedSet } from "../../../../platform/limits/packed-set.ts";
 import {

@@ -7,8 +7,8 @@ import type { RevisitTarget } from "../../../../archive/services/file-selection.
 import type { ListedCapture } from "../../../../archive/services/raw-capture-service.ts";
 import { digestKey } from "../../../../archive/warc/digest.ts";
 import type { HeldPayload } from "../../../../collect/crawl/sites/site-source.ts";
-import { rfc3339Of } from "../../../../model/captures/timestamp.ts";
 import type { FetchOutcome } from "../../../../federation/sync/download/reported-files.ts";
+import { rfc3339Of } from "../../../../model/captures/timestamp.ts";
 import { anySignal } from "../../../../platform/lifecycle/any-signal.ts";
 import { untilAborted } from "../../../../platform/lifecycle/unless-aborted.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";

@@ -2,7 +2,12 @@
 import { isMirror, type MirrorState } from "../../../../archive/collections/mirror-states.ts";
 import type { MirrorSetting } from "../../../../contract/settings/mirrors.ts";
 import { follows, freeName, keptRules } from "../../../../federation/mirrors/follow/binding.ts";
-import { admittedBy, type CollectionRecord, needsCustody, recordRules } from "../../../../protocol/collection-record.ts";
+import {
+  admittedBy,
+  type CollectionRecord,
+  needsCustody,
+  recordRules,
+} from "../../../../protocol/collection-record.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
 import type { Destination } from "./contributions.ts";
 import type { ContributionParts } from "./parts.ts";

@@ -1,7 +1,7 @@
 /** One campaign as its definition and the reports of all members describe it. It reads only what is new in them. */
 
-import type { CampaignProgress } from "../../../../model/crawls/campaign-view.ts";
 import { literalId, type PresentId, type PresentNodeId } from "../../../../contract/identity/present-id.ts";
+import type { CampaignProgress } from "../../../../model/crawls/campaign-view.ts";
 import { isApproved } from "../../../../protocol/campaign.ts";
 import { keptRuns } from "../../../../protocol/campaign-reports.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";

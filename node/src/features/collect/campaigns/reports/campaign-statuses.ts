@@ -2,7 +2,12 @@
 
 import { background, type Timer } from "../../../../platform/scheduling/background.ts";
 import { backoffMs } from "../../../../platform/scheduling/backoff.ts";
-import { compareReports, type Keyed, keyed, type SignedStatus } from "../../../../protocol/campaign-report-signatures.ts";
+import {
+  compareReports,
+  type Keyed,
+  keyed,
+  type SignedStatus,
+} from "../../../../protocol/campaign-report-signatures.ts";
 import { isAhead } from "../../../../protocol/signed-versions.ts";
 import type { HeardStatus } from "../progress/reports.ts";
 import type { ReportStore } from "./report-store.ts";

@@ -7,8 +7,8 @@ import { FORMATS } from "../../../../web/ui/formats.ts";
 import { type Html, html } from "../../../../web/ui/html.ts";
 import type { Language } from "../../../../web/ui/language.ts";
 import { pageOf } from "../../../../web/ui/layout.ts";
-import { refusalNotice } from "../forms.ts";
 import { REVIEW } from "../../../curate/change-previews/pages.ts";
+import { refusalNotice } from "../forms.ts";
 
 const TEXTS = catalog("crawlSessions");
 

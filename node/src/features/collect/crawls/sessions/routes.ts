@@ -6,10 +6,10 @@ import { CrawlError } from "../../../../collect/crawl/errors.ts";
 import { formRoute, pageRoute } from "../../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../../web/responses/send-page.ts";
 import { call, previewCall } from "../../../calls.ts";
-import { type CrawlPagesOptions, crawlRefusal } from "../options.ts";
-import { LOGIN_ROLE } from "../permissions.ts";
 import { REVIEW } from "../../../curate/change-previews/pages.ts";
 import { sendReview } from "../../../curate/change-previews/send-review.ts";
+import { type CrawlPagesOptions, crawlRefusal } from "../options.ts";
+import { LOGIN_ROLE } from "../permissions.ts";
 import { sessionsPage } from "./pages.ts";
 
 const PATH = "/crawls/sessions";

@@ -7,8 +7,8 @@
 import { hash } from "node:crypto";
 import type { SiteHistories } from "../../../../archive/collections/site-histories.ts";
 import type { SiteRuns } from "../../../../collect/site-care/site-runs.ts";
-import { SITE_STATES } from "../../../../model/sites/site-history.ts";
 import type { SiteRecord } from "../../../../contract/collections/site-record.ts";
+import { SITE_STATES } from "../../../../model/sites/site-history.ts";
 import type { SiteStatus } from "../../../../model/sites/site-status.ts";
 import { html } from "../../../../web/ui/html.ts";
 import type { Language } from "../../../../web/ui/language.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { CrawlSettings } from "../../../../collect/crawl/crawl-service.ts";
-import { DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../../../contract/settings/crawls.ts";
 import { addressOfSite } from "../../../../contract/collections/site-address.ts";
+import { DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../../../contract/settings/crawls.ts";
 import { adoptionRefusal, frequencyOf, sitesOfSeeds } from "./crawl-seeds.ts";
 
 const crawl = (members: Partial<CrawlSettings>): CrawlSettings => ({

@@ -4,11 +4,11 @@
  */
 import type { SiteChange } from "../../../../archive/collections/site-changes.ts";
 import type { CrawlSettings, CrawlStatus } from "../../../../collect/crawl/crawl-service.ts";
+import { addressOfSite, parseSite, plainHost, type Site } from "../../../../contract/collections/site-address.ts";
+import type { SitePatch } from "../../../../contract/collections/site-record.ts";
 import { hostMatcher } from "../../../../contract/input/host-matcher.ts";
 import { DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../../../contract/settings/crawls.ts";
 import type { SiteFrequency } from "../../../../contract/settings/site-care.ts";
-import { addressOfSite, parseSite, plainHost, type Site } from "../../../../contract/collections/site-address.ts";
-import type { SitePatch } from "../../../../contract/collections/site-record.ts";
 import { cronOf, nextRunMs } from "../../../../platform/scheduling/schedule.ts";
 
 /** Why the seeds of a crawl cannot become sites; `undefined` if they can. */

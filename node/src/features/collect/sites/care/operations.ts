@@ -8,19 +8,30 @@ import { requireRole } from "../../../../archive/access.ts";
 import type { SiteChange } from "../../../../archive/collections/site-changes.ts";
 import type { ChangeAction } from "../../../../archive/edits/audit-log.ts";
 import { CrawlError } from "../../../../collect/crawl/errors.ts";
-import { crawlName } from "../../../../model/crawls/crawl-requests.ts";
+import {
+  addressOfSite,
+  parseSite,
+  plainHost,
+  SITE_URL,
+  siteFinder,
+} from "../../../../contract/collections/site-address.ts";
+import {
+  MAX_SITES,
+  needsAdministrator,
+  type SitePatch,
+  type SiteRecord,
+} from "../../../../contract/collections/site-record.ts";
 import { SITE_FREQUENCIES } from "../../../../contract/settings/site-care.ts";
-import { addressOfSite, parseSite, plainHost, SITE_URL, siteFinder } from "../../../../contract/collections/site-address.ts";
+import { crawlName } from "../../../../model/crawls/crawl-requests.ts";
 import { lastFindingOf, withAcceptance } from "../../../../model/sites/site-history.ts";
-import { MAX_SITES, needsAdministrator, type SitePatch, type SiteRecord } from "../../../../contract/collections/site-record.ts";
 import { SiteStatusSchema, staysCrawled } from "../../../../model/sites/site-status.ts";
 import { OperationError } from "../../../../operations/errors.ts";
 import { type Call, contributorOf } from "../../../../operations/operation.ts";
 import { TypedName } from "../../../curate/collection-settings/schemas.ts";
-import { changeableCrawl, OF_CONTRIBUTORS } from "../../crawls/permissions.ts";
-import { CrawlId } from "../../crawls/schemas.ts";
 import { operation } from "../../../declare.ts";
 import type { FeatureOptions } from "../../../options.ts";
+import { changeableCrawl, OF_CONTRIBUTORS } from "../../crawls/permissions.ts";
+import { CrawlId } from "../../crawls/schemas.ts";
 import { adoptionRefusal, frequencyOf, sitesOfSeeds } from "./crawl-seeds.ts";
 import { evidenceOf } from "./evidence-items.ts";
 import { browserSeeds } from "./remembered-browser.ts";

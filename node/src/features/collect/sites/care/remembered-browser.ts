@@ -4,8 +4,8 @@
  */
 import type { Curator } from "../../../../archive/collections/site-records.ts";
 import type { CrawlStatus } from "../../../../collect/crawl/crawl-service.ts";
-import { BROWSER_PROBLEMS, REQUEST_LIMITS } from "../../../../model/crawls/crawl-requests.ts";
 import { siteFinder } from "../../../../contract/collections/site-address.ts";
+import { BROWSER_PROBLEMS, REQUEST_LIMITS } from "../../../../model/crawls/crawl-requests.ts";
 import type { Call } from "../../../../operations/operation.ts";
 import type { FeatureOptions } from "../../../options.ts";
 

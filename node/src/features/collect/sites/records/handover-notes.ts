@@ -3,8 +3,8 @@
  * received: no crawl settings or private notes, and only the descriptions that fit into the collection record. Pure.
  */
 import type { SettingsView } from "../../../../archive/settings/settings.ts";
-import type { EffectNote } from "../../../../model/collections/effects.ts";
 import { PRIVATE_SITE_FIELDS } from "../../../../contract/collections/site-record.ts";
+import type { EffectNote } from "../../../../model/collections/effects.ts";
 import { wireSites } from "../../../../protocol/record-sites.ts";
 
 export function siteHandoverNotes(settings: Pick<SettingsView, "list">, collection: string): readonly EffectNote[] {

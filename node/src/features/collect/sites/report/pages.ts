@@ -9,10 +9,10 @@ import type { Language } from "../../../../web/ui/language.ts";
 import { pageOf } from "../../../../web/ui/layout.ts";
 import { shownName } from "../../../../web/ui/slots.ts";
 import { findingOf } from "../../../federate/copies/map-items.ts";
-import { SITE_CARE_TEXTS } from "../care/evidence-items.ts";
 import { SITE_REPORT_PATH, siteReportPath } from "../../../read/site-list/paths.ts";
 import { shownAddress } from "../../../read/site-list/site-items.ts";
 import { trail } from "../../../read/site-list/site-page.ts";
+import { SITE_CARE_TEXTS } from "../care/evidence-items.ts";
 import type { ReportedSite, SiteReport } from "./schemas.ts";
 
 const TEXTS = catalog("siteReport");

@@ -3,8 +3,8 @@
  * captures and bytes each site got. Pure.
  */
 import type { SiteUsage, StoredAmount } from "../../../../archive/services/site-list.ts";
-import { isLost } from "../../../../model/sites/site-history.ts";
 import type { SiteRecord } from "../../../../contract/collections/site-record.ts";
+import { isLost } from "../../../../model/sites/site-history.ts";
 import type { SiteStatus } from "../../../../model/sites/site-status.ts";
 import type { ReportedSite, SiteReport } from "./schemas.ts";
 

@@ -2,13 +2,14 @@
  * Converts between a site's record (its description and crawl settings) and "cells": one text for each field, as in a row of a
  * spreadsheet or in the inputs of the site's form. Pure.
  */
-import { type CrawlOptions, crawlFieldsOf, withCrawlFields } from "../../../../contract/settings/crawl-fields.ts";
-import type { SiteFrequency } from "../../../../contract/settings/site-care.ts";
+
 import { addressOfSite, parseSite } from "../../../../contract/collections/site-address.ts";
 import { type SiteFields, type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
-import { SHOWN } from "./limits.ts";
+import { type CrawlOptions, crawlFieldsOf, withCrawlFields } from "../../../../contract/settings/crawl-fields.ts";
+import type { SiteFrequency } from "../../../../contract/settings/site-care.ts";
 import { tidied } from "../../../../platform/url-lists/url-list.ts";
 import { csvLine } from "../../../../web/responses/csv.ts";
+import { SHOWN } from "./limits.ts";
 
 /**
  * The columns of the CSV export of sites, after the first column `url`. A site's browser steps (scripted clicks and typing) are

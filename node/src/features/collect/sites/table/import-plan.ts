@@ -4,9 +4,9 @@
  */
 import type { SiteChange } from "../../../../archive/collections/site-changes.ts";
 import type { PlannedSite } from "../../../../archive/collections/site-records.ts";
-import type { SiteFrequency } from "../../../../contract/settings/site-care.ts";
 import { addressOfSite, type ParsedSite, parseSite } from "../../../../contract/collections/site-address.ts";
 import type { SiteRecord } from "../../../../contract/collections/site-record.ts";
+import type { SiteFrequency } from "../../../../contract/settings/site-care.ts";
 import type { UrlTable } from "../../../../platform/url-lists/spreadsheets.ts";
 import type { Row } from "../../../../platform/url-lists/tables.ts";
 import { entriesOfField, isUrl, printable, SKIP_REASONS } from "../../../../platform/url-lists/url-list.ts";

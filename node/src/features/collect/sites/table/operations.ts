@@ -2,9 +2,8 @@
 import { setImmediate } from "node:timers/promises";
 import Type, { type Static } from "typebox";
 import { SettingsError } from "../../../../archive/errors.ts";
-import { siteEntryKey } from "../../../../contract/settings/sites.ts";
 import { MAX_SITES, type SiteRecord } from "../../../../contract/collections/site-record.ts";
-import { IMPORT_TOO_LARGE, MAX_IMPORT_BYTES } from "./limits.ts";
+import { siteEntryKey } from "../../../../contract/settings/sites.ts";
 import { type Call, contributorOf } from "../../../../operations/operation.ts";
 import { anySignal } from "../../../../platform/lifecycle/any-signal.ts";
 import { type UrlTable, urlTablesOf } from "../../../../platform/url-lists/spreadsheets.ts";
@@ -14,6 +13,7 @@ import { download } from "../../../downloads.ts";
 import type { FeatureOptions } from "../../../options.ts";
 import { csvLinesOf } from "./cells.ts";
 import { placeText, planImport } from "./import-plan.ts";
+import { IMPORT_TOO_LARGE, MAX_IMPORT_BYTES } from "./limits.ts";
 import { ImportInput, ImportReportSchema, type SiteTable, SiteTableSchema, TableViewSchema } from "./schemas.ts";
 import { type RecordRow, viewedRows } from "./table-view.ts";
 

@@ -1,11 +1,11 @@
 /** The staff's page of one site: what its last crawl found, and the form that edits its description and crawl settings. Pure. */
-import type { SettingOwner } from "../../../../contract/settings/kinds.ts";
-import { SITE_LIMITS } from "../../../../contract/settings/sites.ts";
+
 import { isSinglePage } from "../../../../contract/collections/site-address.ts";
 import { type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
-import type { SiteStatus } from "../../../../model/sites/site-status.ts";
-import { SHOWN } from "./limits.ts";
+import type { SettingOwner } from "../../../../contract/settings/kinds.ts";
+import { SITE_LIMITS } from "../../../../contract/settings/sites.ts";
 import { timestampOf } from "../../../../model/captures/timestamp.ts";
+import type { SiteStatus } from "../../../../model/sites/site-status.ts";
 import { formTokenField } from "../../../../web/ui/elements.ts";
 import { notSavedNotice, ownerNote } from "../../../../web/ui/entries.ts";
 import { hiddenFields, inputField, linesField, selectField } from "../../../../web/ui/form-controls.ts";
@@ -13,12 +13,13 @@ import { type Html, html, type Part } from "../../../../web/ui/html.ts";
 import type { Language } from "../../../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../../../web/ui/layout.ts";
 import { calendarPath, pagePath } from "../../../../web/ui/paths.ts";
-import { exclusionsField, foldedFields } from "../../crawls/forms.ts";
-import { CRAWL_TEXTS } from "../../crawls/pages.ts";
 import { REVIEW } from "../../../curate/change-previews/pages.ts";
 import { NOTES_PATH, notesPath } from "../../../read/site-list/paths.ts";
 import { SITE_TEXTS, shownAddress } from "../../../read/site-list/site-items.ts";
+import { exclusionsField, foldedFields } from "../../crawls/forms.ts";
+import { CRAWL_TEXTS } from "../../crawls/pages.ts";
 import type { Cells, Column } from "./cells.ts";
+import { SHOWN } from "./limits.ts";
 import { REMOVE_PATH } from "./paths.ts";
 import {
   dayOf,

@@ -4,9 +4,9 @@ import type { CrawlObstacle } from "../../../../collect/crawl/crawl-service.ts";
 import type { ValueOf } from "../../../../contract/schemas/schema-fields.ts";
 import { SITE_FREQUENCIES } from "../../../../contract/settings/site-care.ts";
 import { SiteStatusSchema } from "../../../../model/sites/site-status.ts";
-import { SITE_TABLE_FILTERS, SITE_TABLE_ORDERS } from "./limits.ts";
 import { TypedName } from "../../../curate/collection-settings/schemas.ts";
 import { COLUMNS } from "./cells.ts";
+import { SITE_TABLE_FILTERS, SITE_TABLE_ORDERS } from "./limits.ts";
 
 const frequency = (description: string) => Type.Enum(SITE_FREQUENCIES, { type: "string", description });
 const count = (description: string) => Type.Integer({ description });

@@ -2,19 +2,20 @@
  * Renders a site's state (such as "unreachable"), what its crawls found that led to this state, and the buttons with which a
  * curator responds. Both the table of sites and the page of one site use these parts. Pure.
  */
-import { siteWithdrawalAddress } from "../../../../model/takedowns/address-in-time.ts";
-import { SITE_FREQUENCIES } from "../../../../contract/settings/site-care.ts";
+
 import { parseSite } from "../../../../contract/collections/site-address.ts";
+import { SITE_FREQUENCIES } from "../../../../contract/settings/site-care.ts";
 import type { SiteRemedy, SiteStatus } from "../../../../model/sites/site-status.ts";
+import { siteWithdrawalAddress } from "../../../../model/takedowns/address-in-time.ts";
 import { catalog } from "../../../../web/ui/catalog.ts";
 import { formTokenField, joined, stateMark } from "../../../../web/ui/elements.ts";
 import { hiddenFields } from "../../../../web/ui/form-controls.ts";
 import { FORMATS } from "../../../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../../../web/ui/html.ts";
 import type { Language } from "../../../../web/ui/language.ts";
-import { evidenceOf, SITE_CARE_TEXTS } from "../care/evidence-items.ts";
-import { shownAddress } from "../../../read/site-list/site-items.ts";
 import { withdrawnPagesPath } from "../../../curate/takedowns/pages/pages.ts";
+import { shownAddress } from "../../../read/site-list/site-items.ts";
+import { evidenceOf, SITE_CARE_TEXTS } from "../care/evidence-items.ts";
 import { CHANGE_PATH } from "./paths.ts";
 import type { TableRow, TableView } from "./schemas.ts";
 

@@ -1,7 +1,6 @@
 /** Two pages for the staff: the table of a collection's sites, and the list of collections that leads to these tables. Pure. */
 import { isSinglePage } from "../../../../contract/collections/site-address.ts";
 import { SITE_STATES } from "../../../../model/sites/site-history.ts";
-import { SHOWN } from "./limits.ts";
 import { errorNotice, formTokenField, pageHeading, stateMark, successNotice } from "../../../../web/ui/elements.ts";
 import { entryList, notSavedNotice } from "../../../../web/ui/entries.ts";
 import { checkbox, hiddenFields, inputField, selectField } from "../../../../web/ui/form-controls.ts";
@@ -10,12 +9,13 @@ import { type Html, html, type Part } from "../../../../web/ui/html.ts";
 import type { Language } from "../../../../web/ui/language.ts";
 import { pageOf } from "../../../../web/ui/layout.ts";
 import { shownName } from "../../../../web/ui/slots.ts";
-import { CRAWL_TEXTS } from "../../crawls/pages.ts";
 import { REVIEW } from "../../../curate/change-previews/pages.ts";
-import { SITE_CARE_TEXTS } from "../care/evidence-items.ts";
 import { dublinCorePath, NOTES_PATH, notesPath, siteReportPath } from "../../../read/site-list/paths.ts";
 import { pageLinks, SITE_TEXTS } from "../../../read/site-list/site-items.ts";
 import { trail } from "../../../read/site-list/site-page.ts";
+import { CRAWL_TEXTS } from "../../crawls/pages.ts";
+import { SITE_CARE_TEXTS } from "../care/evidence-items.ts";
+import { SHOWN } from "./limits.ts";
 import { CHANGE_PATH, exportPath, IMPORT_PATH, importPath, REMOVE_PATH, tablePath } from "./paths.ts";
 import type { SiteTable, TableRow, TableView } from "./schemas.ts";
 import {

@@ -1,7 +1,8 @@
 /** Filters and sorts the table of sites. Pure. */
+
+import type { SiteRecord } from "../../../../contract/collections/site-record.ts";
 import { SITE_FREQUENCIES } from "../../../../contract/settings/site-care.ts";
 import { SITE_STATES } from "../../../../model/sites/site-history.ts";
-import type { SiteRecord } from "../../../../contract/collections/site-record.ts";
 import { shownAddress } from "../../../read/site-list/site-items.ts";
 import type { TableRow, TableView } from "./schemas.ts";
 

@@ -4,7 +4,11 @@ import type { Downloads } from "../../../../archive/locations/download.ts";
 import { SourceError } from "../../../../archive/locations/errors.ts";
 import { IN_RECYCLE_BIN, isIgnored, isUrlInRecycleBin } from "../../../../archive/locations/ignored-paths.ts";
 import type { Site } from "../../../../archive/locations/in-place/place.ts";
-import { openDownloads, openSourceBucket, readUrlRange } from "../../../../archive/locations/in-place/remote-readers.ts";
+import {
+  openDownloads,
+  openSourceBucket,
+  readUrlRange,
+} from "../../../../archive/locations/in-place/remote-readers.ts";
 import { messageOf } from "../../../../contract/coded-error.ts";
 import { readUrlFields, SKIP_REASONS } from "../../../../platform/url-lists/url-list.ts";
 import { isArchiveFile, SETTLED_MS } from "../source-file.ts";

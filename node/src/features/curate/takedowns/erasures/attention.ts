@@ -5,8 +5,8 @@
 import type { ErasureStatus } from "../../../../model/takedowns/page-erasure.ts";
 import type { Language } from "../../../../web/ui/language.ts";
 import type { Decision, DecisionSource } from "../../../operate/decisions/decision.ts";
-import type { FeatureOptions } from "../../../options.ts";
 import type { ProblemSource } from "../../../operate/status/problems.ts";
+import type { FeatureOptions } from "../../../options.ts";
 import { ERASURE_TEXTS, obstacleText } from "./obstacle-items.ts";
 
 type Needs = Pick<FeatureOptions, "erasures">;

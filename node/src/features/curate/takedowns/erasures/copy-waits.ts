@@ -8,9 +8,9 @@ import { isNameUnknown, type ReplicaSource } from "../../../../archive/replica/p
 import type { BackupSource } from "../../../../archive/trash/backup-source.ts";
 import type { BackupsOnDemand } from "../../../../buckets/backup/backups.ts";
 import type { FileCopies } from "../../../../contract/reports/copy-map.ts";
-import type { ErasureObstacle } from "../../../../model/takedowns/page-erasure.ts";
 import type { CopyMapService } from "../../../../federation/copy-map/copy-map-service.ts";
 import type { Holders } from "../../../../federation/mirrors/owner/holders.ts";
+import type { ErasureObstacle } from "../../../../model/takedowns/page-erasure.ts";
 import { anySignal } from "../../../../platform/lifecycle/any-signal.ts";
 
 interface WaitParts {

@@ -11,8 +11,8 @@ import { adminOf, type Call } from "../../../../operations/operation.ts";
 import { CollectionName } from "../../../../web/responses/schemas.ts";
 import { operation } from "../../../declare.ts";
 import type { FeatureOptions } from "../../../options.ts";
-import { collectionsFor, requestSender, withReach } from "../reach.ts";
 import { WITHDRAWN_PAGE_OPERATIONS } from "../pages/operations.ts";
+import { collectionsFor, requestSender, withReach } from "../reach.ts";
 import { pageErasureEffects } from "./effects.ts";
 
 const PATH = "/api/v1/collections/:collection/erasures";

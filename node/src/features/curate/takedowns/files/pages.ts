@@ -10,7 +10,12 @@ import type { Language } from "../../../../web/ui/language.ts";
 import { pageOf } from "../../../../web/ui/layout.ts";
 import { filesPath, viewLink } from "../../../../web/ui/paths.ts";
 import { originText } from "../../../read/collection-pages/origin-items.ts";
-import { effectsSection, PREVIEW_TEXTS, removedCopiesSection, type ShownEffects } from "../../change-previews/effect-items.ts";
+import {
+  effectsSection,
+  PREVIEW_TEXTS,
+  removedCopiesSection,
+  type ShownEffects,
+} from "../../change-previews/effect-items.ts";
 import { trashChoice } from "../../trash/pages.ts";
 
 export const WITHDRAW_TEXTS = catalog("withdrawals");

@@ -14,8 +14,8 @@ import { filesPath } from "../../../../web/ui/paths.ts";
 import { call, previewCall } from "../../../calls.ts";
 import type { Routes } from "../../../feature.ts";
 import { sendOutcome } from "../../change-previews/send-review.ts";
-import { otherFilesPage, withdrawPage } from "./pages.ts";
 import { withNames } from "../reach.ts";
+import { otherFilesPage, withdrawPage } from "./pages.ts";
 
 const OfFile = Type.Object({ collection: CollectionName, hash: Hash });
 const Form = Type.Object({

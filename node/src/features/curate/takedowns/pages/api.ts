@@ -3,8 +3,8 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import Value from "typebox/value";
-import { type AddressInTime, addressProblem } from "../../../../model/takedowns/address-in-time.ts";
 import { type Bounds, dateProblemText, parseBounds } from "../../../../contract/input/date-input.ts";
+import { type AddressInTime, addressProblem } from "../../../../model/takedowns/address-in-time.ts";
 import { TAKEDOWN_FIELDS } from "../../../../model/takedowns/page-withdrawal.ts";
 import { adminIn } from "../../../../web/requests/declarations.ts";
 import type { PerformServices } from "../../../../web/requests/perform.ts";

@@ -16,17 +16,10 @@ import { adminOf, type Call, operationsWith } from "../../../../operations/opera
 import { untilAborted } from "../../../../platform/lifecycle/unless-aborted.ts";
 import { CollectionName } from "../../../../web/responses/schemas.ts";
 import type { FeatureOptions } from "../../../options.ts";
-import { combined, pageEffects } from "../content-effects.ts";
 import { shownEffects } from "../../change-previews/shown-effects.ts";
+import { combined, pageEffects } from "../content-effects.ts";
 import { LOST_REVISITS, lostRevisits } from "../lost-revisits.ts";
-import {
-  ASK_PEERS,
-  collectionsFor,
-  PEERS_ASKED,
-  type ReachNeeds,
-  requestSender,
-  withReach,
-} from "../reach.ts";
+import { ASK_PEERS, collectionsFor, PEERS_ASKED, type ReachNeeds, requestSender, withReach } from "../reach.ts";
 
 export interface PageWithdrawalNeeds extends ReachNeeds {
   readonly withdrawnPages: PageWithdrawalService;

@@ -1,7 +1,6 @@
 /** Withdraws pages by their address: the form, what it would hide, and what is withdrawn already. Pure. */
 
 import type { WithdrawnPage } from "../../../../archive/services/withdrawal-service.ts";
-import { hasInvalidDate, hiddenPeriod } from "../../../../model/takedowns/address-in-time.ts";
 import {
   type Bounds,
   type BoundsProblem,
@@ -9,6 +8,7 @@ import {
   parseBounds,
   writtenDate,
 } from "../../../../contract/input/date-input.ts";
+import { hasInvalidDate, hiddenPeriod } from "../../../../model/takedowns/address-in-time.ts";
 import type { ErasureStatus } from "../../../../model/takedowns/page-erasure.ts";
 import type { HiddenPreview, RelatedAddresses } from "../../../../model/takedowns/page-withdrawal.ts";
 import { errorNotice, formTokenField, joined, successNotice, table } from "../../../../web/ui/elements.ts";
@@ -17,11 +17,11 @@ import { type Html, html } from "../../../../web/ui/html.ts";
 import type { Language } from "../../../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../../../web/ui/layout.ts";
 import { calendarPath, viewLink } from "../../../../web/ui/paths.ts";
-import { ERASURE_TEXTS } from "../erasures/obstacle-items.ts";
 import { effectsSection, type ShownEffects } from "../../change-previews/effect-items.ts";
 import { REVIEW } from "../../change-previews/pages.ts";
-import { recordPath } from "../records/pages.ts";
+import { ERASURE_TEXTS } from "../erasures/obstacle-items.ts";
 import { askPeersField, othersNotice, reasonField, WITHDRAW_TEXTS } from "../files/pages.ts";
+import { recordPath } from "../records/pages.ts";
 import { checklist } from "./checklist-items.ts";
 
 /** As typed. */

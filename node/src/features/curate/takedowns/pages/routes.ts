@@ -5,24 +5,29 @@ import Type, { type Static } from "typebox";
 import { hasRole } from "../../../../archive/caller.ts";
 import { withoutTracking } from "../../../../archive/captures/tracking-parameters.ts";
 import type { WithdrawnPage } from "../../../../archive/services/withdrawal-service.ts";
-import { type AddressInTime, addressProblem, isPrefix, withdrawnSite } from "../../../../model/takedowns/address-in-time.ts";
-import { MAX_DATE_CHARS, parseBounds } from "../../../../contract/input/date-input.ts";
-import { NO_EFFECTS } from "../../../../model/collections/effects.ts";
 import { addressOfSite, parseSite, siteFinder } from "../../../../contract/collections/site-address.ts";
 import { type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
+import { MAX_DATE_CHARS, parseBounds } from "../../../../contract/input/date-input.ts";
+import { NO_EFFECTS } from "../../../../model/collections/effects.ts";
+import {
+  type AddressInTime,
+  addressProblem,
+  isPrefix,
+  withdrawnSite,
+} from "../../../../model/takedowns/address-in-time.ts";
 import { adminIn } from "../../../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../../../web/requests/page-routes.ts";
 import { requestSignal } from "../../../../web/requests/request-signal.ts";
 import { CollectionName } from "../../../../web/responses/schemas.ts";
 import { sendPage } from "../../../../web/responses/send-page.ts";
 import { call, previewCall } from "../../../calls.ts";
-import { revisitsLostWith } from "../erasures/effects.ts";
 import type { Routes } from "../../../feature.ts";
 import type { FeatureOptions } from "../../../options.ts";
-import { combined } from "../content-effects.ts";
 import type { ShownEffects } from "../../change-previews/effect-items.ts";
 import { REVIEW } from "../../change-previews/pages.ts";
 import { sendReview } from "../../change-previews/send-review.ts";
+import { combined } from "../content-effects.ts";
+import { revisitsLostWith } from "../erasures/effects.ts";
 import { recordPath } from "../records/pages.ts";
 import { withdrawnBy } from "./api.ts";
 import { tickedIn } from "./checklist-items.ts";

@@ -13,8 +13,8 @@ import { adminOf, type Call } from "../../../../operations/operation.ts";
 import { anySignal } from "../../../../platform/lifecycle/any-signal.ts";
 import { CollectionName } from "../../../../web/responses/schemas.ts";
 import { operation } from "../../../declare.ts";
-import { ERASURE_OPERATIONS } from "../erasures/operations.ts";
 import type { FeatureOptions } from "../../../options.ts";
+import { ERASURE_OPERATIONS } from "../erasures/operations.ts";
 import { collectionsFor } from "../reach.ts";
 
 const BUCKET_SEARCH_MS = 20_000;

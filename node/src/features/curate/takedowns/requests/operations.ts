@@ -10,8 +10,8 @@ import type { Call, Previewed } from "../../../../operations/operation.ts";
 import { SignedWithdrawalRequestSchema, WithdrawalResponseSchema } from "../../../../protocol/withdrawal-request.ts";
 import { operation } from "../../../declare.ts";
 import type { FeatureOptions } from "../../../options.ts";
-import { type ContentNeeds, combined, fileEffects, fileRemoval, pageEffects } from "../content-effects.ts";
 import { erasureEffects } from "../../trash/deletions.ts";
+import { type ContentNeeds, combined, fileEffects, fileRemoval, pageEffects } from "../content-effects.ts";
 import { OTHER_FILES, otherFileFields, withNames, withReach } from "../reach.ts";
 
 const NOTE_CHARS = 500;

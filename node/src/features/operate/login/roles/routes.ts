@@ -13,9 +13,9 @@ import { sendPage } from "../../../../web/responses/send-page.ts";
 import { shownOwner } from "../../../../web/ui/entries.ts";
 import { filled, withoutUndefined } from "../../../../web/ui/typed-values.ts";
 import { call, previewCall } from "../../../calls.ts";
-import type { Routes } from "../../../feature.ts";
 import { REVIEW } from "../../../curate/change-previews/pages.ts";
 import { sendReview } from "../../../curate/change-previews/send-review.ts";
+import type { Routes } from "../../../feature.ts";
 import { ruleId } from "./operations.ts";
 import { type RolesPage, rolesPage, TEXTS } from "./pages.ts";
 

@@ -1,6 +1,7 @@
 /** Whether to import the files that a restore has found in the bucket. */
-import type { Decision, DecisionSource } from "../../decisions/decision.ts";
+
 import type { FeatureOptions } from "../../../options.ts";
+import type { Decision, DecisionSource } from "../../decisions/decision.ts";
 import { TEXTS, UNKNOWN_FILES_PATH } from "./pages.ts";
 
 export const unknownFileDecisions: DecisionSource<FeatureOptions> = async ({ unknownFiles }, { language, signal }) => {
