@@ -89,7 +89,9 @@ test("one command finds the three broken archives among fifty", async () => {
     "north/archivenode/secret False Problem",
     "north/archivenode/healthy True",
   ]);
-  expect(stdout.replaceAll(/\s+/g, " ")).toContain("9.9.9 cannot be pulled → correct spec.image or spec.version");
+  expect(stdout.replaceAll(/\s+/g, " ")).toContain(
+    "9.9.9 cannot be pulled; it has a new spec → correct or revert the last change; correct spec.image or spec.version",
+  );
   expect(stdout.split("\n").filter((line) => line.length > 120)).toEqual([]);
   expect(stderr).toMatch(/^NAME +READY +STATUS\n\nArchiveNode \(50\): 3 with problems, 1 healthy, 46 hibernated\n$/);
   expect((await status("-A", "--fail-on-problems")).code).toBe(1);

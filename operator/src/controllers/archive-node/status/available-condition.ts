@@ -5,8 +5,10 @@ import type { EffectiveNode } from "../effective.ts";
 import type { LeavingPod, ObservedPod, ObservedState } from "../observed.ts";
 import { podResponses, primaryResponse, reportOf } from "../observed.ts";
 import type { BackupFinding } from "../references/backup-secrets.ts";
+import type { RolloutStep } from "../rollout/pod-order.ts";
 import { downMachineText, silentPrimaryText } from "./down-machines.ts";
 import { explainCreateFailure } from "./pod-creation-failures.ts";
+import { failedChangeText } from "./rollout-wait.ts";
 import { type Decision, storedOrPending, verdict } from "./verdict.ts";
 
 /**
@@ -25,6 +27,7 @@ interface AvailableInput {
   readonly backup?: BackupFinding | undefined;
   /** A pod has responded at least once, so the archive is initialised and does not restore a backup. */
   readonly hasStartedBefore?: boolean;
+  readonly podRollout?: RolloutStep | undefined;
 }
 
 /** Reported by `Available` and `Ready` for starting pods. */
@@ -115,10 +118,8 @@ interface Missing {
 }
 
 /** @returns undefined while as many pods are ready as the spec asks for */
-export function missingPods(
-  { node, observed, now }: AvailableInput,
-  before: ConditionBefore | undefined,
-): Missing | undefined {
+export function missingPods(input: AvailableInput, before: ConditionBefore | undefined): Missing | undefined {
+  const { node, observed, now } = input;
   const { pods, leavingPods, leavingClaims } = observed;
   if ((observed.statefulSet?.readyReplicas ?? 0) >= node.replicas) return undefined;
   const down = downMachineText({ node, observed });
@@ -126,7 +127,7 @@ export function missingPods(
   const waiting = pods.filter((pod) => !pod.ready);
   if (waiting.length > 0) {
     const reason = waiting.every((pod) => isStarting(pod, before)) ? "PodsStarting" : "MinimumReplicasUnavailable";
-    return { reason, why: describePods(waiting) };
+    return { reason, why: failedChangeText(input) ?? describePods(waiting) };
   }
   if (pods.length >= node.replicas)
     return { reason: "PodsStarting", why: "waiting for the StatefulSet's count of ready pods" };

@@ -1,9 +1,44 @@
 /** Says in the conditions what the replacement of an archive's pods waits for, and how to go on. Pure. */
+import type { EffectiveNode } from "../effective.ts";
+import type { ObservedPod, ObservedState } from "../observed.ts";
 import type { RolloutStep, RolloutWait } from "../rollout/pod-order.ts";
 import type { Decision } from "./verdict.ts";
 
 interface Input {
   readonly podRollout?: RolloutStep | undefined;
+}
+
+interface ChangeInput extends Input {
+  readonly node: EffectiveNode;
+  readonly observed: ObservedState;
+  readonly hasStartedBefore?: boolean;
+}
+
+const REVERT = "correct or revert the last change";
+
+/**
+ * Describes a pod that fails with a change. The step that ends every such failure precedes the advice for this one.
+ *
+ * @returns undefined if no pod does, as in a first installation, which has nothing to revert
+ */
+export function failedChangeText(input: ChangeInput): string | undefined {
+  const wait = input.podRollout?.wait?.reason === "NewSpecFails" ? input.podRollout.wait : undefined;
+  const pod = wait === undefined ? lastChangedPod(input) : input.observed.pods.find(({ name }) => name === wait.pod);
+  if (pod === undefined || input.hasStartedBefore !== true) return undefined;
+  const [fact, ...advice] = (pod.problem || "has restarted, and is not ready").split("; ");
+  const step = wait === undefined ? `it has a new spec; ${REVERT}` : waitText(wait);
+  return [`pod ${pod.name}: ${fact}`, step, ...advice, `kubectl describe pod ${pod.name}`].join("; ");
+}
+
+/**
+ * A failing pod for which no other waits, such as the only one. A revision becomes the current one when all pods are ready
+ * with it, but some versions of Kubernetes omit that with `OnDelete`.
+ */
+function lastChangedPod({ node, observed: { statefulSet: set, pods } }: ChangeInput): ObservedPod | undefined {
+  if (set === undefined || node.updateStrategy === "OnDelete") return undefined;
+  const { updateRevision, currentRevision = updateRevision } = set;
+  if (currentRevision === updateRevision) return undefined;
+  return pods.find(({ revision, ready, problem }) => revision === updateRevision && !ready && problem !== "");
 }
 
 /** Appends the wait to a message, unless that has it already. */
@@ -23,7 +58,7 @@ function waitText({ reason, pod, next }: RolloutWait): string {
   const override = `to go on without waiting: kubectl delete pod ${next}`;
   switch (reason) {
     case "NewSpecFails":
-      return `the rollout has stopped, because pod ${pod} fails with the new spec; pod ${next} keeps the previous one. If the change is the cause, correct or revert it`;
+      return `the rollout has stopped, because pod ${pod} fails with the new spec; pod ${next} keeps the previous one; ${REVERT}`;
     case "PodNotReady":
       return pod === next
         ? `the rollout waits for pod ${pod}, which has the previous spec and is not ready`
