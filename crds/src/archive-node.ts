@@ -230,7 +230,7 @@ export const ArchiveNodeDefinition = {
   columns: [
     { name: "Ready", type: "string", jsonPath: conditionPath("Ready", "status") },
     { name: "Replicas", type: "integer", jsonPath: ".status.readyReplicas", description: "Pods that are ready." },
-    { name: "Version", type: "string", jsonPath: ".status.effective.version" },
+    { name: "Version", type: "string", jsonPath: ".status.version.current" },
     {
       name: "Peers",
       type: "integer",
