@@ -7,10 +7,12 @@ import { MISSING_REASONS, type MissingReason, parseHash } from "@archivestream/n
 import { outputOf } from "./archive-command.ts";
 import { type Cluster, type Condition, isOutOfReach, type KubeObject, UserError } from "./cluster.ts";
 import { CHECK_OPERATOR, isOutdated, isUnhealthy, otherProblems, remedyOf } from "./conditions.ts";
-import { archiveOf } from "./listing.ts";
+import { archiveOf, operatorLeases } from "./listing.ts";
 import { peerChecks } from "./peer-check.ts";
+import { archiveFacts, factText } from "./status/archive-facts.ts";
 import { readPods } from "./status/archive-pods.ts";
-import { machineOf, podIssue } from "./status/pod-issues.ts";
+import type { Surroundings } from "./status/assessment.ts";
+import { machineOf } from "./status/pod-issues.ts";
 
 /** The findings about one object, and their causes. */
 export interface Finding {
@@ -70,31 +72,31 @@ async function explain(cluster: Cluster, kind: Kind, object: KubeObject): Promis
     ];
     return { object: name, facts, causes: [] };
   }
-  const unhealthy = conditions.filter((condition) => isUnhealthy(object, condition));
-  // It only summarises the other conditions.
-  const specific = unhealthy.filter(({ type }) => type !== "Ready");
-  const facts = (specific.length > 0 ? specific : unhealthy).map((condition) => factOf(object, condition));
-  facts.push(...otherProblems(object).map(({ code, message }) => `${code}: ${message}`));
-  if (isOutdated(object)) facts.unshift(`its status describes an earlier spec\n→ ${CHECK_OPERATOR}`);
-  if (object.kind === "ArchiveNode") facts.unshift(...(await unreportedFacts(cluster, object)));
+  const facts =
+    object.kind === "ArchiveNode" ? archiveFacts(object, await surroundingsOf(cluster, object)) : factsOf(object);
   if (facts.length === 0) return { object: name, facts: ["is ready"], causes: [] };
   return { object: name, facts, causes: await kind.causes(cluster, object) };
 }
 
-/** What the pods of an archive show, and its status does not. */
-async function unreportedFacts(cluster: Cluster, archive: KubeObject): Promise<readonly string[]> {
-  const pods = (await readPods(cluster, [archive]))(archive);
-  const issue = pods && podIssue(archive, pods, Date.now());
-  if (issue === undefined) return [];
-  // The other remedy is this command.
-  return [issue.reason === "MachineDown" ? `${issue.message}\n→ ${issue.remedy}` : issue.message];
+async function surroundingsOf(cluster: Cluster, archive: KubeObject): Promise<Surroundings> {
+  const [{ objects, unread }, podsOf] = await Promise.all([operatorLeases(cluster), readPods(cluster, [archive])]);
+  return { leases: unread.length === 0 ? objects : undefined, podsOf, nowMs: Date.now() };
+}
+
+function factsOf(object: KubeObject): readonly string[] {
+  const unhealthy = (object.status?.conditions ?? []).filter((condition) => isUnhealthy(object, condition));
+  // It only summarises the other conditions.
+  const specific = unhealthy.filter(({ type }) => type !== "Ready");
+  return [
+    ...(isOutdated(object) ? [`its status describes an earlier spec\n→ ${CHECK_OPERATOR}`] : []),
+    ...(specific.length > 0 ? specific : unhealthy).map((condition) => factOf(object, condition)),
+    ...otherProblems(object).map(({ code, message }) => `${code}: ${message}`),
+  ];
 }
 
 function factOf(object: KubeObject, condition: Condition): string {
   const { type, reason = "", message = "" } = condition;
-  const remedy = remedyOf(object, condition);
-  const summary = `${type}: ${reason}${message === "" ? "" : `, ${message}`}`;
-  return remedy === undefined ? summary : `${summary}\n→ ${remedy}`;
+  return factText({ condition: type, reason, message, remedy: remedyOf(object, condition) });
 }
 
 interface ContainerStatus {

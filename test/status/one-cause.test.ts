@@ -1,17 +1,24 @@
 /** One fault of an archive, from the operator's observations to what `kubectl archive status` shows. */
-import { ANNOTATIONS, type ArchiveNodeStatus } from "@archivestream/crds";
+import { ANNOTATIONS, type ArchiveNodeStatus, KINDS } from "@archivestream/crds";
 import { type AdminStatus, PROBLEM_KINDS, type ProblemCode } from "@archivestream/node/contract";
 import { expect, test } from "vitest";
 import type { KubeObject } from "../../kubectl/src/cluster.ts";
+import { archiveFacts } from "../../kubectl/src/status/archive-facts.ts";
 import { assess } from "../../kubectl/src/status/assessment.ts";
+import type { NamedWatch } from "../../operator/src/cluster/named-watch.ts";
+import { effectiveNode } from "../../operator/src/controllers/archive-node/effective.ts";
 import type { ObservedPod } from "../../operator/src/controllers/archive-node/observed.ts";
 import {
   type PromotionStep,
   waitingStep,
 } from "../../operator/src/controllers/archive-node/promotion/promotion-step.ts";
-import type { RolloutStep } from "../../operator/src/controllers/archive-node/rollout/pod-order.ts";
+import { PodReferences } from "../../operator/src/controllers/archive-node/references/pod-references.ts";
+import { planRollout, type RolloutStep } from "../../operator/src/controllers/archive-node/rollout/pod-order.ts";
+import { podProblem } from "../../operator/src/controllers/archive-node/status/pod-problems.ts";
+import type { SourceProblem } from "../../operator/src/model/authorities.ts";
 import type { PodReport } from "../../operator/src/model/facts.ts";
 import type { PrimaryRecord } from "../../operator/src/model/primary-record.ts";
+import { archiveNode } from "../testkit/operator/archive-node-builder.ts";
 import {
   condition,
   NOW,
@@ -19,6 +26,7 @@ import {
   POD,
   POD_STATUS,
   RUNNING,
+  SETTINGS,
   statusOf,
 } from "../testkit/operator/archive-node-status.ts";
 
@@ -32,6 +40,9 @@ interface Situation {
   readonly record?: PrimaryRecord;
   readonly promotion?: PromotionStep;
   readonly podRollout?: RolloutStep;
+  /** The spec has this version now, which the pods of revision 2 have. */
+  readonly changedTo?: string;
+  readonly unresolved?: readonly SourceProblem[];
 }
 
 const FENCED: PrimaryRecord = {
@@ -51,7 +62,7 @@ function reportsOf({ says = {} }: Pod, at: number, primary: number): [string, Po
 }
 
 function statusIn(
-  { pods: given, record = FENCED, promotion, podRollout }: Situation,
+  { pods: given, record = FENCED, promotion, podRollout, changedTo, unresolved = [] }: Situation,
   stored?: ArchiveNodeStatus,
   now = NOW,
 ) {
@@ -67,13 +78,24 @@ function statusIn(
     replicas: length,
     updatedReplicas: length,
     readyReplicas,
+    ...(changedTo && {
+      image: `${SETTINGS.nodeRepository}:${changedTo}`,
+      currentRevision: "1",
+      updateRevision: "2",
+      updatedReplicas: pods.filter(({ revision }) => revision === "2").length,
+    }),
   };
   const facts = { ...nodeFacts(), pods: new Map(given.flatMap((pod, at) => reportsOf(pod, at, record.ordinal))) };
-  return statusOf({
-    spec: { replicas: length },
+  const parts = {
+    spec: { replicas: length, ...(changedTo && { version: changedTo }) },
     annotations: { [ANNOTATIONS.primary]: JSON.stringify(record) },
-    observed: { pods, claims, statefulSet, facts },
-    input: { promotion, podRollout, now },
+  };
+  const observed = { ...RUNNING, pods, claims, statefulSet, facts };
+  const node = effectiveNode(archiveNode(parts), SETTINGS);
+  return statusOf({
+    ...parts,
+    observed,
+    input: { promotion, unresolved, podRollout: podRollout ?? planRollout({ node, observed, now }), now },
     ...(stored && { status: stored }),
   });
 }
@@ -191,8 +213,8 @@ test.each<Row>([
     "a wrong image stops a rollout",
     { pods: [{}, waiting("image x cannot be pulled; correct spec.image")], podRollout: rolloutWith("NewSpecFails") },
     "Synced",
-    /cannot be pulled/,
-    /^correct spec.image.*the rollout has stopped/,
+    /cannot be pulled; the rollout has stopped/,
+    /^correct or revert the last change; correct spec.image/,
     [],
   ],
   [
@@ -303,4 +325,178 @@ test.each<[string, Pod, string]>([
   const facts = { ...nodeFacts(), pods: new Map(reportsOf({ ...(says && { says }) }, 0, 0)) };
   const later = statusOf({ spec, status, observed: { pods: [{ ...POD, uid: "0", ...pod }], facts } });
   expect(condition(later, "ObjectStoreHealthy")?.status).toBe(expected);
+});
+
+/** What both commands say. `why` has each step on a line of its own. */
+function shown(
+  status: ArchiveNodeStatus,
+  seconds: number,
+  pods?: readonly KubeObject[],
+  leases?: readonly KubeObject[],
+) {
+  const spec = { replicas: status.effective?.replicas };
+  const archive = { kind: "ArchiveNode", metadata: { name: "alpha", generation: 1 }, spec, status } as KubeObject;
+  const surroundings = { leases, podsOf: () => pods, nowMs: NOW.getTime() + seconds * 1_000 };
+  const { causes = [], issues = [] } = assess([archive], surroundings)[0] ?? {};
+  const facts = archiveFacts(archive, surroundings);
+  const stepsOfWhy = facts.flatMap((fact) => fact.split("\n→ ").slice(1));
+  return { archive, causes, issues, facts, steps: causes.flatMap(({ remedy }) => remedy ?? []), stepsOfWhy };
+}
+
+function failing(status: Parameters<typeof podProblem>[0]): Pod {
+  return { ...waiting(podProblem(status, "alpha")), wasReady: false, revision: "2" };
+}
+const container = (waits: object, lastState = {}) => ({
+  containerStatuses: [
+    { name: "archive", image: "x:1.2.e", ready: false, restartCount: 0, state: { waiting: waits }, lastState },
+  ],
+});
+const MISTYPED = failing(container({ reason: "ImagePullBackOff" }));
+
+test.each<[string, Pod, RegExp]>([
+  ["a mistyped tag", MISTYPED, /image x:1.2.e cannot be pulled/],
+  [
+    "too little memory",
+    failing(container({ reason: "CrashLoopBackOff" }, { terminated: { reason: "OOMKilled", exitCode: 137 } })),
+    /OOMKilled/,
+  ],
+  [
+    "a missing Secret",
+    failing(container({ reason: "CreateContainerConfigError", message: 'secret "proxy" not found' })),
+    /secret "proxy" not found/,
+  ],
+  [
+    "requests that fit no machine",
+    failing({ conditions: [{ type: "PodScheduled", status: "False", message: "2 Insufficient cpu." }] }),
+    /Insufficient cpu/,
+  ],
+])("after a change with %s, both commands advise to correct or revert it", (_what, pod, cause) => {
+  for (const pods of [[{}, pod], [{}, {}, pod], [pod]]) {
+    const situation = { pods, changedTo: "1.2.e" };
+    for (const seconds of [1, 600]) {
+      const status = statusIn(situation, settled(situation), new Date(NOW.getTime() + seconds * 1_000));
+      const { causes, facts, steps, stepsOfWhy } = shown(status, seconds);
+      expect(causes.map(({ message }) => message)).toEqual([expect.stringMatching(cause)]);
+      expect(facts[0]).toMatch(cause);
+      expect(steps).toEqual([expect.stringMatching(/^correct or revert the last change; /)]);
+      expect(stepsOfWhy).toEqual(steps);
+    }
+  }
+});
+
+test("a variable whose Secret is missing is one problem, although the operator and the kubelet both report it", async () => {
+  const watch = { want() {}, forget() {}, version() {} } as unknown as NamedWatch;
+  const references = new PodReferences({ read: async () => undefined, watches: { Secret: watch, ConfigMap: watch } });
+  const env = [{ name: "KEY", valueFrom: { secretKeyRef: { name: "proxy", key: "key" } } }];
+  const node = { ...archiveNode({ spec: { podTemplate: { env } } }), fromDefaults: [] };
+  const { unresolved } = await references.of(node, new AbortController().signal);
+  const pod = failing(container({ reason: "CreateContainerConfigError", message: 'secret "proxy" not found' }));
+  for (const pods of [[{}, pod], [pod]]) {
+    const situation = { pods, changedTo: "1.2.3", unresolved };
+    const status = statusIn(situation, settled(situation), new Date(NOW.getTime() + 90_000));
+    const { causes, steps, stepsOfWhy } = shown(status, 600);
+    expect(causes.map(({ reason }) => reason)).toEqual(["SecretNotFound"]);
+    expect(steps).toEqual([expect.stringMatching(/^correct or revert the last change; or create/)]);
+    expect(stepsOfWhy).toEqual(steps);
+  }
+  expect(shown(statusIn({ pods: [pod], unresolved }), 600).steps).toEqual([expect.stringMatching(/^create/)]);
+});
+
+test("a first installation with a wrong image has nothing to revert, even at the second attempt", () => {
+  for (const pods of [[MISTYPED], [MISTYPED, MISTYPED]]) {
+    const first = statusIn({ pods: pods.map((pod) => ({ ...pod, revision: "1" })) });
+    for (const status of [first, statusIn({ pods, changedTo: "1.2.e" }, first)]) {
+      const { facts, steps, stepsOfWhy } = shown(status, 600);
+      expect(steps).toEqual([expect.stringMatching(/^correct spec.image/)]);
+      expect(stepsOfWhy).toEqual(steps);
+      expect(facts.join()).not.toContain("revert");
+    }
+  }
+});
+
+test("the column VERSION shows what runs", () => {
+  const { jsonPath = "" } = KINDS.ArchiveNode.columns.find(({ name }) => name === "Version") ?? {};
+  const columnOf = (status: ArchiveNodeStatus) =>
+    jsonPath
+      .split(".")
+      .slice(1)
+      .reduce<unknown>((value, key) => (value as Record<string, unknown>)[key], { status });
+  const changed = (...pods: readonly Pod[]) => columnOf(settled({ pods, changedTo: "2.0.0" }));
+  expect([changed({}, MISTYPED), changed(MISTYPED)]).toEqual(["1.2.3", "1.2.3"]);
+  expect(changed({ revision: "2" }, { revision: "2" })).toBe("2.0.0");
+  expect(columnOf(statusIn({ pods: [MISTYPED], changedTo: "2.0.0" }))).toBeUndefined();
+});
+
+const kubePod = (at: number, ready: string, containersReady: string): KubeObject => ({
+  kind: "Pod",
+  metadata: { name: `alpha-${at}`, creationTimestamp: POD.createdAt },
+  spec: { nodeName: `worker-${at}` },
+  status: {
+    conditions: [
+      { type: "Ready", status: ready },
+      { type: "ContainersReady", status: containersReady },
+    ],
+  },
+});
+const REPLICA = kubePod(1, "True", "True");
+const ON_DEAD_MACHINE = [kubePod(0, "False", "True"), REPLICA];
+const leaseAt = (seconds: number): KubeObject => ({
+  kind: "Lease",
+  metadata: { name: "archive-operator" },
+  spec: { renewTime: new Date(NOW.getTime() + seconds * 1_000).toISOString(), leaseDurationSeconds: 15 },
+});
+const healthy = () => statusIn({ pods: [{}, {}] });
+
+test("an operator that died with the primary's machine is part of that problem, until it is overdue", () => {
+  const { causes, issues, steps, stepsOfWhy } = shown(healthy(), 120, ON_DEAD_MACHINE, [leaseAt(0)]);
+  expect(causes.map(({ message }) => message)).toEqual([
+    expect.stringMatching(/worker-0, which is down.*the operator is down too, and the failover waits for it$/),
+  ]);
+  expect(steps).toEqual([expect.stringMatching(/^check machine worker-0, and wait for the failover/)]);
+  expect(stepsOfWhy).toEqual(steps);
+  expect(issues.map(({ reason }) => reason)).toEqual(["MachineDown", "NoOperator"]);
+  for (const leases of [[leaseAt(0)], []])
+    expect(shown(healthy(), 900, ON_DEAD_MACHINE, leases).steps[1]).toMatch(/^Check that an operator is running/);
+});
+
+test("the other archives of that operator add no step, but it has its own if no machine is down", () => {
+  const { archive } = shown(healthy(), 120);
+  const beta = { ...archive, metadata: { ...archive.metadata, name: "beta" } };
+  const surroundings = {
+    leases: [leaseAt(0)],
+    podsOf: (one: KubeObject) => (one === archive ? ON_DEAD_MACHINE : undefined),
+    nowMs: NOW.getTime() + 120_000,
+  };
+  expect(assess([archive, beta], surroundings)[1]?.causes).toMatchObject([{ reason: "NoOperator", remedy: undefined }]);
+  expect(assess([beta], surroundings)[0]?.causes[0]?.remedy).toMatch(/^Check that an operator is running/);
+});
+
+const UNPOLLED: Pod = { says: "nothing" };
+const STARTING: Pod = { ready: false, restarted: true, says: { phase: "Starting" } };
+
+test.each<[string, Situation]>([
+  ["nothing", { pods: [{}, {}] }],
+  ["a silent primary", { pods: [{ says: "unreachable" }, CUT_OFF], promotion: PENDING }],
+  ["the dead machine, before any poll", { pods: [{ ...DEAD, ...UNPOLLED }, UNPOLLED] }],
+  ["the dead machine", { pods: [DEAD, CUT_OFF], promotion: PENDING }],
+  ["the failover", { pods: [DEAD, CUT_OFF], record: REVOKED, promotion: waitingStep("FailingOver", "soon") }],
+  ["a new primary that starts", { pods: [DEAD, STARTING], record: FAILED_OVER }],
+  ["the new primary", { pods: [DEAD, {}], record: FAILED_OVER }],
+  ["a primary that starts again", { pods: [STARTING, CUT_OFF], promotion: waitingStep("PrimaryStarting", "x") }],
+  ["a former primary that starts again", { pods: [STARTING, {}], record: FAILED_OVER }],
+])("a machine has died with the operator, which last saw %s: there is one step", (_what, situation) => {
+  const status = statusIn(situation, healthy());
+  const primaries = { dead: kubePod(0, "False", "True"), starting: kubePod(0, "False", "False"), missing: [] };
+  const replicas = { ready: REPLICA, starting: kubePod(1, "False", "False") };
+  // An operator that saw a pod start again had survived the machine, so a later end is a fault of its own.
+  const renewals = situation.pods[0] === STARTING ? [300] : [0, 300];
+  const several = Object.entries(primaries).flatMap(([first, primary]) =>
+    Object.entries(replicas).flatMap(([second, replica]) =>
+      renewals.flatMap((renewed) => {
+        const { steps, stepsOfWhy } = shown(status, 300, [primary, replica].flat(), [leaseAt(renewed)]);
+        return steps.length === 1 && stepsOfWhy.length <= 1 ? [] : [{ first, second, renewed, steps }];
+      }),
+    ),
+  );
+  expect(several).toEqual([]);
 });

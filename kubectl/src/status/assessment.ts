@@ -2,13 +2,14 @@
 import type { ArchiveNodeStatus } from "@archivestream/crds";
 import type { Condition, KubeObject } from "../cluster.ts";
 import { CHECK_OPERATOR, conditionOf, isOutdated, isUnhealthy, otherProblems, remedyOf } from "../conditions.ts";
-import { archiveOf, OPERATOR } from "../listing.ts";
+import { archiveOf } from "../listing.ts";
 import type { PodsOf } from "./archive-pods.ts";
 import { type Causes, causesOf } from "./causes.ts";
 import { isAlwaysShown } from "./consequences.ts";
 import type { Issue, Severity } from "./issue.ts";
 import { notesOf } from "./notes.ts";
-import { dependentIssue, podIssue } from "./pod-issues.ts";
+import { operatorState, withStoppedOperator } from "./operator-outage.ts";
+import { dependentIssue, namesDownMachine, podIssue } from "./pod-issues.ts";
 
 /** In the order in which they are shown. */
 export const STATES = ["Problem", "Warning", "Waiting", "Healthy", "Suspended", "Hibernated"] as const;
@@ -62,8 +63,6 @@ const WITHOUT_PODS = wordsOf(
 /** Longer than a change of trust takes to reach the pods. */
 const PATIENCE_MS = 3 * 60_000;
 const HANDOVER_MS = 60_000;
-/** For a change of the leader, and for clocks that differ. */
-const LEASE_GRACE_MS = 60_000;
 
 /** Problems come first. */
 export function assess(objects: readonly KubeObject[], surroundings: Surroundings): readonly Assessment[] {
@@ -77,8 +76,14 @@ export function assess(objects: readonly KubeObject[], surroundings: Surrounding
   const troubled = new Map<string | undefined, typeof assessed>();
   for (const one of assessed.filter(({ issues }) => issues.length > 0))
     troubled.set(one.namespace, [...(troubled.get(one.namespace) ?? []), one]);
+  const { leases, nowMs } = surroundings;
+  const isAnyMachineDown = assessed.some(({ issues }) => issues.some(namesDownMachine));
   return assessed
-    .map(({ object, ...one }) => ({ ...one, ...causesOf({ object, ...one }, troubled.get(one.namespace) ?? []) }))
+    .map(({ object, ...one }) => {
+      const { causes, see } = causesOf({ object, ...one }, troubled.get(one.namespace) ?? []);
+      const isReturning = isAnyMachineDown && operatorState(object, leases, nowMs) === "interrupted";
+      return { ...one, causes: withStoppedOperator(causes, isReturning), see };
+    })
     .sort((one, other) => STATES.indexOf(one.state) - STATES.indexOf(other.state));
 }
 
@@ -157,25 +162,13 @@ function staleness(object: KubeObject, { leases, nowMs }: Surroundings): readonl
   const stale = (reason: string, message: string): readonly Issue[] => [
     { severity: "Problem", reason, message, remedy: CHECK_OPERATOR },
   ];
-  if (object.kind === "ArchiveNode" && leases?.some((lease) => serves(lease, object, nowMs)) === false)
+  if (object.kind === "ArchiveNode" && operatorState(object, leases, nowMs) !== "running")
     return stale("NoOperator", "no running operator serves this archive, so its status may be out of date");
   if (object.metadata.deletionTimestamp !== undefined)
     return [{ severity: "Waiting", reason: "Deleting", message: "it is being deleted", remedy: undefined }];
   if (conditionOf(object, "Ready") === undefined)
     return stale("NoStatus", "no status yet: no operator has acted on it");
   return isOutdated(object) ? stale("Outdated", "no operator has acted on the last change of its spec") : [];
-}
-
-/** An operator writes no status at rest, so only its Lease shows that it runs. */
-function serves({ metadata, spec = {} }: KubeObject, archive: KubeObject, nowMs: number): boolean {
-  const { className } = (archive.spec ?? {}) as { readonly className?: string };
-  const watched = metadata.annotations?.["archivestream.io/watch-namespaces"]?.split(",");
-  const endMs = Date.parse(String(spec["renewTime"])) + Number(spec["leaseDurationSeconds"]) * 1_000;
-  return (
-    metadata.name === (className ? `${OPERATOR}-${className}` : OPERATOR) &&
-    (watched?.includes(archive.metadata.namespace ?? "") ?? true) &&
-    nowMs < endMs + LEASE_GRACE_MS
-  );
 }
 
 function isIn(list: ReadonlySet<string>, { type, reason = "" }: Condition): boolean {

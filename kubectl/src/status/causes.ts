@@ -82,8 +82,22 @@ export function causesOf(own: Assessed, around: readonly Assessed[]): Causes {
         remedy: undefined,
       }),
     );
-  const all = [...causes, ...consequences];
+  const all = [...withoutBlockedPods(own.object, causes), ...consequences];
   return { causes: SEVERITIES.flatMap((severity) => all.filter((one) => one.severity === severity)), see: [...see] };
+}
+
+/** The operator's first step for a pod that fails with a change. */
+const REVERT = "correct or revert the last change";
+
+/** A container cannot be created without the Secret of one of its variables. Other Secrets keep no pod from starting. */
+function withoutBlockedPods(object: KubeObject, causes: readonly Issue[]): readonly Issue[] {
+  const { message = "" } = conditionOf(object, "Available") ?? {};
+  const secret = causes.find((one) => one.condition === "ConfigSynced" && one.message.includes("spec.podTemplate.env"));
+  if (secret === undefined || !message.includes("CreateContainerConfigError")) return causes;
+  const remedy = message.includes(REVERT) ? `${REVERT}; or ${secret.remedy}` : secret.remedy;
+  return causes
+    .filter(({ condition, reason }) => condition !== "Available" && reason !== "TakesLong")
+    .map((one) => (one === secret ? { ...one, remedy } : one));
 }
 
 function problemsIn(issue: Issue): readonly Issue[] {

@@ -14,6 +14,11 @@ const START_MS = 60_000;
 
 export const machineOf = (pod: KubeObject): string | undefined => pod.spec?.["nodeName"] as string | undefined;
 
+/** The operator and `podIssue` use the same words. */
+export function namesDownMachine({ message }: Issue): boolean {
+  return /is on machine \S+, which is down or cut off/.test(message);
+}
+
 /** @returns undefined if the pods are ready, or the status already reports those that are not */
 export function podIssue(archive: KubeObject, pods: readonly KubeObject[], nowMs: number): Issue | undefined {
   const wanted = wantedPods(archive).map((name) => ({
