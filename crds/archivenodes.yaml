@@ -37,7 +37,7 @@ spec:
           description: Pods that are ready.
         - name: Version
           type: string
-          jsonPath: .status.effective.version
+          jsonPath: .status.version.current
         - name: Peers
           type: integer
           jsonPath: .status.federation.peers.ready
