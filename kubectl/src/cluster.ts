@@ -22,9 +22,16 @@ export class UserError extends Error {
   }
 }
 
+/** Why a kind cannot be read. kubectl has no codes, so this reads its message. */
+export function outOfReachReason(error: unknown): "Forbidden" | "NotInstalled" | undefined {
+  if (!(error instanceof UserError)) return undefined;
+  if (error.message.includes("(Forbidden)")) return "Forbidden";
+  return error.message.includes("doesn't have a resource type") ? "NotInstalled" : undefined;
+}
+
 /** Whether the user may not see a kind, or the cluster lacks it. */
 export function isOutOfReach(error: unknown): boolean {
-  return error instanceof UserError && /\(Forbidden\)|doesn't have a resource type/.test(error.message);
+  return outOfReachReason(error) !== undefined;
 }
 
 export interface Condition {

@@ -1,6 +1,6 @@
 /** Lists several kinds with as few calls as possible, and says which of them could not be read. */
 import { GROUP, KINDS } from "@archivestream/crds";
-import { type Cluster, isOutOfReach, type KubeObject } from "./cluster.ts";
+import { type Cluster, type KubeObject, outOfReachReason } from "./cluster.ts";
 
 export const OWN_RESOURCES: readonly string[] = Object.values(KINDS).map(({ plural }) => `${plural}.${GROUP}`);
 
@@ -28,7 +28,7 @@ export async function listAll(
     return { objects: await cluster.list(resources.join(), ...options), unread: [] };
   } catch (error) {
     const { message } = error as Error;
-    const reason = !isOutOfReach(error) ? "Failed" : message.includes("(Forbidden)") ? "Forbidden" : "NotInstalled";
+    const reason = outOfReachReason(error) ?? "Failed";
     if (resources.length === 1 || reason === "Failed")
       return { objects: [], unread: resources.map((resource) => ({ resource, reason, message })) };
     const lists = await Promise.all(resources.map((resource) => listAll(cluster, [resource], ...options)));

@@ -1,7 +1,7 @@
 /** Which changes of peers and policies result in Events. */
 import type { Condition } from "@archivestream/crds";
 import { expect, test } from "vitest";
-import { notesOfReport } from "./transitions.ts";
+import { notesOf, notesOfReport } from "./transitions.ts";
 
 const notes = notesOfReport(["Conflicted"], ["Suspended"]);
 const condition = (type: string, status: Condition["status"], reason = "Because"): Condition => ({
@@ -30,4 +30,18 @@ test("intermediate and requested states get no Event", () => {
 test("a condition that is bad when it is true warns", () => {
   expect(noted([], condition("Conflicted", "True"))).toEqual(["Warning Conflicted: the message"]);
   expect(noted([], condition("Conflicted", "False"))).toEqual(["Normal Conflicted: the message"]);
+});
+
+test("an Event does not quote the message of a condition that is unquoted", () => {
+  const types = ["Accepted", "Ready"];
+  const conditions = types.map((type) => ({
+    type,
+    status: "False" as const,
+    reason: "Invalid",
+    message: "a.example",
+    lastTransitionTime: "",
+  }));
+  const announced = { types, badWhenTrue: new Set<string>(), isQuiet: () => false, unquoted: ["Accepted"] };
+  const notes = notesOf(announced, undefined, { conditions }).map(({ note }) => note);
+  expect(notes).toEqual(["see the Accepted condition", "Ready: a.example"]);
 });

@@ -11,6 +11,8 @@ export interface Conditioned {
 
 /** What is announced of one kind. */
 export interface AnnouncedConditions {
+  /** The types whose messages stay out of Events. */
+  readonly unquoted?: readonly string[];
   readonly types: readonly string[];
   /** Condition types that are unhealthy when True. Others are unhealthy when False. */
   readonly badWhenTrue: ReadonlySet<string>;
@@ -19,7 +21,7 @@ export interface AnnouncedConditions {
 }
 
 export function notesOf(
-  { types, badWhenTrue, isQuiet }: AnnouncedConditions,
+  { types, badWhenTrue, isQuiet, unquoted = [] }: AnnouncedConditions,
   before: Conditioned | undefined,
   after: Conditioned,
 ): EventNote[] {
@@ -33,7 +35,7 @@ export function notesOf(
         type: isBad ? "Warning" : "Normal",
         reason: is.reason,
         action: "Reconcile",
-        note: `${type}: ${is.message}`,
+        note: unquoted.includes(type) ? `see the ${type} condition` : `${type}: ${is.message}`,
       } as const,
     ];
   });

@@ -25,7 +25,7 @@ export const SourceError = errorKind("SourceError", {
   NOT_ALLOWED: ({ reason }: { reason: string }) => `not allowed for sources that are created in the browser: ${reason}`,
   NO_RANGES: ({ url, reason }: { url: string; reason: string }) =>
     `${url} cannot be read in place, because ${reason}: use a source without inPlace`,
-  UNREACHABLE: ({ location, reason }: { location: string; reason: string }) =>
+  UNREACHABLE: ({ location, reason }: { location: string; reason: string; isSilent?: true }) =>
     `${location} cannot be read (${reason}): check that it is mounted or online`,
   QUERY_MISSING: ({ url }: { url: string }) =>
     `the saved query of ${url} is not available: edit the source, and enter the whole URL again`,
@@ -37,5 +37,5 @@ export type SourceError = typeof SourceError.prototype;
 export const NOT_RESPONDING = "its server does not respond";
 
 export function isNotResponding(error: unknown): boolean {
-  return error instanceof SourceError && error.code === "UNREACHABLE" && error.details.reason === NOT_RESPONDING;
+  return error instanceof SourceError && error.code === "UNREACHABLE" && error.details.isSilent === true;
 }

@@ -14,7 +14,7 @@ export class SilentServers {
     const location = URL.parse(url)?.origin ?? url;
     const beganMs = performance.now();
     if (beganMs < (this.#refusedUntilMs.get(location) ?? 0))
-      throw new SourceError("UNREACHABLE", { location, reason: NOT_RESPONDING });
+      throw new SourceError("UNREACHABLE", { location, reason: NOT_RESPONDING, isSilent: true });
     try {
       const result = await request();
       this.#refusedUntilMs.delete(location);

@@ -12,7 +12,6 @@ import type { SiteRun } from "../../model/sites/site-history.ts";
 import type { CrawlSettings } from "../crawl/crawl-service.ts";
 import { firstSeedUrls } from "../crawl/frontier/seed-list.ts";
 import type { StartPage } from "../crawl/frontier/site-findings.ts";
-import { SKIPPED } from "../crawl/frontier/skipped-pages.ts";
 import type { CrawlProgress } from "../crawl/run/crawl-calls.ts";
 
 /**
@@ -76,18 +75,13 @@ export function siteRunOf(site: Site, { begunMs, endedMs, state, findings }: Cra
   };
 }
 
-/**
- * Takes the problem, the HTTP status and any redirect out of the site from the result of its start page. Only codes are taken
- * from the error text `detail`, because the rest can quote the site, and the result goes into the journal, which cannot be
- * erased.
- */
-function startFacts(site: Site, { url, problem, detail = "", ...page }: StartPage): Partial<SiteRun> {
-  // If the whole site is down, the request for robots.txt fails and the start page is never requested. The HTTP status of that
-  // failure is then only in the error text `detail`.
-  const status = page.status ?? Number(/ responded with status (\d{3});/.exec(detail)?.[1]);
-  const connection = problem === "unreachable" ? /^([a-z-]{1,40}): /.exec(detail)?.[1] : undefined;
+/** Takes the problem, the HTTP status and any redirect out of the site from the result of its start page. */
+function startFacts(site: Site, { url, problem, facts, ...page }: StartPage): Partial<SiteRun> {
+  // If the whole site is down, the request for robots.txt fails and the start page is never requested.
+  const status = page.status ?? facts.status ?? 0;
+  const { connection, isSkipped } = facts;
   const answered = status === 429 ? "rate-limited" : "error";
-  const own = detail === SKIPPED.detail ? "taken-down" : problem;
+  const own = isSkipped ? "taken-down" : problem;
   return {
     ...(own && { problem: own === "unreachable" && status > 0 ? answered : own }),
     ...(status > 0 && { status }),

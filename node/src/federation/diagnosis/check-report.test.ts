@@ -17,6 +17,12 @@ const indirect = (kind: Route["kind"]): Route => ({
 
 const unreachable = (reason: string, step?: "resolve" | "tcp") =>
   new PeerError("UNREACHABLE", { endpoint, reason, ...(step && { step }) });
+/** The system's error for each address of the host. */
+function refusedBy(step: "resolve" | "tcp", ...codes: readonly string[]): PeerError {
+  const errors = codes.map((code) => Object.assign(new Error("failed"), { code }));
+  const cause = errors.length > 1 ? new AggregateError(errors) : errors[0];
+  return new PeerError("UNREACHABLE", { endpoint, reason: "failed", step }, { cause });
+}
 const before = (error: unknown, route = DIRECT): Attempt => ({ route, error, wasConnected: false, wasSecured: false });
 const after = (error: unknown, route = DIRECT): Attempt => ({ route, error, wasConnected: true, wasSecured: true });
 const works = (route: Route): Attempt => ({ ...after(undefined, route), proven: { nodeId: "a", clockAheadMs: 0 } });
@@ -35,19 +41,19 @@ const problemsOf = (...args: Parameters<typeof reportOf>) =>
   reportOf(...args).problems.map(({ step, side, code }) => `${step} ${side} ${code}`);
 
 test.each<[string, Attempt]>([
-  ["resolve peer name-unknown", before(unreachable("peer.example cannot be looked up (ENOTFOUND)", "resolve"))],
-  ["resolve here resolver-silent", before(unreachable("peer.example cannot be looked up (EAI_AGAIN)", "resolve"))],
+  ["resolve peer name-unknown", before(refusedBy("resolve", "ENOTFOUND"))],
+  ["resolve peer name-unknown", before(refusedBy("resolve"))],
+  ["resolve here resolver-silent", before(refusedBy("resolve", "EAI_AGAIN"))],
   ["resolve peer address-forbidden", before(new PeerError("ADDRESS_FORBIDDEN", { endpoint, reason: "", remedy: "" }))],
-  ["tcp here no-network", before(unreachable("connect ENETUNREACH", "tcp"))],
-  ["tcp unknown no-response", before(unreachable("connect ENETUNREACH, connect ETIMEDOUT", "tcp"))],
+  ["tcp here no-network", before(refusedBy("tcp", "ENETUNREACH"))],
+  ["tcp peer port-closed", before(refusedBy("tcp", "ENETUNREACH", "ECONNREFUSED"))],
+  ["tcp unknown no-response", before(refusedBy("tcp", "ENETUNREACH", "ETIMEDOUT"))],
   ["reverse peer reverse-failed", before(unreachable("no call"), indirect("reverse"))],
   ["relay relay relay-failed", before(unreachable("too many calls"), indirect("relay"))],
   ["identity here pin-mismatch", after(new PeerError("PIN_MISMATCH", { endpoint, actual: "sha256:0" }))],
   [
     "identity unknown tls-intercepted",
-    after(
-      new PeerError("IDENTITY_MISMATCH", { endpoint, expected: "a", actual: "one that claims to be a without proof" }),
-    ),
+    after(new PeerError("IDENTITY_MISMATCH", { endpoint, expected: "a", actual: "a", lacksProof: true })),
   ],
   ["identity unknown version", after(new PeerError("VERSION_UNSUPPORTED", { versions: ["2.0"] }))],
   ["trust peer certificate-refused", after(new PeerError("CERTIFICATE_REFUSED", { endpoint }))],

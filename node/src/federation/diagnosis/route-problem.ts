@@ -2,10 +2,12 @@
 import type { CheckSide } from "../../model/peers/peer-check.ts";
 import type { CheckProblem } from "../../model/peers/peer-check-result.ts";
 import { isPeerError, PeerError } from "../../platform/outgoing/errors.ts";
+import { isRefusedAsOwn } from "../peers/route-failures.ts";
 import type { Route } from "../peers/routes.ts";
-import { REFUSALS } from "../peers/trust.ts";
 import { clockRefusal } from "./clock-step.ts";
 import { failed } from "./step-results.ts";
+
+const LOCAL_CODES: ReadonlySet<string> = new Set(["ENETUNREACH", "EPERM", "EACCES", "EADDRNOTAVAIL"]);
 
 export interface ProblemContext {
   /** How far the clocks of the other connected peers are ahead of this node's. */
@@ -65,33 +67,41 @@ function dialProblem(route: Route, error: PeerError<"UNREACHABLE">): CheckProble
   const { step, reason, proxyStatus } = error.details;
   if (step === undefined) return undefined;
   if (step === "resolve") {
-    return /ENOTFOUND|has no address/.test(reason)
+    return error.cause === undefined || systemCodes(error.cause).includes("ENOTFOUND")
       ? failed("resolve", "name-unknown", sideOfAddress(route), reason)
       : failed("resolve", "resolver-silent", "here", reason);
   }
   if (step === "tcp")
-    return proxyStatus === undefined ? tcpProblem(reason) : failed("tcp", "proxy-upstream", "unknown", reason);
+    return proxyStatus === undefined
+      ? tcpProblem(reason, systemCodes(error.cause))
+      : failed("tcp", "proxy-upstream", "unknown", reason);
   return failed("proxy", step === "proxy" ? "proxy-unreachable" : step, "here", reason);
 }
 
-/** The reason has one error for each address of the host. */
-function tcpProblem(reason: string): CheckProblem {
-  if (reason.includes("ECONNREFUSED")) return failed("tcp", "port-closed", "peer", reason);
-  const isLocal = reason.split(", ").every((one) => /ENETUNREACH|EPERM|EACCES|EADDRNOTAVAIL/.test(one));
+/** A failed connection has one error for each address of the host. */
+function systemCodes(cause: unknown): readonly string[] {
+  if (cause instanceof AggregateError) return cause.errors.flatMap(systemCodes);
+  if (cause instanceof PeerError) return systemCodes(cause.cause);
+  return [(cause as NodeJS.ErrnoException | undefined)?.code ?? ""];
+}
+
+function tcpProblem(reason: string, codes: readonly string[]): CheckProblem {
+  if (codes.includes("ECONNREFUSED")) return failed("tcp", "port-closed", "peer", reason);
+  const isLocal = codes.every((code) => LOCAL_CODES.has(code));
   return isLocal ? failed("tcp", "no-network", "here", reason) : failed("tcp", "no-response", "unknown", reason);
 }
 
 function identityProblem(route: Route, error: PeerError): CheckProblem | undefined {
   // This node refuses its own handshake in the first round.
-  if (error.code === "OWN_NODE" || (error.code === "NOT_ADMITTED" && error.details.reason.startsWith(REFUSALS.own)))
+  if (error.code === "OWN_NODE" || isRefusedAsOwn(error))
     return failed("identity", "own-address", sideOfAddress(route), "found this archive");
   if (error.code === "PIN_MISMATCH")
     return failed("identity", "pin-mismatch", "here", `no pin names its key ${error.details.actual}`);
   if (error.code === "VERSION_UNSUPPORTED")
     return failed("identity", "version", "unknown", `it supports the versions ${error.details.versions.join(", ")}`);
   if (error.code !== "IDENTITY_MISMATCH") return undefined;
-  const { actual } = error.details;
-  return actual.endsWith("without proof")
+  const { actual, lacksProof } = error.details;
+  return lacksProof
     ? failed("identity", "tls-intercepted", "unknown", "the archive's proof is not valid for this connection")
     : failed("identity", "other-archive", sideOfAddress(route), `found the node ${actual}`);
 }

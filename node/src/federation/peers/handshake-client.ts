@@ -184,7 +184,7 @@ function provenContext(
   const isNamed = record.tls_spki.includes(connection.spki);
   if (!isNamed || response.proxy_proof === undefined || !isProven(proxied, response.proxy_proof)) {
     const actual = `one that claims to be ${response.node_id} without proof`;
-    throw new PeerError("IDENTITY_MISMATCH", { endpoint, expected, actual });
+    throw new PeerError("IDENTITY_MISMATCH", { endpoint, expected, actual, lacksProof: true });
   }
   return { signed, meeting: proxied };
 }

@@ -196,6 +196,7 @@ export class OutgoingPeers implements PeerLinks {
       throw new PeerError("UNREACHABLE", {
         endpoint: target.endpoint,
         reason: `no handshake within ${IDENTIFY_MS} ms`,
+        isHandshakeLate: true,
       });
     }
   }

@@ -443,7 +443,7 @@ export class PeerLink {
     } catch (error) {
       if (timeout.aborted && !(error instanceof PeerError)) {
         const reason = `no handshake within ${HANDSHAKE_MS} ms`;
-        throw new PeerError("UNREACHABLE", { endpoint, reason }, { cause: error });
+        throw new PeerError("UNREACHABLE", { endpoint, reason, isHandshakeLate: true }, { cause: error });
       }
       throw error;
     }

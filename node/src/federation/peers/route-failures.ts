@@ -1,6 +1,8 @@
 /** What the failure of a route means for the other routes, and which failure to report if none works. Pure. */
+
 import { isPeerError, PeerError } from "../../platform/outgoing/errors.ts";
 import { isRemembered, type KnownRoutes, type Route } from "./routes.ts";
+import { REFUSALS } from "./trust.ts";
 
 export interface RouteFailure {
   readonly route: Route;
@@ -63,9 +65,14 @@ export function reportedError(all: readonly RouteFailure[], entry?: KnownRoutes[
   return failure?.error;
 }
 
+/** Whether the node that refused a handshake is this one. The protocol has no code for that, only the refusal's text. */
+export function isRefusedAsOwn(error: unknown): boolean {
+  return error instanceof PeerError && error.code === "NOT_ADMITTED" && error.details.reason.startsWith(REFUSALS.own);
+}
+
 /** The metric label of a failed handshake. */
 export function handshakeResultOf(error: unknown): string {
   if (!(error instanceof PeerError)) return "timeout";
-  const isLate = error.code === "UNREACHABLE" && error.details.reason.startsWith("no handshake within");
+  const isLate = error.code === "UNREACHABLE" && error.details.isHandshakeLate === true;
   return isLate ? "timeout" : error.code.toLowerCase();
 }

@@ -53,6 +53,8 @@ interface FailedConnection {
   readonly proxyStatus?: number;
   /** Present for crawled sites. */
   readonly siteCause?: SiteCause;
+  /** The time for the whole handshake ran out. */
+  readonly isHandshakeLate?: true;
   /** Replaces the advice for the step. */
   readonly advice?: string;
 }
@@ -70,8 +72,16 @@ export const PeerError = errorKind("PeerError", {
   TUNNEL_FAILED: ({ endpoint, reason }: { endpoint: string; reason: string; status: number }) =>
     `no tunnel to ${endpoint}: ${reason}`,
   /** A different node responds at the endpoint, or one that cannot prove its identity. */
-  IDENTITY_MISMATCH: ({ endpoint, expected, actual }: { endpoint: string; expected: string; actual: string }) =>
-    `${endpoint}: expected node ${expected}, found ${actual}; correct the node id or the address`,
+  IDENTITY_MISMATCH: ({
+    endpoint,
+    expected,
+    actual,
+  }: {
+    endpoint: string;
+    expected: string;
+    actual: string;
+    lacksProof?: true;
+  }) => `${endpoint}: expected node ${expected}, found ${actual}; correct the node id or the address`,
   PIN_MISMATCH: ({ endpoint, actual }: { endpoint: string; actual: string }) =>
     `${endpoint}: its certificate's key is ${actual}, which no pin names; correct the pins or the address`,
   /** Its certificate is not from a CA that is trusted for it. */

@@ -78,6 +78,8 @@ function problemOf({ code, severity, message }: ProblemSummary): ProblemSummary 
 const ANNOUNCED = {
   types: ["Accepted", "Ready", "Restricted", "CopiesSufficient"],
   badWhenTrue: new Set(["Restricted"]),
+  // The message may quote an excluded address, and more people can read Events than the object.
+  unquoted: ["Accepted"],
   isQuiet: (was: Condition | undefined, { type, status, reason }: Condition) => {
     if (type === "Ready") return reason !== "ReleaseTooOld" && reason !== "Suspended";
     // Good news only follows bad news.
@@ -89,8 +91,5 @@ export function collectionNotes(
   before: ArchiveCollectionStatus | undefined,
   after: ArchiveCollectionStatus,
 ): EventNote[] {
-  // The message may quote an excluded address, and more people can read Events than the object.
-  return notesOf(ANNOUNCED, before, after).map((event) =>
-    event.note.startsWith("Accepted:") ? { ...event, note: "see the Accepted condition" } : event,
-  );
+  return notesOf(ANNOUNCED, before, after);
 }

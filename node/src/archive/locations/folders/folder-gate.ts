@@ -146,5 +146,5 @@ function hasRoom({ mount, work }: Task, others: Iterable<Task>): boolean {
 }
 
 function refuse({ work, reject }: Task): void {
-  reject(new SourceError("UNREACHABLE", { location: work.root, reason: NOT_RESPONDING }));
+  reject(new SourceError("UNREACHABLE", { location: work.root, reason: NOT_RESPONDING, isSilent: true }));
 }

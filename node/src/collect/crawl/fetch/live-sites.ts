@@ -26,14 +26,19 @@ export interface LiveSitesParts
   readonly ignoreRobots?: readonly string[] | undefined;
 }
 
-/** Receives the result for one URL: its response, or a human-readable reason why there is none. */
-export type Settle = (url: string, response: FetchedPage | string) => Promise<void>;
+/**
+ * Receives the result for one URL: its response, or a human-readable reason why there is none.
+ *
+ * @param isUnreachable - the reason is that the site cannot be reached
+ */
+export type Settle = (url: string, response: FetchedPage | string, isUnreachable?: boolean) => Promise<void>;
 
 interface HostState {
   /** Before the next request. */
   pauseMs: number;
   /** Why no more requests are sent to the host. */
   refusal: string | undefined;
+  isUnreachable: boolean;
 }
 
 export class LiveSites {
@@ -92,11 +97,11 @@ export class LiveSites {
   }
 
   async #fetchFromHost(urls: readonly string[], settle: Settle, signal: AbortSignal): Promise<void> {
-    const host: HostState = { pauseMs: 0, refusal: undefined };
+    const host: HostState = { pauseMs: 0, refusal: undefined, isUnreachable: false };
     for (const url of urls) {
       signal.throwIfAborted();
       if (host.refusal === undefined) await this.#fetch(url, host, settle, signal);
-      else await settle(url, host.refusal);
+      else await settle(url, host.refusal, host.isUnreachable);
     }
   }
 
@@ -118,7 +123,8 @@ export class LiveSites {
       signal.throwIfAborted();
       if (!(error instanceof PeerError)) throw storageErrorOf(error, this.#folder) ?? error;
       host.refusal = refusalOf(error);
-      await settle(url, host.refusal);
+      host.isUnreachable = true;
+      await settle(url, host.refusal, host.isUnreachable);
     }
   }
 

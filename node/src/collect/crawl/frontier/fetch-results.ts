@@ -28,6 +28,16 @@ const RETRIED = {
   site: `(${FAILED} OR ${isOneOf(["login", "robots", "host-limit"])})`,
 };
 
+/** The values with which a problem is stored in `urls`. */
+export function problemColumns({
+  kind,
+  detail,
+  facts = {},
+}: Problem): Record<"kind" | "detail" | "facts", string | null> {
+  if (detail === undefined) return { kind, detail: null, facts: null };
+  return { kind, detail: detail.slice(0, MAX_DETAIL_CHARS), facts: JSON.stringify(facts) };
+}
+
 export class FetchResults {
   readonly #database: DatabaseSync;
   readonly #findings: Findings;
@@ -115,13 +125,12 @@ export class FetchResults {
     ).run(...values);
   }
 
-  recordProblem(id: number, { kind, detail }: Problem): void {
-    prepared(this.#database, "UPDATE urls SET problem = :kind, detail = :detail WHERE id = :id").run({
-      kind,
-      detail: detail?.slice(0, MAX_DETAIL_CHARS) ?? null,
+  recordProblem(id: number, problem: Problem): void {
+    prepared(this.#database, "UPDATE urls SET problem = :kind, detail = :detail, facts = :facts WHERE id = :id").run({
+      ...problemColumns(problem),
       id,
     });
-    this.#findings.countProblems(kind, 1);
+    this.#findings.countProblems(problem.kind, 1);
   }
 
   #recordResponse({ target, result, redirect, status, bytes, payload, recordedIn }: Settled): void {

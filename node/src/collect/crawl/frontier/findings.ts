@@ -1,10 +1,12 @@
 /** Records a crawl's findings in its database: page problems and crawler traps. */
+
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../../archive/storage/database.ts";
 import { type CrawlReport, MAX_EXAMPLES, MAX_TRAPS, type ProblemKind, type TrapKind } from "../report/crawl-report.ts";
 import { LONGEST_SERIES, longestSeries, shapeOf } from "../report/page-fingerprint.ts";
 import { withoutSessions } from "../report/reported-urls.ts";
 import { PageOmissions } from "./page-omissions.ts";
+import type { ProblemFacts } from "./problem-facts.ts";
 import { StepMatches } from "./step-matches.ts";
 import { unrecordedIn } from "./unrecorded-urls.ts";
 
@@ -20,6 +22,8 @@ export interface Problem {
   readonly kind: ProblemKind;
   /** Such as the reason of a failure. */
   readonly detail?: string | undefined;
+  /** Stored only together with a `detail`. */
+  readonly facts?: ProblemFacts;
 }
 
 export class Findings {

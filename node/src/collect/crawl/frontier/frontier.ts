@@ -11,10 +11,11 @@ import type { CrawlReport } from "../report/crawl-report.ts";
 import type { CrawlState } from "../run/crawl-calls.ts";
 import { hasEnded } from "../run/crawl-calls.ts";
 import type { OpenFile } from "../warc/warc-writer.ts";
-import { FetchResults, MAX_DETAIL_CHARS } from "./fetch-results.ts";
+import { FetchResults, MAX_DETAIL_CHARS, problemColumns } from "./fetch-results.ts";
 import { Findings, type Problem } from "./findings.ts";
 import { MIGRATIONS } from "./frontier-schema.ts";
 import { OrderedSites } from "./ordered-sites.ts";
+import { openProblemFacts } from "./problem-facts.ts";
 import { QueueOrder, STAGES, type Stage } from "./queue-order.ts";
 import { QueuedLinks } from "./queued-links.ts";
 import { RunClock } from "./run-clock.ts";
@@ -22,7 +23,7 @@ import type { SeedList } from "./seed-list.ts";
 import { keepSeedResults } from "./seed-results.ts";
 import { seedsWithoutPage } from "./seeds-without-page.ts";
 import { keepSketch, type SiteFindings, siteFindings } from "./site-findings.ts";
-import { IS_SKIPPED_START } from "./skipped-pages.ts";
+import { isSkippedStart } from "./skipped-pages.ts";
 import { StoredControls } from "./stored-controls.ts";
 import {
   type FetchResult,
@@ -81,7 +82,10 @@ export class Frontier {
   /** @param maxUrlChars - limit for all URLs of a run; further links are not followed @throws {StorageError} */
   constructor(file: string, maxUrlChars?: number) {
     this.#database = openForWriting(file, MIGRATIONS);
-    inTransaction(this.#database, () => openTrapTables(this.#database));
+    inTransaction(this.#database, () => {
+      openTrapTables(this.#database);
+      openProblemFacts(this.#database);
+    });
     this.order = new QueueOrder(this.#database);
     this.clock = new RunClock(this.#database);
     this.#findings = new Findings(this.#database);
@@ -259,7 +263,7 @@ export class Frontier {
 
   /** Whether the run has skipped a start page that was taken down. Its site is then not to blame for a lack of pages. */
   get hasSkippedStart(): boolean {
-    return prepared(this.#database, `SELECT 1 FROM urls WHERE ${IS_SKIPPED_START}`).get() !== undefined;
+    return prepared(this.#database, `SELECT 1 FROM urls WHERE ${isSkippedStart(this.#database)}`).get() !== undefined;
   }
 
   /** The names of the files that have records of this run. */
@@ -395,19 +399,14 @@ export class Frontier {
   }
 
   /** Settles all queued URLs of a host. @param level - the highest level to settle; other links stay */
-  giveUp(
-    host: string,
-    result: "failed" | "excluded",
-    { kind, detail }: Problem,
-    level: number = Number.MAX_SAFE_INTEGER,
-  ): void {
+  giveUp(host: string, result: "failed" | "excluded", problem: Problem, level: number = Number.MAX_SAFE_INTEGER): void {
     inTransaction(this.#database, () => {
       const { changes } = prepared(
         this.#database,
-        `UPDATE urls SET state = :result, problem = :kind, detail = :detail
+        `UPDATE urls SET state = :result, problem = :kind, detail = :detail, facts = :facts
          WHERE state = 'waiting' AND host = :host AND level <= :level`,
-      ).run({ result, kind, detail: detail?.slice(0, MAX_DETAIL_CHARS) ?? null, host, level });
-      this.#findings.countProblems(kind, Number(changes));
+      ).run({ result, ...problemColumns(problem), host, level });
+      this.#findings.countProblems(problem.kind, Number(changes));
     });
   }
 

@@ -1,4 +1,5 @@
 /** The sites that a run was handed, with their seeds and their files, in the database of the crawl. */
+
 import type { DatabaseSync } from "node:sqlite";
 import { withoutSession } from "../../../archive/captures/session-ids.ts";
 import { inTransaction, prepared } from "../../../archive/storage/database.ts";
@@ -6,6 +7,7 @@ import { type CrawlScope, Scope, siteOf } from "../scope/scope.ts";
 import type { SiteProgress, SiteTask } from "../sites/site-orders.ts";
 import type { FetchResults } from "./fetch-results.ts";
 import { countIncomplete, IS_URL_CUT_SHORT, IS_URL_QUEUE_FULL } from "./page-omissions.ts";
+import { factsOf } from "./problem-facts.ts";
 import { IS_START } from "./queue-order.ts";
 import type { QueuedLinks } from "./queued-links.ts";
 import { seedListOf } from "./seed-list.ts";
@@ -110,7 +112,7 @@ export class OrderedSites {
     return states.some((state) => exists.get({ site, state }) !== undefined);
   }
 
-  totalsOf(site: string): UrlTotals & Pick<SiteProgress, "failed" | "problems"> {
+  totalsOf(site: string): UrlTotals & Pick<SiteProgress, "failed" | "problems" | "connection"> {
     const failed = this.#sql("SELECT count(*) AS urls FROM urls WHERE site = ? AND state = 'failed'").get(site);
     const totals = urlTotals(this.#database, "site", site);
     const incomplete = countIncomplete(this.#database, "site", site);
@@ -122,7 +124,17 @@ export class OrderedSites {
       ...(cutShort > 0 && { "cut-short": cutShort }),
       ...(queueFull > 0 && { "queue-full": queueFull }),
     };
-    return { ...totals, problems, failed: Number(failed?.["urls"]) };
+    const connection = totals.result === "unreachable" ? this.#connectionOf(site) : undefined;
+    return { ...totals, problems, failed: Number(failed?.["urls"]), ...(connection !== undefined && { connection }) };
+  }
+
+  /** Reads the seed whose `detail` the totals show. */
+  #connectionOf(site: string): string | undefined {
+    const row = this.#sql(
+      `SELECT problem, detail, facts FROM (SELECT *, min(id) OVER (PARTITION BY problem) AS first_id FROM urls WHERE site = ?)
+       WHERE depth = 0 AND level = 0 AND detail NOT NULL ORDER BY first_id, detail LIMIT 1`,
+    ).get(site);
+    return row && factsOf(row).connection;
   }
 
   /** Records that a site is complete only with these files. */

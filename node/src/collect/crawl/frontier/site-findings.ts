@@ -1,9 +1,11 @@
 /** Reads from a crawl's database how the current run went for a site: the result of its start page, and how many URLs failed. */
+
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../../archive/storage/database.ts";
 import type { SiteRun } from "../../../model/sites/site-history.ts";
 import type { ProblemKind } from "../report/crawl-report.ts";
 import { withoutSessions } from "../report/reported-urls.ts";
+import { factsColumn, factsOf, type ProblemFacts } from "./problem-facts.ts";
 import { IS_PAGE } from "./url-totals.ts";
 
 /** The result of fetching a crawl's start URL, after following all its redirects. */
@@ -11,7 +13,7 @@ export interface StartPage {
   readonly url: string;
   readonly problem?: ProblemKind | undefined;
   readonly status?: number | undefined;
-  readonly detail?: string | undefined;
+  readonly facts: ProblemFacts;
   /** Short hashes of the page's words and links, from `pageSketch`. They show whether other content has replaced the site. */
   readonly sketch?: string | undefined;
 }
@@ -67,7 +69,8 @@ export function siteFindings(database: DatabaseSync, hasEnded: boolean): SiteFin
 export function startPageOf(database: DatabaseSync, seed: number): StartPage | undefined {
   const row = prepared(
     database,
-    `SELECT coalesce(url, key) AS url, state, status, detail, coalesce(problem, iif(state = 'failed', 'unreachable', NULL)) AS problem
+    `SELECT coalesce(url, key) AS url, state, status, detail, ${factsColumn(database)} AS facts,
+       coalesce(problem, iif(state = 'failed', 'unreachable', NULL)) AS problem
      FROM urls WHERE seed = ? AND depth = 0 AND level = 0 AND origin IS NULL
        AND (sent IS NULL OR problem NOT NULL OR state <> 'fetched') ORDER BY id LIMIT 1`,
   ).get(seed);
@@ -76,7 +79,7 @@ export function startPageOf(database: DatabaseSync, seed: number): StartPage | u
     url: withoutSessions(String(row["url"])),
     problem: (row["problem"] ?? undefined) as StartPage["problem"],
     status: (row["status"] ?? undefined) as StartPage["status"],
-    detail: (row["detail"] ?? undefined) as StartPage["detail"],
+    facts: factsOf(row),
   };
 }
 

@@ -3,7 +3,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../../archive/storage/database.ts";
 import type { ProblemKind } from "../report/crawl-report.ts";
 import { withoutSessions } from "../report/reported-urls.ts";
-import { IS_SKIPPED_START } from "./skipped-pages.ts";
+import { isSkippedStart } from "./skipped-pages.ts";
 
 /**
  * `limited`: `hostLimits` left URLs out. `interrupted`: the run reached a limit or was stopped, perhaps before it got anything.
@@ -48,7 +48,7 @@ export function urlTotals(database: DatabaseSync, column: "seed" | "site", value
     database,
     `SELECT problem, count(*) AS urls, total(bytes) AS bytes, total(${IS_PAGE}) AS requestedPages,
        total(${HAS_PAGE}) AS pages, total(state IN ('waiting', 'running', 'held')) AS open,
-       total(state = 'failed') AS failed, total(${IS_SKIPPED_START}) AS skippedStarts,
+       total(state = 'failed') AS failed, total(${isSkippedStart(database)}) AS skippedStarts,
        min(iif(depth = 0 AND level = 0, detail, NULL)) AS detail
      FROM urls WHERE ${column} = ? GROUP BY problem ORDER BY min(id)`,
   ).all(value) as unknown as readonly Group[];

@@ -395,9 +395,9 @@ export class CrawlRun {
       return;
     }
     const failure = failureOf(error);
-    const { detail, isRefused } = failure;
+    const { detail, facts, isRefused } = failure;
     const isGivenUp = this.#backOff(target, { host, pauseMs }, failure) || isRefused;
-    const problem: Problem = { kind: "unreachable", detail };
+    const problem: Problem = { kind: "unreachable", detail, facts };
     if (isGivenUp) frontier.giveUp(host, "failed", problem);
     if (isGivenUp || isLastAttempt(target)) {
       this.#giveUp(target, problem);

@@ -39,19 +39,25 @@ export interface PreviewInput {
   readonly reserveBytes: number;
 }
 
+/** Why a page was not read. */
+interface Unread {
+  readonly failure: string;
+  readonly isUnreachable: boolean;
+}
+
 const GROUPS: readonly LinkGroup[] = ["followed", "resources", "outside", "pattern", "robots"];
 const LIMITS = { seeds: 3, examples: 15, redirects: 10, bytes: 16 * 1024 ** 2, ms: 20_000 } as const;
-const NO_RESPONSE = /^(?:the site cannot be reached|no response)/;
 /** Finds all links, so that those outside the scope can be shown. */
 const EVERYTHING = { isInScope: () => true, maxDepth: Number.POSITIVE_INFINITY };
 
 export function previewScope(input: PreviewInput): Promise<readonly SeedPreview[]> {
   const { urls, withoutScheme } = seedListOf(input.settings);
   const previews = urls.slice(0, LIMITS.seeds).map(async (seed) => {
-    const first = await previewSeed(seed, urls, input);
-    const isSilent = first.url === seed && first.failure !== undefined && NO_RESPONSE.test(first.failure);
+    const { isUnreachable, ...first } = await previewSeed(seed, urls, input);
+    const isSilent = first.url === seed && isUnreachable === true;
     if (!isSilent || !withoutScheme.has(seed) || hasSecrets(input.settings)) return first;
-    return previewSeed(seed.replace(/^https:/, "http:"), urls, input);
+    const { isUnreachable: _, ...second } = await previewSeed(seed.replace(/^https:/, "http:"), urls, input);
+    return second;
   });
   return Promise.all(previews);
 }
@@ -60,7 +66,7 @@ async function previewSeed(
   seed: string,
   seeds: readonly string[],
   { settings, folder, reserveBytes }: PreviewInput,
-): Promise<SeedPreview> {
+): Promise<SeedPreview & Partial<Unread>> {
   const isExcluded = urlMatcher(settings.exclude ?? []);
   if (isExcluded(seed)) return { seed, url: seed, groups: [{ group: "pattern", count: 1, examples: [seed] }] };
   const sites = new LiveSites({
@@ -75,7 +81,7 @@ async function previewSeed(
   });
   try {
     const { url, found } = await followRedirects(sites, seed);
-    if (typeof found === "string") return { seed, url, failure: found, groups: [] };
+    if ("failure" in found) return { seed, url, ...found, groups: [] };
     const scope = new Scope(settings.scope, seeds);
     for (const added of seedsAfter({ from: seed, to: url, robots: sites.robotsUrl(seed) })) scope.add(added);
     const isTaken = (link: string) => (scope.includes(link) ? settings.depth !== 0 : settings.linkedPages === true);
@@ -99,24 +105,24 @@ async function previewSeed(
 }
 
 /** @returns the last page, or why it could not be read */
-async function followRedirects(sites: LiveSites, seed: string): Promise<{ url: string; found: PageAnalysis | string }> {
+async function followRedirects(sites: LiveSites, seed: string): Promise<{ url: string; found: PageAnalysis | Unread }> {
   const signal = AbortSignal.timeout(LIMITS.ms);
   let target: Target = { url: seed, depth: 0, level: 0, hops: 0 };
   while (target.hops <= LIMITS.redirects) {
     const found = await read(sites, target, signal);
-    if (typeof found === "string" || found.redirect?.target === undefined) return { url: target.url, found };
+    if ("failure" in found || found.redirect?.target === undefined) return { url: target.url, found };
     for (const cookie of found.redirect.cookies) sites.cookies.set(target.url, cookie);
     target = found.redirect.target;
   }
-  return { url: target.url, found: `more than ${LIMITS.redirects} redirects` };
+  return { url: target.url, found: { failure: `more than ${LIMITS.redirects} redirects`, isUnreachable: false } };
 }
 
-async function read(sites: LiveSites, target: Target, signal: AbortSignal): Promise<PageAnalysis | string> {
-  let found: PageAnalysis | string = `no response within ${LIMITS.ms / 1_000} s`;
+async function read(sites: LiveSites, target: Target, signal: AbortSignal): Promise<PageAnalysis | Unread> {
+  let found: PageAnalysis | Unread = { failure: `no response within ${LIMITS.ms / 1_000} s`, isUnreachable: true };
   const fetched = sites.fetchAll(
     { urls: [target.url], cause: causeOf(target) },
-    async (_url, page) => {
-      found = typeof page === "string" ? page : await linksOf(page, target, EVERYTHING);
+    async (_url, page, isUnreachable = false) => {
+      found = typeof page === "string" ? { failure: page, isUnreachable } : await linksOf(page, target, EVERYTHING);
     },
     signal,
   );

@@ -52,6 +52,8 @@ export interface SiteProgress {
   readonly problems: Readonly<Partial<Record<ProblemKind | "incomplete" | "cut-short" | "queue-full", number>>>;
   /** Why the first failed seed failed, such as `status 403`. */
   readonly detail?: string;
+  /** If the site is unreachable, why that seed got no response; see `ProblemFacts`. */
+  readonly connection?: string;
   /** The files with its records and with the payloads of this run that they refer to. Empty until it ends or hands over. */
   readonly files: readonly { readonly hash: string; readonly size: number }[];
 }

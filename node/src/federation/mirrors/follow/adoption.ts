@@ -1,6 +1,6 @@
 /** Decides whether the collection of a mirror is orphaned. Adopting it lets the holder's staff read all of it. Pure. */
 import { isPeerError, PeerError } from "../../../platform/outgoing/errors.ts";
-import { REFUSALS } from "../../peers/trust.ts";
+import { isRefusedAsOwn } from "../../peers/route-failures.ts";
 import { RecordError } from "../records/errors.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
 import { MirrorError } from "./errors.ts";
@@ -22,8 +22,7 @@ const REMEDY = "ask its administrator first; if its key was stolen, or it is los
 export function contactAfter(error: unknown): OwnerContact {
   if (isPeerError(error, ["NOT_TRUSTED"])) return "distrusted";
   // An archive that was restored without its key reaches itself at the former owner's address.
-  if (error instanceof PeerError && error.code === "NOT_ADMITTED")
-    return error.details.reason.startsWith(REFUSALS.own) ? "silent" : "refuses";
+  if (error instanceof PeerError && error.code === "NOT_ADMITTED") return isRefusedAsOwn(error) ? "silent" : "refuses";
   return error instanceof RecordError || isPeerError(error, ["TOO_MANY", "VERSION_UNSUPPORTED"])
     ? "responds"
     : "silent";

@@ -20,8 +20,8 @@ test.each([
   ["a refusal of the proxy", failed({ step: "proxy-rules", proxyStatus: 403 }), false],
   ["a site that quotes a timeout", failed({ siteCause: "not-http", reason: "connect-timeout: timed out" }), false],
 ])("whether %s may be an outage", (_name, error, expected) => {
-  const { detail } = failureOf(namedFailure(error, "http://a.example/"));
-  expect(isSilent({ result: "unreachable", bytes: 0, detail })).toBe(expected);
+  const { facts } = failureOf(namedFailure(error, "http://a.example/"));
+  expect(isSilent({ result: "unreachable", bytes: 0, ...facts })).toBe(expected);
 });
 
 test("silent sites are reported while others respond", () => {

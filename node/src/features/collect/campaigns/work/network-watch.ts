@@ -17,8 +17,12 @@ const OUTAGE_SITES = 3;
 /** The pause after each attempt. After the last, silent sites are reported, so that a list of dead sites ends too. */
 const PAUSES_MS = [10_000, 30_000, 90_000, 270_000, 810_000] as const;
 
-export const isSilent = ({ result, bytes, detail = "" }: Pick<SiteProgress, "result" | "bytes" | "detail">): boolean =>
-  result === "unreachable" && bytes === 0 && SILENCE.some((cause) => detail.startsWith(`${cause}: `));
+export const isSilent = ({
+  result,
+  bytes,
+  connection,
+}: Pick<SiteProgress, "result" | "bytes" | "connection">): boolean =>
+  result === "unreachable" && bytes === 0 && SILENCE.some((cause) => cause === connection);
 
 export class NetworkWatch {
   #respondedMs = 0;
