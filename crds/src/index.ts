@@ -8,6 +8,8 @@ export * from "./archive-node.ts";
 export * from "./conditions/archive-collection.ts";
 export * from "./conditions/crawl.ts";
 export * from "./conditions/federation-group.ts";
+export * from "./conditions/phrases.ts";
+export { isPresentOnlyIfTrue, needsNoStep } from "./conditions/shared.ts";
 export * from "./conditions.ts";
 export * from "./crawl.ts";
 export * from "./errors.ts";

@@ -2,6 +2,7 @@
  * Infers from a machine's pods whether the machine is down, because neither the operator nor the kubectl plugin reads the Node
  * objects of Kubernetes. Both programs use this file, so that they report the same. Pure.
  */
+import { AWAIT_FAILOVER } from "./conditions/phrases.ts";
 
 interface PodCondition {
   readonly type: string;
@@ -35,7 +36,7 @@ export function machineRemedy(machine: string): string {
  * so nobody should take the risk of the taint to speed it up.
  */
 export function failoverRemedy(machine: string): string {
-  return `check machine ${machine}, and wait for the failover, which needs no taint and no deletion of the pod`;
+  return `check machine ${machine}, and ${AWAIT_FAILOVER}, which needs no taint and no deletion of the pod`;
 }
 
 /**

@@ -8,7 +8,9 @@ import {
   CRAWL_CONDITIONS,
   FEDERATION_GROUP_CONDITIONS,
   FEDERATION_PEER_CONDITIONS,
+  isPresentOnlyIfTrue,
   type KindName,
+  needsNoStep,
   SYNC_POLICY_CONDITIONS,
 } from "@archivestream/crds";
 import type { Condition, KubeObject } from "./cluster.ts";
@@ -36,14 +38,14 @@ export function isUnhealthy(object: KubeObject, condition: Condition): boolean {
   const { type, status } = condition;
   // A Crawl that has not ended has no problem for that reason.
   if (type === "Complete") return false;
-  const isOnlyTrue = definitionOf(object, condition)?.meaning.startsWith("Present and True only") === true;
+  const isOnlyTrue = isPresentOnlyIfTrue(definitionOf(object, condition)?.meaning);
   return isOnlyTrue || type === "Conflicted" ? status === "True" : status !== "True";
 }
 
 /** @returns undefined if there is nothing to do, or the reason is that of a later release */
 export function remedyOf(object: KubeObject, condition: Condition): string | undefined {
   const remedy = definitionOf(object, condition)?.reasons[condition.reason ?? ""];
-  return typeof remedy !== "string" || remedy.startsWith("Nothing to do") ? undefined : remedy.replaceAll("`", "");
+  return typeof remedy !== "string" || needsNoStep(remedy) ? undefined : remedy.replaceAll("`", "");
 }
 
 type Reported = NonNullable<ArchiveCollectionStatus["problems"]>;

@@ -2,7 +2,7 @@
  * `kubectl archive why`: follows the chain from an object that is not ready, or a file that was not copied, to the
  * cause, and says what to do. The remedies are those of the reference pages.
  */
-import { isMachineDown, LABELS } from "@archivestream/crds";
+import { isMachineDown, LABELS, onDownMachine } from "@archivestream/crds";
 import { MISSING_REASONS, type MissingReason, parseHash } from "@archivestream/node/contract";
 import { outputOf } from "./archive-command.ts";
 import { type Cluster, type Condition, isOutOfReach, type KubeObject, UserError } from "./cluster.ts";
@@ -130,7 +130,7 @@ async function podFindings(cluster: Cluster, { metadata }: KubeObject): Promise<
 function podFacts(pod: KubeObject): readonly string[] {
   const { status = {} } = pod;
   const conditions = status.conditions ?? [];
-  if (isMachineDown(conditions)) return [`is on machine ${machineOf(pod)}, which is down or cut off`];
+  if (isMachineDown(conditions)) return [onDownMachine(String(machineOf(pod)))];
   if (conditions.some(({ type, status: isReady }) => type === "Ready" && isReady === "True")) return [];
   const scheduled = conditions.find(({ type, status: isTrue }) => type === "PodScheduled" && isTrue === "False");
   const containers = ["initContainerStatuses", "containerStatuses"].flatMap(

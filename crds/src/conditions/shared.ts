@@ -8,6 +8,10 @@ export interface ConditionDefinition {
   readonly reasons: Reasons;
 }
 
+/** The definitions are the text of the reference. These two beginnings are a format, which the kubectl plugin reads. */
+export const isPresentOnlyIfTrue = (meaning = ""): boolean => meaning.startsWith("Present and True only");
+export const needsNoStep = (reasonText: string): boolean => reasonText.startsWith("Nothing to do");
+
 export const READY_PENDING = "The operator has not finished reconciling the object yet. Wait.";
 
 export const accepted = {

@@ -64,8 +64,16 @@ export class KubeError extends Error {
  * permission.
  */
 export function isOverQuota(error: unknown): boolean {
-  return error instanceof KubeError && error.code === "FORBIDDEN" && /exceeded quota/.test(error.message);
+  return error instanceof KubeError && error.code === "FORBIDDEN" && isQuotaRefusal(error.message);
 }
+
+/** The same for a message of the API server, as an Event quotes it. */
+export function isQuotaRefusal(said = ""): boolean {
+  return said.includes("exceeded quota");
+}
+
+/** Captures the name of the quota, and what was requested. */
+export const QUOTA_DETAILS = /exceeded quota: ([^,]+), requested: (.+?), used: .*$/;
 
 /** `metav1.Status` as far as we read it. */
 interface Status {

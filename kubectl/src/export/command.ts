@@ -1,6 +1,8 @@
 /** `kubectl archive export`: prints what was set in the browser, by command or by invitation as manifests. */
+
 import { type ArchiveNode, type FederationPeer, GROUP, KINDS } from "@archivestream/crds";
 import type { UserSetting } from "@archivestream/node/contract";
+import { isUnknownCommand } from "@archivestream/node/contract";
 import { outputOf } from "../archive-command.ts";
 import { type Cluster, isOutOfReach, type KubeObject, UserError } from "../cluster.ts";
 import { exportOf } from "./documents.ts";
@@ -25,7 +27,7 @@ async function settingsOf(cluster: Cluster, archive: KubeObject): Promise<readon
   try {
     return JSON.parse(await outputOf(cluster, archive, "settings", "--json")) as readonly UserSetting[];
   } catch (error) {
-    if (!(error instanceof UserError && /unknown (?:command|operation)/.test(error.message))) throw error;
+    if (!(error instanceof UserError && isUnknownCommand(error.message))) throw error;
     throw new UserError(
       `ArchiveNode ${archive.metadata.name} runs a release that cannot list its settings; upgrade it`,
     );

@@ -2,7 +2,9 @@
  * `kubectl archive rebuild`: stops an archive, rebuilds the indexes on its volumes, and starts it again. All progress is
  * in the cluster, so the same command continues after an interruption.
  */
+
 import { ANNOTATIONS } from "@archivestream/crds";
+import { withoutJournalRepair } from "@archivestream/node/contract";
 import { type Cluster, type KubeObject, UserError } from "../cluster.ts";
 import { confirm } from "../confirm.ts";
 import { fileStoreOf, primaryPod } from "../promote.ts";
@@ -157,10 +159,9 @@ function failureOf(run: Run, archive: KubeObject, members: readonly string[]): s
  */
 function printRuns(name: string, runs: readonly Run[]): void {
   for (const { member, output } of runs) {
-    const text = output
+    const text = withoutJournalRepair(output)
       .replaceAll("archive-node journal accept", `kubectl archive rebuild ${name} --accept`)
-      .replaceAll("archive-node rebuild --data DIR", `kubectl archive rebuild ${name}`)
-      .replaceAll(": run archive-node journal repair", "");
+      .replaceAll("archive-node rebuild --data DIR", `kubectl archive rebuild ${name}`);
     print(text.replaceAll(/^(archive-node: )?/gm, `${claimName(member)}: `));
   }
 }

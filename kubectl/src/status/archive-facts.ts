@@ -43,6 +43,5 @@ export function archiveFacts(archive: KubeObject, surroundings: Surroundings): r
 /** With the problems that `status` leaves out, and without a step that is this command. */
 function inFull(archive: KubeObject, cause: Issue): Issue {
   const all = cause.condition === "ProblemFree" ? conditionOf(archive, "ProblemFree")?.message : undefined;
-  const isCircular = /Run kubectl archive why \S+ -n /.test(cause.remedy ?? "");
-  return { ...cause, message: all ?? cause.message, remedy: isCircular ? undefined : cause.remedy };
+  return { ...cause, message: all ?? cause.message, remedy: cause.refersToWhy ? undefined : cause.remedy };
 }

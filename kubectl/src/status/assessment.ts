@@ -1,5 +1,7 @@
 /** Decides which objects need attention, why, and what to do. Pure. */
+
 import type { ArchiveNodeStatus } from "@archivestream/crds";
+import { blamesStorage } from "@archivestream/crds";
 import type { Condition, KubeObject } from "../cluster.ts";
 import { CHECK_OPERATOR, conditionOf, isOutdated, isUnhealthy, otherProblems, remedyOf } from "../conditions.ts";
 import { archiveOf } from "../listing.ts";
@@ -192,8 +194,7 @@ function issuesOf(object: KubeObject, isAsleep: boolean, nowMs: number): readonl
   return causes.flatMap((condition) => {
     const isGate = ready?.status !== "True" && (condition.message === ready?.message || condition.type === "Ready");
     // Such as the claim for which a pod waits.
-    const isBlamed =
-      condition.type === "StorageReady" && ready?.message?.includes("see the StorageReady condition") === true;
+    const isBlamed = condition.type === "StorageReady" && blamesStorage(ready?.message);
     const isRecent = nowMs - Date.parse(condition.lastTransitionTime ?? "") < HANDOVER_MS;
     const severity = severityOf(object, condition, {
       isGate: isGate || isBlamed,
@@ -207,7 +208,7 @@ function issuesOf(object: KubeObject, isAsleep: boolean, nowMs: number): readonl
     const remedy = isOverdue
       ? `This takes too long. Run kubectl archive why ${object.kind.toLowerCase()}/${object.metadata.name} -n ${object.metadata.namespace}.`
       : remedyOf(object, condition);
-    return [{ severity, condition: type, reason, message, remedy }];
+    return [{ severity, condition: type, reason, message, remedy, ...(isOverdue && { refersToWhy: true }) }];
   });
 }
 

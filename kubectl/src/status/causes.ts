@@ -1,5 +1,14 @@
 /** Reduces the issues of an object to those that neither its other conditions nor other objects explain. Pure. */
-import type { ArchiveNodeStatus } from "@archivestream/crds";
+import {
+  type ArchiveNodeStatus,
+  advisesRevert,
+  archiveNamedIn,
+  lacksContainerConfig,
+  namesVariable,
+  problemsListedIn,
+  REVERT,
+  stepsIn,
+} from "@archivestream/crds";
 import { PROBLEM_KINDS, type ProblemCode } from "@archivestream/node/contract";
 import type { KubeObject } from "../cluster.ts";
 import { conditionOf } from "../conditions.ts";
@@ -86,25 +95,23 @@ export function causesOf(own: Assessed, around: readonly Assessed[]): Causes {
   return { causes: SEVERITIES.flatMap((severity) => all.filter((one) => one.severity === severity)), see: [...see] };
 }
 
-/** The operator's first step for a pod that fails with a change. */
-const REVERT = "correct or revert the last change";
-
 /** A container cannot be created without the Secret of one of its variables. Other Secrets keep no pod from starting. */
 function withoutBlockedPods(object: KubeObject, causes: readonly Issue[]): readonly Issue[] {
   const { message = "" } = conditionOf(object, "Available") ?? {};
-  const secret = causes.find((one) => one.condition === "ConfigSynced" && one.message.includes("spec.podTemplate.env"));
-  if (secret === undefined || !message.includes("CreateContainerConfigError")) return causes;
-  const remedy = message.includes(REVERT) ? `${REVERT}; or ${secret.remedy}` : secret.remedy;
+  const secret = causes.find((one) => one.condition === "ConfigSynced" && namesVariable(one.message));
+  if (secret === undefined || !lacksContainerConfig(message)) return causes;
+  const remedy = advisesRevert(message) ? `${REVERT}; or ${secret.remedy}` : secret.remedy;
   return causes
     .filter(({ condition, reason }) => condition !== "Available" && reason !== "TakesLong")
     .map((one) => (one === secret ? { ...one, remedy } : one));
 }
 
 function problemsIn(issue: Issue): readonly Issue[] {
-  return (issue.condition === "ProblemFree" ? partsOf(issue.message) : []).map((message) => {
-    const reason = codeOf(message);
-    return { reason, severity: isWarning(reason) ? "Warning" : "Problem", message, remedy: undefined };
-  });
+  return (issue.condition === "ProblemFree" ? problemsListedIn(issue.message) : []).map(
+    ({ code: reason, text: message }) => {
+      return { reason, severity: isWarning(reason) ? "Warning" : "Problem", message, remedy: undefined };
+    },
+  );
 }
 
 function fails({ issues }: Assessed, type: string): boolean {
@@ -159,7 +166,7 @@ function stoppedArchives({ object, issues }: Assessed, type: string, around: rea
   const dialled = issue.reason === "DialFailed" && isLocal ? target?.name : undefined;
   if (dialled === undefined && !waitsForArchive(issue)) return [];
   // An object that selects its archives by label may wait for any of the namespace.
-  const name = dialled ?? archiveOf(object) ?? /ArchiveNode ([a-z0-9-]+)/.exec(issue.message)?.[1];
+  const name = dialled ?? archiveOf(object) ?? archiveNamedIn(issue.message);
   return around.filter(
     (one) =>
       one.object.kind === "ArchiveNode" &&
@@ -199,28 +206,18 @@ function originsOfCopies(archive: Assessed, around: readonly Assessed[]): readon
   return origins.some(({ length }) => length === 0) ? [] : origins.flat();
 }
 
-/** The message of `ProblemFree` lists `CODE in pod NAME: TEXT` or just `CODE`. The remedy repeats its last words. */
-function partsOf(message: string): readonly string[] {
-  return message
-    .replace(/; the archive's page \/state has details$/, "")
-    .split(/; (?=[a-z]+(?:-[a-z]+)+(?: in pod |;|$))/);
-}
-
-const codeOf = (part: string): string => part.split(" ", 1)[0] ?? "";
-
 function withoutProblems(issue: Issue, isRepeated: (code: string) => boolean): readonly Issue[] {
   if (issue.severity === "Waiting") return [issue];
-  const parts = partsOf(issue.message).filter((part) => !isRepeated(codeOf(part)));
+  const parts = problemsListedIn(issue.message).filter(({ code }) => !isRepeated(code));
   if (parts.length === 0) return [];
-  return [{ ...issue, message: parts.join("; "), ...(parts.map(codeOf).every(isWarning) && { severity: "Warning" }) }];
+  const message = parts.map(({ text }) => text).join("; ");
+  return [{ ...issue, message, ...(parts.every(({ code }) => isWarning(code)) && { severity: "Warning" }) }];
 }
-
-/** The operator puts the next step after a semicolon. */
-const NEXT_STEP =
-  /; (?=(?:add|ask|change|check|choose|correct|create|delete|extend|give|install|kubectl|put|raise|remove|repair|repeat|replace|restore|run|see kubectl|set|shorten|to|unblock|upgrade|use) )/;
 
 /** The step in a message names the objects, so it replaces the general one of the reference. */
 function withOneRemedy(issue: Issue): Issue {
-  const at = issue.message.search(NEXT_STEP);
-  return at < 0 ? issue : { ...issue, message: issue.message.slice(0, at), remedy: issue.message.slice(at + 2) };
+  const found = stepsIn(issue.message);
+  if (found === undefined) return issue;
+  const { refersToWhy: _replaced, ...others } = issue;
+  return { ...others, message: found.fact, remedy: found.steps };
 }

@@ -11,4 +11,6 @@ export interface Issue {
   readonly reason: string;
   readonly message: string;
   readonly remedy: string | undefined;
+  /** The remedy only says to run `kubectl archive why`. */
+  readonly refersToWhy?: boolean;
 }

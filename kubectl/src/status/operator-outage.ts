@@ -1,4 +1,5 @@
 /** Whether an operator serves an archive, and how its absence is shown beside the archive's other causes. Pure. */
+import { awaitsFailover } from "@archivestream/crds";
 import type { KubeObject } from "../cluster.ts";
 import { OPERATOR } from "../listing.ts";
 import type { Issue } from "./issue.ts";
@@ -57,6 +58,6 @@ export function withStoppedOperator(causes: readonly Issue[], isReturning: boole
   });
 }
 
-function operatorText({ remedy = "" }: Issue): string {
-  return `the operator is down too${remedy.includes("wait for the failover") ? ", and the failover waits for it" : ""}`;
+function operatorText({ remedy }: Issue): string {
+  return `the operator is down too${awaitsFailover(remedy) ? ", and the failover waits for it" : ""}`;
 }

@@ -2,7 +2,14 @@
  * Finds problems of an archive's pods that the status of its ArchiveNode does not show yet. The operator writes that status, so
  * it is out of date if the operator itself ran on a machine that has failed. Pure.
  */
-import { type ArchiveNodeStatus, failoverRemedy, isMachineDown, machineRemedy } from "@archivestream/crds";
+import {
+  type ArchiveNodeStatus,
+  downMachinesIn,
+  failoverRemedy,
+  isMachineDown,
+  machineRemedy,
+  onDownMachine,
+} from "@archivestream/crds";
 import type { KubeObject } from "../cluster.ts";
 import { conditionOf } from "../conditions.ts";
 import { primaryPod } from "../promote.ts";
@@ -14,9 +21,8 @@ const START_MS = 60_000;
 
 export const machineOf = (pod: KubeObject): string | undefined => pod.spec?.["nodeName"] as string | undefined;
 
-/** The operator and `podIssue` use the same words. */
 export function namesDownMachine({ message }: Issue): boolean {
-  return /is on machine \S+, which is down or cut off/.test(message);
+  return downMachinesIn(message).length > 0;
 }
 
 /** @returns undefined if the pods are ready, or the status already reports those that are not */
@@ -34,12 +40,11 @@ export function podIssue(archive: KubeObject, pods: readonly KubeObject[], nowMs
   const machine = down?.pod && machineOf(down.pod);
   const isCounted = Number(archive.status?.["readyReplicas"] ?? 0) <= ready;
   // Only the message of `Ready` is certain to be shown.
-  const isNamed =
-    machine === undefined || conditionOf(archive, "Ready")?.message?.includes(`machine ${machine}, which is down`);
+  const isNamed = machine === undefined || downMachinesIn(conditionOf(archive, "Ready")?.message).includes(machine);
   if (isCounted && isNamed) return undefined;
   const count = `${ready} of ${wanted.length} pods ready${effectOf(ready, primary === undefined)}`;
   if (machine !== undefined) {
-    const message = `${count}: pod ${down?.name} is on machine ${machine}, which is down or cut off`;
+    const message = `${count}: pod ${down?.name} ${onDownMachine(machine)}`;
     return {
       severity: "Problem",
       reason: "MachineDown",
@@ -52,6 +57,7 @@ export function podIssue(archive: KubeObject, pods: readonly KubeObject[], nowMs
     reason: "PodsNotReady",
     message: `${count}: pod ${first.name} is ${first.pod === undefined ? "missing" : "not ready"}, which the status does not say yet`,
     remedy: `Run kubectl archive why ${archive.metadata.name} -n ${archive.metadata.namespace}.`,
+    refersToWhy: true,
   };
 }
 

@@ -1,6 +1,7 @@
 /** Errors of access checks, edits and settings. Codes appear in responses and logs: add new ones, never rename. */
 
 import { errorKind } from "../contract/coded-error.ts";
+import { noCollection } from "../contract/message-phrases.ts";
 import type { SettingKind, SettingOwner } from "../contract/settings/kinds.ts";
 import type { Role } from "./caller.ts";
 
@@ -19,7 +20,7 @@ export const AccessError = errorKind("AccessError", {
   /** Whole files of this collection require the token, because they may contain hidden captures. */
   CONTENT_RESTRICTED: (_details: { collection: string }) =>
     `the collection hides captures, which its files may hold: ${TOKEN_FIELD}`,
-  COLLECTION_UNKNOWN: ({ collection }: { collection: string }) => `no collection "${collection}" here`,
+  COLLECTION_UNKNOWN: ({ collection }: { collection: string }) => `${noCollection(collection)} here`,
   /** The caller may read a collection once the short wait for its holders has ended. */
   COLLECTION_OPENING: () => "a collection is unavailable for a few seconds after a failover: try again soon",
   /** The collection is a mirror. */

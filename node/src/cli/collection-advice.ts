@@ -1,11 +1,10 @@
 /** Adds a remedy to refusals that concern the choice of a collection. The archive cannot know which options were typed. */
+import { collectionRefusalIn } from "../contract/message-phrases.ts";
 
-/** It reads the message, because these refusals have several codes, which they share with others. */
 export function withCollectionAdvice(error: unknown, isOptionOmitted: boolean): unknown {
   if (!(error instanceof Error)) return error;
-  if (isOptionOmitted && /no collection "default"|collection "default" holds no /.test(error.message))
-    error.message += "; choose a collection with --collection NAME";
-  if (/no collection "[^"]*"( here)?($|[,;])/.test(error.message))
-    error.message += "; see archive-node collection list";
+  const { isUnknown, isAboutDefault } = collectionRefusalIn(error.message);
+  if (isOptionOmitted && isAboutDefault) error.message += "; choose a collection with --collection NAME";
+  if (isUnknown) error.message += "; see archive-node collection list";
   return error;
 }

@@ -2,7 +2,9 @@
  * Asks the user before a command removes files that this archive has promised a peer to keep, or of which no other archive is
  * known to have a copy. The command's output then names such files.
  */
+
 import type { Effects, RemovedCopies } from "../client/effects.ts";
+import { lackIn } from "../contract/message-phrases.ts";
 import { PREVIEW_SUFFIX } from "../contract/operation-calls.ts";
 import type { Call, OperationName } from "../features/operations.ts";
 import { OperationError } from "../operations/errors.ts";
@@ -54,11 +56,11 @@ async function questionBefore(name: OperationName, input: unknown, send: CallIfR
   }
   if (preview !== undefined) {
     const { code, message } = (await errorDocument(preview.error)).error;
-    // Two failures of the dry run have no error code of their own, and are recognised by their messages. "has no preview": the
-    // operation removes no files, so no question is needed. "no such operation": an earlier release may lack only the dry run
-    // and still remove files, so this does not count as a wrong request.
-    if (message.includes("has no preview")) return undefined;
-    if (WRONG_REQUEST.has(code) && !message.includes("no such operation")) throw preview.error;
+    const lack = lackIn(message);
+    // An operation without a preview removes no files, so no question is needed.
+    if (lack === "preview") return undefined;
+    // An earlier release may lack only the dry run and still remove files, so that does not count as a wrong request.
+    if (WRONG_REQUEST.has(code) && lack !== "operation") throw preview.error;
   }
   // The dry run gave no result, so the user is asked if the operation is declared as one that removes files. The kubectl plugin
   // does not include these declarations, so `mayRemove` fails there, and the user is always asked.

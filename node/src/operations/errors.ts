@@ -1,5 +1,7 @@
 /** Errors of operations, and of the ways to reach them. Codes appear in logs: add new ones, never rename. */
+
 import { errorKind } from "../contract/coded-error.ts";
+import { holdsNoFile, NO_PREVIEW, noCollection } from "../contract/message-phrases.ts";
 import type { AdmissionProblem } from "../model/collections/collection-holders.ts";
 
 export const OperationError = errorKind("OperationError", {
@@ -19,7 +21,7 @@ export const OperationError = errorKind("OperationError", {
   CHANGED_MEANWHILE: () => "it was created, changed or removed meanwhile; read it, and repeat your change",
   OPTION_UNSUPPORTED: ({ field }: { field: string }) =>
     `the running node is of an earlier release, which would ignore "${field}"; nothing was changed. Upgrade or restart it first`,
-  NO_PREVIEW: () => "this operation has no preview; nothing was changed",
+  NO_PREVIEW: () => `${NO_PREVIEW}; nothing was changed`,
   /** `listedBy` is the command that lists the entries. */
   ENTRY_UNKNOWN: ({ noun, name, listedBy }: { noun: string; name: string; listedBy?: string | undefined }) =>
     `there is no ${noun} "${name}"${listedBy === undefined ? "" : `; see archive-node ${listedBy}`}`,
@@ -31,8 +33,8 @@ export const OperationError = errorKind("OperationError", {
       : `${address} claims to be ${claims}. Confirm that with its owner, then run: archive-node peer add ` +
         `${address} --node-id ${claims}`,
   FILE_UNKNOWN: ({ collection, hash }: { collection: string; hash: string }) =>
-    `collection "${collection}" holds no file ${hash}; see archive-node collection files ${collection}`,
-  COLLECTION_UNKNOWN: ({ collection }: { collection: string }) => `this archive has no collection "${collection}"`,
+    `${holdsNoFile(collection)} ${hash}; see archive-node collection files ${collection}`,
+  COLLECTION_UNKNOWN: ({ collection }: { collection: string }) => `this archive has ${noCollection(collection)}`,
   NAME_AMBIGUOUS: ({ name, own }: { name: string; own: string }) =>
     `the declared collection "${name}" has no effect, because its name is or was the public name of "${own}"; ` +
     `write "${own}" if you mean that one, or rename the declared one`,

@@ -2,6 +2,7 @@
  * Peer records: a node's description of itself, signed with its service key and relayed unchanged by other nodes.
  * Fields that the schema does not define are kept, because the signature covers them too.
  */
+
 import { createHash, type KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
@@ -13,6 +14,7 @@ import { NodeIdSchema } from "../contract/documents/documents.ts";
 import { checkDelegation, DELEGATION_LIFETIME_MS, DelegationSchema } from "../contract/identity/delegation.ts";
 import { flawOfSuccession, type SignedSuccession, SignedSuccessionSchema } from "../contract/identity/succession.ts";
 import { ASFP_LIMITS } from "./limits.ts";
+import { type Skew, skewed } from "./record-refusals.ts";
 
 const Time = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 const Word = Type.String({ maxLength: 16 });
@@ -72,7 +74,12 @@ export function recordHash(signed: SignedPeerRecord): string {
 
 export type CheckedRecord =
   | { readonly signed: SignedPeerRecord; readonly record: PeerRecord; readonly serviceKey: KeyObject }
-  | { readonly refused: string };
+  | RefusedRecord;
+
+interface RefusedRecord {
+  readonly refused: string;
+  readonly skew?: Skew;
+}
 
 /**
  * Checks everything about a record: size, shape, delegation, signature and times, with two days of slack.
@@ -89,7 +96,7 @@ export function checkPeerRecord(value: unknown, nowMs: number): CheckedRecord {
   }
   const { record, sig } = signed;
   const late = outOfTime(record, nowMs);
-  if (late !== undefined) return { refused: late };
+  if (late !== undefined) return late;
   const checked = checkDelegation(record.delegation);
   if ("refused" in checked) return { refused: `its delegation: ${checked.refused}` };
   if (checked.delegation.node_id !== record.node_id) return { refused: "its delegation is of another node" };
@@ -105,16 +112,18 @@ function problemOf(succession: SignedSuccession, nodeId: string): string | undef
   return succession.succession.new === nodeId ? flawOfSuccession(succession) : "it leads to another node";
 }
 
-function outOfTime(record: PeerRecord, nowMs: number): string | undefined {
+function outOfTime(record: PeerRecord, nowMs: number): RefusedRecord | undefined {
   const slack = ASFP_LIMITS.clockSlackMs;
   const { not_before, not_after } = record.delegation.delegation;
-  if (record.expires_at <= record.issued_at) return "it ends before it begins";
-  if (record.expires_at - record.issued_at > ASFP_LIMITS.recordLifetimeMs) return "it is valid for more than 30 days";
-  if (record.issued_at > nowMs + slack) return "it was issued more than two days from now";
-  if (record.expires_at < nowMs - slack) return "it ended more than two days ago";
+  if (record.expires_at <= record.issued_at) return { refused: "it ends before it begins" };
+  if (record.expires_at - record.issued_at > ASFP_LIMITS.recordLifetimeMs)
+    return { refused: "it is valid for more than 30 days" };
+  if (record.issued_at > nowMs + slack) return skewed("it was issued", "future");
+  if (record.expires_at < nowMs - slack) return skewed("it ended", "past");
   // Limits how long a stolen service key stays usable.
-  if (not_after - not_before > DELEGATION_LIFETIME_MS + slack) return "its delegation is valid for more than 90 days";
-  if (not_before > nowMs + slack) return "its delegation begins more than two days from now";
-  if (not_after < nowMs - slack) return "its delegation ended more than two days ago";
+  if (not_after - not_before > DELEGATION_LIFETIME_MS + slack)
+    return { refused: "its delegation is valid for more than 90 days" };
+  if (not_before > nowMs + slack) return skewed("its delegation begins", "future");
+  if (not_after < nowMs - slack) return skewed("its delegation ended", "past");
   return undefined;
 }

@@ -4,7 +4,9 @@
  * `Reconciling`, `Stalled` and `Suspended` are present only while True; `lastTransitionTime` changes only with
  * `status`.
  */
+
 import type { Condition, ConditionStatus } from "@archivestream/crds";
+import { isQuotaRefusal } from "@archivestream/kube-runtime/client/api-errors.ts";
 
 /** A condition as a controller decides it; times and generation are added by {@link mergeConditions}. */
 export interface Verdict<T extends string = string> {
@@ -82,7 +84,7 @@ export function isPolicyRefusal(said: string): boolean {
  * The API server's refusal message, with the next step for the usual causes: a quota, a policy or a missing permission.
  */
 export function forbiddenMessage(said: string): string {
-  const next = /exceeded quota/.test(said)
+  const next = isQuotaRefusal(said)
     ? "raise that quota or free some of it"
     : isPolicyRefusal(said)
       ? "change the spec or that policy"

@@ -69,7 +69,7 @@ export function damagedColumn(ranges: readonly DamagedRange[], isBeyondLimits = 
   return JSON.stringify(isBeyondLimits ? ranges.map((range): StoredRange => ({ ...range, isBeyondLimits })) : ranges);
 }
 
-/** The condition for files that are worth reading again. Earlier versions stored only the message. */
+/** The condition for files that are worth reading again. Earlier versions stored only the message, whose wording is a format. */
 export const IS_UNFINISHED = `b.reason IS NOT NULL AND b.damaged ->> '$[0].isBeyondLimits' IS NULL
   AND b.reason NOT LIKE '%memory limit%'`;
 

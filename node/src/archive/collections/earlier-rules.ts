@@ -159,7 +159,7 @@ export class EarlierRules {
       const cause =
         `the collection ${collection} has files of an earlier one with this name, or of a backup, and keeps its restrictions ` +
         `(not in effect: ${inheritance.summary}): add them to its settings, or lift them on its settings page`;
-      return { collection, cause };
+      return { collection, cause, isInherited: true };
     });
   }
 

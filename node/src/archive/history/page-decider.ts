@@ -1,7 +1,7 @@
 /** How the journal says whose decision the takedown of a page was. Pure. */
 import type { Decider } from "./file-state.ts";
 
-/** Releases without `by` recognise the owner's takedowns by this reason. */
+/** Releases without `by` recognise the owner's takedowns by this reason, so its wording is a format. */
 const OWNERS_REASON = "Withdrawn by the owner of the collection";
 
 interface StoredDecision {

@@ -1,5 +1,7 @@
 /** Why a file was rejected. Codes are wire- and log-stable: add, never rename. */
+
 import { errorKind } from "../../contract/coded-error.ts";
+import { AGAIN_QUERY } from "../../contract/message-phrases.ts";
 
 type WithdrawnDetails = {
   hash: string;
@@ -15,7 +17,7 @@ export const IngestError = errorKind("IngestError", {
     `expected SHA-256 ${expected}, received ${actual}: send the file again`,
   /** The file was withdrawn from the collection. */
   WITHDRAWN: ({ hash, collection, withdrawnAt, isDateUnknown }: WithdrawnDetails) =>
-    `${hash} was withdrawn from collection "${collection}" at ${isDateUnknown ? "an unknown time" : withdrawnAt}: upload it with ?again=true to restore it`,
+    `${hash} was withdrawn from collection "${collection}" at ${isDateUnknown ? "an unknown time" : withdrawnAt}: upload it with ${AGAIN_QUERY} to restore it`,
   /** The file cannot be withdrawn by itself. */
   REPLACED: ({ hash, collection, longer }: { hash: string; collection: string; longer: string }) =>
     `nothing was withdrawn: ${hash} has grown, and collection "${collection}" has its captures in a longer file: withdraw single pages, or withdraw ${longer}. That also removes the captures that were added later: with --trash, the trash keeps them, and you can restore the file`,

@@ -4,6 +4,7 @@
  */
 
 import { messageOf } from "../../contract/coded-error.ts";
+import { cannotFollow } from "../../contract/message-phrases.ts";
 import { REPLICA_WAIT_MS } from "../../model/replicas/lacking-replicas.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
@@ -278,7 +279,7 @@ export class Follower implements Component {
     const reason = messageOf(error);
     const { isOutdated, isStale } = this.#parts.state;
     const effect = isOutdated || isStale ? "" : ". Reads still work; uploads are unavailable";
-    this.#reportProblem(`this read replica cannot follow the primary: ${reason}${effect}`);
+    this.#reportProblem(`${cannotFollow(reason)}${effect}`);
     // A replica that has never caught up would report archived pages as missing.
     if (this.#parts.memory.hasCaughtUp) this.#ready.resolve();
   }

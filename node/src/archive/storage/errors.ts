@@ -1,12 +1,14 @@
 /** Failures of the volume and of the index files on it. Codes are log-stable: add, never rename. */
+
 import { errorKind } from "../../contract/coded-error.ts";
 import { sizeText } from "../../contract/input/size-input.ts";
+import { REPAIR_JOURNAL } from "../../contract/message-phrases.ts";
 
 const DAMAGED_JOURNAL = "the journal is damaged";
 const REBUILD = "archive-node rebuild --data DIR (in Kubernetes: kubectl archive rebuild ARCHIVE)";
 export const REBUILD_ADVICE = `stop the node and run ${REBUILD}`;
 
-/** Recognises `JOURNAL_DAMAGED` in a stored report, which has no code. */
+/** Recognises `JOURNAL_DAMAGED` in a stored report, which has no code. So the beginning of its message is a format. */
 export const isAboutJournalDamage = (message: string | undefined): boolean =>
   message?.startsWith(DAMAGED_JOURNAL) === true;
 
@@ -16,7 +18,7 @@ export const StorageError = errorKind("StorageError", {
     `${file} is damaged (${reason}): ${REBUILD_ADVICE}; no archived file is lost`,
   /** Lines of the journal have changed since they were written. */
   JOURNAL_DAMAGED: ({ reason }: { reason: string }) =>
-    `${DAMAGED_JOURNAL} (${reason}), so restrictions could be lost: run archive-node journal repair`,
+    `${DAMAGED_JOURNAL} (${reason}), so restrictions could be lost: ${REPAIR_JOURNAL}`,
   /** A later version of the program wrote the index file, in a form this one does not know. */
   INDEX_NEWER: ({ file, version, known }: { file: string; version: number; known: number }) =>
     `${file} was written by a later version of archive-node (schema ${version}, this one knows up to ${known}): run that` +

@@ -149,6 +149,8 @@ export interface InvalidHead {
   readonly reason: string;
   /** Bytes that were searched for the end of a WARC header. */
   readonly scannedBytes?: number;
+  /** The data ended inside the header. */
+  readonly isCutOff?: true;
 }
 
 export type HeadOutcome = { readonly head: RecordHead } | InvalidHead;

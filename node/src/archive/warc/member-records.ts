@@ -10,7 +10,7 @@ import { MemberChain } from "./member-chain.ts";
 import { type MemberCodec, MemberDamage, type MemberRun, RUN_BYTES, WHOLE_FILE, type WholeMember } from "./members.ts";
 import { BLOCK_TRUNCATED, type OpenRecord, openRecord, type PendingPlace } from "./open-record.ts";
 import type { ArchiveEntry } from "./record.ts";
-import { HEADER_TRUNCATED, readHead, START_BYTES, skipEndMark, startsRecord, startsWithWarc } from "./record-head.ts";
+import { readHead, START_BYTES, skipEndMark, startsRecord, startsWithWarc } from "./record-head.ts";
 
 const CR = 0x0d;
 const LF = 0x0a;
@@ -244,7 +244,7 @@ class MemberPass {
       const start = this.stream.position;
       const outcome = yield* readHead(this.stream);
       if ("head" in outcome) return yield* this.#open(outcome.head, start);
-      if (!this.#isBlockComplete && isHeadStart(this.stream.ahead, outcome.reason)) {
+      if (!this.#isBlockComplete && (outcome.isCutOff || isHeadStart(this.stream.ahead))) {
         this.cutAt = start;
         return undefined;
       }
@@ -270,8 +270,7 @@ class MemberPass {
 }
 
 /** True for bytes that may begin a header whose rest is in the next member. */
-function isHeadStart(bytes: Uint8Array, reason: string): boolean {
-  if (reason === HEADER_TRUNCATED) return true;
+function isHeadStart(bytes: Uint8Array): boolean {
   return bytes.length < WARC_MAGIC.length && WARC_MAGIC.startsWith(Buffer.from(bytes).toString("latin1").toLowerCase());
 }
 const WARC_MAGIC = "warc/1";

@@ -10,6 +10,7 @@ import { MemberDamage } from "./members.ts";
 import type { ArchiveRecord, HeaderField, RecordBlock } from "./record.ts";
 
 export const BLOCK_TRUNCATED = "content-length beyond end of data";
+class BlockTruncated extends MemberDamage {}
 
 /** A place whose length is filled in when the end of the member is known. */
 export interface PendingPlace {
@@ -78,7 +79,7 @@ function streamedRecord(stream: DecodedStream, head: RecordHead, place: PendingP
     try {
       const part = await stream.take(Math.min(left, STREAM_BYTES));
       if (part === undefined && left <= SHORT_BYTES) isShort = true;
-      else if (part === undefined) failure = new MemberDamage(BLOCK_TRUNCATED);
+      else if (part === undefined) failure = new BlockTruncated(BLOCK_TRUNCATED);
       left -= part?.length ?? 0;
       return part;
     } catch (error) {
@@ -98,7 +99,7 @@ function streamedRecord(stream: DecodedStream, head: RecordHead, place: PendingP
     record: recordOf(head, place, block),
     async finish() {
       while ((await next()) !== undefined);
-      if (isShort || (failure instanceof MemberDamage && failure.message === BLOCK_TRUNCATED)) return false;
+      if (isShort || failure instanceof BlockTruncated) return false;
       if (failure !== undefined) throw asError(failure);
       return true;
     },

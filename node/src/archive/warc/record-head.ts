@@ -14,7 +14,6 @@ const SLASH = 0x2f;
 const DASH = 0x2d;
 /** Longest ARC record line: a URL of 16 KiB and its fields. Bytes. */
 const MAX_ARC_LINE_BYTES = 1 << 15;
-export const HEADER_TRUNCATED = "header cut off";
 /** Bytes examined when deciding whether a record starts here. */
 export const START_BYTES = 512;
 
@@ -48,7 +47,7 @@ function* readWarcHead(stream: DecodedStream): Steps<HeadOutcome> {
     }
     scanned = ahead.length;
     if (scanned === MAX_HEADER_BYTES) return { reason: "header too long", scannedBytes: scanned };
-    if (stream.ended) return { reason: HEADER_TRUNCATED, scannedBytes: scanned };
+    if (stream.ended) return { reason: "header cut off", scannedBytes: scanned, isCutOff: true };
     yield ahead.length * 2 + START_BYTES;
   }
 }

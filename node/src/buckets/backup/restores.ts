@@ -42,7 +42,6 @@ export interface RestoreOptions extends Omit<RestoreRequest, "request"> {
   readonly ifPresent?: boolean;
 }
 
-const CANCELLED = "the restore was cancelled";
 const RETRY_MS = 10 * 60_000;
 const NOTHING_YET: RestoreProgress = { missing: 0, added: 0, withdrawn: 0, failed: 0 };
 
@@ -104,7 +103,7 @@ export class Restores implements Component {
    */
   async cancel(): Promise<Ending> {
     if (this.#requested?.state === "Running") throw new BackupError("RESTORE_REQUESTED", {});
-    this.#cancel.abort(new DOMException(CANCELLED, "AbortError"));
+    this.#cancel.abort(new DOMException("the restore was cancelled", "AbortError"));
     return this.#manual?.state === "Running" ? this.#manualEnd.promise : "idle";
   }
 
@@ -132,8 +131,10 @@ export class Restores implements Component {
       const due = this.#dueRequest();
       if (queued !== undefined) {
         const cancellable = anySignal([signal, this.#cancel.signal]);
-        this.#manual = await this.#run(queued, (report) => (this.#manual = report), cancellable);
-        this.#manualEnd.resolve(endingOf(this.#manual));
+        const { report, isAborted } = await this.#run(queued, (running) => (this.#manual = running), cancellable);
+        this.#manual = report;
+        const isCancelled = isAborted === true && cancellable.reason === this.#cancel.signal.reason;
+        this.#manualEnd.resolve(isCancelled ? "cancelled" : endingOf(report));
       } else if (due === undefined) {
         await background.pause(RETRY_MS, { signal: anySignal([signal, this.#wake.signal]) }).catch(() => {});
       } else {
@@ -154,7 +155,7 @@ export class Restores implements Component {
 
   async #runRequested(request: RestoreRequest, signal: AbortSignal): Promise<void> {
     this.#requested = { request: request.request, state: "Running", ...NOTHING_YET };
-    const report = await this.#run(request, (running) => (this.#requested = running), signal);
+    const { report } = await this.#run(request, (running) => (this.#requested = running), signal);
     // Nothing is recorded, so the next start continues.
     if (signal.aborted) return;
     this.#attempted = { request: JSON.stringify(request), retryAtMs: performance.now() + RETRY_MS / 2 };
@@ -168,7 +169,7 @@ export class Restores implements Component {
     { request, from, ...selection }: RestoreOptions & RestoreRequest,
     onRunning: (report: RestoreReport) => void,
     signal: AbortSignal,
-  ): Promise<RestoreReport> {
+  ): Promise<{ readonly report: RestoreReport; readonly isAborted?: boolean }> {
     const { config, nodeId, services, secrets, logger, backupEnded } = this.#parts;
     let progress = NOTHING_YET;
     const onProgress = (latest: RestoreProgress): void => {
@@ -198,16 +199,14 @@ export class Restores implements Component {
       const result = await restoreMissing(parts, signal);
       logger.info(result, "the backup is restored into the archive");
       await this.#parts.onRestored(signal);
-      return { request, state: result.failed === 0 ? "Succeeded" : "Incomplete", ...result };
+      return { report: { request, state: result.failed === 0 ? "Succeeded" : "Incomplete", ...result } };
     } catch (error) {
       const isAborted = isCausedBy(signal, error);
       if (!isAborted) logger.error({ err: error }, "the restore failed");
-      return { request, state: "Failed", ...progress, message: reportedMessage(isAborted ? signal.reason : error) };
+      const message = reportedMessage(isAborted ? signal.reason : error);
+      return { report: { request, state: "Failed", ...progress, message }, isAborted };
     }
   }
 }
 
-function endingOf({ state, message }: RestoreReport): Ending {
-  if (state === "Succeeded") return "completed";
-  return message === CANCELLED ? "cancelled" : "failed";
-}
+const endingOf = ({ state }: RestoreReport): Ending => (state === "Succeeded" ? "completed" : "failed");

@@ -9,6 +9,7 @@ import { ArchiveError } from "../../client/errors.ts";
 import type { UploadResult, UploadSource } from "../../client/upload.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
+import { withAgainOption } from "../../contract/message-phrases.ts";
 import type { Operations } from "../../features/operations.ts";
 import { isAboutDamage } from "../../model/files/upload-warnings.ts";
 import { OperationError } from "../../operations/errors.ts";
@@ -75,7 +76,7 @@ async function uploadAndReport(file: string, destination: Destination, io: Archi
   } catch (error) {
     if (io.signal.aborted || (error instanceof ArchiveError && FATAL_STATUSES.has(error.status))) throw error;
     if (io.json) await io.show({ file, ...(await errorDocument(error)) });
-    else warn(`archive-node: ${file} was not stored: ${messageOf(error).replace("?again=true", "--again")}`);
+    else warn(`archive-node: ${file} was not stored: ${withAgainOption(messageOf(error))}`);
     return false;
   }
 }

@@ -3,6 +3,7 @@ import { stripVTControlCharacters } from "node:util";
 import { messageOf } from "../../contract/coded-error.ts";
 import { CrawlError } from "../crawl/errors.ts";
 
+/** A format: the command line also reads it in the status of a released node. */
 const NOT_STARTED = "Chromium cannot start";
 /** The report of a crawl keeps 300 characters of a message. */
 const MAX_QUOTED_CHARS = 150;

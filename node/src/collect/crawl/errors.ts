@@ -1,5 +1,7 @@
 /** Errors of starting a crawl or fetching a page. Codes are log-stable: add, never rename. */
+
 import { errorKind } from "../../contract/coded-error.ts";
+import { noCollection } from "../../contract/message-phrases.ts";
 
 export const CrawlError = errorKind("CrawlError", {
   /** The site is overloaded, or its robots.txt cannot be fetched, so it is unknown what may be crawled. */
@@ -11,7 +13,7 @@ export const CrawlError = errorKind("CrawlError", {
   /** The seed is not a web URL. */
   SEED_UNUSABLE: ({ seed }: { seed: string }) => `"${seed}" cannot be crawled: specify an http or https URL`,
   COLLECTION_UNKNOWN: ({ collection }: { collection: string }) =>
-    `this archive has no collection "${collection}", or it is a read-only mirror`,
+    `this archive has ${noCollection(collection)}, or it is a read-only mirror`,
   /** `place`: the configured location. */
   BROWSER_MISSING: ({ place }: { place: string | undefined }) =>
     place === undefined

@@ -1,5 +1,6 @@
 /** Checks of the sources and crawls of a whole configuration, as released nodes apply them at their start. */
 
+import { noCollection } from "../message-phrases.ts";
 import { acceptEntries } from "../settings/accept-entries.ts";
 import { patternsProblem } from "../settings/crawl-patterns.ts";
 import type { FieldProblem } from "../settings/entry-kind.ts";
@@ -20,7 +21,7 @@ export function targetCollectionProblem({
     const index = entries.findIndex(({ collection }) => !known.includes(collection));
     const missing = entries[index]?.collection;
     if (missing !== undefined) {
-      const problem = `there is no collection "${missing}", only ${known.join(", ")}`;
+      const problem = `there is ${noCollection(missing)}, only ${known.join(", ")}`;
       return { path: `/${kind}/${index}/collection`, problem };
     }
     const [found] = acceptEntries(kind, entries).problems;

@@ -1,7 +1,10 @@
 /** Compares the clocks of two archives. Other peers show which of them is wrong. Pure. */
+
 import type { CheckSide } from "../../model/peers/peer-check.ts";
 import type { CheckProblem, StepResult } from "../../model/peers/peer-check-result.ts";
+import type { PeerError } from "../../platform/outgoing/errors.ts";
 import { ASFP_LIMITS } from "../../protocol/limits.ts";
+import { skewIn } from "../../protocol/record-refusals.ts";
 import { asWarning, failed, passed } from "./step-results.ts";
 
 const TOLERANCE_MS = 60_000;
@@ -14,10 +17,11 @@ export function clockStep(aheadMs: number, othersAheadMs: readonly number[]): St
 }
 
 /** The problem if a handshake failed because one node found the times in the other's record invalid. */
-export function clockRefusal(reason: string, othersAheadMs: readonly number[]): CheckProblem | undefined {
-  const [, isPeersRecord, when] = /^(its )?record: .* more than two days (from now|ago)/.exec(reason) ?? [];
-  if (when === undefined) return undefined;
-  const isAhead = (isPeersRecord !== undefined) === (when === "from now");
+export function clockRefusal(error: PeerError, othersAheadMs: readonly number[]): CheckProblem | undefined {
+  const ofPeers = error.code === "BAD_ANSWER" ? error.details.skew : undefined;
+  const ofOwn = "reason" in error.details ? skewIn(error.details.reason) : undefined;
+  if (ofPeers === undefined && ofOwn === undefined) return undefined;
+  const isAhead = ofPeers === "future" || ofOwn === "past";
   return clockProblem((isAhead ? 1 : -1) * ASFP_LIMITS.clockSlackMs, "more than two days", othersAheadMs);
 }
 

@@ -1,7 +1,7 @@
 /** Decides at which step a handshake failed, and on whose side. Pure. */
 import type { CheckSide } from "../../model/peers/peer-check.ts";
 import type { CheckProblem } from "../../model/peers/peer-check-result.ts";
-import { isPeerError, PeerError } from "../../platform/outgoing/errors.ts";
+import { isPeerError, PeerError, withoutAdmissionAdvice } from "../../platform/outgoing/errors.ts";
 import { isRefusedAsOwn } from "../peers/route-failures.ts";
 import type { Route } from "../peers/routes.ts";
 import { clockRefusal } from "./clock-step.ts";
@@ -29,7 +29,7 @@ export function routeProblem(attempt: FailedAttempt, context: ProblemContext): C
   const reason = "reason" in error.details ? error.details.reason : error.message;
   return (
     connectionProblem(attempt, error) ??
-    clockRefusal(reason, context.othersAheadMs) ??
+    clockRefusal(error, context.othersAheadMs) ??
     identityProblem(route, error) ??
     trustProblem(error, context) ??
     interruption(attempt, reason)
@@ -112,7 +112,12 @@ function trustProblem(error: PeerError, { wasNotAdmitted }: ProblemContext): Che
   if (error.code === "NOT_ADMITTED") {
     return error.details.status === "pending"
       ? failed("trust", "not-approved-there", "peer", "this archive is waiting for approval there")
-      : failed("trust", "refused-there", "peer", `it refuses this archive: ${error.details.reason.split(";")[0]}`);
+      : failed(
+          "trust",
+          "refused-there",
+          "peer",
+          `it refuses this archive: ${withoutAdmissionAdvice(error.details.reason)}`,
+        );
   }
   if (error.code !== "TOO_MANY") return undefined;
   // A peer allows few handshakes of nodes that it does not trust, and the regular attempts use them up.

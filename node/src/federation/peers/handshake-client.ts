@@ -173,7 +173,8 @@ function provenContext(
   const { endpoint } = channel;
   const expected = first.to ?? "any";
   const checked = checkPeerRecord(response.record, nowMs);
-  if ("refused" in checked) throw new PeerError("BAD_ANSWER", { reason: `its record: ${checked.refused}` });
+  if ("refused" in checked)
+    throw new PeerError("BAD_ANSWER", { reason: `its record: ${checked.refused}`, skew: checked.skew });
   const { record, signed, serviceKey } = checked;
   const direct = contextOf(first, response, channel, connection);
   const proxied = { ...direct, channel: keyChannel(connection.spki) };

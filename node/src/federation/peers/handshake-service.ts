@@ -1,4 +1,5 @@
 /** The server side of a handshake. It is stateless between the two rounds, so any replica can handle either. */
+
 import type { KeyObject } from "node:crypto";
 import type { TSchema } from "typebox";
 import Value from "typebox/value";
@@ -21,6 +22,7 @@ import {
 } from "../../protocol/handshake.ts";
 import { ASFP_FEATURES, ASFP_VERSION, ASFP_VERSIONS, supportsOurMajorVersion } from "../../protocol/limits.ts";
 import { checkPeerRecord, type PeerRecord, type SignedPeerRecord } from "../../protocol/peer-record.ts";
+import { recordRefusal } from "../../protocol/record-refusals.ts";
 import { openChallenge, sealChallenge } from "../../protocol/sealed.ts";
 import { provenChain } from "./certificate-proof.ts";
 import { HandshakeLimits } from "./handshake-limits.ts";
@@ -144,7 +146,7 @@ export class HandshakeService {
     const challenge = this.#challenge(message.node_id, call, nowMs);
     const checked = checkPeerRecord(message.record, nowMs);
     if ("refused" in checked)
-      throw new HandshakeError("BAD_PROOF", { reason: `record: ${checked.refused}`, challenge });
+      throw new HandshakeError("BAD_PROOF", { reason: recordRefusal(checked.refused), challenge });
     if (checked.record.node_id !== message.node_id) {
       throw new HandshakeError("BAD_PROOF", { reason: "record: it belongs to another node", challenge });
     }
@@ -207,7 +209,7 @@ export class HandshakeService {
     }
     if (message.to !== null && message.to !== nodeId()) throw bad("it is addressed to another node");
     const checked = checkPeerRecord(message.record, nowMs);
-    if ("refused" in checked) throw bad(`record: ${checked.refused}`);
+    if ("refused" in checked) throw bad(recordRefusal(checked.refused));
     if (checked.record.node_id !== message.node_id) throw bad("record: it belongs to another node");
     const isProven = this.#channels(call).some((channel) => {
       const transcript = initiatorTranscript(this.#context(message, call, channel), message.challenge, checked.signed);

@@ -2,7 +2,7 @@
 
 import { isPeerError, PeerError } from "../../platform/outgoing/errors.ts";
 import { isRemembered, type KnownRoutes, type Route } from "./routes.ts";
-import { REFUSALS } from "./trust.ts";
+import { isOwnRefusal } from "./trust.ts";
 
 export interface RouteFailure {
   readonly route: Route;
@@ -65,9 +65,9 @@ export function reportedError(all: readonly RouteFailure[], entry?: KnownRoutes[
   return failure?.error;
 }
 
-/** Whether the node that refused a handshake is this one. The protocol has no code for that, only the refusal's text. */
+/** Whether the node that refused a handshake is this one. */
 export function isRefusedAsOwn(error: unknown): boolean {
-  return error instanceof PeerError && error.code === "NOT_ADMITTED" && error.details.reason.startsWith(REFUSALS.own);
+  return error instanceof PeerError && error.code === "NOT_ADMITTED" && isOwnRefusal(error.details.reason);
 }
 
 /** The metric label of a failed handshake. */

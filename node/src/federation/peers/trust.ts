@@ -30,6 +30,7 @@ export type Admission =
   | { readonly kind: "pending" }
   | { readonly kind: "refused"; readonly reason: Refusal };
 
+/** The protocol has no code for these, so the wording of `own` is a format, which released peers write and read. */
 export const REFUSALS: Readonly<Record<Refusal, string>> = {
   own: "this is the node itself",
   revoked: "the node is revoked",
@@ -40,6 +41,8 @@ export const REFUSALS: Readonly<Record<Refusal, string>> = {
   certificate: "the node has presented no certificate from an authority that this node trusts for it",
   authority: "the node has presented no certificate from an authority that this node trusts",
 };
+
+export const isOwnRefusal = (reason: string): boolean => reason.startsWith(REFUSALS.own);
 
 /** What a node has presented in addition to its key. */
 export interface Presented {

@@ -20,6 +20,7 @@ export interface UploadWarnings {
   readonly warnings: readonly string[];
 }
 
+/** A format: responses have only the texts of warnings, and the command line also reads those of released nodes. */
 const MISLISTED =
   "the package lists a wrong SHA-256, as Scoop and js-wacz do; the size and CRC-32 match, so the file was stored";
 const MAX_WARNINGS = 20;

@@ -19,6 +19,8 @@ type Causes = string | readonly (string | CollectionCause)[] | undefined;
 export interface CollectionCause {
   readonly collection: string;
   readonly cause: string;
+  /** It is about restrictions that the collection has inherited. */
+  readonly isInherited?: true;
 }
 
 /** Replaces what it reported before; `undefined` clears it. */
@@ -28,6 +30,7 @@ export interface ReportedProblem {
   readonly code: ProblemCode;
   readonly cause: string;
   readonly collection?: string;
+  readonly isInherited?: true;
 }
 
 /** The limit of `message` in the contract. */

@@ -43,6 +43,7 @@ export type SiteCause = keyof typeof SITE_ADVICE;
 
 /** Ends the refusal of a handshake. The refused node replaces it with advice from its own point of view. */
 const ADMISSION_ADVICE = "; ask this node's operator to add yours";
+export const withoutAdmissionAdvice = (reason: string): string => reason.replace(ADMISSION_ADVICE, "");
 
 interface FailedConnection {
   readonly endpoint: string;
@@ -99,7 +100,7 @@ export const PeerError = errorKind("PeerError", {
   NOT_ADMITTED: ({ status, reason }: { status: "pending" | "refused"; reason: string }) =>
     status === "pending"
       ? `the peer has not admitted this node yet: ${reason}; its operator must add or approve this node`
-      : `the peer refuses this node: ${reason.replace(ADMISSION_ADVICE, "")}; ask its operator to add or approve this node`,
+      : `the peer refuses this node: ${withoutAdmissionAdvice(reason)}; ask its operator to add or approve this node`,
   /** This node's trust document does not admit the peer. */
   NOT_TRUSTED: ({ nodeId, reason }: { nodeId: string; reason: string }) =>
     `node ${nodeId} is not trusted here: ${reason}; add or approve it first`,
@@ -108,7 +109,7 @@ export const PeerError = errorKind("PeerError", {
   OWN_NODE: ({ endpoint }: { endpoint: string }) => `${endpoint} is this node itself; remove it`,
   ANSWER_TOO_LARGE: ({ maxBytes }: { maxBytes: number }) =>
     `the peer's response exceeds ${maxBytes} bytes; request less at once`,
-  BAD_ANSWER: ({ reason }: { reason: string }) =>
+  BAD_ANSWER: ({ reason }: { reason: string; skew?: "future" | "past" | undefined }) =>
     `the peer's response is invalid: ${reason}; check the peer's version and log`,
   TOO_MANY: ({ retryAfterMs }: { retryAfterMs: number }) =>
     `the peer is limiting handshakes; retry in ${retryAfterMs} ms`,

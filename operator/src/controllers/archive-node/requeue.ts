@@ -1,9 +1,9 @@
 /** When an ArchiveNode is reconciled again if no event arrives. Pure. */
 import type { ArchiveNodeStatus } from "@archivestream/crds";
-import { isOverQuota } from "@archivestream/kube-runtime/client/api-errors.ts";
+import { isOverQuota, isQuotaRefusal } from "@archivestream/kube-runtime/client/api-errors.ts";
 import { TerminalError } from "@archivestream/kube-runtime/runtime/reconciler.ts";
 import type { ContestedField } from "./children/contested-fields.ts";
-import { CREATION_RETRY_MS, isQuotaRefusal, isUnprocessed } from "./children/missing-pods.ts";
+import { CREATION_RETRY_MS, isUnprocessed } from "./children/missing-pods.ts";
 import type { ObservedState } from "./observed.ts";
 import type { PromotionStep } from "./promotion/promotion-step.ts";
 import { CLAIM_RECHECK_MS } from "./references/source-claims.ts";

@@ -2,7 +2,9 @@
  * The status of a Crawl. A result counts only if it is about the entry of the present generation and seed lists, which
  * `status.applied` identifies while no pod reports. Pure.
  */
+
 import type { Crawl, CrawlStatus } from "@archivestream/crds";
+import { archiveNamed } from "@archivestream/crds";
 import type { AdminCrawl } from "@archivestream/node/contract";
 import { mergeConditions } from "../../model/kstatus.ts";
 import { given } from "../../model/speed-limits.ts";
@@ -98,7 +100,7 @@ function unreportedRun(stored: CrawlStatus, { owner }: CrawlView, applied: Crawl
   }
   if (owner === undefined) return pendingRun("no ArchiveNode runs the crawl");
   return pendingRun(
-    `ArchiveNode ${owner.name} ${owner.isDown ? "has no ready primary" : "has not applied the spec yet"}`,
+    `${archiveNamed(owner.name)} ${owner.isDown ? "has no ready primary" : "has not applied the spec yet"}`,
   );
 }
 

@@ -1,5 +1,7 @@
 /** The conditions of a FederationGroup. Pure. */
+
 import type { FederationGroupConditionType, FederationGroupReason } from "@archivestream/crds";
+import { archiveNamed } from "@archivestream/crds";
 import { type AdminGroup, adoptionCommand } from "@archivestream/node/contract";
 import { serviceUrl } from "../../cluster/peer-address.ts";
 import { sizeText } from "../../model/amounts.ts";
@@ -80,7 +82,7 @@ const STATES = {
 } as const;
 
 function readyOf({ name, silence, report, isCurrent }: AtNode): GroupVerdict {
-  const archive = `ArchiveNode ${name}`;
+  const archive = archiveNamed(name);
   if (silence === "unavailable")
     return verdict("Ready", false, "Unavailable", `${archive} is not running or responding`);
   if (report === undefined || !isCurrent)

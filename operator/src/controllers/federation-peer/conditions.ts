@@ -1,10 +1,12 @@
 /** Computes a peer's conditions from the nodes' reports. Pure; every negative message includes the next step. */
+
 import type {
   Condition,
   ConditionStatus,
   FederationPeerConditionType,
   FederationPeerReason,
 } from "@archivestream/crds";
+import { archiveNamed } from "@archivestream/crds";
 import { isAdmittedByRule } from "../../model/admission-rule.ts";
 import type { Kept, Verdict } from "../../model/kstatus.ts";
 import { type Finding, LEARNT_REMEDIES, REMEDIES } from "../../model/peer-finding.ts";
@@ -157,7 +159,7 @@ function blockedCondition({ peer, nodes }: PeerView): PeerDecision {
   // After a restart of this process, what the pods confirmed before still holds.
   const open = nodes.find(({ block }) => block === "pending" || (block === "unknown" && wasBlocked !== true));
   if (open !== undefined)
-    return notYet(`not all pods of ArchiveNode ${open.node} have confirmed it; see its TrustSynced condition`);
+    return notYet(`not all pods of ${archiveNamed(open.node)} have confirmed it; see its TrustSynced condition`);
   return verdict("Trusted", "False", "Blocked", "spec.admission is Blocked; set it to Approved to admit the peer");
 }
 
@@ -178,13 +180,13 @@ function trustedCondition(view: PeerView): PeerDecision {
   if (absent !== undefined && peer.nodeID !== undefined)
     return no(
       "NoRoom",
-      `ArchiveNode ${absent.node} omits the peer from its trust document; kubectl describe anode ${absent.node}`,
+      `${archiveNamed(absent.node)} omits the peer from its trust document; kubectl describe anode ${absent.node}`,
     );
   const lagging = nodes.find(({ trust }) => trust === "propagating");
   if (lagging !== undefined)
     return no(
       "Propagating",
-      `ArchiveNode ${lagging.node} has not loaded the trust document yet; this takes up to two minutes`,
+      `${archiveNamed(lagging.node)} has not loaded the trust document yet; this takes up to two minutes`,
     );
   return loadedVerdict(view);
 }

@@ -1,10 +1,12 @@
 /** The status of a FederationPeer that shows a member of a group, from the report of its ArchiveNode. Pure. */
+
 import type {
   FederationPeer,
   FederationPeerConditionType,
   FederationPeerReason,
   FederationPeerStatus,
 } from "@archivestream/crds";
+import { archiveNamed } from "@archivestream/crds";
 import type { AdminGroup } from "@archivestream/node/contract";
 import type { GroupReports } from "../../model/group-reports.ts";
 import { mergeConditions, type Verdict } from "../../model/kstatus.ts";
@@ -31,7 +33,7 @@ export function memberStatus(peer: FederationPeer, reports: GroupReports, now: D
   const own = seats.filter(({ nodeID }) => nodeID === spec.nodeID);
   const member = own.find(({ departure }) => departure === undefined) ?? own[0];
   const { nodeName = "", approved = false } = spec.membership ?? {};
-  const archive = `ArchiveNode ${nodeName}`;
+  const archive = archiveNamed(nodeName);
   const [trusted, reachable] = [trustedOf(member, approved, archive), reachableOf(member, archive)];
   const accepted = verdict("Accepted", "True", "Accepted", "it shows a member of a group");
   const verdicts = [accepted, trusted, reachable, readyOf(member, trusted, reachable)];

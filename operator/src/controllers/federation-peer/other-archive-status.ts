@@ -9,6 +9,7 @@ import type {
   FederationPeerReason,
   FederationPeerStatus,
 } from "@archivestream/crds";
+import { archiveNamed } from "@archivestream/crds";
 import { documentDigest, entryProblem, MAX_OTHER_ARCHIVES } from "@archivestream/node/contract";
 import type { PodReport } from "../../model/facts.ts";
 import { mergeConditions, type Verdict } from "../../model/kstatus.ts";
@@ -87,7 +88,7 @@ function offReason({ spec }: OtherArchivePeer): FederationPeerReason<"Ready"> | 
 }
 
 function findingAt({ node, pods }: AtNode, { peer, all }: OtherArchiveView, isOff: boolean): Finding {
-  const at = `ArchiveNode ${node.metadata.name}`;
+  const at = archiveNamed(node.metadata.name);
   const { name } = peer.metadata;
   const [primary] = [...pods.values()].flatMap((pod) =>
     pod.state === "answered" && pod.status.member !== "replica" ? [pod.status] : [],

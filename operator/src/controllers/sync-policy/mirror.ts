@@ -1,5 +1,7 @@
 /** The state of a mirror in the status of its SyncPolicy. Pure; what pods have not reported keeps its stored value. */
+
 import type { SyncPolicyStatus } from "@archivestream/crds";
+import { archiveNamed } from "@archivestream/crds";
 import { boundedBytes, boundedCount } from "../../model/amounts.ts";
 import type { Verdict } from "../../model/kstatus.ts";
 import { given } from "../../model/speed-limits.ts";
@@ -49,7 +51,7 @@ export function mirrorProblem({ policy, nodes }: PolicyView, targets: readonly T
   const message =
     reported === undefined
       ? (stored?.message ?? "waiting for the nodes to report the mirror")
-      : `at ArchiveNode ${node}: ${reported.message ?? "waiting for the owner's record"}`;
+      : `at ${archiveNamed(node)}: ${reported.message ?? "waiting for the owner's record"}`;
   return { type: "Ready", status: state === "Waiting" ? "Unknown" : "False", reason, message };
 }
 

@@ -1,5 +1,7 @@
 /** Why an archive that a mirror selects does not connect to the owner. Its pods know only that they cannot reach it. Pure. */
+
 import type { ArchiveNode } from "@archivestream/crds";
+import { archiveNamed } from "@archivestream/crds";
 import { blocks, isApproved, peersOf, type ResolvedPeer } from "../../model/resolved-peers.ts";
 import { type ResolvedPolicy, selectsPeer } from "../../model/resolved-policies.ts";
 
@@ -11,7 +13,7 @@ export function whyNotConnected(
 ): string | undefined {
   const named = peers.find((peer) => selectsPeer(policy, peer));
   if (named === undefined) return undefined;
-  const archive = `ArchiveNode ${node.metadata.name}`;
+  const archive = archiveNamed(node.metadata.name);
   if (named.nodeID === node.status?.nodeID)
     return `${archive} is the owner, and cannot mirror itself; set spec.nodeName to the archive that is to keep the copy`;
   const own = peersOf(node, peers).filter(({ nodeID }) => nodeID === named.nodeID);

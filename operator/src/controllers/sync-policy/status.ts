@@ -1,4 +1,5 @@
 /** The status of a SyncPolicy. Pure; every negative message includes the next step. */
+
 import type {
   ConditionStatus,
   SyncPolicy,
@@ -6,6 +7,7 @@ import type {
   SyncPolicyReason,
   SyncPolicyStatus,
 } from "@archivestream/crds";
+import { archiveNamed } from "@archivestream/crds";
 import { outsideOfRange, partsOfBytes } from "../../model/adjusted-values.ts";
 import { type Kept, mergeConditions, type Verdict, wholeSeconds } from "../../model/kstatus.ts";
 import { isDryRun, isProgrammable, pulls } from "../../model/resolved-policies.ts";
@@ -191,7 +193,7 @@ function programmedCondition(input: PolicyStatusInput, targets: readonly Target[
   if (lagging !== undefined)
     return no(
       "Propagating",
-      `ArchiveNode ${lagging.node} lags: it has not loaded the policy yet; this takes up to two minutes`,
+      `${archiveNamed(lagging.node)} lags: it has not loaded the policy yet; this takes up to two minutes`,
     );
   return verdict("Programmed", "True", "Programmed", `every matched node has loaded the policy (${targets.length})`);
 }

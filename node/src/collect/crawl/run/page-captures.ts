@@ -19,6 +19,7 @@ import type { SiteRules } from "../fetch/robots.ts";
 import { withSecondTry } from "../fetch/second-try.ts";
 import type { Problem } from "../frontier/findings.ts";
 import type { Frontier } from "../frontier/frontier.ts";
+import { statusDetail } from "../frontier/problem-facts.ts";
 import {
   type FetchResult,
   MAX_REPEATS,
@@ -244,7 +245,7 @@ export class PageCaptures {
     const sitemaps = this.#sitemaps(target, found);
     const links = [...found.links, ...sitemaps];
     const payload = { digest: payloadKey(page), date: page.date.toISOString() };
-    const detail = `status ${page.status}`;
+    const detail = statusDetail(page.status);
     const reported = typeof problem === "string" ? { kind: problem, detail } : problem;
     this.#parts.records.settle(target, result, {
       status: page.status,

@@ -2,6 +2,7 @@
 
 import type { CrawlChange, CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
 import type { CrawledUrl, UrlList, UrlListing } from "../../../collect/crawl/frontier/frontier-urls.ts";
+import { repeatsStatus } from "../../../collect/crawl/frontier/problem-facts.ts";
 import type { OmissionCause } from "../../../collect/crawl/report/crawl-report.ts";
 import {
   beyondHostLimit,
@@ -228,7 +229,7 @@ export function urlItem(
     ...notes,
     ...(problem === undefined ? [] : [CRAWL_TEXTS[language].problems[problem]]),
     ...(status === undefined ? [] : [`HTTP ${status}`]),
-    ...(detail === undefined || detail === `status ${status}` ? [] : [inEnglish(detail)]),
+    ...(detail === undefined || repeatsStatus(detail, status) ? [] : [inEnglish(detail)]),
     ...(bytes === undefined ? [] : [FORMATS[language].size(bytes)]),
   ];
   const lacks = omissions.map((omission) => {

@@ -14,7 +14,7 @@ import type { SourceConfig } from "../../../contract/settings/sources.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import { type OutcomeParts, outcomeOf } from "./file-outcome.ts";
 import { ImportedContents } from "./imported-contents.ts";
-import { ImportedFiles, NOT_STORED } from "./imported-files.ts";
+import { ImportedFiles } from "./imported-files.ts";
 import { openSource } from "./open-source.ts";
 import { PartFiles } from "./part-files.ts";
 import type { FileSource, SkippedEntry, SourceFile } from "./source-file.ts";
@@ -168,6 +168,7 @@ async function importFile(
   const content = refusal === undefined ? whole : [whole, start].find((one) => one && one.hash === withdrawn);
   const isRepeat = content !== undefined && [start, content].some((one) => one && contents.has(one.hash));
   if (content !== undefined) contents.add(content, names);
-  await imported.add(file.key, problem, isRepeat && problem?.startsWith(NOT_STORED) !== true);
+  const countsAsRejected = refusal !== undefined && problem !== undefined;
+  await imported.add(file.key, problem, isRepeat && !countsAsRejected);
   await fetched.remove(file);
 }

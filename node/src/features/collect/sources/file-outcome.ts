@@ -6,8 +6,8 @@ import type { IngestReceipt } from "../../../archive/ingest/ingest-service.ts";
 import { CodedError } from "../../../contract/coded-error.ts";
 import { warningsOf } from "../../../model/files/upload-warnings.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
-import { NOT_STORED } from "./imported-files.ts";
 import type { SourceMetrics } from "./metrics.ts";
+import { notStored } from "./stored-problems.ts";
 
 type Receipt = IngestReceipt | Omit<WaczReceipt, "hash" | "size">;
 
@@ -49,7 +49,7 @@ export async function outcomeOf<R extends Receipt>(
     parts.logger.warn({ ...about, err: error }, "skipped a file of a source");
     parts.metrics.countFile(about.source, "refused");
     const reason = error.code === "WITHDRAWN" ? withdrawnStartOf(error) : error.message;
-    return { refusal: error, problem: reason && `${NOT_STORED}${reason}`.slice(0, MAX_PROBLEM_CHARS) };
+    return { refusal: error, problem: reason && notStored(reason).slice(0, MAX_PROBLEM_CHARS) };
   }
 }
 

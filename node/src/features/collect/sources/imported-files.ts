@@ -2,19 +2,16 @@
  * Remembers which files of a source were imported, one per line, so that they are not read again after a restart. A file
  * with a problem has a second line that describes it, and so has one that is only another name or state of an earlier one.
  */
+
 import { createHash } from "node:crypto";
 import { appendFile, mkdir } from "node:fs/promises";
 import { dirname } from "node:path";
 import { readIfExists } from "../../../platform/files/durable-file.ts";
+import { isNotStored, isOnlyTimedOut } from "./stored-problems.ts";
 
 const LINE = /^[\w-]{22}$/;
 const REPEAT_LINE = /^=[\w-]{22}$/gm;
 const PROBLEM_LINE = /^([\w-]{22}) (.+)$/gm;
-/** Of earlier versions. The archive reads such a file again by itself. */
-const OUTDATED = /^[^;]*: reading took longer than \d+ s$/;
-
-/** Begins the problem of a file that was rejected. */
-export const NOT_STORED = "not stored: ";
 
 export class ImportedFiles {
   readonly #path: string;
@@ -38,13 +35,13 @@ export class ImportedFiles {
     return new ImportedFiles(
       path,
       taken,
-      new Map(problems.filter(([, text]) => !OUTDATED.test(text))),
+      new Map(problems.filter(([, text]) => !isOnlyTimedOut(text))),
       new Set(text.match(REPEAT_LINE)).size,
     );
   }
 
   get storedCount(): number {
-    const refused = [...this.#problems.values()].filter((text) => text.startsWith(NOT_STORED));
+    const refused = [...this.#problems.values()].filter(isNotStored);
     return this.#imported.size - this.#repeats - refused.length;
   }
 

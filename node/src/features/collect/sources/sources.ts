@@ -7,6 +7,7 @@ import { SourceError } from "../../../archive/locations/errors.ts";
 import { type FollowedEntries, followEntries } from "../../../archive/settings/follow-entries.ts";
 import type { Entry, Settings } from "../../../archive/settings/settings.ts";
 import type { SavedSecrets } from "../../../collect/sessions/saved-secrets.ts";
+import { noCollection } from "../../../contract/message-phrases.ts";
 import { entryProblem } from "../../../contract/settings/accept-entries.ts";
 import { type Allowance, allowanceOf } from "../../../contract/settings/allowances.ts";
 import type { FieldProblem } from "../../../contract/settings/entry-kind.ts";
@@ -139,7 +140,7 @@ async function untilCounted(status: () => SourceStatus | undefined): Promise<voi
 async function generalProblem(source: SourceConfig, settings: Parts["settings"]): Promise<FieldProblem | undefined> {
   const collection = settings.get("collections", source.collection)?.value;
   if (collection === undefined || collection.mirror !== undefined)
-    return { path: "", problem: `there is no collection "${source.collection}"` };
+    return { path: "", problem: `there is ${noCollection(source.collection)}` };
   if (settings.get("sources", source.name) === undefined && settings.list("sources").length >= MAX_SOURCES)
     return { path: "", problem: `at most ${MAX_SOURCES} are allowed` };
   const problem = await refusalOf(source, settings);

@@ -13,6 +13,24 @@ import type { FileSource } from "./source-file.ts";
 /** Statuses of servers that allow GET but not HEAD, as with URLs signed for one method. */
 const HEAD_REFUSED: ReadonlySet<number> = new Set([403, 405, 501]);
 
+/** Codes of a server that hangs up, stays silent, or offers no TLS for this name. A rejected certificate is not among them. */
+const NO_HTTPS: ReadonlySet<unknown> = new Set([
+  "ECONNRESET",
+  "EPIPE",
+  "ETIMEDOUT",
+  "UND_ERR_SOCKET",
+  "UND_ERR_CONNECT_TIMEOUT",
+  "UND_ERR_HEADERS_TIMEOUT",
+  "ERR_SSL_WRONG_VERSION_NUMBER",
+  "ERR_SSL_PACKET_LENGTH_TOO_LONG",
+  "ERR_SSL_UNSUPPORTED_PROTOCOL",
+  "ERR_SSL_SSL/TLS_ALERT_HANDSHAKE_FAILURE",
+  "ERR_SSL_SSLV3_ALERT_HANDSHAKE_FAILURE",
+  "ERR_SSL_TLSV1_ALERT_INTERNAL_ERROR",
+  "ERR_SSL_TLSV1_ALERT_PROTOCOL_VERSION",
+  "ERR_SSL_TLSV1_UNRECOGNIZED_NAME",
+]);
+
 export function urlSource({ urls, skipped }: UrlList, downloads: Downloads): FileSource {
   return {
     async *list(signal) {
@@ -65,10 +83,15 @@ async function locate(
   const at = async (url: string) => ({ url, ...(await versionOf(url, downloads, signal)) });
   const [, plain] = candidatesOf(listed);
   return at(listed.url).catch((error: unknown) => {
-    const isSilent = error instanceof PeerError && error.code === "UNREACHABLE" && !/certificate/i.test(error.message);
-    if (plain === undefined || plain.includes("?") || !isSilent) throw error;
+    if (plain === undefined || plain.includes("?") || !lacksHttps(error)) throw error;
     return at(plain);
   });
+}
+
+function lacksHttps(error: unknown): boolean {
+  if (!(error instanceof PeerError) || error.code !== "UNREACHABLE") return false;
+  // With a step, it failed before TLS began.
+  return error.details.step !== undefined || NO_HTTPS.has((error.cause as NodeJS.ErrnoException | undefined)?.code);
 }
 
 async function versionOf(url: string, downloads: Downloads, signal: AbortSignal): Promise<Version> {

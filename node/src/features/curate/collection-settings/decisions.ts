@@ -20,8 +20,8 @@ export const inheritedRuleDecisions: DecisionSource<FeatureOptions> = ({ service
       follows: t.follows(inEnglish(summary)),
       needsPage: true,
       choices: [{ name: "lift", label: t.lift, operation: "collection-lift", input: { name } }],
-      replaces: ({ code, collection, sharedCause }) =>
-        code === "collection-rules" && collection === name && sharedCause?.includes(summary) === true,
+      replaces: ({ code, collection, isInherited }) =>
+        code === "collection-rules" && collection === name && isInherited === true,
     };
   });
 };

@@ -26,6 +26,8 @@ export interface Problem
   readonly remedy: Part;
   /** The cause that a component has reported, if it may leave the archive. */
   readonly sharedCause?: string;
+  /** It is about restrictions that the collection has inherited. */
+  readonly isInherited?: true;
 }
 
 interface ProblemQuery {
@@ -52,13 +54,13 @@ export function problemsAmong(items: readonly StateItem[]): readonly Problem[] {
   });
 }
 
-export function reportedProblem({ code, cause, collection }: ReportedProblem, language: Language): Problem {
+export function reportedProblem({ code, cause, ...about }: ReportedProblem, language: Language): Problem {
   const { severity, area, remedy } = PROBLEM_KINDS[code];
   const { areas, severities } = STATE_TEXTS[language];
   return {
     ...{ code, severity, subject: areas[area], state: severities[severity] },
     ...{ cause: inEnglish(cause), remedy: inEnglish(remedy) },
-    ...(collection !== undefined && { collection }),
+    ...about,
     // That one has a percentage, which keeps changing.
     ...(code !== "opensearch-copying" && { sharedCause: cause }),
   };

@@ -3,7 +3,7 @@
  * in Events. They are fetched by the UID of the StatefulSet while pods are missing, and are never watched.
  */
 import { ANNOTATIONS, type ArchiveNode } from "@archivestream/crds";
-import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
+import { isQuotaRefusal, KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
@@ -79,10 +79,6 @@ function lackingPods(node: EffectiveNode, observed: ObservedState) {
  */
 export function isUnprocessed({ updateRevision }: ObservedStatefulSet): boolean {
   return updateRevision === "";
-}
-
-export function isQuotaRefusal(refusal: string | undefined): boolean {
-  return refusal?.includes("exceeded quota") ?? false;
 }
 
 /**

@@ -5,7 +5,7 @@
  */
 
 import { createHash } from "node:crypto";
-import { type ArchiveNode, INVITATION_KEY } from "@archivestream/crds";
+import { type ArchiveNode, INVITATION_KEY, variableField } from "@archivestream/crds";
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { packCatalog } from "@archivestream/node/contract";
 import type { NamedWatch } from "../../../cluster/named-watch.ts";
@@ -291,6 +291,6 @@ function environmentReferences({ podTemplate }: Spec): readonly Reference[] {
   return (podTemplate?.env ?? []).flatMap(({ name, valueFrom: { secretKeyRef, configMapKeyRef } = {} }) => {
     const source = secretKeyRef ?? configMapKeyRef;
     const kind = secretKeyRef === undefined ? "ConfigMap" : "Secret";
-    return at(source, { kind, field: `spec.podTemplate.env[${name}]`, keys: [[source?.key ?? ""]], mayBeEmpty: true });
+    return at(source, { kind, field: variableField(name), keys: [[source?.key ?? ""]], mayBeEmpty: true });
   });
 }

@@ -1,5 +1,5 @@
 /** Writes the status messages about a pod whose machine is down or unreachable: which machine it is, and what to do. Pure. */
-import { failoverRemedy, machineRemedy } from "@archivestream/crds";
+import { failoverRemedy, machineRemedy, onDownMachine } from "@archivestream/crds";
 import { podName } from "../../../cluster/names.ts";
 import { primaryPod } from "../../../model/primary-record.ts";
 import { hasFileStore } from "../destinations.ts";
@@ -20,7 +20,7 @@ export function downMachineText({ node, observed }: Archive): string | undefined
   const down = [...observed.pods, ...observed.leavingPods].filter(({ isMachineDown }) => isMachineDown);
   const { name, machine } = down.find((pod) => pod.name === primaryPod(node)) ?? down[0] ?? {};
   if (machine === undefined) return undefined;
-  const fact = `pod ${name} is on machine ${machine}, which is down or cut off`;
+  const fact = `pod ${name} ${onDownMachine(machine)}`;
   if (name !== primaryPod(node)) return `${fact}; ${machineRemedy(machine)}`;
   const obstacle = failoverObstacle({ node, observed });
   if (obstacle !== undefined)

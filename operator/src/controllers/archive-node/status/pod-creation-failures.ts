@@ -5,6 +5,7 @@
  * The admission plug-ins of Kubernetes give no error codes, so their messages are matched by text. A message that is
  * not recognised is passed on as it is.
  */
+import { QUOTA_DETAILS } from "@archivestream/kube-runtime/client/api-errors.ts";
 
 type Explain = (match: RegExpExecArray) => string;
 
@@ -18,7 +19,7 @@ const EXPLANATIONS: readonly (readonly [message: RegExp, Explain])[] = [
     ([, name]) => `PriorityClass ${name} is missing; create it, or correct spec.podTemplate.priorityClassName`,
   ],
   [
-    /exceeded quota: ([^,]+), requested: (.+?), used: .*$/,
+    QUOTA_DETAILS,
     ([, quota, requested]) =>
       `ResourceQuota ${quota} is exceeded by the request for ${requested}; raise that quota, free some of it, or lower spec.resources`,
   ],

@@ -4,6 +4,9 @@
  * Messages of the kubelet change with every attempt ("back-off 40s restarting ..."). If a status repeated them, each
  * attempt would be another write.
  */
+
+import { VOLUME_UNBOUND, waitingText } from "@archivestream/crds";
+import { advisesJournalRepair } from "@archivestream/node/contract";
 import type { ContainerStatus, PodStatus } from "../../../cluster/workload-objects.ts";
 
 /** What the program prints when it exits with an error. */
@@ -46,8 +49,7 @@ export function podProblem(status: PodStatus, pod: string, program = ARCHIVE): s
   const unscheduled = conditions?.find((one) => one.type === "PodScheduled" && one.status === "False");
   if (unscheduled === undefined) return "";
   const message = unscheduled.message ?? "";
-  if (/unbound immediate PersistentVolumeClaims/.test(message))
-    return "waits for its volume, which is not bound; see the StorageReady condition";
+  if (/unbound immediate PersistentVolumeClaims/.test(message)) return VOLUME_UNBOUND;
   return `cannot be scheduled: ${withoutPreemption(message)}${machineAdvice(message)}`;
 }
 
@@ -69,7 +71,9 @@ function sidecarProblem(container: ContainerStatus, pod: string): string {
 
 /** No command can be run in a pod that crashes. */
 function withClusterAdvice(exitMessage: string): string {
-  return exitMessage.replace(/journal repair$/, "$&; kubectl archive rebuild ARCHIVE runs it on the volume");
+  return advisesJournalRepair(exitMessage)
+    ? `${exitMessage}; kubectl archive rebuild ARCHIVE runs it on the volume`
+    : exitMessage;
 }
 
 function waitingProblem({ image, state, lastState }: ContainerStatus, pod: string, program: Program): string {
@@ -83,7 +87,7 @@ function waitingProblem({ image, state, lastState }: ContainerStatus, pod: strin
     const memory = why === "OOMKilled" ? `; raise ${program.resources}.limits.memory` : "";
     return `${program.name} keeps crashing (${why}, exit code ${exitCode ?? "unknown"})${exitMessage === undefined ? "" : `: ${withClusterAdvice(exitMessage)}`}${memory}; kubectl logs ${pod} --previous`;
   }
-  return [reason, message].filter(Boolean).join(": ");
+  return waitingText(reason, message);
 }
 
 /** The scheduler repeats itself about preemption after the first sentence. */

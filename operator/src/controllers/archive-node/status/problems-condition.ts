@@ -1,5 +1,5 @@
 /** The condition `ProblemFree`, from the problems that the pods report. Pure. */
-import type { Condition } from "@archivestream/crds";
+import { type Condition, problemsMessage, problemText } from "@archivestream/crds";
 import type { EffectiveNode } from "../effective.ts";
 import { type ObservedState, podResponses, primaryResponse, reportOf } from "../observed.ts";
 import { type Decision, storedOrPending, verdict } from "./verdict.ts";
@@ -7,8 +7,6 @@ import { type Decision, storedOrPending, verdict } from "./verdict.ts";
 const TYPE = "ProblemFree";
 /** Problems beyond this length are named by their codes only. */
 const DETAIL_CHARS = 600;
-/** With its last words, the message fits the 1,024 characters of a condition. */
-const MESSAGE_CHARS = 980;
 
 interface ProblemsInput {
   readonly node: EffectiveNode;
@@ -59,7 +57,7 @@ function messageOf(problems: ReturnType<typeof problemsOf>): string {
     .filter(({ code }, index) => problems.findIndex((one) => one.code === code) === index)
     .map(({ code, pod, message }) => {
       chars += message.length;
-      return chars > DETAIL_CHARS ? code : `${code} in pod ${pod}: ${message}`;
+      return chars > DETAIL_CHARS ? code : problemText(code, pod, message);
     });
-  return `${parts.join("; ").slice(0, MESSAGE_CHARS).toWellFormed()}; the archive's page /state has details`;
+  return problemsMessage(parts);
 }

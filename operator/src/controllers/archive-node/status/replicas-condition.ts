@@ -1,5 +1,7 @@
 /** Whether the read replicas report having the primary's files. Pure. */
+
 import type { ProblemCode } from "@archivestream/node/contract";
+import { saysCannotFollow } from "@archivestream/node/contract";
 import { primaryPod } from "../../../model/primary-record.ts";
 import type { EffectiveNode } from "../effective.ts";
 import type { LeavingPod, ObservedPod, ObservedState } from "../observed.ts";
@@ -104,7 +106,7 @@ function whyNotFollowing(status: PodResponse["status"]): string | undefined {
   const problem = problems?.find(({ code }) => NOT_FOLLOWING.has(code));
   if (problem !== undefined) return problem.message;
   // Earlier releases list no problems, and the list can be a few seconds older than the message.
-  const isCutOff = behind === undefined || message.includes("cannot follow the primary");
+  const isCutOff = behind === undefined || saysCannotFollow(message);
   return isCutOff && message !== "" && isServing(status) ? message : undefined;
 }
 

@@ -1,4 +1,5 @@
 /** Says in the conditions what the replacement of an archive's pods waits for, and how to go on. Pure. */
+import { REVERT, withFirstStep } from "@archivestream/crds";
 import type { EffectiveNode } from "../effective.ts";
 import type { ObservedPod, ObservedState } from "../observed.ts";
 import type { RolloutStep, RolloutWait } from "../rollout/pod-order.ts";
@@ -14,8 +15,6 @@ interface ChangeInput extends Input {
   readonly hasStartedBefore?: boolean;
 }
 
-const REVERT = "correct or revert the last change";
-
 /**
  * Describes a pod that fails with a change. The step that ends every such failure precedes the advice for this one.
  *
@@ -25,9 +24,9 @@ export function failedChangeText(input: ChangeInput): string | undefined {
   const wait = input.podRollout?.wait?.reason === "NewSpecFails" ? input.podRollout.wait : undefined;
   const pod = wait === undefined ? lastChangedPod(input) : input.observed.pods.find(({ name }) => name === wait.pod);
   if (pod === undefined || input.hasStartedBefore !== true) return undefined;
-  const [fact, ...advice] = (pod.problem || "has restarted, and is not ready").split("; ");
+  const problem = pod.problem || "has restarted, and is not ready";
   const step = wait === undefined ? `it has a new spec; ${REVERT}` : waitText(wait);
-  return [`pod ${pod.name}: ${fact}`, step, ...advice, `kubectl describe pod ${pod.name}`].join("; ");
+  return `pod ${pod.name}: ${withFirstStep(problem, step)}; kubectl describe pod ${pod.name}`;
 }
 
 /**

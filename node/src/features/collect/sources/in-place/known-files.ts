@@ -1,10 +1,12 @@
 /** The main thread's view of the files of one source. Each call reads or writes a few rows. */
+
 import type { InPlaceRequest } from "../../../../archive/ingest/ingest-in-place.ts";
 import type { Content } from "../../../../archive/ingest/outgrown.ts";
 import type { InPlaceFiles } from "../../../../archive/locations/in-place/in-place-files.ts";
 import type { Site, SiteFile } from "../../../../archive/locations/in-place/place.ts";
 import { lineageOf, PATH, type Totals } from "../../../../archive/locations/in-place/schema.ts";
 import { prepared } from "../../../../archive/storage/database.ts";
+import { HAS_TIMED_OUT } from "../stored-problems.ts";
 
 export interface PendingFile extends SiteFile, Pick<InPlaceRequest, "formers"> {}
 
@@ -44,7 +46,7 @@ const ABSENT = "files INDEXED BY absent_files WHERE source = :source AND absence
 const FLAWED = "files INDEXED BY flawed_files WHERE source = :source AND problem IS NOT NULL AND absence IS NULL";
 /** Earlier versions gave up after a fixed time. */
 const RETRY_TIMED_OUT = `UPDATE files SET state = 'pending', problem = NULL
-  WHERE id IN (SELECT id FROM ${FLAWED} AND problem GLOB '*: reading took longer than [0-9]*')`;
+  WHERE id IN (SELECT id FROM ${FLAWED} AND ${HAS_TIMED_OUT})`;
 const LOST = `SELECT DISTINCT lower(hex(hash)) AS hash FROM places WHERE file IN (SELECT id FROM ${ABSENT} AND absence != 'gone')`;
 
 export class KnownFiles {
