@@ -11,6 +11,7 @@ import type {
 import Type, { type TObject, type TSchema } from "typebox";
 import Value from "typebox/value";
 import { requireRoleInAnyCollection } from "../archive/access.ts";
+import { NO_OPERATION } from "../contract/message-phrases.ts";
 import { OPERATIONS_PATH } from "../contract/operation-calls.ts";
 import { EffectsSchema } from "../model/collections/effects.ts";
 import { COMMAND_BYTES } from "../model/replicas/member-api.ts";
@@ -105,7 +106,7 @@ export function addOperationRoutes<Needs>(
   const named = ({ params }: FastifyRequest): AnyOperation<Needs> => {
     const { name } = params as { readonly name: string };
     const operation = operationIn(operations, name);
-    if (operation === undefined) throw new HttpProblem("not-found", "this archive has no such operation");
+    if (operation === undefined) throw new HttpProblem("not-found", NO_OPERATION);
     return operation;
   };
   app.post(`${OPERATIONS_PATH}/:name`, {

@@ -3,6 +3,7 @@
 import { randomBytes } from "node:crypto";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { Entry, Settings } from "../../../archive/settings/settings.ts";
+import { noCollection } from "../../../contract/message-phrases.ts";
 import { invitedBy } from "../../../contract/settings/campaign.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import { newEntry } from "../../../model/crawls/campaign-requests.ts";
@@ -100,7 +101,7 @@ async function create(
   const writable = settings.list("collections").flatMap(({ name, mirror }) => (mirror === undefined ? name : []));
   const { name = `campaign-${randomBytes(4).toString("hex")}`, collection = writable[0] ?? "", invite = [] } = request;
   if (!writable.includes(collection))
-    throw invalid(`this archive has no collection "${collection}", or it is a read-only mirror`);
+    throw invalid(`this archive has ${noCollection(collection)}, or it is a read-only mirror`);
   if (settings.list("crawls").filter(({ campaign }) => campaign !== undefined).length >= MAX_CAMPAIGNS)
     throw invalid(`the archive has ${MAX_CAMPAIGNS} campaigns: delete one`);
   checkGroup(parts, request);

@@ -8,6 +8,7 @@ import type { Caller } from "../../../archive/caller.ts";
 import { IngestError } from "../../../archive/ingest/errors.ts";
 import { originalSources } from "../../../archive/original-sources.ts";
 import type { OtherFiles } from "../../../archive/withdrawals/other-files.ts";
+import { holdsNoFile } from "../../../contract/message-phrases.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { takeSlot } from "../../../web/limits/caller-slots.ts";
 import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
@@ -248,8 +249,7 @@ async function findBlob(
   const blob = await options.blobs.blob(name, hash, requestSignal(request));
   if (blob !== undefined) return blob;
   const { withdrawal } = await options.history.state({ collection: name, hash }, requestSignal(request));
-  if (withdrawal === undefined)
-    throw new HttpProblem("blob-unknown", `collection "${name}" holds no file with this hash`);
+  if (withdrawal === undefined) throw new HttpProblem("blob-unknown", `${holdsNoFile(name)} with this hash`);
   const time = withdrawal.isDateUnknown ? "an unknown time" : withdrawal.at;
   throw new HttpProblem("blob-withdrawn", `it was withdrawn from collection "${name}" at ${time}`);
 }

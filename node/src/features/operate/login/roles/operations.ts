@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import Type from "typebox";
 import type { ChangeDetails } from "../../../../archive/edits/audit-log.ts";
 import type { Entry } from "../../../../archive/settings/settings.ts";
+import { noCollection } from "../../../../contract/message-phrases.ts";
 import { entryKey } from "../../../../contract/settings/accept-entries.ts";
 import { isForProvider, type RoleRule, RoleRuleSchema } from "../../../../contract/settings/roles.ts";
 import { OperationError } from "../../../../operations/errors.ts";
@@ -50,7 +51,7 @@ export const LOGIN_ROLE_OPERATIONS = {
       const { settings, openId, collectionList } = needs;
       if ((group !== undefined) === everyone) throw invalid("either enter a group, or choose every account");
       if (collection !== undefined && !collectionList.all().some(({ name }) => name === collection))
-        throw invalid(`there is no collection "${collection}"`);
+        throw invalid(`there is ${noCollection(collection)}`);
       if (openId === undefined) throw invalid("no OpenID provider is configured");
       const rule: RoleRule = withoutUndefined({ group, role, collection, issuer: openId.issuer });
       const key = entryKey("roles", rule);
