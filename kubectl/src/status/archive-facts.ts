@@ -2,7 +2,7 @@
 import type { KubeObject } from "../cluster.ts";
 import { conditionOf, isOutdated, isUnhealthy, otherProblems, remedyOf } from "../conditions.ts";
 import { assess, type Surroundings } from "./assessment.ts";
-import type { Issue } from "./issue.ts";
+import { type Issue, overdueStep, whyStep } from "./issue.ts";
 import { podIssue } from "./pod-issues.ts";
 
 export function factText({ condition, reason, message, remedy }: Omit<Issue, "severity">): string {
@@ -43,5 +43,6 @@ export function archiveFacts(archive: KubeObject, surroundings: Surroundings): r
 /** With the problems that `status` leaves out, and without a step that is this command. */
 function inFull(archive: KubeObject, cause: Issue): Issue {
   const all = cause.condition === "ProblemFree" ? conditionOf(archive, "ProblemFree")?.message : undefined;
-  return { ...cause, message: all ?? cause.message, remedy: cause.refersToWhy ? undefined : cause.remedy };
+  const isCircular = cause.remedy === whyStep(archive) || cause.remedy === overdueStep(archive);
+  return { ...cause, message: all ?? cause.message, remedy: isCircular ? undefined : cause.remedy };
 }

@@ -8,7 +8,7 @@ import { archiveOf } from "../listing.ts";
 import type { PodsOf } from "./archive-pods.ts";
 import { type Causes, causesOf } from "./causes.ts";
 import { isAlwaysShown } from "./consequences.ts";
-import type { Issue, Severity } from "./issue.ts";
+import { type Issue, overdueStep, type Severity } from "./issue.ts";
 import { notesOf } from "./notes.ts";
 import { operatorState, withStoppedOperator } from "./operator-outage.ts";
 import { dependentIssue, namesDownMachine, podIssue } from "./pod-issues.ts";
@@ -205,10 +205,8 @@ function issuesOf(object: KubeObject, isAsleep: boolean, nowMs: number): readonl
     if (severity === undefined) return [];
     const { type, reason = "", message = "" } = condition;
     const isOverdue = severity === "Problem" && isIn(PASSING, condition);
-    const remedy = isOverdue
-      ? `This takes too long. Run kubectl archive why ${object.kind.toLowerCase()}/${object.metadata.name} -n ${object.metadata.namespace}.`
-      : remedyOf(object, condition);
-    return [{ severity, condition: type, reason, message, remedy, ...(isOverdue && { refersToWhy: true }) }];
+    const remedy = isOverdue ? overdueStep(object) : remedyOf(object, condition);
+    return [{ severity, condition: type, reason, message, remedy }];
   });
 }
 

@@ -217,7 +217,5 @@ function withoutProblems(issue: Issue, isRepeated: (code: string) => boolean): r
 /** The step in a message names the objects, so it replaces the general one of the reference. */
 function withOneRemedy(issue: Issue): Issue {
   const found = stepsIn(issue.message);
-  if (found === undefined) return issue;
-  const { refersToWhy: _replaced, ...others } = issue;
-  return { ...others, message: found.fact, remedy: found.steps };
+  return found === undefined ? issue : { ...issue, message: found.fact, remedy: found.steps };
 }

@@ -1,4 +1,5 @@
 /** One entry of `kubectl archive status`. */
+import type { KubeObject } from "../cluster.ts";
 
 /** The most severe first. */
 export const SEVERITIES = ["Problem", "Warning", "Waiting"] as const;
@@ -11,6 +12,10 @@ export interface Issue {
   readonly reason: string;
   readonly message: string;
   readonly remedy: string | undefined;
-  /** The remedy only says to run `kubectl archive why`. */
-  readonly refersToWhy?: boolean;
 }
+
+/** The two remedies that only refer to `why`, which leaves them out. */
+export const whyStep = ({ metadata }: KubeObject): string =>
+  `Run kubectl archive why ${metadata.name} -n ${metadata.namespace}.`;
+export const overdueStep = ({ kind, metadata }: KubeObject): string =>
+  `This takes too long. Run kubectl archive why ${kind.toLowerCase()}/${metadata.name} -n ${metadata.namespace}.`;

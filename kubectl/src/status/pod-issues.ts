@@ -14,7 +14,7 @@ import type { KubeObject } from "../cluster.ts";
 import { conditionOf } from "../conditions.ts";
 import { primaryPod } from "../promote.ts";
 import { wantedPods } from "./archive-pods.ts";
-import type { Issue } from "./issue.ts";
+import { type Issue, whyStep } from "./issue.ts";
 
 /** How long a new pod may be unready before that is reported. The operator uses the same time. */
 const START_MS = 60_000;
@@ -56,8 +56,7 @@ export function podIssue(archive: KubeObject, pods: readonly KubeObject[], nowMs
     severity: unready.every(({ pod }) => pod !== undefined && isBeingReplaced(pod, nowMs)) ? "Waiting" : "Problem",
     reason: "PodsNotReady",
     message: `${count}: pod ${first.name} is ${first.pod === undefined ? "missing" : "not ready"}, which the status does not say yet`,
-    remedy: `Run kubectl archive why ${archive.metadata.name} -n ${archive.metadata.namespace}.`,
-    refersToWhy: true,
+    remedy: whyStep(archive),
   };
 }
 

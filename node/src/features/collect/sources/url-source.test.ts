@@ -18,7 +18,8 @@ async function fallsBack(path: string, failure?: PeerError): Promise<boolean> {
   const list = readUrlFields([`127.0.0.1:${(server.address() as AddressInfo).port}/${path}`]);
   await using downloads = new Downloads(list.urls.map(({ url }) => url));
   if (failure !== undefined) vi.spyOn(downloads, "request").mockRejectedValueOnce(failure);
-  await Array.fromAsync(urlSource(list, downloads).list(new AbortController().signal));
+  for await (const listed of urlSource(list, downloads).list(new AbortController().signal))
+    expect(listed).toHaveProperty("key");
   return isAsked;
 }
 
