@@ -4,7 +4,6 @@ import { expect, test } from "vitest";
 import { IS_UNFINISHED } from "../../node/src/archive/catalog/blob-row.ts";
 import { isAboutJournalDamage, StorageError } from "../../node/src/archive/storage/errors.ts";
 import { isStartFailure, startFailure } from "../../node/src/collect/browser/start-failure.ts";
-import { repeatsStatus, statusDetail } from "../../node/src/collect/crawl/frontier/problem-facts.ts";
 import * as phrases from "../../node/src/contract/message-phrases.ts";
 import {
   HAS_TIMED_OUT,
@@ -13,6 +12,7 @@ import {
   notStored,
 } from "../../node/src/features/collect/sources/stored-problems.ts";
 import { isOwnRefusal, REFUSALS } from "../../node/src/federation/peers/trust.ts";
+import { repeatsStatus, statusDetail } from "../../node/src/model/crawls/status-detail.ts";
 import { isAboutDamage, warningsOf } from "../../node/src/model/files/upload-warnings.ts";
 import { OperationError } from "../../node/src/operations/errors.ts";
 import { HANDSHAKE_NEEDS_TLS, isMalformed } from "../../node/src/protocol/malformed-requests.ts";

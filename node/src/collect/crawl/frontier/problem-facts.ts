@@ -22,11 +22,6 @@ const RELEASED = {
   skipped: "the page was taken down, so crawls skip it",
 } as const;
 
-/** The stored detail of a problem about which only the status is known. Its wording is a format. */
-export const statusDetail = (status: number): string => `status ${status}`;
-export const repeatsStatus = (detail: string, status: number | undefined): boolean =>
-  status !== undefined && detail === statusDetail(status);
-
 /**
  * The column is added on demand and not by a migration, so that an earlier release can still open the database. The trigger
  * drops the facts when a URL returns to the queue, also if such a release does that.

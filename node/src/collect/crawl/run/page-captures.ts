@@ -1,5 +1,6 @@
 import { fieldOf } from "../../../model/captures/header-field.ts";
 import { routeOf, withoutRoute } from "../../../model/captures/page-route.ts";
+import { statusDetail } from "../../../model/crawls/status-detail.ts";
 import type { BrowserSettings } from "../../../model/replay/browser-settings.ts";
 import { BrowserContexts } from "../../browser/browser-context.ts";
 import { crawlBrowserSettings } from "../../browser/crawl-browser-settings.ts";
@@ -19,7 +20,6 @@ import type { SiteRules } from "../fetch/robots.ts";
 import { withSecondTry } from "../fetch/second-try.ts";
 import type { Problem } from "../frontier/findings.ts";
 import type { Frontier } from "../frontier/frontier.ts";
-import { statusDetail } from "../frontier/problem-facts.ts";
 import {
   type FetchResult,
   MAX_REPEATS,

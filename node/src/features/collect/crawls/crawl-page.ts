@@ -2,7 +2,6 @@
 
 import type { CrawlChange, CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
 import type { CrawledUrl, UrlList, UrlListing } from "../../../collect/crawl/frontier/frontier-urls.ts";
-import { repeatsStatus } from "../../../collect/crawl/frontier/problem-facts.ts";
 import type { OmissionCause } from "../../../collect/crawl/report/crawl-report.ts";
 import {
   beyondHostLimit,
@@ -12,6 +11,7 @@ import {
   retriedCount,
 } from "../../../model/crawls/crawl-requests.ts";
 import { omissionDetail } from "../../../model/crawls/omission-detail.ts";
+import { repeatsStatus } from "../../../model/crawls/status-detail.ts";
 import { formTokenField, minorButtonClass } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
