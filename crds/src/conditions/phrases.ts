@@ -8,7 +8,7 @@ export const blamesStorage = (message = ""): boolean => message.includes("see th
 
 export const onDownMachine = (machine: string): string => `is on machine ${machine}, which is down or cut off`;
 export const downMachinesIn = (message = ""): readonly string[] =>
-  Array.from(message.matchAll(/is on machine (\S+), which is down or cut off/g), ([, machine = ""]) => machine);
+  Array.from(message.matchAll(/is on machine (\S+), which is down/g), ([, machine = ""]) => machine);
 
 export const AWAIT_FAILOVER = "wait for the failover";
 export const awaitsFailover = (step = ""): boolean => step.includes(AWAIT_FAILOVER);
