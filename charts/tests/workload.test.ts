@@ -90,6 +90,15 @@ describe("the Deployment", () => {
     expect(container.resources.limits).not.toHaveProperty("cpu");
   });
 
+  it("prefers other machines than those of the pods of the same revision", async () => {
+    const { pod } = await deployment();
+    const term = { topologyKey: "kubernetes.io/hostname", matchLabelKeys: ["pod-template-hash"] };
+    expect(pod).toMatchObject({
+      affinity: { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ podAffinityTerm: term }] } },
+      topologySpreadConstraints: [{ ...term, topologyKey: "topology.kubernetes.io/zone" }, term],
+    });
+  });
+
   const brief = (key: string) => ({ key, operator: "Exists", effect: "NoExecute", tolerationSeconds: 20 });
   const [NOT_READY, UNREACHABLE] = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
 

@@ -56,6 +56,7 @@ spec:
       nodeSelector: {{- toYaml . | nindent 8 }}
       {{- end }}
       tolerations: {{- toYaml $tolerations | nindent 8 }}
+      # Only pods of one revision count, or those that an upgrade replaces could push the new ones together.
       # The scheduler ignores both spread constraints on machines without a zone.
       affinity:
         podAntiAffinity:
@@ -65,6 +66,7 @@ spec:
                 topologyKey: kubernetes.io/hostname
                 labelSelector:
                   matchLabels: {{- include "archive-operator.selector" . | nindent 20 }}
+                matchLabelKeys: [pod-template-hash]
       topologySpreadConstraints:
         {{- range list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
         - maxSkew: 1
@@ -72,6 +74,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {{- include "archive-operator.selector" $ | nindent 14 }}
+          matchLabelKeys: [pod-template-hash]
         {{- end }}
       containers:
         - name: operator
