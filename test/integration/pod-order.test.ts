@@ -13,7 +13,7 @@ import { waitUntil } from "../testkit/wait-until.ts";
 
 const WAIT = { deadlineMs: 60_000 };
 const NAMESPACE = freshName("order");
-const AT_REST = { type: "RollingUpdate", rollingUpdate: { partition: 2 } };
+const AT_REST = { type: "RollingUpdate", rollingUpdate: { partition: 0 } };
 const cleanUp = new AsyncDisposableStack();
 let world: OperatorEnv;
 let operator: RunningOperator;
@@ -41,13 +41,20 @@ const another = (pod: string, than: string | undefined) =>
 const says = (type: "Ready" | "Reconciling", text: string) =>
   expect.poll(async () => (await world.condition("mill", type))?.message, { timeout: WAIT.deadlineMs }).toContain(text);
 
-async function atRest(name = "mill", strategy: object = AT_REST): Promise<void> {
+const strategyOf = async (name = "mill") => (await world.get<Stored>("StatefulSet", name))?.spec["updateStrategy"];
+
+function restart(at: string) {
+  const annotations = { "kubectl.kubernetes.io/restartedAt": at };
+  return world.edit("StatefulSet", "mill", { spec: { template: { metadata: { annotations } } } });
+}
+
+async function atRest(name = "mill"): Promise<void> {
   await world.quiet();
   const state = async () => {
     const { spec, status } = (await world.get<Stored>("StatefulSet", name)) ?? {};
     return { strategy: spec?.["updateStrategy"], isDone: status?.["currentRevision"] === status?.["updateRevision"] };
   };
-  await expect.poll(state, { timeout: WAIT.deadlineMs }).toMatchObject({ strategy, isDone: true });
+  await expect.poll(state, { timeout: WAIT.deadlineMs }).toMatchObject({ strategy: AT_REST, isDone: true });
   await world.ready(name);
 }
 
@@ -84,12 +91,11 @@ test("a wrong image stops at the replica although the primary has the higher num
   expect(await uidOf("mill-1")).toBe(before);
 });
 
-test("kubectl rollout restart replaces the primary last, after a switchover, and then nothing is written", async () => {
+test("a change replaces the primary last, after a switchover, and then nothing is written", async () => {
   await bind("mill-1");
   operator.standIn.lingering.add(`${NAMESPACE}/mill-1`);
-  const annotations = { "kubectl.kubernetes.io/restartedAt": "2026-11-24T00:00:00Z" };
   const deleted = await deletedDuring(async () => {
-    await world.edit("StatefulSet", "mill", { spec: { template: { metadata: { annotations } } } });
+    await edit(change("first"));
     await world.reason("mill", "Promoted", "Switchover");
     operator.standIn.lingering.clear();
     await atRest();
@@ -99,6 +105,43 @@ test("kubectl rollout restart replaces the primary last, after a switchover, and
   const writes = await world.quiet();
   await world.nudge("mill");
   expect(await world.quiet()).toBe(writes);
+});
+
+test("Kubernetes carries out kubectl rollout restart, also across a restart of the operator", async () => {
+  const before = await uidOf("mill-0");
+  await strand("mill-1");
+  const deleted = await deletedDuring(async () => {
+    await restart("2026-11-24T00:00:00Z");
+    await operator.restart();
+    await world.quiet();
+    expect(await strategyOf()).toEqual(AT_REST);
+    operator.standIn.unreachable.clear();
+    await another("mill-0", before);
+    await atRest();
+  });
+  expect(deleted).toEqual([]);
+});
+
+test("the operator takes a restart over when the spec changes", async () => {
+  await strand("mill-1");
+  const deleted = await deletedDuring(async () => {
+    await restart("2026-11-25T00:00:00Z");
+    await edit(change("during a restart"));
+    await expect.poll(() => strategyOf(), { timeout: WAIT.deadlineMs }).toEqual({ type: "OnDelete" });
+    operator.standIn.unreachable.clear();
+    await atRest();
+  });
+  expect(deleted).toEqual(["mill-0"]);
+});
+
+test("the operator finishes a restart that a partition has held back", async () => {
+  const template = { metadata: { annotations: { "kubectl.kubernetes.io/restartedAt": "2026-11-26T00:00:00Z" } } };
+  const spec = { template, updateStrategy: { rollingUpdate: { partition: 2 } } };
+  const deleted = await deletedDuring(async () => {
+    await world.edit("StatefulSet", "mill", { spec });
+    await atRest();
+  });
+  expect(deleted).toEqual(["mill-1", "mill-0"]);
 });
 
 test("the only running pod waits for one on a dead machine, until a person deletes it", async () => {
@@ -129,9 +172,31 @@ test("a rollout waits for minReadySeconds, stops while the archive is suspended,
   const deleted = await deletedDuring(async () => {
     await edit({ suspend: null, replicas: 3 });
     await another("mill-0", before);
-    await atRest("mill", { rollingUpdate: { partition: 3 } });
+    await atRest();
   });
   expect(deleted).toEqual(["mill-1", "mill-0"]);
+});
+
+test("a second pod that comes with a wrong image leaves the first one running", async () => {
+  await world.create("pond", {});
+  await world.ready("pond");
+  await world.quiet();
+  const before = await uidOf("pond-0");
+  await edit({ replicas: 2, version: "0.1.9" }, "pond");
+  const message = async () => (await world.condition("pond", "Reconciling"))?.message;
+  await expect.poll(message, { timeout: WAIT.deadlineMs }).toContain("pod pond-1 fails with the new spec");
+  expect([await uidOf("pond-0"), await strategyOf("pond")]).toEqual([before, { type: "OnDelete" }]);
+});
+
+test("scaling alone does not change the strategy", async () => {
+  await edit({ version: null }, "pond");
+  await atRest("pond");
+  const generation = async () => (await world.get("StatefulSet", "pond"))?.metadata.generation ?? 0;
+  const before = await generation();
+  await edit({ replicas: 3 }, "pond");
+  await another("pond-2", undefined);
+  await atRest("pond");
+  expect(await generation()).toBe(before + 1);
 });
 
 test("with the user's OnDelete, the status names the pod to delete", async () => {

@@ -32,7 +32,7 @@ import {
   PATIENCE,
 } from "../testkit/machines/machine-archives.ts";
 import { reportOutages } from "../testkit/machines/outage-report.ts";
-import { mistakeAndRevert, upgrade } from "../testkit/machines/spec-changes.ts";
+import { mistakeAndRevert, restart, upgrade } from "../testkit/machines/spec-changes.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const KINDS = {
@@ -194,6 +194,20 @@ describe.skipIf(givenCluster())("archives on several machines", () => {
       expect(failedAtServices(mistakes)).toEqual([]);
       await judged(`changes-upgrade-${round}`, async () => {
         for (const name of WITH_FAILOVER) await upgrade(archives, name, `round-${round}`);
+      });
+    }
+  });
+
+  test("restart: kubectl follows its own rollout, with the primary on each pod", {
+    tags: "full",
+    timeout: CHANGES_MS,
+  }, async () => {
+    await arrange(second);
+    for (const ordinal of [0, 1, 2]) {
+      for (const name of WITH_FAILOVER) await archives.promote(name, archives.podsOf(name)[ordinal] ?? `${name}-1`);
+      await archives.untilReady();
+      await judged(`restart-${ordinal}`, async () => {
+        for (const name of WITH_FAILOVER) await restart(archives, name);
       });
     }
   });

@@ -179,9 +179,22 @@ test("each good change reaches all pods with one switchover, and then nothing is
     }
     await delay(120_000);
     const { objects } = cluster;
-    expect(objects.set.currentRevision).toBe(objects.set.updateRevision);
+    expect(objects.set.strategy).toEqual({ type: "RollingUpdate", partition: 0 });
     await delay(600_000);
     expect(cluster.objects).toBe(objects);
+  }
+});
+
+test("Kubernetes carries out a restart with switchovers, wherever the primary is", async () => {
+  for (let seed = 0; seed < 6; seed += 1) {
+    using cluster = await settled(seed, 120_000);
+    cluster.annotate(ANNOTATIONS.promote, `alpha-${seed % cluster.members.length}@0`);
+    await delay(60_000);
+    cluster.restart();
+    const { set } = cluster.objects;
+    expect(await longestPauseMs(cluster, () => cluster.isRolledOut), `seed ${seed}`).toBeLessThan(10_000);
+    expect([cluster.isRolledOut, cluster.record]).toMatchObject([true, { isSwitchover: true }]);
+    expect(cluster.objects.set).toBe(set);
   }
 });
 

@@ -20,7 +20,6 @@ export interface StatefulSetObject extends KubeObject {
     readonly readyReplicas?: number;
     readonly updatedReplicas?: number;
     readonly updateRevision?: string;
-    readonly currentRevision?: string;
   };
 }
 

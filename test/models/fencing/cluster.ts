@@ -7,7 +7,7 @@ import { type Defect, KUBELET_PERIOD_MS, Kubelet } from "./kubelet.ts";
 import { Member } from "./member.ts";
 import { Network, Process } from "./network.ts";
 import { API_SERVER, type Guard, type Objects, Operator } from "./operator.ts";
-import { firstSet, isComplete, REVISION_LABEL, revisionOf, revisionOfNewPod } from "./stateful-set.ts";
+import { firstSet, isComplete, newestRevision, podToReplace, REVISION_LABEL, revisionOf } from "./stateful-set.ts";
 
 export class Cluster implements Disposable {
   readonly random: () => number;
@@ -29,9 +29,11 @@ export class Cluster implements Disposable {
     this.without = without;
     this.network = new Network(random);
     this.members = Array.from({ length: spec.replicas ?? 1 }, (_none, at) => new Member(`alpha-${at}`, this));
+    const set = firstSet(this.members.length);
     this.objects = {
       archive: archiveNode({ spec }),
-      set: firstSet(this.members.length),
+      template: set.template,
+      set,
       pods: [],
       claim: { metadata: {} },
     };
@@ -41,9 +43,8 @@ export class Cluster implements Disposable {
     this.operators = ["operator-a", "operator-b"].map((host) => new Operator(host, this));
     this.clock.every(KUBELET_PERIOD_MS, () => {
       for (const kubelet of kubelets) kubelet.tick();
-      const { set } = this.objects;
-      if (set.currentRevision !== set.updateRevision && this.isRolledOut)
-        this.write({ set: { ...set, currentRevision: set.updateRevision } });
+      const outdated = podToReplace(this.objects.set, this.objects.pods);
+      if (outdated !== undefined) this.deletePod(outdated.metadata.name);
       this.operators = this.operators.map((one) => (one.process.isAlive ? one : new Operator(one.process.host, this)));
     });
   }
@@ -62,11 +63,12 @@ export class Cluster implements Disposable {
   }
 
   get isRolledOut(): boolean {
-    return isComplete(this.objects.set, this.objects.pods);
+    const { template, set, pods } = this.objects;
+    return set.template === template && isComplete(set, pods);
   }
 
   /**
-   * Changes the template of the pods.
+   * Changes the spec, so that the operator writes a new template.
    *
    * @param defect - of the pods that get the change
    * @returns a function that reverts it
@@ -74,9 +76,14 @@ export class Cluster implements Disposable {
   change(defect?: Defect): () => void {
     this.#changes += 1;
     const change = ` ${defect ?? "good"}(${this.#changes})`;
-    const setRevision = (updateRevision: string) => this.write({ set: { ...this.objects.set, updateRevision } });
-    setRevision(this.objects.set.updateRevision + change);
-    return () => setRevision(this.objects.set.updateRevision.replace(change, ""));
+    this.write({ template: this.objects.template + change });
+    return () => this.write({ template: this.objects.template.replace(change, "") });
+  }
+
+  /** As `kubectl rollout restart` does. */
+  restart(): void {
+    const { set } = this.objects;
+    this.write({ set: { ...set, restarts: set.restarts + 1 } });
   }
 
   /** As the kubelet does when its machine shuts down. The pod is not deleted. */
@@ -150,7 +157,7 @@ export class Cluster implements Disposable {
   #newPod(name: string): PodObject {
     this.#createdPods += 1;
     const [uid, creationTimestamp] = [`pod-${this.#createdPods}`, new Date().toISOString()];
-    const labels = { [LABELS.node]: "alpha", [REVISION_LABEL]: revisionOfNewPod(this.objects.set, name) };
+    const labels = { [LABELS.node]: "alpha", [REVISION_LABEL]: newestRevision(this.objects.set) };
     const metadata = { name, uid, creationTimestamp, labels };
     return {
       apiVersion: "v1",

@@ -97,6 +97,7 @@ const FAULTS = {
     cluster.tellToStop(pod);
     cluster.clock.after(8_000, () => sceneOf(cluster, Math.max(0, lengthMs - 8_000)).powerOff(pod));
   },
+  rolloutRestart: ({ cluster }) => cluster.restart(),
   goodChange: ({ cluster, atEnd }) => atEnd(cluster.change()),
   wrongImage: ({ cluster, atEnd }) => atEnd(cluster.change("lacksImage")),
   lowMemoryLimit: ({ cluster, atEnd }) => atEnd(cluster.change("crashes")),

@@ -52,6 +52,8 @@ export type Guard = (typeof GUARDS)[number];
 
 export interface Objects {
   readonly archive: ArchiveNode;
+  /** The template that follows from the spec. */
+  readonly template: string;
   readonly set: ModelledSet;
   readonly pods: readonly PodObject[];
   /** Stands for all claims. */
@@ -195,7 +197,7 @@ export class Operator {
   /** The steps of `reconciler.ts` that concern the primary, in the same order. */
   #reconcile(archive: ArchiveNode): void {
     const around = this.#around;
-    const { set, pods, document, claim } = this.#cached;
+    const { template, set, pods, document, claim } = this.#cached;
     const [key, now] = [keyText(archive.metadata), new Date()];
     this.#confirmer.update(key);
     const node = effectiveNode(archive, SETTINGS);
@@ -215,8 +217,8 @@ export class Operator {
     const step = planPromotion({ node, observed, request, stored, unfitSinceMs: this.#unfitSinceMs, now });
     this.#unfitSinceMs = step.unfitSinceMs;
     if (step.replace !== undefined) this.#delete(step.replace);
-    const rollout = planRollout({ node, observed, now });
-    this.#advanceRollout(set, rollout, step);
+    const rollout = planRollout({ node, observed, hasNewTemplate: template !== set.template, now });
+    this.#advanceRollout(set, template, rollout, step);
     const recheckMs = Math.min(step.recheckMs ?? Infinity, rollout.recheckMs ?? Infinity);
     this.#cancelRecheck?.();
     this.#cancelRecheck = recheckMs < Infinity ? this.process.after(recheckMs, () => this.#enqueue()) : undefined;
@@ -227,10 +229,14 @@ export class Operator {
     this.#poller.setPods(key, polledPods(archive, pods, { port: 0, nodeID: undefined, documents }));
   }
 
-  #advanceRollout(set: ModelledSet, { strategy, replace }: RolloutStep, promotion: PromotionStep): void {
-    if (set !== this.#around.objects.set) return;
-    if (!isDeepStrictEqual(strategy, set.strategy)) this.#around.write({ set: { ...set, strategy } });
-    if (replace !== undefined && promotion.next === undefined) this.#delete(replace);
+  /** An apply has no precondition, so it also succeeds with a stale cache. A deletion does not. */
+  #advanceRollout(set: ModelledSet, template: string, rollout: RolloutStep, promotion: PromotionStep): void {
+    const { strategy, replace } = rollout;
+    const applied = { ...this.#around.objects.set, template, strategy };
+    const isShown = template === set.template && isDeepStrictEqual(strategy, set.strategy);
+    if (!isShown && !isDeepStrictEqual(applied, this.#around.objects.set)) this.#around.write({ set: applied });
+    if (set === this.#around.objects.set && replace !== undefined && promotion.next === undefined)
+      this.#delete(replace);
   }
 
   #delete({ name, uid }: ObservedPod): void {

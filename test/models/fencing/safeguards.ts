@@ -30,8 +30,9 @@ export function reasonForPause(cluster: Cluster): string | undefined {
     PrimaryStarting: primary.process.isAlive && primary.process.isOpening,
     RepeatedCrashes: record.term >= 2 && cluster.hasDefect(primary, "crashes"),
     WaitingForReplica: successors.some(({ name }) => !isWell(name)),
-    // The pod is deleted but cannot end, or it is in its first start.
-    WaitingForPrimary: pod.metadata.deletionTimestamp !== undefined || primary.process.isOpening,
+    // The pod is deleted but cannot end, it is in its first start, or the operator hears from no pod in time.
+    WaitingForPrimary:
+      pod.metadata.deletionTimestamp !== undefined || primary.process.isOpening || isSlow(lease.holder),
   };
   const { reason = "" } = objects.promoted ?? {};
   return applies[reason] ? reason : undefined;

@@ -1,4 +1,4 @@
-/** Changes of an archive's spec that replace its pods: two mistakes, each with its revert, and an upgrade. */
+/** Changes that replace an archive's pods: two mistakes in its spec, each with its revert, an upgrade, and a restart. */
 import { expect } from "vitest";
 import { runOnMachine } from "../../../tools/cluster/machines.mjs";
 import { waitUntil } from "../wait-until.ts";
@@ -69,4 +69,17 @@ export async function upgrade(archives: MachineArchives, name: string, tag: stri
     ]);
   await patch(archives, name, { image: { tag } });
   await untilRolledOut(archives, name);
+}
+
+/** As a script does it. When `kubectl rollout status` returns, every pod must be new and ready. */
+export async function restart(archives: MachineArchives, name: string): Promise<void> {
+  const path =
+    '{range .items[*]}{.metadata.uid}={.metadata.deletionTimestamp}{.status.conditions[?(@.type=="Ready")].status} {end}';
+  const states = async () =>
+    (await archives.kubectl("get", "pods", ...archives.podsOf(name), "-o", `jsonpath=${path}`)).trim().split(" ");
+  const before = await states();
+  await archives.kubectl("rollout", "restart", `statefulset/${name}`);
+  await archives.kubectl("rollout", "status", `statefulset/${name}`, "--timeout=7m");
+  const replaced = (await states()).filter((state) => state.endsWith("=True") && !before.includes(state));
+  expect(replaced).toHaveLength(archives.podsOf(name).length);
 }

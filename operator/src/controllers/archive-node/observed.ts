@@ -55,8 +55,6 @@ export interface ObservedStatefulSet {
   readonly updatedReplicas: number;
   /** Revision of new pods; empty until the StatefulSet controller has set it. */
   readonly updateRevision: string;
-  /** Revision of new pods below the partition. */
-  readonly currentRevision?: string | undefined;
   readonly strategy?: UpdateStrategy;
   /** Value of the annotation `podRestrictions`. */
   readonly podRestrictions?: string | undefined;

@@ -139,6 +139,13 @@ test("with OnDelete, the successor may be as outdated as the primary", () => {
   expect(nextOf([{ ...LEAVING, revision: "2" }, {}], situation)).toBeUndefined();
 });
 
+test("when Kubernetes replaces the pods, an outdated replica takes over unless an updated one can", () => {
+  const situation: Situation = { set: { updateRevision: "2", strategy: { type: "RollingUpdate", partition: 0 } } };
+  expect(nextOf([LEAVING, {}], situation)?.successor).toBe(1);
+  expect(nextOf([LEAVING, {}, { revision: "2", says: { behind: 1 } }], situation)?.successor).toBe(2);
+  expect(nextOf([LEAVING, {}], { set: { updateRevision: "2", strategy: { type: "OnDelete" } } })).toBeUndefined();
+});
+
 test.each<[string, readonly Pod[], number]>([
   ["the successor has everything", [STEPPED_DOWN, COMPLETE, COMPLETE], 1],
   ["another replica has everything first", [STEPPED_DOWN, LACKING, COMPLETE], 2],

@@ -80,15 +80,22 @@ function possibleSuccessors(archive: Archive): readonly Member[] {
   const { statefulSet: set } = observed;
   const leaving = terminatingPrimary(archive);
   if (leaving === undefined || set === undefined || set.terminating || !set.upToDate) return [];
-  // A new primary must run the newest pod template, or a rollout would soon replace it too. With `OnDelete` there is no
-  // automatic rollout, so the template of the terminating primary is acceptable as well.
-  const revisions = [set.updateRevision, ...(node.updateStrategy === "OnDelete" ? [leaving.revision] : [])];
+  // The operator updates the replicas first, so a new primary must run the newest pod template. A person or Kubernetes
+  // may replace the primary first, and its template is then acceptable as well.
+  const isUnordered = node.updateStrategy === "OnDelete" || set.strategy?.type === "RollingUpdate";
+  const revisions = [set.updateRevision, ...(isUnordered ? [leaving.revision] : [])];
   const stays = ({ ordinal, pod }: Member) =>
     ordinal < replicasOf(node.spec) && pod.machine !== leaving.machine && revisions.includes(pod.revision);
   const isAble = ({ status, role }: Member) =>
     status.phase === "Serving" && role.isStopping !== true && role.term === node.primary.term && canSwitch(node, role);
   const behind = ({ status }: Member) => status.behind ?? 0;
+  const outdated = ({ pod }: Member) => Number(pod.revision !== set.updateRevision);
   return candidatesOf(node, observed)
     .filter((member) => stays(member) && isAble(member) && isNearlyCurrent(member))
-    .toSorted((one, other) => behind(one) - behind(other) || other.pod.createdAt.localeCompare(one.pod.createdAt));
+    .toSorted(
+      (one, other) =>
+        outdated(one) - outdated(other) ||
+        behind(one) - behind(other) ||
+        other.pod.createdAt.localeCompare(one.pod.createdAt),
+    );
 }

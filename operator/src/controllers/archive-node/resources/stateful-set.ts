@@ -41,7 +41,7 @@ export function statefulSet(input: StatefulSetInput): Child {
       podManagementPolicy: "Parallel",
       revisionHistoryLimit: REVISION_HISTORY,
       minReadySeconds,
-      // With several pods, `rollout/replace-pods.ts` sets another one, which does not count for the digest of this spec.
+      // With several pods, `rollout/replace-pods.ts` may set another one, which does not count for the digest of this spec.
       updateStrategy: strategyField({ type: updateStrategy, partition: 0 }),
       // Independent of the spec: data-retention.ts enforces `retention: Delete` based on the last spec.
       persistentVolumeClaimRetentionPolicy: { whenScaled: "Retain", whenDeleted: "Retain" },

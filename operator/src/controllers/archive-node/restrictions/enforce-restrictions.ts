@@ -99,8 +99,11 @@ async function restrictPods(
   );
   const annotations = { [ANNOTATIONS.restrictionsHash]: digest, [ANNOTATIONS.podRestrictions]: RESTRICTIONS_CHANGED };
   const template = { metadata: { annotations: { [ANNOTATIONS.configHash]: configDigest } } };
-  for (const { name, uid } of outdated) {
-    const body = { metadata: { uid, annotations }, spec: { template } };
+  for (const { name, uid, specReplicas } of outdated) {
+    // As with each template of the operator, `rollout/pod-order.ts` decides the order of several pods.
+    const isOrdered = name === names.statefulSet && specReplicas > 1;
+    const strategy = isOrdered && { updateStrategy: { type: "OnDelete", rollingUpdate: null } };
+    const body = { metadata: { uid, annotations }, spec: { template, ...strategy } };
     await client.patch({ resource: RESOURCES.StatefulSet, key: { namespace, name } }, body, MERGE_PATCH, signal);
   }
   if (!hasRestrictions(restricted) && outdated.length === 0) return undefined;

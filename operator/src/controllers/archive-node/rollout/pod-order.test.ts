@@ -62,7 +62,6 @@ function inputOf(text: string, { spec, set, state = "Active", input }: Situation
   const statefulSet: ObservedStatefulSet = {
     ...(RUNNING.statefulSet as ObservedStatefulSet),
     specReplicas: words.length,
-    currentRevision: "old",
     updateRevision: "new",
     strategy: { type: "OnDelete" },
     ...set,
@@ -83,7 +82,11 @@ function inputOf(text: string, { spec, set, state = "Active", input }: Situation
 }
 
 const RESTRICTED = { input: { lacksRestrictions: true } };
-const held = (partition: number): UpdateStrategy => ({ type: "RollingUpdate", partition });
+const AT_REST: UpdateStrategy = { type: "RollingUpdate", partition: 0 };
+const ORDERED: UpdateStrategy = { type: "OnDelete" };
+const BY_KUBERNETES = { set: { strategy: AT_REST } };
+const PARTITIONED = { set: { strategy: { type: "RollingUpdate", partition: 2 } } } as const;
+const CHANGED = { ...BY_KUBERNETES, input: { hasNewTemplate: true } };
 
 test.each<[string, string, Situation?]>([
   // Replicas first, wherever the primary is.
@@ -141,7 +144,10 @@ test.each<[string, string, Situation?]>([
   ["old*", "nothing"],
   ["old/crashing*", "replace 0"],
   ["old/failing old*", "OnDelete 1", { spec: { updateStrategy: { type: "OnDelete" } } }],
-  ["old/failing old*", "nothing", { set: { strategy: held(2) } }],
+  ["old* old", "nothing", BY_KUBERNETES],
+  ["old* new", "nothing", BY_KUBERNETES],
+  ["old/failing old*", "replace 0", BY_KUBERNETES],
+  ["old/failing old*", "nothing", PARTITIONED],
   ["old/failing old*", "nothing", { set: { upToDate: false } }],
   ["old/failing old*", "nothing", { set: { terminating: true } }],
 ])("%s: %s (%j)", (pods, expected, situation) => {
@@ -150,20 +156,26 @@ test.each<[string, string, Situation?]>([
   expect(`${move.replace("alpha-", "")}${recheckMs ? ` for ${recheckMs / 1_000} s` : ""}`).toBe(expected);
 });
 
-const AT_REST = { currentRevision: "new", strategy: held(2) };
-
 test.each<[string, string, Situation, UpdateStrategy]>([
-  ["at rest", "new* new", { set: AT_REST }, held(2)],
-  ["at rest, with a pod that fails", "new* new/failing", { set: AT_REST }, held(2)],
-  ["before Kubernetes has seen a change", "old* old", { set: { ...AT_REST, upToDate: false } }, held(2)],
-  ["when it has", "old* old", { set: { strategy: held(2) } }, { type: "OnDelete" }],
-  ["after a second change", "new* new", { set: { upToDate: false } }, { type: "OnDelete" }],
-  ["until the last pod is ready", "new/starting new*", {}, { type: "OnDelete" }],
-  ["when it is", "new new*", {}, held(2)],
-  ["with pods that are added", "new* new", { set: AT_REST, input: { replicas: 3 } }, held(2)],
-  ["with one pod", "old*", {}, held(0)],
-  ["when scaled to one pod", "old* old", { input: { replicas: 1 } }, held(0)],
-  ["as the user asks", "new* new", { spec: { updateStrategy: { type: "OnDelete" } } }, { type: "OnDelete" }],
+  ["at rest", "new* new", BY_KUBERNETES, AT_REST],
+  ["at rest, with a pod that fails", "new* new/failing", BY_KUBERNETES, AT_REST],
+  ["with a new template", "new* new", CHANGED, ORDERED],
+  ["before Kubernetes has seen it", "new* new", { set: { upToDate: false } }, ORDERED],
+  ["when it has", "old* old", {}, ORDERED],
+  ["until the last outdated pod is gone", "old/leaving new*", {}, ORDERED],
+  ["when it is", "new/starting new*", {}, AT_REST],
+  ["with a new template at that moment", "new new*", { input: CHANGED.input }, ORDERED],
+  ["before Kubernetes has seen a restart", "new* new", { set: { strategy: AT_REST, upToDate: false } }, AT_REST],
+  ["during a restart", "old* new/starting", BY_KUBERNETES, AT_REST],
+  ["with a new template during a restart", "old* new/starting", CHANGED, ORDERED],
+  ["with a restriction that Kubernetes rolls out", "old* new/failing", { ...BY_KUBERNETES, ...RESTRICTED }, ORDERED],
+  ["with a partition", "new* new", PARTITIONED, AT_REST],
+  ["with a partition that holds a change back", "old* old", PARTITIONED, ORDERED],
+  ["with pods that are added", "new* new", { ...BY_KUBERNETES, input: { replicas: 3 } }, AT_REST],
+  ["with a second pod and a new template", "new*", { ...CHANGED, input: { ...CHANGED.input, replicas: 2 } }, ORDERED],
+  ["with one pod", "old*", CHANGED, AT_REST],
+  ["when scaled to one pod", "old* old", { input: { replicas: 1 } }, AT_REST],
+  ["as the user asks", "new* new", { spec: { updateStrategy: { type: "OnDelete" } } }, ORDERED],
 ])("the strategy %s", (_when, pods, situation, expected) => {
   expect(planRollout(inputOf(pods, situation)).strategy).toEqual(expected);
 });

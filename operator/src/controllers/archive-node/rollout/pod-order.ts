@@ -2,8 +2,8 @@
  * Decides which pod gets the StatefulSet's newest template next. A pod with another template is outdated. Pure.
  *
  * Pods that are not ready come first. A ready pod is replaced only while all others are ready, and the primary last.
- * Kubernetes would go by the pods' numbers, so it replaces no pod of an archive that has several: see
- * docs/internals/decisions/operator.md#the-order-of-pods.
+ * Kubernetes would go by the pods' numbers, so with several pods it rolls out only the templates that others write, as
+ * `kubectl rollout restart` does: see docs/internals/decisions/operator.md#the-order-of-pods.
  */
 import { podName } from "../../../cluster/names.ts";
 import { primaryPod } from "../../../model/primary-record.ts";
@@ -23,6 +23,8 @@ export interface RolloutInput {
   readonly observed: ObservedState;
   /** The number of pods in the StatefulSet that is being applied. Absent: it stays as it is. */
   readonly replicas?: number | undefined;
+  /** The StatefulSet that is being applied has another template than the observed one. */
+  readonly hasNewTemplate?: boolean | undefined;
   /** Outdated pods that take their entries from the configuration file lack a restriction. */
   readonly lacksRestrictions?: boolean | undefined;
   readonly now: Date;
@@ -67,31 +69,29 @@ export function planRollout(input: RolloutInput): RolloutStep {
   const { statefulSet: set } = input.observed;
   const strategy = strategyOf(input);
   if (set === undefined || set.terminating || !set.upToDate) return { strategy };
-  // Below a partition, a deleted pod would come back with its old template.
-  const isHeld = set.strategy?.type === "RollingUpdate" && set.strategy.partition > 0;
-  return isHeld ? { strategy } : { strategy, ...nextMove(input, set) };
+  return partitionOf(set) > 0 ? { strategy } : { strategy, ...nextMove(input, set) };
 }
 
-function strategyOf({ node, observed, replicas: wanted }: RolloutInput): UpdateStrategy {
+/** Below it, a deleted pod would come back with its old template. */
+function partitionOf({ strategy }: ObservedStatefulSet): number {
+  return strategy?.type === "RollingUpdate" ? strategy.partition : 0;
+}
+
+/** `OnDelete` comes with each new template of the operator, and is the only record that the rollout is its own. */
+function strategyOf({ node, observed, replicas, hasNewTemplate, lacksRestrictions }: RolloutInput): UpdateStrategy {
   const { statefulSet: set } = observed;
-  const replicas = wanted ?? set?.specReplicas ?? node.replicas;
-  if (node.updateStrategy === "OnDelete") return { type: "OnDelete" };
-  if (replicas <= 1) return { type: "RollingUpdate", partition: 0 };
-  const isRolling = set?.upToDate === true ? !isSettled(observed) : set?.strategy?.type === "OnDelete";
-  // The partition covers the pods that exist, so that additional ones start with the template of the same write.
-  return isRolling ? { type: "OnDelete" } : { type: "RollingUpdate", partition: set?.specReplicas ?? replicas };
+  const hasSeveral = (replicas ?? set?.specReplicas ?? node.replicas) > 1;
+  // Kubernetes would not finish a rollout with a partition, and would let a restriction wait for a pod that fails.
+  const isOwn = set !== undefined && (set.strategy?.type === "OnDelete" || partitionOf(set) > 0 || lacksRestrictions);
+  const isOrdered = hasSeveral && (hasNewTemplate || (isOwn && !isSettled(observed)));
+  return isOrdered || node.updateStrategy === "OnDelete"
+    ? { type: "OnDelete" }
+    : { type: "RollingUpdate", partition: 0 };
 }
 
-/**
- * Whether every pod has the newest template, and would be recreated with it below a partition. Kubernetes makes a
- * revision the current one when all pods are ready with it.
- */
-export function isSettled(observed: ObservedPods): boolean {
-  const { statefulSet: set, pods, leavingPods } = observed;
-  if (set?.upToDate !== true) return false;
-  const { updateRevision, currentRevision = updateRevision } = set;
-  if ([...pods, ...leavingPods].some(({ revision }) => revision !== updateRevision)) return false;
-  return currentRevision === updateRevision || pods.filter(({ ready }) => ready).length >= set.specReplicas;
+/** Whether every pod has the newest template. */
+export function isSettled({ statefulSet: set, pods, leavingPods }: ObservedPods): boolean {
+  return set?.upToDate === true && [...pods, ...leavingPods].every(({ revision }) => revision === set.updateRevision);
 }
 
 function nextMove(input: RolloutInput, set: ObservedStatefulSet): Move {
@@ -106,7 +106,7 @@ function nextMove(input: RolloutInput, set: ObservedStatefulSet): Move {
   const failing = failingPod(observed);
   const unready = outdated.find((pod) => isDue(pod, failing !== undefined || (isPromoting && set.specReplicas > 1)));
   if (unready !== undefined) return { replace: unready };
-  if (set.specReplicas <= 1) return {};
+  if (set.specReplicas <= 1 || set.strategy?.type !== "OnDelete") return {};
 
   const unrestricted = input.lacksRestrictions ? outdated.find((pod) => readsFile(observed, pod)) : undefined;
   if (unrestricted !== undefined) return withoutWaiting(input, unrestricted);

@@ -2,6 +2,7 @@
 import { ANNOTATIONS, type ArchiveNode } from "@archivestream/crds";
 import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
+import { documentDigest } from "@archivestream/kube-runtime/client/digest.ts";
 import { childNames } from "../../../cluster/names.ts";
 import { type Child, MERGE_PATCH } from "../../../cluster/ownership.ts";
 import { RESOURCES } from "../../../cluster/resource-types.ts";
@@ -22,26 +23,46 @@ interface Archive {
   readonly promotion?: PromotionStep | undefined;
 }
 
-const replicasIn = (set: Child): number => (set["spec"] as { readonly replicas: number }).replicas;
+interface SetSpec {
+  readonly replicas: number;
+  readonly template: Pick<Child, "metadata">;
+}
+
+const specOf = (set: Child) => set["spec"] as SetSpec;
+
+/** It stays true until the cache shows the write, so a write that is lost or repeated has the same strategy. */
+function hasNewTemplate(applied: Child, { statefulSet: set, pods }: ObservedState): boolean {
+  // A StatefulSet that is recreated adopts the pods.
+  if (set === undefined) return pods.length > 0;
+  const spec = specOf(applied);
+  // `enforce-restrictions.ts` changes the template, and keeps the digest of the pods.
+  if (set.configDigest !== spec.template.metadata.annotations?.[ANNOTATIONS.configHash]) return true;
+  const unscaled = documentDigest({ ...spec, replicas: set.specReplicas });
+  return set.podsHash !== applied.metadata.annotations?.[ANNOTATIONS.podsHash] && set.podsHash !== unscaled;
+}
 
 /** @param applied - the StatefulSet that this reconcile applies, if any */
 function stepOf(archive: Archive, applied: Child | undefined): RolloutStep {
   const isOrdered = (archive.observed.statefulSet?.specReplicas ?? 0) > 1;
   const lacksRestrictions = isOrdered && podRestrictions(archive) === RESTRICTIONS_CHANGED;
-  return planRollout({ ...archive, replicas: applied && replicasIn(applied), lacksRestrictions });
+  const change = applied && {
+    replicas: specOf(applied).replicas,
+    hasNewTemplate: hasNewTemplate(applied, archive.observed),
+  };
+  return planRollout({ ...archive, ...change, lacksRestrictions });
 }
 
 /** The strategy is written together with the template, so Kubernetes never sees a new template without it. */
 export function withStrategy(set: Child | undefined, archive: Archive): Child | undefined {
-  if (set === undefined || replicasIn(set) <= 1) return set;
+  if (set === undefined || specOf(set).replicas <= 1) return set;
   const annotations = { ...set.metadata.annotations, [ANNOTATIONS.podRestrictions]: podRestrictions(archive) };
-  const spec = { ...(set["spec"] as object), updateStrategy: strategyField(stepOf(archive, set).strategy) };
+  const spec = { ...specOf(set), updateStrategy: strategyField(stepOf(archive, set).strategy) };
   return { ...set, metadata: { ...set.metadata, annotations }, spec };
 }
 
 /**
  * Takes the next step for the archive's own StatefulSet. That is also needed while it cannot or must not be applied,
- * because a restriction or `kubectl rollout restart` changes its template then too.
+ * because a restriction changes its template then too.
  *
  * @param applied - the StatefulSet that this reconcile has applied, if any
  */
