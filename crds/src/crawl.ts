@@ -8,14 +8,13 @@ import { collectionName } from "./archive-node/collection.ts";
 import { CrawlStatusSchema } from "./crawl/status.ts";
 import type { DeepReadonly, KindDefinition, KubernetesObject } from "./kind.ts";
 import {
+  captureOptions,
   crawlLimits,
-  depth,
   excludedUrls,
   headers,
   hostLimits,
   ignoreRobots,
   interact,
-  linkedPages,
   politeness,
   readOnlyPosts,
   scope,
@@ -88,13 +87,17 @@ const SPEC_RULES: readonly CelRule[] = [
     fieldPath: ".timeZone",
     reason: "FieldValueForbidden",
   }),
-  cel({
-    id: "crawl-object-linked-pages-without-join",
-    rule: "!has(self.linkedPages) || !has(self.join)",
-    message: "with join, the owner of the campaign decides the scope; remove linkedPages",
-    fieldPath: ".linkedPages",
-    reason: "FieldValueForbidden",
-  }),
+  ...Object.keys(captureOptions)
+    .filter((field) => !OF_OWNER.includes(field))
+    .map((field) =>
+      cel({
+        id: `crawl-object-${field.replace(/[A-Z]/g, "-$&").toLowerCase()}-without-join`,
+        rule: `!has(self.${field}) || !has(self.join)`,
+        message: `with join, the owner of the campaign decides the scope; remove ${field}`,
+        fieldPath: `.${field}`,
+        reason: "FieldValueForbidden",
+      }),
+    ),
   cel({
     id: "crawl-object-posts-without-join",
     rule: "!has(self.readOnlyPosts) || !has(self.join)",
@@ -245,8 +248,7 @@ export const CrawlSpecSchema = object(
         { minItems: 1, maxItems: 16 },
       ),
       scope,
-      depth,
-      linkedPages,
+      ...captureOptions,
       exclude: excludedUrls,
       limits: {
         ...crawlLimits,

@@ -4,7 +4,7 @@
  * `example.org/club/`.
  */
 import { siteNoteFields } from "../archive-node/collection.ts";
-import { crawlLimits, depth, excludedUrls, linkedPages } from "../schema/crawl-fields.ts";
+import { captureOptions, crawlLimits, excludedUrls } from "../schema/crawl-fields.ts";
 import { boolean, enumOf, mapList, object, set, string } from "../schema/structure.ts";
 
 const URL_LENGTH = { minLength: 1, maxLength: 2_048 };
@@ -49,8 +49,7 @@ export const siteRecords = mapList(
         ),
         url: string({ description: "The page of the site at which crawls start.", absent: "`address`." }, URL_LENGTH),
         browser: boolean({ description: "Open pages in Chromium.", absent: "Scripts are not run." }),
-        depth,
-        linkedPages,
+        ...captureOptions,
         exclude: excludedUrls,
         limits: crawlLimits,
         ignoreRobots: boolean({

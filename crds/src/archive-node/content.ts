@@ -1,13 +1,12 @@
 /** Spec of an ArchiveNode, part 2: collections and what fills them. */
 import {
+  captureOptions,
   crawlLimits,
-  depth,
   excludedUrls,
   headers,
   hostLimits,
   ignoreRobots,
   interact,
-  linkedPages,
   politeness,
   readOnlyPosts,
   scope,
@@ -77,8 +76,7 @@ export const crawl = mapList(
       optional: {
         collection: intoCollection,
         scope,
-        depth,
-        linkedPages,
+        ...captureOptions,
         limits: crawlLimits,
         hostLimits,
         politeness,

@@ -11,7 +11,7 @@ export const scope = enumOf(
   ["Page", "Prefix", "Host", "Domain"],
 );
 
-export const depth = integer(
+const depth = integer(
   { description: "Maximum number of links followed from a seed.", absent: "No limit." },
   { minimum: 0, maximum: 1000 },
 );
@@ -112,10 +112,13 @@ export const steps = (id: string, field: string) =>
     { maxItems: 32 },
   );
 
-export const linkedPages = boolean({
+const linkedPages = boolean({
   description: "Also capture the pages and documents one link outside the scope, regardless of `depth`.",
   absent: "false.",
 });
+
+/** The capture options of the node, under the same names. Crawls, `spec.crawl` and sites all have them. */
+export const captureOptions = { depth, linkedPages };
 
 export const interact = boolean({
   description:

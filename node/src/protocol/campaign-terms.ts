@@ -1,16 +1,24 @@
 /** Compares the terms of a campaign. Owners and participants must agree on what needs approval. Pure. */
+
 import { isDeepStrictEqual } from "node:util";
+import { byOption, CAPTURE_OPTIONS, type CaptureOption, fetchesMore } from "../contract/settings/capture-options.ts";
 import type { CampaignTerms } from "./campaign.ts";
+import { asTerms, optionsInTerms } from "./capture-terms.ts";
 
 const SCOPES = ["Page", "Prefix", "Host", "Domain"];
 const NO_LIMIT = Number.POSITIVE_INFINITY;
 const isHigher = (before = NO_LIMIT, after = NO_LIMIT): boolean => after > before;
 
-const IS_WIDER: Readonly<Record<keyof CampaignTerms, (before: CampaignTerms, after: CampaignTerms) => boolean>> = {
+type Comparison = (before: CampaignTerms, after: CampaignTerms) => boolean;
+
+function isOptionWider(name: CaptureOption): Comparison {
+  return (before, after) => fetchesMore(name, optionsInTerms(before), optionsInTerms(after));
+}
+
+const IS_WIDER: Readonly<Record<keyof CampaignTerms, Comparison>> = {
   collection: (before, after) => after.collection !== before.collection,
   scope: (before, after) => SCOPES.indexOf(after.scope) > SCOPES.indexOf(before.scope),
-  depth: (before, after) => isHigher(before.depth, after.depth),
-  linked_pages: (before, after) => before.linked_pages !== true && after.linked_pages === true,
+  ...asTerms(byOption(CAPTURE_OPTIONS, isOptionWider)),
   exclude: ({ exclude = [] }, after) => exclude.some((pattern) => after.exclude?.includes(pattern) !== true),
   steps: (before, { steps = [] }) => steps.length > 0 && !isDeepStrictEqual(steps, before.steps),
   interact: (before, after) => before.interact === false && after.interact !== false,

@@ -12,8 +12,10 @@ import { signValue } from "../contract/cryptography/signature.ts";
 import { DelegationSchema } from "../contract/identity/delegation.ts";
 import { recordedId } from "../contract/identity/recorded-id.ts";
 import { CAMPAIGN_LIMITS, SITE } from "../contract/settings/campaign.ts";
+import { BOUND_SCHEMAS, byOption, CAPTURE_SWITCHES } from "../contract/settings/capture-options.ts";
 import { CrawlConfigSchema } from "../contract/settings/crawls.ts";
 import { NAME, SCHEDULE } from "../contract/settings/fields.ts";
+import { asTerms } from "./capture-terms.ts";
 import { admissionTag } from "./collection-record.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 import { ownerStatementFlaw } from "./owner-statement.ts";
@@ -33,7 +35,7 @@ const Time = Type.Integer({ minimum: 0, maximum: 8.64e15 });
 const Positive = Type.Integer({ minimum: 1 });
 const Site = Type.String(SITE);
 const Signature = Type.String({ maxLength: 128 });
-const { steps, exclude, hostLimits, depth } = CrawlConfigSchema.properties;
+const { steps, exclude, hostLimits } = CrawlConfigSchema.properties;
 
 const STATEMENT = {
   owner: recordedId<"document">(),
@@ -49,9 +51,7 @@ const TermsSchema = Type.Object({
   /** The owner's collection, into which the files go. */
   collection: Type.String(NAME),
   scope: Type.Enum(["Page", "Prefix", "Host", "Domain"]),
-  depth,
-  /** Left out unless true, because versions without it take no part in a campaign that has it. */
-  linked_pages: Type.Optional(Type.Boolean()),
+  ...asTerms({ ...BOUND_SCHEMAS, ...byOption(CAPTURE_SWITCHES, () => Type.Optional(Type.Boolean())) }),
   exclude,
   steps,
   /** Present only if controls are not tried, so that participants which do not know it can take part otherwise. */

@@ -8,6 +8,7 @@ import Type, { type Static } from "typebox";
 import { zoneOf } from "../contract/config/time-zone.ts";
 import { canonicalJson } from "../contract/cryptography/canonical-json.ts";
 import type { CrawlConfig } from "../contract/settings/crawls.ts";
+import { captureTermsOf } from "./capture-terms.ts";
 
 export const SHARED_CRAWL = { path: "/crawls", responseBytes: 1024 * 1024, responseMs: 10_000 } as const;
 
@@ -27,15 +28,17 @@ export const SharedCrawlSchema = Type.Object({
 });
 export type SharedCrawl = Static<typeof SharedCrawlSchema>;
 
-export function campaignOf({ collection, seeds, scope, depth, linkedPages, schedule, timeZone }: CrawlConfig): string {
+export function campaignOf(crawl: CrawlConfig): string {
+  const { collection, seeds, scope, schedule, timeZone } = crawl;
   const zone = zoneOf({ schedule, timeZone });
   const same = {
     collection,
     seeds: seeds.toSorted(),
     scope,
-    depth: depth ?? null,
+    // Released versions include it even if it is not set.
+    depth: null,
     schedule: schedule ?? null,
-    ...(linkedPages === true && { linked_pages: true }),
+    ...captureTermsOf(crawl),
   };
   return hash("sha256", `asfp-v1/crawl\n${canonicalJson(zone === undefined ? same : { ...same, time_zone: zone })}`);
 }

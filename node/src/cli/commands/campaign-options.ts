@@ -2,6 +2,7 @@
 
 import { parseDurationMs } from "../../contract/input/duration-input.ts";
 import { CAMPAIGN_LIMITS } from "../../contract/settings/campaign.ts";
+import { byOption, CAPTURE_BOUNDS } from "../../contract/settings/capture-options.ts";
 import type { CrawlFields } from "../../contract/settings/crawl-fields.ts";
 import { NAME } from "../../contract/settings/fields.ts";
 import type { Options, OwnTerms } from "../../model/crawls/campaign-requests.ts";
@@ -30,7 +31,7 @@ export function optionsOf(input: TypedOptions): Options {
     ...options,
     limits: Object.keys(limits).length === 0 ? undefined : limits,
     exclude: input.exclude.length === 0 ? undefined : (options.exclude ?? []),
-    depth: orNull(input.depth, options.depth),
+    ...byOption(CAPTURE_BOUNDS, (name) => orNull(input[name], options[name])),
     schedule: orNull(input.schedule, options.schedule),
     timeZone: orNull(input.timeZone, options.timeZone),
     session: orNull(input.session, options.session),

@@ -1,5 +1,11 @@
 /** Formats campaigns, their sites and invitations for the terminal. Pure. */
 
+import {
+  CAPTURE_BOUNDS,
+  CAPTURE_DECLARATIONS,
+  CAPTURE_SWITCHES,
+  separated,
+} from "../../contract/settings/capture-options.ts";
 import { limitAdvice } from "../../features/collect/campaigns/continuation.ts";
 import { problemsText } from "../../features/collect/campaigns/downloads.ts";
 import { holdersOf, nameIn, OWN_NAME, withOwnName } from "../../model/crawls/campaign-names.ts";
@@ -13,6 +19,7 @@ import {
 import { wholeSeconds } from "../../model/whole-seconds.ts";
 import type { CampaignTerms } from "../../protocol/campaign.ts";
 import type { CampaignStatus, Offer, Offers } from "../../protocol/campaign-status.ts";
+import { optionsInTerms } from "../../protocol/capture-terms.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { timeText } from "../../web/ui/transfer-progress.ts";
 import { printable } from "../printable.ts";
@@ -109,12 +116,17 @@ function limitsText({ pages, bytes, seconds }: Partial<CampaignTerms["limits"]> 
 }
 
 function termFacts(terms: CampaignTerms) {
-  const { scope, depth, exclude, steps, interact, schedule, limits, host_limits, delay_ms, per_host } = terms;
+  const { scope, exclude, steps, interact, schedule, limits, host_limits, delay_ms, per_host } = terms;
+  const options = optionsInTerms(terms);
+  const bounds = CAPTURE_BOUNDS.flatMap((name) => (name in options ? `${separated(name, " ")} ${options[name]}` : []));
+  const switches = CAPTURE_SWITCHES.filter((name) => options[name]).map(
+    (name) => [separated(name, " "), CAPTURE_DECLARATIONS[name].whileOn ?? "yes"] as const,
+  );
   return {
-    scope: `${scope.toLowerCase()}${depth === undefined ? "" : `, depth ${depth}`}`,
+    scope: [scope.toLowerCase(), ...bounds].join(", "),
     excluded: exclude?.join("  "),
     steps: steps?.length ? JSON.stringify(steps) : undefined,
-    "linked pages": terms.linked_pages === true ? "one link outside the scope" : undefined,
+    ...Object.fromEntries(switches),
     controls: interact === false ? "not tried" : undefined,
     schedule,
     "time zone": terms.time_zone,

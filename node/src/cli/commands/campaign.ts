@@ -4,6 +4,7 @@ import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
 import type { Accepted } from "../../contract/schemas/schema-fields.ts";
+import { CAPTURE_BOUNDS, separated } from "../../contract/settings/capture-options.ts";
 import type { SeedChange } from "../../features/collect/campaigns/campaign-service.ts";
 import { continuationOf, limitAdvice } from "../../features/collect/campaigns/continuation.ts";
 import { type ListSites, sitesCsv, sitesInBatches } from "../../features/collect/campaigns/downloads.ts";
@@ -21,6 +22,7 @@ import { given, oneOf } from "../option-values.ts";
 import { printable } from "../printable.ts";
 import { nameOf, optionsOf, termsOf } from "./campaign-options.ts";
 import { campaignsTable, campaignText, leftOutText, offersText, sitesTable } from "./campaign-tables.ts";
+import { boundOptions, switchOptions } from "./crawl-options.ts";
 import { showOmissions } from "./omissions.ts";
 import { nodeIdsOf, peerOperand } from "./peer-operands.ts";
 
@@ -41,7 +43,7 @@ const OF_THIS_ARCHIVE = {
 const OPTIONS = {
   "--group GROUP": "Invite the members of this group that are approved here, also later ones.",
   "--scope SCOPE": "Links to follow: `page` for none, `prefix`, `host` or `domain`. Default: `prefix`.",
-  "--depth N": "Follow at most this many links from a seed. Default: no limit.",
+  ...boundOptions("campaign"),
   "--exclude PATTERN...": "Do not fetch URLs that contain a match of this regular expression.",
   "--schedule CRON": "When to crawl, as a cron expression with five fields. Default: once, now.",
   "--time-zone NAME": "For the schedule, such as `Europe/Berlin`. Default: `UTC`.",
@@ -91,7 +93,7 @@ export const COMMANDS: Commands = {
       ...SEEDS,
       "--invite PEER...": "A trusted peer that may take part: its node id or name.",
       "--collection NAME": "Collection in which to store the files. Default: the node's first collection.",
-      "--linked-pages": "Also capture the pages and documents one link outside the scope.",
+      ...switchOptions("campaign", ""),
       "--browser": "Crawl all sites with Chromium. Only participants with a browser get sites.",
       "--skip-controls": "In a browser, do not try the search, menus, tabs and other controls of pages.",
       "--private-networks":
@@ -201,11 +203,12 @@ export const COMMANDS: Commands = {
   }),
   "campaign set": archiveCommand({
     description:
-      "Changes the given options of a campaign that this archive owns. An empty value removes `--depth`, " +
+      "Changes the given options of a campaign that this archive owns. An empty value removes " +
+      CAPTURE_BOUNDS.map((name) => `\`--${separated(name, "-")}\`, `).join("") +
       "`--exclude`, `--schedule`, `--time-zone`, `--group`, `--session`, `--max-pages`, `--max-size` or `--max-time`.",
     operands: ["NAME"],
     options: {
-      "--linked-pages BOOLEAN": "`true`: also capture the pages and documents one link outside the scope.",
+      ...switchOptions("campaign", " BOOLEAN", (help) => `\`true\`: ${help.charAt(0).toLowerCase()}${help.slice(1)}`),
       "--browser BOOLEAN": "`true`: crawl all sites with Chromium.",
       "--skip-controls BOOLEAN": "`true`: in a browser, do not try the controls of pages.",
       ...OPTIONS,

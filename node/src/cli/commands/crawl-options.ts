@@ -1,6 +1,14 @@
 /** Reads the options of the commands that crawl. Pure. */
 
 import {
+  CAPTURE_BOUNDS,
+  CAPTURE_DECLARATIONS,
+  CAPTURE_SWITCHES,
+  type CaptureOption,
+  type Separated,
+  separated,
+} from "../../contract/settings/capture-options.ts";
+import {
   type CrawlFields,
   type CrawlOptions,
   crawlOptionOf,
@@ -32,4 +40,32 @@ export function crawlOptionsOf(
 export function requireValues(typed: CrawlFields, fields: readonly (keyof CrawlFields)[]): void {
   const empty = fields.find((field) => typed[field] === "");
   if (empty !== undefined) throw badUsage(`--${crawlOptionOf(empty).name}: expected a value`);
+}
+
+type Help<O extends CaptureOption, Value extends string> = Record<`--${Separated<O, "-">}${Value}`, string>;
+type CrawlingCommand = "crawl" | "site" | "campaign";
+
+function helpOf<O extends CaptureOption, Value extends string>(
+  names: readonly O[],
+  command: CrawlingCommand,
+  value: Value,
+  worded = (text: string): string => text,
+): Help<O, Value> {
+  const options = names.map((name) => {
+    const { description, help } = CAPTURE_DECLARATIONS[name];
+    return [`--${separated(name, "-")}${value}`, worded(help?.[command] ?? description)];
+  });
+  return Object.fromEntries(options) as Help<O, Value>;
+}
+
+/** Declares the capture options that are bounds. */
+export const boundOptions = (command: CrawlingCommand) => helpOf(CAPTURE_BOUNDS, command, " N");
+
+/** Declares the capture options that are switches. @param value - ` BOOLEAN` if the command can also turn them off */
+export function switchOptions<Value extends "" | " BOOLEAN">(
+  command: CrawlingCommand,
+  value: Value,
+  worded?: (text: string) => string,
+) {
+  return helpOf(CAPTURE_SWITCHES, command, value, worded);
 }

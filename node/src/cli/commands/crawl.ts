@@ -28,7 +28,7 @@ import { readInput } from "../input-file.ts";
 import { given } from "../option-values.ts";
 import type { StartedCrawl } from "../stopped/stopped-crawls.ts";
 import { columnsOf } from "../table.ts";
-import { crawlOptionsOf, requireValues } from "./crawl-options.ts";
+import { boundOptions, crawlOptionsOf, requireValues, switchOptions } from "./crawl-options.ts";
 import { showOmissions } from "./omissions.ts";
 
 const POLL_MS = 250;
@@ -57,8 +57,8 @@ const CRAWL = {
     "--scope SCOPE":
       "Links to follow: `page` for none, `prefix` for those below the folder of the URL, `host`, or `domain`. " +
       "Default: `page`.",
-    "--linked-pages": "Also capture the pages and documents one link outside the scope.",
-    "--depth N": "Follow at most this many links from a URL. Default: no limit.",
+    ...switchOptions("crawl", ""),
+    ...boundOptions("crawl"),
     "--exclude PATTERN...": "Do not fetch URLs that contain a match of this regular expression.",
     "--ignore-robots HOST...":
       "Do not obey the `robots.txt` of this host: `example.org`, `*.example.org` with its subdomains, or `*` for all. For administrators.",

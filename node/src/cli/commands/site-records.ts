@@ -1,13 +1,19 @@
 /** The commands of `archive-node site` that read and change the records of sites. */
 
 import { parseSite } from "../../contract/collections/site-address.ts";
+import {
+  byOption,
+  CAPTURE_BOUNDS,
+  CAPTURE_OPTIONS,
+  CAPTURE_SWITCHES,
+} from "../../contract/settings/capture-options.ts";
 import { SITE_FREQUENCIES } from "../../contract/settings/site-care.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand } from "../archive-command.ts";
 import type { Commands, Input } from "../declaration.ts";
 import { given, oneOf } from "../option-values.ts";
 import { printable } from "../printable.ts";
-import { crawlOptionsOf } from "./crawl-options.ts";
+import { boundOptions, crawlOptionsOf, switchOptions } from "./crawl-options.ts";
 
 const COLLECTION = { "--collection NAME": "Default: `default`." } as const;
 const FIELDS = {
@@ -22,8 +28,8 @@ const FIELDS = {
   "--frequency WORD": "`never` (default), `once`, `daily`, `weekly`, `monthly`, `quarterly` or `yearly`.",
   "--url URL": "The page of the site at which crawls start. Default: the address with which it was added.",
   "--browser BOOLEAN": "Open pages in Chromium.",
-  "--depth N": "Follow at most this many links.",
-  "--linked-pages BOOLEAN": "Also capture the pages one link outside the site.",
+  ...boundOptions("site"),
+  ...switchOptions("site", " BOOLEAN"),
   "--exclude PATTERN...": "Skip the URLs that match this regular expression. Replaces the earlier ones.",
   "--max-pages N": "For one crawl, such as `20k`.",
   "--max-size SIZE": "For one crawl, such as `2GB`.",
@@ -54,19 +60,19 @@ function descriptionOf({ title, description, creator, subject, language, rights,
 }
 
 function crawlingOf(typed: Typed, address: string) {
-  const { browser, depth, linkedPages, exclude, maxPages, maxSize, maxTime, step, privateNetworks } = typed;
+  const { browser, exclude, maxPages, maxSize, maxTime, step, privateNetworks } = typed;
   const parsed = parseSite(address);
   if (parsed.problem !== undefined) throw badUsage(`SITE: ${parsed.problem}`);
   const url = typed.url || parsed.url;
-  const texts = { browser, depth, linkedPages, exclude, maxPages, maxSize, maxTime, step, privateNetworks };
-  const options = crawlOptionsOf(texts, {}, [{ url }]);
+  const texts = { browser, exclude, maxPages, maxSize, maxTime, step, privateNetworks };
+  const options = crawlOptionsOf({ ...texts, ...byOption(CAPTURE_OPTIONS, (name) => typed[name]) }, {}, [{ url }]);
   const { pages = null, bytes = null, seconds = null } = options.limits ?? {};
   return given({
     url: ifTyped(typed.url, url),
     frequency: ifTyped(typed.frequency, oneOf("--frequency", SITE_FREQUENCIES, typed.frequency || "never")),
     browser: ifTyped(browser, options.browser === true),
-    depth: ifTyped(depth, options.depth ?? null),
-    linkedPages: ifTyped(linkedPages, options.linkedPages === true),
+    ...byOption(CAPTURE_BOUNDS, (name) => ifTyped(typed[name], options[name] ?? null)),
+    ...byOption(CAPTURE_SWITCHES, (name) => ifTyped(typed[name], options[name] === true)),
     exclude: ifTyped(exclude, options.exclude ?? []),
     limits: given({
       pages: ifTyped(maxPages, pages),

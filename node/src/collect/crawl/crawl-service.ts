@@ -4,6 +4,7 @@ import Type, { type Static } from "typebox";
 import type { CrawlProxy } from "../../contract/config/outgoing-proxy.ts";
 import { type Scheduled, ScheduleZoneInput } from "../../contract/config/time-zone.ts";
 import { count, flag, optionalText, type ValueOf } from "../../contract/schemas/schema-fields.ts";
+import { CAPTURE_SCHEMAS } from "../../contract/settings/capture-options.ts";
 import type { CrawlConfig } from "../../contract/settings/crawls.ts";
 import { CrawlConfigSchema } from "../../contract/settings/crawls.ts";
 import type { SettingOwner } from "../../contract/settings/kinds.ts";
@@ -29,18 +30,10 @@ export const Schedule = Type.Optional(Type.String({ maxLength: 128, description:
 export const CrawlRequestSchema = Type.Object({
   seed: Seed,
   moreSeeds: Type.Optional(Type.Array(Seed)),
-  ...Type.Pick(CrawlConfigSchema, [
-    "title",
-    "credentials",
-    "depth",
-    "linkedPages",
-    "browser",
-    "interact",
-    "readOnlyPosts",
-    "steps",
-    "hostLimits",
-    "ignoreRobots",
-  ]).properties,
+  ...Type.Pick(CrawlConfigSchema, ["title", "credentials"]).properties,
+  ...CAPTURE_SCHEMAS,
+  ...Type.Pick(CrawlConfigSchema, ["browser", "interact", "readOnlyPosts", "steps", "hostLimits", "ignoreRobots"])
+    .properties,
   scope: Type.Optional(
     Type.Enum(["Page", "Prefix", "Host", "Domain"], {
       description: "Which links are followed. Default: none (`Page`)",

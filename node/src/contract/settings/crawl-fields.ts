@@ -3,12 +3,20 @@
 import { durationText, parseDurationMs } from "../input/duration-input.ts";
 import { hostPatternOf } from "../input/host-matcher.ts";
 import { parseBytes, sizeText } from "../input/size-input.ts";
+import {
+  byOption,
+  CAPTURE_BOUNDS,
+  CAPTURE_DECLARATIONS,
+  CAPTURE_SWITCHES,
+  type CaptureOption,
+  separated,
+} from "./capture-options.ts";
 import { CRAWL_TITLE_CHARS, type CrawlConfig } from "./crawls.ts";
 import { readSteps, stepLines } from "./step-lines.ts";
 import { itemsOf, Refused, withoutAbsent } from "./typed-text.ts";
 
 type Member =
-  | ("title" | "scope" | "linkedPages" | "depth" | "exclude" | "schedule" | "timeZone" | "session")
+  | ("title" | "scope" | CaptureOption | "exclude" | "schedule" | "timeZone" | "session")
   | ("browser" | "interact" | "readOnlyPosts" | "steps" | "delayMs" | "perHost" | "ignoreRobots" | "networks");
 type Limits = Partial<CrawlConfig["limits"]>;
 
@@ -98,8 +106,11 @@ const NETWORKS = flag<string | string[]>("private", "public", (value) => value !
 const FIELDS = {
   title: { path: ["title"], ...single(parseTitle, `at most ${CRAWL_TITLE_CHARS} characters`, String) },
   scope: { path: ["scope"], ...single(parseScope, "one of page, prefix, host, domain", String) },
-  linkedPages: { path: ["linkedPages"], ...flag(true, false) },
-  depth: { path: ["depth"], ...amount(parseCount, [0], "a number of links such as 3") },
+  ...byOption(CAPTURE_SWITCHES, (name): Field => ({ path: [name], ...flag(true, false) })),
+  ...byOption(CAPTURE_BOUNDS, (name): Field => {
+    const { minimum, expected } = CAPTURE_DECLARATIONS[name];
+    return { path: [name], ...amount(parseCount, [minimum], expected) };
+  }),
   exclude: { path: ["exclude"], ...LIST },
   schedule: { path: ["schedule"], ...TEXT },
   timeZone: { path: ["timeZone"], ...TEXT },
@@ -135,7 +146,7 @@ export interface InvalidCrawlField {
 
 /** The name of a field's command-line option, such as `max-pages` for `maxPages`, and whether it is a flag, a value or a list. */
 export function crawlOptionOf(field: CrawlField): { readonly name: string; readonly shape: Kind["shape"] } {
-  return { name: field.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`), shape: FIELDS[field].shape };
+  return { name: separated(field, "-"), shape: FIELDS[field].shape };
 }
 
 /**

@@ -5,6 +5,7 @@ import { CollectionRulesSchema } from "../collections/collection-rules.ts";
 import { CrawlProxySchema } from "../config/outgoing-proxy.ts";
 import { ScheduleZoneSchema } from "../config/time-zone.ts";
 import { CampaignSettingSchema, campaignProblem, NO_LIMIT, restrictedCampaign } from "./campaign.ts";
+import { CAPTURE_SCHEMAS } from "./capture-options.ts";
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
 import { NAME, PATH, SCHEDULE, urlListProblem, urlProblem } from "./fields.ts";
 
@@ -72,15 +73,7 @@ export const CrawlConfigSchema = Type.Object({
     description:
       "Which links are followed: none, those below the folder of a seed, those on its host, or those on its registered domain.",
   }),
-  depth: Type.Optional(
-    Type.Integer({ minimum: 0, description: "Maximum number of links from a seed.", "x-absent": "no limit" }),
-  ),
-  linkedPages: Type.Optional(
-    Type.Boolean({
-      description: "Also capture the pages and documents one link outside the scope.",
-      "x-absent": "`false`",
-    }),
-  ),
+  ...CAPTURE_SCHEMAS,
   schedule: Type.Optional(
     Type.String({
       ...SCHEDULE,

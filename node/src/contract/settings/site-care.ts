@@ -2,8 +2,10 @@
  * The settings `siteCare`: the private part of a site's record, with the staff's note and how the site is crawled. Readers and
  * mirrors never get them.
  */
+
 import Type, { type Static } from "typebox";
 import { isInSite, SITE_URL } from "../collections/site-address.ts";
+import { CAPTURE_SCHEMAS } from "./capture-options.ts";
 import { patternsProblem } from "./crawl-patterns.ts";
 import { CrawlConfigSchema, CrawlNetworksSchema } from "./crawls.ts";
 import type { EntryKind, FieldProblem } from "./entry-kind.ts";
@@ -13,7 +15,7 @@ import { SITE_LIMITS, SITES, SiteIdSchema, sitePathProblem } from "./sites.ts";
 export const SITE_FREQUENCIES = ["never", "once", "daily", "weekly", "monthly", "quarterly", "yearly"] as const;
 export type SiteFrequency = (typeof SITE_FREQUENCIES)[number];
 
-const { browser, depth, linkedPages, exclude, steps, contact } = CrawlConfigSchema.properties;
+const { browser, exclude, steps, contact } = CrawlConfigSchema.properties;
 const limit = (description: string, maximum: number) =>
   Type.Optional(Type.Integer({ minimum: 1, maximum, description, "x-absent": "the default of crawls" }));
 
@@ -34,8 +36,7 @@ export const SiteCrawlSchema = Type.Object({
     }),
   ),
   browser,
-  depth,
-  linkedPages,
+  ...CAPTURE_SCHEMAS,
   exclude,
   limits: Type.Optional(
     Type.Object(

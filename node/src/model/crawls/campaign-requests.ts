@@ -1,8 +1,15 @@
 /** What commands, forms and the HTTP API ask of a campaign, as JSON, and the defaults of a new one. */
+
 import Type, { type Static } from "typebox";
 import { Sha256Hex } from "../../contract/cryptography/sha256.ts";
 import { NodeIdSchema } from "../../contract/documents/documents.ts";
 import { CAMPAIGN_LIMITS, CampaignSettingSchema, NO_LIMIT } from "../../contract/settings/campaign.ts";
+import {
+  byOption,
+  CAPTURE_BOUNDS,
+  CAPTURE_DECLARATIONS,
+  SWITCH_SCHEMAS,
+} from "../../contract/settings/capture-options.ts";
 import {
   type CrawlConfig,
   CrawlConfigSchema,
@@ -33,12 +40,12 @@ export const SeedChangeSchema = Type.Object({
 });
 
 const CLOSED = { additionalProperties: false } as const;
-const { exclude, linkedPages, browser, interact, networks } = CrawlConfigSchema.properties;
+const { exclude, browser, interact, networks } = CrawlConfigSchema.properties;
 const { capacity, leaseSeconds } = CampaignSettingSchema.properties;
 const limit = (description: string) => Type.Optional(Type.Integer({ minimum: 1, description }));
-const removableLimit = (description: string) =>
+const removableLimit = (description: string, minimum = 1) =>
   Type.Optional(
-    Type.Union([Type.Integer({ minimum: 1 }), Type.Null()], { description: `${description} \`null\`: no limit.` }),
+    Type.Union([Type.Integer({ minimum }), Type.Null()], { description: `${description} \`null\`: no limit.` }),
   );
 const text = (maxLength: number, description: string) =>
   Type.Optional(Type.Union([Type.String({ maxLength }), Type.Null()], { description }));
@@ -46,13 +53,14 @@ const text = (maxLength: number, description: string) =>
 export const OptionsSchema = Type.Object(
   {
     scope: Type.Optional(Type.Enum(["Page", "Prefix", "Host", "Domain"], { description: "Which links are followed." })),
-    depth: Type.Optional(
-      Type.Union([Type.Integer({ minimum: 0 }), Type.Null()], { description: "Links from a seed. `null`: no limit." }),
-    ),
+    ...byOption(CAPTURE_BOUNDS, (name) => {
+      const { minimum, description, inCampaigns = description } = CAPTURE_DECLARATIONS[name];
+      return removableLimit(inCampaigns, minimum);
+    }),
     exclude,
     schedule: text(128, "Cron with five fields. `null`: it runs once."),
     timeZone: text(64, "IANA name, such as `Europe/Berlin`, for `schedule`. `null`: UTC."),
-    linkedPages,
+    ...SWITCH_SCHEMAS,
     browser,
     interact,
     hostLimits: Type.Optional(

@@ -2,6 +2,7 @@
 
 import { randomBytes } from "node:crypto";
 import type { Scheduled } from "../../../contract/config/time-zone.ts";
+import { captureOptionsOf } from "../../../contract/settings/capture-options.ts";
 import { withCrawlFields } from "../../../contract/settings/crawl-fields.ts";
 import {
   type CrawlConfig,
@@ -34,8 +35,9 @@ export function settingsOf(
   { name, collection }: Pick<CrawlConfig, "name" | "collection">,
   nowMs: number,
 ): CrawlSettings {
-  const { seed, moreSeeds = [], scope = "Page", browser = false, depth, session, networks, limits } = request;
-  const { hostLimits, delayMs, perHost, interact, linkedPages = false } = request;
+  const { seed, moreSeeds = [], scope = "Page", browser = false, session, networks, limits } = request;
+  const { hostLimits, delayMs, perHost, interact } = request;
+  const options = captureOptionsOf(request);
   const seeds = [...new Set([seed, ...moreSeeds].flatMap(seedsIn))];
   if (seeds.length > REQUEST_LIMITS.seeds) {
     throw invalid(`enter at most ${REQUEST_LIMITS.seeds} URLs, or use seedsFile in the configuration`);
@@ -48,13 +50,12 @@ export function settingsOf(
     scope,
     browser,
     ...(interact === false && { interact }),
-    ...(linkedPages && { linkedPages }),
+    ...options,
     ...postsOf(request),
     ...stepsOf(request),
-    ...(depth === undefined ? {} : { depth }),
     ...(session === undefined ? {} : { session }),
     limits: { ...DEFAULT_CRAWL_LIMITS, ...limits },
-    ...(isSinglePage({ scope, seeds, linkedPages }) ? LIKE_A_BROWSER : DEFAULT_POLITENESS),
+    ...(isSinglePage({ scope, seeds, ...options }) ? LIKE_A_BROWSER : DEFAULT_POLITENESS),
     ...(hostLimits === undefined ? {} : { hostLimits }),
     ...(delayMs === undefined ? {} : { delayMs }),
     ...(perHost === undefined ? {} : { perHost }),

@@ -1,9 +1,13 @@
 /** The settings that identify a run. A run cannot continue with other values. Pure. */
+
 import { hash } from "node:crypto";
+import { CAPTURE_DECLARATIONS, CAPTURE_OPTIONS, captureOptionsOf } from "../../../contract/settings/capture-options.ts";
 import type { CrawlTask, FinishedCrawlFile } from "./crawl-calls.ts";
 
 /** Longer lists of seeds are represented by their digest. */
 const LONG_LIST = 1_000;
+
+const DEFINING = CAPTURE_OPTIONS.filter((name) => CAPTURE_DECLARATIONS[name].definesRun);
 
 type RunSettings = Omit<CrawlTask, "campaign">;
 
@@ -12,8 +16,9 @@ export function runDefinition(task: RunSettings): string {
   const { collection, seedsDigest: seedsFile, scope, depth, share, browser, session } = task;
   const seeds = task.seeds.length > LONG_LIST ? hash("sha256", task.seeds.join("\n")) : task.seeds;
   const round = task.round === 0 ? undefined : task.round;
-  const linkedPages = task.linkedPages || undefined;
-  return JSON.stringify({ collection, seeds, seedsFile, scope, depth, share, browser, session, round, linkedPages });
+  // `depth` keeps its position, and later options follow the round.
+  const options = captureOptionsOf(task, DEFINING);
+  return JSON.stringify({ collection, seeds, seedsFile, scope, depth, share, browser, session, round, ...options });
 }
 
 /** Seeds and scope may change during the run of a campaign. */

@@ -1,9 +1,11 @@
 /** What several pages about campaigns show: their paths, their state and their terms. Pure. */
 
+import { byOption, CAPTURE_OPTIONS } from "../../../contract/settings/capture-options.ts";
 import { isLimit } from "../../../model/crawls/campaign-requests.ts";
 import { isBlockedByLimit } from "../../../model/crawls/campaign-view.ts";
 import type { CampaignTerms } from "../../../protocol/campaign.ts";
 import type { CampaignStatus, Offer } from "../../../protocol/campaign-status.ts";
+import { asTerms, optionsInTerms } from "../../../protocol/capture-terms.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { joined, type MarkLevel } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
@@ -75,19 +77,20 @@ export function factRows(rows: readonly (readonly [label: string, value: Part])[
 export function termText(name: keyof CampaignTerms, terms: CampaignTerms, language: Language): Part {
   const { scopes, pages: pagesText, form } = CRAWL_TEXTS[language];
   const { number, size } = FORMATS[language];
-  const { collection, scope, depth, exclude = [], steps = [], schedule, delay_ms, per_host } = terms;
+  const { collection, scope, exclude = [], steps = [], schedule, delay_ms, per_host } = terms;
   const limits = ({ pages, bytes, seconds }: Partial<CampaignTerms["limits"]> = {}) =>
     [pages, bytes, seconds].some(isLimit)
       ? joined([limitOf(pages, pagesText), limitOf(bytes, size), limitOf(seconds, timeText)], ", ")
       : CAMPAIGN_TEXTS[language].noLimit;
   const codes = (lines: readonly string[]) =>
     lines.length === 0 ? undefined : lines.map((line) => html`<div><code>${line}</code></div>`);
+  const optionText = (value: number | boolean | undefined) =>
+    typeof value === "boolean" ? CRAWL_TEXTS[language].crawl.yes : value;
   const preset = (["daily", "weekly", "monthly"] as const).find((one) => SCHEDULES[one] === schedule);
   const texts: Readonly<Record<keyof CampaignTerms, () => Part>> = {
     collection: () => collection,
     scope: () => scopes[scope],
-    depth: () => depth,
-    linked_pages: () => (terms.linked_pages === true ? CRAWL_TEXTS[language].crawl.yes : undefined),
+    ...asTerms(byOption(CAPTURE_OPTIONS, (name) => () => optionText(optionsInTerms(terms)[name]))),
     exclude: () => codes(exclude),
     steps: () => codes(steps.map((step) => JSON.stringify(step))),
     interact: () => (terms.interact === false ? CRAWL_TEXTS[language].crawl.no : undefined),

@@ -1,5 +1,6 @@
 /** One campaign, the same at every participant: its progress, participants, sites and runs. Pure. */
 
+import { CAPTURE_BOUNDS, separated } from "../../../contract/settings/capture-options.ts";
 import { nameIn, withOwnName } from "../../../model/crawls/campaign-names.ts";
 import { isLimit } from "../../../model/crawls/campaign-requests.ts";
 import {
@@ -173,7 +174,8 @@ function approval({ status, pendingSeeds, mayRun, formToken }: CampaignPage, lan
   if (pending === undefined || definition === undefined) return undefined;
   const { approval: t, terms: labels } = CAMPAIGN_TEXTS[language];
   const textOf = (term: keyof CampaignTerms, terms: CampaignTerms) =>
-    termText(term, terms, language) ?? (term === "depth" ? CAMPAIGN_TEXTS[language].noLimit : "–");
+    termText(term, terms, language) ??
+    (CAPTURE_BOUNDS.some((name) => separated(name, "_") === term) ? CAMPAIGN_TEXTS[language].noLimit : "–");
   const { approvedTerms } = pending;
   const widened = termNames()
     .filter((term) => pending.terms.includes(term))

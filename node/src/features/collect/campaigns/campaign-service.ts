@@ -2,6 +2,7 @@
 
 import type { CrawlCommand, CrawlRequest } from "../../../collect/crawl/crawl-service.ts";
 import type { ValueOf } from "../../../contract/schemas/schema-fields.ts";
+import type { CaptureOption } from "../../../contract/settings/capture-options.ts";
 import type { SettingOwner } from "../../../contract/settings/kinds.ts";
 import type { Participation } from "../../../contract/settings/participations.ts";
 import type { SeedChangeSchema } from "../../../model/crawls/campaign-requests.ts";
@@ -16,8 +17,7 @@ export type SeedChange = ValueOf<typeof SeedChangeSchema>;
 
 type CrawlFields =
   | "scope"
-  | "depth"
-  | "linkedPages"
+  | CaptureOption
   | "exclude"
   | "schedule"
   | "timeZone"
@@ -27,7 +27,7 @@ type CrawlFields =
   | "networks"
   | "limits";
 
-/** An absent member stays as it is, or has its default. `undefined` removes `depth`, `group`, `schedule`, `timeZone` and `session`. */
+/** An absent member stays as it is, or has its default. `undefined` removes a bound, `group`, `schedule`, `timeZone` and `session`. */
 export interface CampaignOptions extends Pick<CrawlRequest, CrawlFields> {
   readonly group?: string | undefined;
   /** The owner's own. */

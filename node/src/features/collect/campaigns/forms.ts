@@ -5,7 +5,7 @@ import { SEED_LIST_BYTES } from "../../../model/crawls/campaign-requests.ts";
 import { checkboxField, type FormValues, inputField, linesField, selectField } from "../../../web/ui/form-controls.ts";
 import { Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
-import { exclusionsField, foldedFields, scheduleFields } from "../crawls/forms.ts";
+import { boundFields, exclusionsField, foldedFields, scheduleFields, switchFields } from "../crawls/forms.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import { CAMPAIGN_TEXTS } from "./campaign-items.ts";
 
@@ -77,8 +77,7 @@ export function optionFields(form: CampaignForm, language: Language): Html {
   const { values } = form;
   const t = CAMPAIGN_TEXTS[language].form;
   const { form: labels, scopes } = CRAWL_TEXTS[language];
-  const depth = { label: labels.depth, hint: labels.depthHint, attributes: html`type="number" min="0"` };
-  const more = html`${inputField({ name: "depth", ...depth }, values)}
+  const more = html`${boundFields(values, language)}
 ${exclusionsField(values, language)}
 ${inputField({ name: "hostPages", label: t.hostPages, attributes: html`required ${WHOLE}` }, values)}
 ${inputField({ name: "hostGigabytes", label: t.hostGigabytes, attributes: html`required ${FRACTION}` }, values)}
@@ -87,7 +86,7 @@ ${inputField({ name: "delay", label: t.delay, attributes: html`required ${SECOND
 ${capacityField(values, language)}${sessionField(form, language)}
 ${form.isAdministrator ? checkboxField({ name: "private", label: labels.private }, values) : undefined}`;
   return html`${groupField(form, language)}${selectField({ name: "scope", label: labels.scope }, Object.entries(scopes), values)}
-${checkboxField({ name: "linkedPages", label: labels.linkedPages }, values)}
+${switchFields(values, language)}
 ${checkboxField({ name: "browser", label: labels.browser }, values)}
 ${checkboxField({ name: "skipControls", label: labels.skipControls }, values)}
 ${scheduleFields(values, language)}${folded(form, more, language)}`;

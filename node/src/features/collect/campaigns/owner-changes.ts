@@ -5,6 +5,7 @@ import { withExclusions, withSchedule } from "../../../collect/crawl/lifecycle/c
 import { siteOf } from "../../../collect/crawl/scope/scope.ts";
 import { entryProblem } from "../../../contract/settings/accept-entries.ts";
 import { type CampaignSetting, invitedBy } from "../../../contract/settings/campaign.ts";
+import { byOption, CAPTURE_BOUNDS, namedCaptureOptions } from "../../../contract/settings/capture-options.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import { withScheme } from "../../../model/input/with-scheme.ts";
 import type { CampaignChange, CampaignOptions } from "./campaign-service.ts";
@@ -18,15 +19,16 @@ export function withoutUndefined<T extends object>(value: T): { [K in keyof T]: 
 
 /** @throws {CampaignError} `CAMPAIGN_INVALID` */
 export function withOptions(crawl: CrawlConfig, options: CampaignOptions, nowMs: number): CrawlConfig {
-  const { scope, linkedPages, browser, interact, networks, delayMs, hostLimits, capacity, leaseSeconds, exclude } =
-    options;
-  const { depth, session, schedule, timeZone } = { ...crawl, ...options };
-  const { depth: _depth, session: _session, ...others } = crawl;
+  const { scope, browser, interact, networks, delayMs, hostLimits, capacity, leaseSeconds, exclude } = options;
+  const merged = { ...crawl, ...options };
+  const { session, schedule, timeZone } = merged;
+  const removable = { ...byOption(CAPTURE_BOUNDS, (name) => merged[name]), session };
   const { group } = { ...crawl.campaign, ...options };
   const { group: _group, ...campaign } = crawl.campaign ?? {};
   const next = {
-    ...others,
-    ...withoutUndefined({ scope, linkedPages, browser, interact, networks, delayMs, hostLimits, depth, session }),
+    ...withoutUndefined({ ...crawl, ...removable }),
+    ...namedCaptureOptions(options),
+    ...withoutUndefined({ scope, browser, interact, networks, delayMs, hostLimits }),
     limits: { ...crawl.limits, ...withoutUndefined(options.limits ?? {}) },
     campaign: { ...campaign, ...withoutUndefined({ capacity, leaseSeconds, group }) },
   } as CrawlConfig;

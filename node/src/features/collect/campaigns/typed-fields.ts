@@ -1,7 +1,14 @@
 /** Converts between the fields of the forms about campaigns and what the service takes. */
+
 import type { Static, TSchema } from "typebox";
 import Value from "typebox/value";
 import { CAMPAIGN_DEFAULTS } from "../../../contract/settings/campaign.ts";
+import {
+  byOption,
+  CAPTURE_BOUNDS,
+  CAPTURE_SWITCHES,
+  namedCaptureOptions,
+} from "../../../contract/settings/capture-options.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import { type Options, OptionsSchema, type OwnTerms, OwnTermsSchema } from "../../../model/crawls/campaign-requests.ts";
 import type { FormValues } from "../../../web/ui/form-controls.ts";
@@ -49,12 +56,16 @@ export function optionValues(crawl: CrawlConfig): FormValues {
 /** @param present - its networks stay unless the checkbox changes, because the form cannot express a list */
 export function typedOptions(fields: TypedValues, present?: CrawlConfig): Options {
   const options = readCrawlForm(fields, invalid);
-  const { scope, linkedPages, browser, interact, hostLimits = {}, delayMs, exclude = [] } = options;
-  const { schedule = null, timeZone = null, depth = null, session = null } = options;
+  const { scope, browser, interact, hostLimits = {}, delayMs, exclude = [] } = options;
+  const { schedule = null, timeZone = null, session = null } = options;
   const keepsNetworks =
     present !== undefined && optionValues(present)["private"] === ticked(options.networks === "private");
   return checked(OptionsSchema, {
-    ...{ scope, linkedPages, browser, interact, hostLimits, delayMs, exclude, schedule, timeZone, depth, session },
+    scope,
+    ...namedCaptureOptions(options, CAPTURE_SWITCHES),
+    ...{ browser, interact, hostLimits, delayMs, exclude, schedule, timeZone },
+    ...byOption(CAPTURE_BOUNDS, (name) => options[name] ?? null),
+    session,
     limits: { pages: null, bytes: null, seconds: null, ...options.limits },
     capacity: capacityOf(fields),
     group: fields["group"] === undefined ? undefined : (filled(fields["group"]) ?? null),

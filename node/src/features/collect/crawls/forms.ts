@@ -1,8 +1,9 @@
 /** The form fields of the pages about crawls. Pure. */
 
 import type { Scheduled } from "../../../contract/config/time-zone.ts";
+import { CAPTURE_BOUNDS, CAPTURE_DECLARATIONS, CAPTURE_SWITCHES } from "../../../contract/settings/capture-options.ts";
 import { DEFAULT_CRAWL_LIMITS } from "../../../contract/settings/crawls.ts";
-import { type FormValues, inputField, linesField, selectField } from "../../../web/ui/form-controls.ts";
+import { checkboxField, type FormValues, inputField, linesField, selectField } from "../../../web/ui/form-controls.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { CRAWL_TEXTS } from "./pages.ts";
@@ -66,4 +67,19 @@ export function foldedFields(summary: string, fields: Html, isOpen: boolean): Ht
 export function refusalNotice(refusal: string | undefined, language: Language): Html | undefined {
   if (refusal === undefined) return undefined;
   return html`<p class="notice" role="alert">${CRAWL_TEXTS[language].form.refused(inEnglish(refusal))}</p>`;
+}
+
+/** A checkbox for each capture option that is a switch. */
+export function switchFields(values: FormValues, language: Language): Html {
+  const t = CRAWL_TEXTS[language].form;
+  return html`${CAPTURE_SWITCHES.map((name) => checkboxField({ name, label: t[name] }, values))}`;
+}
+
+/** An input for each capture option that is a bound. */
+export function boundFields(values: FormValues, language: Language): Html {
+  const t = CRAWL_TEXTS[language].form;
+  return html`${CAPTURE_BOUNDS.map((name) => {
+    const attributes = html`type="number" min="${CAPTURE_DECLARATIONS[name].minimum}"`;
+    return inputField({ name, label: t[name], hint: t[`${name}Hint`], attributes }, values);
+  })}`;
 }

@@ -2,6 +2,7 @@
 
 import type { CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
 import type { SeedPreview } from "../../../collect/crawl/scope/scope-preview.ts";
+import { CAPTURE_BOUNDS } from "../../../contract/settings/capture-options.ts";
 import { CRAWL_TITLE_CHARS } from "../../../contract/settings/crawls.ts";
 import { REQUEST_LIMITS } from "../../../model/crawls/crawl-requests.ts";
 import type { UrlList } from "../../../platform/url-lists/url-list.ts";
@@ -13,7 +14,16 @@ import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
 import { shownName } from "../../../web/ui/slots.ts";
 import { TABLE_TEXTS } from "../sites/table/state-items.ts";
-import { exclusionsField, FORM_LIMITS, foldedFields, proxyFields, refusalNotice, scheduleFields } from "./forms.ts";
+import {
+  boundFields,
+  exclusionsField,
+  FORM_LIMITS,
+  foldedFields,
+  proxyFields,
+  refusalNotice,
+  scheduleFields,
+  switchFields,
+} from "./forms.ts";
 import { CRAWL_TEXTS, crawlPath, dotted, editCrawlPath } from "./pages.ts";
 
 const SHOWN_SKIPPED = 100;
@@ -110,7 +120,7 @@ ${sessions.length === 0 ? undefined : selectField(session, [["", none], ...named
 function switches({ values, isAdministrator }: CrawlForm, language: Language): Html {
   const t = CRAWL_TEXTS[language].form;
   return html`${checkboxField({ name: "browser", label: t.browser }, values)}
-${checkboxField({ name: "linkedPages", label: t.linkedPages }, values)}
+${switchFields(values, language)}
 ${isAdministrator ? checkboxField({ name: "private", label: t.private }, values) : undefined}`;
 }
 
@@ -125,10 +135,10 @@ function limitFields({ values, isAdministrator }: CrawlForm, language: Language)
   const amount = (name: "gigabytes" | "hours") =>
     inputField({ name, label: t[name], attributes: html`type="number" required min="0" step="any"` }, values);
   const fields = html`${inputField({ name: "pages", label: t.pages, isRequired: true }, values)}${amount("gigabytes")}${amount("hours")}
-${inputField({ name: "depth", label: t.depth, hint: t.depthHint, attributes: html`type="number" min="0"` }, values)}
+${boundFields(values, language)}
 ${exclusionsField(values, language)}
 ${isAdministrator ? linesField({ name: "ignoreRobots", label: t.ignoreRobots, hint: t.ignoreRobotsHint }, values) : undefined}`;
-  const isOpen = hasChosen(values, [...Object.keys(FORM_LIMITS), "depth", "exclude", "ignoreRobots"]);
+  const isOpen = hasChosen(values, [...Object.keys(FORM_LIMITS), ...CAPTURE_BOUNDS, "exclude", "ignoreRobots"]);
   return foldedFields(t.limitOptions, fields, isOpen);
 }
 

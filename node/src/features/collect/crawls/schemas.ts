@@ -1,22 +1,16 @@
 /** The input and the results of the operations on crawls. */
+
 import Type from "typebox";
 import { RunFiguresSchema } from "../../../collect/crawl/crawl-service.ts";
 import { optionalText } from "../../../contract/schemas/schema-fields.ts";
+import { CAPTURE_OPTIONS, CAPTURE_SCHEMAS } from "../../../contract/settings/capture-options.ts";
 import { CrawlConfigSchema } from "../../../contract/settings/crawls.ts";
 import { OwnerSchema } from "../../../operations/setting-operations.ts";
 
 export const CrawlId = Type.String({ maxLength: 63, description: "Id of the crawl" });
 
-/** All that a caller over HTTP gets of a definition, besides the proxy. Headers and steps can hold secrets. */
-export const SHOWN_SETTINGS = [
-  "name",
-  "title",
-  "collection",
-  "seeds",
-  "seedsFile",
-  "scope",
-  "depth",
-  "linkedPages",
+const BEFORE_OPTIONS = ["name", "title", "collection", "seeds", "seedsFile", "scope"] as const;
+const AFTER_OPTIONS = [
   "schedule",
   "timeZone",
   "browser",
@@ -33,13 +27,18 @@ export const SHOWN_SETTINGS = [
   "perHost",
 ] as const;
 
+/** All that a caller over HTTP gets of a definition, besides the proxy. Headers and steps can hold secrets. */
+export const SHOWN_SETTINGS = [...BEFORE_OPTIONS, ...CAPTURE_OPTIONS, ...AFTER_OPTIONS];
+
 export const CrawlStatusSchema = Type.Object({
   id: CrawlId,
   owner: OwnerSchema,
   seed: Type.String({ description: "The first seed" }),
   collection: Type.String(),
   settings: Type.Object({
-    ...Type.Pick(CrawlConfigSchema, [...SHOWN_SETTINGS]).properties,
+    ...Type.Pick(CrawlConfigSchema, [...BEFORE_OPTIONS]).properties,
+    ...CAPTURE_SCHEMAS,
+    ...Type.Pick(CrawlConfigSchema, [...AFTER_OPTIONS]).properties,
     proxy: Type.Optional(Type.Object({ url: Type.String(), username: optionalText("Only for administrators") })),
   }),
   state: Type.String({

@@ -4,6 +4,7 @@
 
 import type { CrawlChange, CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
 import { stepName } from "../../../contract/reports/step-texts.ts";
+import { CAPTURE_BOUNDS, CAPTURE_SWITCHES, namedCaptureOptions } from "../../../contract/settings/capture-options.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import { formTokenField, minorButtonClass } from "../../../web/ui/elements.ts";
 import type { FormValues } from "../../../web/ui/form-controls.ts";
@@ -42,7 +43,7 @@ ${crawl.owner === "user" ? editing(crawl) : definition(crawl.settings, owner, la
 
 function overview(settings: CrawlConfig, language: Language): Html {
   const { crawl: t, form: labels, scopes, moreSeeds } = CRAWL_TEXTS[language];
-  const { seeds, scope, collection, depth, limits, browser, session } = settings;
+  const { seeds, scope, collection, limits, browser, session } = settings;
   const row = (label: string, value: Part) =>
     value === undefined ? undefined : html`<dt>${label}</dt><dd>${value}</dd>`;
   const withBrowser = settings.interact === false ? t.withoutControls : t.yes;
@@ -54,8 +55,8 @@ function overview(settings: CrawlConfig, language: Language): Html {
     row(labels.seeds, seeds.length === 0 ? undefined : shortList(seeds)),
     row(labels.scope, scopes[scope]),
     row(labels.collection, html`<a href="${collectionPath(collection)}">${shownName(collection)}</a>`),
-    row(labels.depth, depth),
-    row(t.linkedPages, settings.linkedPages === true ? t.yes : undefined),
+    CAPTURE_BOUNDS.map((name) => row(labels[name], settings[name])),
+    CAPTURE_SWITCHES.map((name) => row(t[name], settings[name] === true ? t.yes : undefined)),
     row(t.limits, t.limitsOf(limits.pages, limits.bytes, limits.seconds / 3_600)),
     row(t.browser, browser === true ? withBrowser : t.no),
     row(
@@ -94,16 +95,15 @@ ${crawl.isOver ? form("delete", undefined, t.delete, t.deleteHint) : undefined}<
 /** Headers and steps are left out: they can hold secrets. */
 function definition(settings: CrawlConfig, { kind, archive }: CollectionOwner, language: Language): Html {
   const t = CRAWL_TEXTS[language].crawl;
-  const { name, collection, seeds, seedsFile, scope, depth, schedule, browser, session, exclude } = settings;
-  const { timeZone, linkedPages, interact, readOnlyPosts, networks, suspend } = settings;
+  const { name, collection, seeds, seedsFile, scope, schedule, browser, session, exclude } = settings;
+  const { timeZone, interact, readOnlyPosts, networks, suspend } = settings;
   const shownSeeds = seeds.length > 0 && seeds.length <= SHOWN_SEEDS ? seeds : undefined;
   const members = {
     collection,
     seeds: shownSeeds,
     seedsFile,
     scope,
-    depth,
-    linkedPages,
+    ...namedCaptureOptions(settings),
     schedule,
     timeZone,
     browser,

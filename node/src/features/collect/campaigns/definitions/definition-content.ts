@@ -1,10 +1,13 @@
 /** Converts between the owner's entry and the definition that it signs. Pure. */
 
+import type { SiteCrawlSettings } from "../../../../collect/crawl/sites/site-source.ts";
 import { zoneOf } from "../../../../contract/config/time-zone.ts";
 import { CAMPAIGN_DEFAULTS } from "../../../../contract/settings/campaign.ts";
 import type { CrawlConfig } from "../../../../contract/settings/crawls.ts";
 import { type CampaignDefinition, type CampaignTerms, DEFINITION_LIMITS } from "../../../../protocol/campaign.ts";
 import { widenedTerms } from "../../../../protocol/campaign-terms.ts";
+import { captureTermsOf, optionsInTerms } from "../../../../protocol/capture-terms.ts";
+import { withoutUndefined } from "../owner-changes.ts";
 
 /** What does not change with every signature. */
 export type Content = Omit<CampaignDefinition, "version" | "delegation" | "ancestors">;
@@ -26,13 +29,12 @@ export interface ContentParts extends Pick<Content, "owner" | "id" | "invited" |
 
 /** Names each member, so that logins, headers, proxies and exceptions from robots.txt never reach a participant. */
 function termsOf(crawl: CrawlConfig): CampaignTerms {
-  const { collection, scope, depth, exclude, steps, schedule, limits, hostLimits, delayMs, perHost } = crawl;
+  const { collection, scope, exclude, steps, schedule, limits, hostLimits, delayMs, perHost } = crawl;
   const zone = zoneOf(crawl);
   return {
     collection,
     scope,
-    ...(depth !== undefined && { depth }),
-    ...(crawl.linkedPages === true && { linked_pages: true }),
+    ...captureTermsOf(crawl),
     ...(exclude && { exclude }),
     ...(steps && { steps }),
     ...(crawl.interact === false && { interact: false }),
@@ -42,6 +44,16 @@ function termsOf(crawl: CrawlConfig): CampaignTerms {
     ...(hostLimits && { host_limits: hostLimits }),
     delay_ms: delayMs,
     per_host: perHost,
+  };
+}
+
+/** The reverse of `termsOf`, without the schedule. */
+export function settingsInTerms(terms: CampaignTerms): SiteCrawlSettings {
+  const { collection, scope, exclude, steps, interact, limits, host_limits: hostLimits } = terms;
+  return {
+    ...{ collection, scope, limits, delayMs: terms.delay_ms, perHost: terms.per_host },
+    ...optionsInTerms(terms),
+    ...withoutUndefined({ exclude, steps, interact, hostLimits }),
   };
 }
 
@@ -138,22 +150,13 @@ export function ancestorsAfter(parents: readonly CampaignDefinition[]): number[]
  * @param own - keeps the settings that definitions do not carry
  */
 export function restoredEntry(content: Content, own: CrawlConfig | undefined): CrawlConfig {
-  const {
-    host_limits: hostLimits,
-    delay_ms: delayMs,
-    per_host: perHost,
-    time_zone: timeZone,
-    linked_pages: linkedPages,
-    ...terms
-  } = content.terms;
+  const { schedule, time_zone: timeZone } = content.terms;
   const { session, networks, campaign } = own ?? { networks: [], campaign: { capacity: 0 } };
   const invited = content.invited.map(({ node_id }) => node_id);
   return {
-    ...terms,
-    ...{ name: content.campaign, seeds: [], browser: content.browser, delayMs, perHost },
-    ...(hostLimits && { hostLimits }),
-    ...(timeZone !== undefined && { timeZone }),
-    ...(linkedPages === true && { linkedPages }),
+    ...settingsInTerms(content.terms),
+    ...{ name: content.campaign, seeds: [], browser: content.browser },
+    ...withoutUndefined({ schedule, timeZone }),
     ...(session !== undefined && { session }),
     ...(networks !== undefined && { networks }),
     campaign: {

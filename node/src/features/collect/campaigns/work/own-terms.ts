@@ -3,6 +3,7 @@
 import type { SiteCrawlSettings } from "../../../../collect/crawl/sites/site-source.ts";
 import { CAMPAIGN_DEFAULTS } from "../../../../contract/settings/campaign.ts";
 import type { Participation } from "../../../../contract/settings/participations.ts";
+import { settingsInTerms } from "../definitions/definition-content.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
 import { withoutUndefined } from "../owner-changes.ts";
 
@@ -21,23 +22,19 @@ export function ownTermsOf(held: HeldCampaign): OwnTerms {
 }
 
 export function crawlSettingsOf(held: HeldCampaign, collection: string): SiteCrawlSettings {
-  const { scope, depth, exclude, steps, interact, limits, host_limits, delay_ms, per_host } = held.definition.terms;
-  const { linked_pages: linkedPages } = held.definition.terms;
   const { session, headers, proxy, ignoreRobots, userAgent, contact, networks } =
     held.role === "owner" ? held.crawl : held.participation;
   const own = { session, headers, proxy, ignoreRobots, userAgent, contact, networks };
-  const settings = {
-    ...{ collection, scope, limits, delayMs: delay_ms, perHost: per_host },
-    ...withoutUndefined({ ...own, depth, linkedPages, exclude, steps, interact, hostLimits: host_limits }),
-  };
+  const settings = { ...settingsInTerms(held.definition.terms), collection, ...withoutUndefined(own) };
   // It is not a term: no archive can make another one send `POST` requests.
   if (held.role === "owner") return { ...settings, ...withoutUndefined({ readOnlyPosts: held.crawl.readOnlyPosts }) };
+  const { limits, delayMs } = settings;
   const { minDelayMs = 0, limits: ownLimits = {} } = held.participation;
   return {
     ...settings,
     // Without a list, a crawl may reach private networks.
     networks: networks ?? "public",
-    delayMs: Math.max(delay_ms, minDelayMs),
+    delayMs: Math.max(delayMs, minDelayMs),
     // The owner would refuse the files beyond its own limit.
     limits: { ...limits, ...ownLimits, bytes: Math.min(limits.bytes, ownLimits.bytes ?? limits.bytes) },
   };

@@ -2,11 +2,13 @@
  * Turns the seeds (start URLs) of a crawl into entries of the collection's list of sites. Each site is then crawled by
  * itself, with the settings that the crawl had. Pure.
  */
+
 import type { SiteChange } from "../../../../archive/collections/site-changes.ts";
 import type { CrawlSettings, CrawlStatus } from "../../../../collect/crawl/crawl-service.ts";
 import { addressOfSite, parseSite, plainHost, type Site } from "../../../../contract/collections/site-address.ts";
 import type { SitePatch } from "../../../../contract/collections/site-record.ts";
 import { hostMatcher } from "../../../../contract/input/host-matcher.ts";
+import { namedCaptureOptions } from "../../../../contract/settings/capture-options.ts";
 import { DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../../../contract/settings/crawls.ts";
 import type { SiteFrequency } from "../../../../contract/settings/site-care.ts";
 import { cronOf, nextRunMs } from "../../../../platform/scheduling/schedule.ts";
@@ -78,16 +80,17 @@ function coveredBy(site: Site, scope: CrawlSettings["scope"]): Site {
 }
 
 function needsOf(settings: CrawlSettings, seed: URL): SitePatch {
-  const { browser, linkedPages, exclude = [], networks = "private", scope, depth, ignoreRobots = [] } = settings;
+  const { browser, exclude = [], networks = "private", scope, ignoreRobots = [] } = settings;
   const limit = (name: keyof typeof DEFAULT_CRAWL_LIMITS, ofHost = Number.POSITIVE_INFINITY) => {
     const value = Math.min(settings.limits[name], ofHost);
     return value === DEFAULT_CRAWL_LIMITS[name] ? undefined : value;
   };
   const { pages, bytes } = settings.hostLimits ?? {};
   return {
-    ...{ browser: browser || undefined, linkedPages, networks },
+    ...{ browser: browser || undefined, networks },
+    ...namedCaptureOptions(settings),
     exclude: exclude.length === 0 ? undefined : exclude,
-    depth: scope === "Page" ? 0 : depth,
+    ...(scope === "Page" && { depth: 0 }),
     limits: { pages: limit("pages", pages), bytes: limit("bytes", bytes), seconds: limit("seconds") },
     ignoreRobots: hostMatcher(ignoreRobots)(seed.hostname),
     steps: settings.steps?.filter(({ url }) => plainHost(URL.parse(url)?.host ?? "") === plainHost(seed.host)),

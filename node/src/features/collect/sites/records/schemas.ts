@@ -1,7 +1,9 @@
 /** The schemas of the operations on the records of sites. */
+
 import Type, { type TNull, type TOptional, type TProperties, type TUnion } from "typebox";
 import { SITE_URL } from "../../../../contract/collections/site-address.ts";
 import { SiteFieldsSchema } from "../../../../contract/collections/site-record.ts";
+import { BOUND_SCHEMAS } from "../../../../contract/settings/capture-options.ts";
 
 export const Address = Type.String({ ...SITE_URL, description: "A host or a URL prefix, such as `example.org/club/`" });
 
@@ -15,7 +17,7 @@ function clearable<P extends TProperties>(properties: P): Clearable<P> {
   return Object.fromEntries(entries) as Clearable<P>;
 }
 
-const { depth, limits } = SiteFieldsSchema.properties;
+const { limits } = SiteFieldsSchema.properties;
 
 export const ShownRecord = Type.Object({
   address: Address,
@@ -24,12 +26,12 @@ export const ShownRecord = Type.Object({
 });
 
 /**
- * A change to one site's record. An empty text or list clears its field. Numbers have no empty value, so `depth` and the
+ * A change to one site's record. An empty text or list clears its field. Numbers have no empty value, so bounds and
  * limits also accept `null`, which clears them.
  */
 export const RecordChange = Type.Object({
   ...ShownRecord.properties,
-  ...clearable({ depth }),
+  ...clearable(BOUND_SCHEMAS),
   limits: Type.Optional(Type.Object(clearable(limits.properties), { description: "Limits for one crawl of the site" })),
 });
 

@@ -5,6 +5,15 @@
 
 import { addressOfSite, parseSite } from "../../../../contract/collections/site-address.ts";
 import { type SiteFields, type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
+import {
+  byOption,
+  CAPTURE_BOUNDS,
+  CAPTURE_SWITCHES,
+  type CaptureBound,
+  isCaptureBound,
+  isCaptureSwitch,
+  separated,
+} from "../../../../contract/settings/capture-options.ts";
 import { type CrawlOptions, crawlFieldsOf, withCrawlFields } from "../../../../contract/settings/crawl-fields.ts";
 import type { SiteFrequency } from "../../../../contract/settings/site-care.ts";
 import { tidied } from "../../../../platform/url-lists/url-list.ts";
@@ -27,7 +36,16 @@ export const COLUMNS = [
     "frequency",
     "show",
   ] as const),
-  ...(["startPage", "browser", "linkedPages", "depth", "exclude", "maxPages", "maxSize", "maxTime"] as const),
+  ...([
+    "startPage",
+    "browser",
+    ...CAPTURE_SWITCHES,
+    ...CAPTURE_BOUNDS,
+    "exclude",
+    "maxPages",
+    "maxSize",
+    "maxTime",
+  ] as const),
   ...(["ignoreRobots", "privateNetworks"] as const),
 ] as const;
 export type Column = (typeof COLUMNS)[number];
@@ -38,8 +56,7 @@ export type Cells = Readonly<Partial<Record<Field, string>>>;
  * A change to some fields of a site's record. An absent field keeps its value, and `null` restores the default. The type fits
  * both of its uses: as a `SitePatch` in an import, and as input of the operation `site-record-change` when the form is saved.
  */
-export type TypedPatch = Omit<SiteFields, "depth" | "limits"> & {
-  depth?: number | null;
+export type TypedPatch = Omit<SiteFields, CaptureBound | "limits"> & { [B in CaptureBound]?: number | null } & {
   limits?: Partial<Record<"pages" | "bytes" | "seconds", number | null>>;
 };
 
@@ -63,7 +80,7 @@ export const plainWord = (text: string): string =>
     .toLowerCase()
     .replace(/[^\p{L}\p{N}]/gu, "");
 
-export const headingOf = (field: string): string => field.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
+export const headingOf = (field: string): string => separated(field, "_");
 
 /**
  * The text for a site's `url` column. Usually this is the URL at which its crawls start. But an import finds the site by this
@@ -81,16 +98,17 @@ export function siteUrlOf(record: SiteRecord): string {
 export function cellsOf(record: SiteRecord): Required<Cells> {
   const { title = "", description = "", creator = "", language = "", rights = "", privateNote = "" } = record;
   const { ignoreRobots, networks = "public", ...options } = record;
-  const { depth = "", exclude = "", maxPages = "", maxSize = "", maxTime = "", step = "" } = crawlFieldsOf(options);
+  const texts = crawlFieldsOf(options);
   const flag = (isOn = false) => (isOn ? "yes" : "");
   return {
-    ...{ title, description, creator, language, rights, privateNote, depth, exclude, maxPages, maxSize, maxTime, step },
+    ...{ title, description, creator, language, rights, privateNote },
+    ...byOption([...CAPTURE_BOUNDS, "exclude", "maxPages", "maxSize", "maxTime", "step"], (name) => texts[name] ?? ""),
     subjects: record.subjects?.join("; ") ?? "",
     frequency: record.frequency ?? "never",
     show: record.unlisted === true ? "unlisted" : record.featured === true ? "featured" : "listed",
     startPage: record.url === undefined || record.url === siteUrlOf(record) ? "" : record.url,
     browser: flag(record.browser),
-    linkedPages: flag(record.linkedPages),
+    ...byOption(CAPTURE_SWITCHES, (name) => flag(record[name])),
     ignoreRobots: flag(ignoreRobots),
     privateNetworks: typeof networks === "string" ? flag(networks === "private") : networks.join(" "),
   };
@@ -142,6 +160,8 @@ function readCell(field: Field, text: string, url: string): TypedPatch | string 
     ]);
     return "problem" in options ? options.problem : read(options);
   };
+  if (isCaptureSwitch(field)) return flag((isOn) => ({ [field]: isOn }));
+  if (isCaptureBound(field)) return option((options) => ({ [field]: options[field] ?? null }));
   switch (field) {
     case "title":
     case "creator":
@@ -167,15 +187,12 @@ function readCell(field: Field, text: string, url: string): TypedPatch | string 
       return parsed.problem === undefined ? { url: parsed.url } : parsed.problem;
     }
     case "browser":
-    case "linkedPages":
     case "ignoreRobots":
       return flag((isOn) => ({ [field]: isOn }));
     case "privateNetworks":
       return /\/\d/.test(text)
         ? { networks: text.split(/[\s,;]+/) }
         : flag((isOn) => ({ networks: isOn ? "private" : "public" }));
-    case "depth":
-      return option(({ depth = null }) => ({ depth }));
     case "exclude":
       return option(({ exclude = [] }) => ({ exclude }));
     case "step":

@@ -2,6 +2,7 @@
 
 import { isSinglePage } from "../../../../contract/collections/site-address.ts";
 import { type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
+import { CAPTURE_BOUNDS, CAPTURE_OPTIONS, CAPTURE_SWITCHES } from "../../../../contract/settings/capture-options.ts";
 import type { SettingOwner } from "../../../../contract/settings/kinds.ts";
 import { SITE_LIMITS } from "../../../../contract/settings/sites.ts";
 import { timestampOf } from "../../../../model/captures/timestamp.ts";
@@ -33,7 +34,7 @@ import {
   targetLink,
 } from "./state-items.ts";
 
-const RARE = ["linkedPages", "depth", "exclude", "maxPages", "maxSize", "maxTime", "ignoreRobots", "step"] as const;
+const RARE = [...CAPTURE_OPTIONS, "exclude", "maxPages", "maxSize", "maxTime", "ignoreRobots", "step"] as const;
 
 export interface SiteForm extends StaffPlace {
   readonly record: SiteRecord;
@@ -113,7 +114,7 @@ function privateFields({ values, isAdministrator }: SiteForm, language: Language
     html`<label class="tick">${hiddenFields({ [name]: "" })}<input type="checkbox" name="${name}" value="${values[name] || "yes"}"${values[name] && html` checked`}> ${label}</label>`;
   const restricted = html`${box("ignoreRobots", t.fields.ignoreRobots)}${linesField({ name: "step", label: crawl.steps, hint: crawl.stepsHint }, values)}`;
   const rare = html`${input("maxPages", t.form.limitHint("500"))}${input("maxSize", t.form.limitHint("2GB"))}${input("maxTime", t.form.limitHint("2h"))}
-${input("depth", crawl.depthHint)}${exclusionsField(values, language)}${box("linkedPages", crawl.linkedPages)}${isAdministrator ? restricted : undefined}`;
+${CAPTURE_BOUNDS.map((name) => input(name, crawl[`${name}Hint`]))}${exclusionsField(values, language)}${CAPTURE_SWITCHES.map((name) => box(name, crawl[name]))}${isAdministrator ? restricted : undefined}`;
   return html`${selectField({ name: "frequency", label: t.fields.frequency, hint: t.form.frequencyHint }, frequencyOptions(language), values)}
 ${input("startPage", undefined)}${linesField(limited("privateNote", language), values)}
 ${box("browser", crawl.browser)}${isAdministrator ? box("privateNetworks", crawl.private) : undefined}
