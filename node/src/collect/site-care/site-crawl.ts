@@ -6,6 +6,7 @@
 import { hash } from "node:crypto";
 import { isInSite, plainHost, SITE_URL, type Site } from "../../contract/collections/site-address.ts";
 import { type SiteRecord, startUrlOf } from "../../contract/collections/site-record.ts";
+import { captureOptionsOf } from "../../contract/settings/capture-options.ts";
 import { DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../contract/settings/crawls.ts";
 import { isLimit } from "../../model/crawls/crawl-requests.ts";
 import type { SiteRun } from "../../model/sites/site-history.ts";
@@ -32,7 +33,7 @@ export function siteOfCrawl(sites: readonly SiteRecord[], name: string): SiteRec
 
 export function siteCrawlSettings(record: SiteRecord): CrawlSettings {
   const { collection, browser = false, networks = "public", exclude = [] } = record;
-  const { depth, linkedPages, steps, delayMs = 0, contact } = record;
+  const { steps, delayMs = 0, contact } = record;
   const { hostname } = new URL(startUrlOf(record));
   return {
     ...{ name: siteCrawlName(record), collection, browser, networks, exclude },
@@ -41,8 +42,7 @@ export function siteCrawlSettings(record: SiteRecord): CrawlSettings {
     limits: { ...DEFAULT_CRAWL_LIMITS, ...record.limits },
     perHost: DEFAULT_POLITENESS.perHost,
     delayMs: Math.max(DEFAULT_POLITENESS.delayMs, delayMs),
-    ...(depth !== undefined && { depth }),
-    ...(linkedPages && { linkedPages }),
+    ...captureOptionsOf(record),
     ...(browser && steps && { steps }),
     ...(contact && { contact }),
     ...(record.ignoreRobots && { ignoreRobots: [hostname, plainHost(hostname), `www.${plainHost(hostname)}`] }),
