@@ -80,6 +80,8 @@ const AdminSettingsSchema = Type.Object({
   hasTimeZones: Type.Optional(Type.Boolean()),
   /** Absent in releases that ignore `linkedPages` of a crawl. */
   hasLinkedPages: Type.Optional(Type.Boolean()),
+  /** The capture options that it knows. Earlier releases know `depth`, and say whether they know `linkedPages`. */
+  captureOptions: Type.Optional(Type.Array(Type.String({ maxLength: 64 }))),
   /** Absent in releases that ignore `sitePrefixes` and `siteCare`. */
   hasSiteRecords: Type.Optional(Type.Boolean()),
 });

@@ -1,7 +1,9 @@
 /** Connects the settings model to the operator: the documents that it sends, and the report that it reads. */
+
 import type { SettingProblem, Settings } from "../../archive/settings/settings.ts";
 import type { AdminSettings } from "../../contract/admin/admin-api.ts";
 import { isCrawlObject } from "../../contract/reports/crawls-report.ts";
+import { CAPTURE_OPTIONS } from "../../contract/settings/capture-options.ts";
 import { confinementOf } from "../../contract/settings/sources.ts";
 import type { NodeIdentity } from "../../federation/identity/node-identity.ts";
 import { settingsFolders } from "../../platform/config/env.ts";
@@ -38,6 +40,7 @@ export async function openOperatorSettings(
       .map((problem) => problem.slice(0, REPORTED.chars)),
     hasTimeZones: true,
     hasLinkedPages: true,
+    captureOptions: [...CAPTURE_OPTIONS],
     hasSiteRecords: true,
   });
   return { delivered, watched: delivered === undefined ? [] : [delivered.watched], report };
