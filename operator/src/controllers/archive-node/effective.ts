@@ -4,9 +4,10 @@
  * The API stores no defaults, so this file is the only place that knows them. Those of the chart are put into the spec
  * before, by `defaults.ts`.
  */
+
 import type { ArchiveDefaults, ArchiveNode } from "@archivestream/crds";
 import { quantityBytes } from "@archivestream/kube-runtime/client/quantity.ts";
-import type { CollectionConfig } from "@archivestream/node/contract";
+import type { CaptureOption, CollectionConfig } from "@archivestream/node/contract";
 import type { DocumentProblem } from "../../documents/issued-documents.ts";
 import { collectionsOf } from "../../model/collections.ts";
 import { type PrimaryRecord, podsNeeded, primaryRecord } from "../../model/primary-record.ts";
@@ -76,6 +77,8 @@ export interface EffectiveNode {
   readonly missingClaims?: readonly string[];
   /** Where the pods get collections, crawls, sources, notifications and roles. A change of the file restarts them. */
   readonly entriesIn: "document" | "file";
+  /** Capture options that some of its pods may not know. Absent: none. */
+  readonly unknownOptions?: readonly CaptureOption[];
   /** Browser pods to run, and how many of them the archive may use. Absent: its pods report no demand. */
   readonly browserScale?: { readonly pods: number; readonly offered: number };
   readonly capabilities: readonly ("crawl" | "store" | "search" | "index")[];

@@ -67,7 +67,7 @@ import { advanceRollout, replacePod, replaceUnreadyHelpers, withStrategy } from 
 import type { Rollouts, Turn } from "./rollout/rollouts.ts";
 import { announceChanges } from "./settings/announce-changes.ts";
 import type { PeerIds } from "./settings/collections.ts";
-import { entriesIn } from "./settings/delivery-mode.ts";
+import { entriesIn, unknownOptionsOf } from "./settings/delivery-mode.ts";
 import { groupServers } from "./settings/groups.ts";
 import { type Entries, lastDocument, readEntries } from "./settings/read-entries.ts";
 import { type SettingsIssuer, settingsDigest } from "./settings/settings-issuer.ts";
@@ -149,7 +149,7 @@ async function reconcile(deps: Deps, stored: ArchiveNode, signal: AbortSignal): 
   const { failure, ...entries } = await readEntries(
     deps,
     object,
-    { ...wanted, entriesIn: entriesIn(wanted, observed) },
+    { ...wanted, entriesIn: entriesIn(wanted, observed), unknownOptions: unknownOptionsOf(wanted, observed) },
     observeObjects(deps, object, observed, peerIds),
     signal,
   );

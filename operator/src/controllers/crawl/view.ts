@@ -1,12 +1,14 @@
 /** Collects the state of a Crawl at its ArchiveNodes and invited peers. Pure. */
+
 import type { ArchiveNode, Crawl } from "@archivestream/crds";
 import { keyText } from "@archivestream/kube-runtime/client/objects.ts";
-import { type AdminCrawl, type Scheduled, zoneOf } from "@archivestream/node/contract";
+import { type AdminCrawl, type Scheduled, type WithCaptureOptions, zoneOf } from "@archivestream/node/contract";
 import type { CrawlRefusal, Member, Placement } from "../../model/crawl-placement.ts";
 import { type FactBoard, federationReports } from "../../model/facts.ts";
 import { groupReportsOf } from "../../model/group-reports.ts";
 import { lacksReadyPrimary } from "../../model/peering-outage.ts";
 import { isApproved, peersOf, type ResolvedPeer } from "../../model/resolved-peers.ts";
+import { ignoredOptions, unknownOptions } from "../../model/unknown-options.ts";
 
 export interface AtNode {
   readonly name: string;
@@ -87,14 +89,14 @@ function releaseRefusal(
   facts: FactBoard,
   key: string,
   name: string,
-  spec: Scheduled & { readonly linkedPages?: boolean },
+  spec: Scheduled & WithCaptureOptions,
 ): CrawlRefusal | undefined {
   const answers = [...facts.of("pod", key).values()].flatMap((pod) => (pod.state === "answered" ? pod.status : []));
   const hasCrawls = answers.length === 0 || answers.some(({ settings }) => settings !== undefined);
   const ignoresZone = zoneOf(spec) !== undefined && answers.some(({ settings }) => settings?.hasTimeZones !== true);
-  const ignoresLinks = spec.linkedPages === true && answers.some(({ settings }) => settings?.hasLinkedPages !== true);
-  if (hasCrawls && !ignoresZone && !ignoresLinks) return undefined;
-  const ignored = ignoresZone ? "follows spec.schedule in UTC" : "ignores spec.linkedPages";
+  const [option] = ignoredOptions(unknownOptions(answers.map(({ settings }) => settings)), [spec]);
+  if (hasCrawls && !ignoresZone && option === undefined) return undefined;
+  const ignored = ignoresZone ? "follows spec.schedule in UTC" : `ignores spec.${option}`;
   const effect = hasCrawls ? `, which ${ignored}` : "";
   const message = `ArchiveNode ${name} runs an earlier release${effect}; remove its spec.version and spec.image`;
   return { reason: "ReleaseTooOld", message };

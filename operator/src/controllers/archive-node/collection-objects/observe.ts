@@ -1,4 +1,5 @@
 /** Collects what decides about the ArchiveCollections of an archive, and publishes the outcome for their status. */
+
 import type { ArchiveCollection, ArchiveNode } from "@archivestream/crds";
 import { keyText } from "@archivestream/kube-runtime/client/objects.ts";
 import type { AdminStatus } from "@archivestream/node/contract";
@@ -9,6 +10,7 @@ import { collectionNameOf } from "../../../model/collections.ts";
 import { predatesGroups } from "../../../model/group-reports.ts";
 import { primaryPod } from "../../../model/primary-record.ts";
 import { policiesOf } from "../../../model/resolved-policies.ts";
+import { ignoredOptions, unknownOptions } from "../../../model/unknown-options.ts";
 import type { ControllerContext } from "../../../wiring/wiring.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { type ObservedState, podResponses, primaryResponse, reportOf } from "../observed.ts";
@@ -134,5 +136,11 @@ function ignoredBy(pod: AdminStatus, { spec }: ArchiveCollection, quota: number 
     ...(pod.settings?.hasSiteRecords === true ? [] : (["siteRecords"] as const)),
     ...(predatesGroups(pod) ? (["sources", "group", "quota"] as const) : []),
   ];
-  return fields.filter((field) => (field === "quota" ? quota : spec[field]) !== undefined);
+  const options = fields.includes("siteRecords")
+    ? []
+    : ignoredOptions(unknownOptions([pod.settings]), spec.siteRecords);
+  return [
+    ...fields.filter((field) => (field === "quota" ? quota : spec[field]) !== undefined),
+    ...options.map((name) => `siteRecords[].${name}`),
+  ];
 }

@@ -19,23 +19,12 @@ import type { CrawlEntry } from "./delivered-crawl.ts";
 
 /** For the ArchiveNode that runs the crawl or owns the campaign. It lacks the lists of `seedsRefs`. */
 export function ownerEntry({ spec }: Crawl, placement: Placement, owner: Member): CrawlConfig {
-  const { scope, depth, exclude, limits, hostLimits, politeness, schedule, browser, interact, steps, session } = spec;
-  const fields = { scope, depth, exclude, limits, hostLimits, politeness, schedule, browser, interact, steps, session };
+  // `proxy` is only a name here. The ArchiveNode's proxy of that name is used.
+  const { proxy: _name, seeds = [], ...fields } = spec;
+  const { collection } = owner;
   const crawl = {
-    ...crawlOf(
-      {
-        ...definedOf({
-          ...fields,
-          linkedPages: spec.linkedPages,
-          timeZone: spec.timeZone,
-          readOnlyPosts: spec.readOnlyPosts,
-        }),
-        name: placement.entryName,
-        seeds: spec.seeds ?? [],
-      },
-      owner.collection,
-    ),
-    ...requestsOf({ ...spec, proxy: owner.proxy }),
+    ...crawlOf({ ...fields, name: placement.entryName, collection, seeds }, collection),
+    ...requestsOf({ proxy: owner.proxy }),
     ...(spec.suspend === true && { suspend: true }),
   };
   if (placement.kind !== "campaign") return { ...crawl, ...given("title", spec.title) };

@@ -4,6 +4,7 @@ import { quantityBytes } from "@archivestream/kube-runtime/client/quantity.ts";
 import {
   type CrawlConfig,
   type CrawlProxy,
+  captureOptionsOf,
   DEFAULT_CRAWL_LIMITS,
   DEFAULT_POLITENESS,
   type PageStep,
@@ -20,7 +21,7 @@ type Step = NonNullable<CrawlSpec["steps"]>[number]["do"][number];
 
 /** @param paths - only needed for `seedsRef` */
 export function crawlOf(crawl: CrawlSpec, firstCollection: string, paths?: EntryPaths): CrawlConfig {
-  const { name, seeds, collection = firstCollection, scope = "Prefix", depth, politeness, share } = crawl;
+  const { name, seeds, collection = firstCollection, scope = "Prefix", politeness, share } = crawl;
   const { exclude, contact } = crawl;
   return {
     name,
@@ -29,8 +30,7 @@ export function crawlOf(crawl: CrawlSpec, firstCollection: string, paths?: Entry
     ...seedsFileOf(crawl, paths),
     scope,
     limits: limitsOf(crawl),
-    ...(depth === undefined ? {} : { depth }),
-    ...(crawl.linkedPages === true && { linkedPages: true }),
+    ...captureOptionsOf(crawl),
     ...timesForNode(crawl),
     ...(share === "Federation" ? { share } : {}),
     ...browserOf(crawl),

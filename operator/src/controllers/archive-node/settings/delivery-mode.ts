@@ -1,4 +1,7 @@
-/** Decides whether the pods of an archive get their entries in the settings document. Pure. */
+/** Decides whether the pods of an archive get their entries in the settings document, and which options they know. Pure. */
+
+import type { CaptureOption } from "@archivestream/node/contract";
+import { unknownOptions } from "../../../model/unknown-options.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { type ObservedState, podResponses } from "../observed.ts";
 
@@ -15,4 +18,17 @@ export function entriesIn(node: EffectiveNode, observed: ObservedState): Effecti
   if (responses.length > 0) return responses.every(({ report }) => report.status.settings) ? "document" : "file";
   if (set === undefined) return node.entriesIn;
   return set.mountsSettings === true ? "document" : "file";
+}
+
+/**
+ * Until pods of the wanted image have reported, it counts as the first release, unless it is the operator's own. So
+ * does an image that is being replaced, while none of its pods has reported.
+ */
+export function unknownOptionsOf(node: EffectiveNode, observed: ObservedState): readonly CaptureOption[] {
+  const { statefulSet: set } = observed;
+  const reports = podResponses(observed).map(({ report }) => report.status.settings);
+  const isSameImage = set === undefined || set.image === node.image;
+  const isOwnRelease = node.entriesIn === "document";
+  const isKnown = reports.length > 0 ? isSameImage || isOwnRelease : isSameImage && isOwnRelease;
+  return unknownOptions(isKnown ? reports : [...reports, undefined]);
 }

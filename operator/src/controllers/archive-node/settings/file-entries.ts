@@ -2,6 +2,7 @@
  * The entries in the configuration file, in a form that every release accepts and enforces. Pods with a settings
  * document ignore them, but the file always has them: a pod of an earlier release may restart during a rollout. Pure.
  */
+
 import {
   CLOSED_RULES,
   type CollectionConfig,
@@ -9,6 +10,7 @@ import {
   releasedRules,
   type SourceConfig,
 } from "@archivestream/node/contract";
+import { isUnenforceable, unknownOptions } from "../../../model/unknown-options.ts";
 import { folderClaims } from "../destinations.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { entriesOf, notificationsOf } from "./entries.ts";
@@ -28,10 +30,8 @@ export function fileEntries(node: EffectiveNode) {
       return `${field} has no effect, because ${entry.collection} is not in spec.collections`;
     // It would fetch from the wrong place.
     if ("proxy" in entry) return `${field} does not run, because it has a proxy`;
-    // It would copy all files.
-    if ("from" in entry && entry.inPlace === true) return `${field} has no effect, because it has inPlace`;
-    const isKnown = !("from" in entry) || RELEASED_LOCATIONS.some((member) => member in entry.from);
-    return isKnown ? undefined : `${field} has no effect`;
+    const effect = "from" in entry ? sourceObstacle(entry) : crawlObstacle(entry);
+    return effect && `${field} ${effect}`;
   };
   // An ArchiveCollection reports its own fields.
   const inline = collections.filter(({ name }) => node.spec.collections?.some((one) => one.name === name));
@@ -82,6 +82,18 @@ export function fileEntries(node: EffectiveNode) {
       ...[...crawls, ...sources].flatMap((entry) => whyOmitted(entry) ?? []),
     ],
   };
+}
+
+function crawlObstacle(crawl: CrawlConfig): string | undefined {
+  return isUnenforceable(unknownOptions([undefined]), crawl)
+    ? "does not run, because it would fetch too much"
+    : undefined;
+}
+
+function sourceObstacle(source: SourceConfig): string | undefined {
+  // It would copy all files.
+  if (source.inPlace === true) return "has no effect, because it has inPlace";
+  return RELEASED_LOCATIONS.some((member) => member in source.from) ? undefined : "has no effect";
 }
 
 function ignoredConnections({ spec, outgoing }: EffectiveNode): readonly string[] {

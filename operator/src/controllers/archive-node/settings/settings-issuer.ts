@@ -1,9 +1,17 @@
 /** Renders the settings document of each archive, and remembers the last one. */
 
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
-import { type CollectionConfig, documentDigest, type SettingsDocument } from "@archivestream/node/contract";
+import {
+  type CollectionConfig,
+  type CrawlConfig,
+  documentDigest,
+  type SettingsDocument,
+  type SiteCareSetting,
+  type WithCaptureOptions,
+} from "@archivestream/node/contract";
 import type { IssuedSettings } from "../../../documents/issued-documents.ts";
 import { type History, type Issued, parseIssued, sequenced, toDocument } from "../../../documents/sequences.ts";
+import { isUnenforceable } from "../../../model/unknown-options.ts";
 import { versionOf } from "../crawl-objects/crawl-objects.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { allowInBrowserOf } from "../resources/allow-in-browser.ts";
@@ -94,12 +102,13 @@ function contentOf(node: EffectiveNode, files: EntryFiles): Omit<SettingsDocumen
   const { allowInBrowser } = allowInBrowserOf(node);
   const pins = pinsOf(spec);
   const browserPods = browserPodsOf(node);
+  const crawls = [...entries.crawls, ...ofCrawls.flatMap((entry) => ("peer" in entry ? [] : entry))];
   return {
     uid,
     entries: {
       ...entries,
       ...translationsOf(node, files),
-      crawls: [...entries.crawls, ...ofCrawls.filter((entry) => !("peer" in entry))],
+      ...enforceableEntries(node, crawls, entries.siteCare),
       ...(participations.length > 0 && { participations }),
       ...(objects !== undefined && objects.sources.length > 0 && { confinedSources: [...objects.sources] }),
       ...(groups.length > 0 && { groups: [...groups] }),
@@ -118,6 +127,20 @@ function contentOf(node: EffectiveNode, files: EntryFiles): Omit<SettingsDocumen
     seedLists: { ...files.seedLists, ...Object.fromEntries(lists) },
     credentials: files.credentials,
     acceptedSpec: { ...acceptedSpecOf(spec), ...objects?.remembered },
+  };
+}
+
+/** Stops the crawls that would fetch too much at a pod which ignores one of their options. They keep their progress. */
+function enforceableEntries(
+  { unknownOptions = [] }: EffectiveNode,
+  crawls: readonly CrawlConfig[],
+  sites: readonly SiteCareSetting[] | undefined,
+) {
+  const stoppedBy = (change: object) => (entry: WithCaptureOptions) =>
+    isUnenforceable(unknownOptions, entry) ? { ...entry, ...change } : entry;
+  return {
+    crawls: crawls.map(stoppedBy({ suspend: true })),
+    ...(sites && { siteCare: sites.map(stoppedBy({ frequency: "never" })) }),
   };
 }
 

@@ -4,6 +4,7 @@ import type { ArchiveNodeStatus } from "@archivestream/crds";
 import type { AdminStatus } from "@archivestream/node/contract";
 import type { ConfigDigests, Document, Documents } from "../../../documents/issued-documents.ts";
 import type { SourceProblem } from "../../../model/authorities.ts";
+import { ignoredOptions, isUnenforceable, unknownOptions } from "../../../model/unknown-options.ts";
 import type { EffectiveNode } from "../effective.ts";
 import type { ObservedState } from "../observed.ts";
 import { podResponses, primaryResponse } from "../observed.ts";
@@ -158,7 +159,7 @@ function unsupportedSettings({ node, observed }: SyncInput): Decision | undefine
       ...(replayMode === undefined ? replayHost : []),
       ...ignoredGroupFields(node, report.status),
       ...ignoredTimeZones(node, report.status),
-      ...ignoredLinkedPages(node, settings?.hasLinkedPages),
+      ...ignoredCaptureOptions(node, settings),
       ...(settings?.document === undefined ? [...address, ...login, ...fileEntries(node).unsupported] : []),
     ];
     if (unsupported.length === 0) continue;
@@ -168,8 +169,12 @@ function unsupportedSettings({ node, observed }: SyncInput): Decision | undefine
   return undefined;
 }
 
-function ignoredLinkedPages({ spec }: SyncInput["node"], isSupported = false): readonly string[] {
-  return !isSupported && spec.crawl?.some((one) => one.linkedPages) ? ["spec.crawl[].linkedPages has no effect"] : [];
+function ignoredCaptureOptions({ spec }: SyncInput["node"], settings: AdminStatus["settings"]): readonly string[] {
+  return ignoredOptions(unknownOptions([settings]), spec.crawl).map((name) =>
+    spec.crawl?.some((one) => isUnenforceable([name], one))
+      ? `crawls with spec.crawl[].${name} do not run`
+      : `spec.crawl[].${name} has no effect`,
+  );
 }
 
 /** Says which restrictions of a spec that could not be applied are not in effect, and why. */
