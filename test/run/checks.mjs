@@ -30,7 +30,7 @@ function tool(program, args, env = {}) {
 /** How code names a page of the manual. */
 const PAGE_IN_CODE = "docs/[a-z]+/[a-z/-]+[.]md";
 /** Pages whose code spans name files and folders. */
-const MAPS = ["architecture", "main-paths", "histories", "find-code", "add-a-feature"].map(
+const MAPS = ["architecture", "main-paths", "histories", "find-code", "add-a-feature", "add-a-field"].map(
   (page) => `docs/internals/${page}.md`,
 );
 
