@@ -2,8 +2,8 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { byOption, CAPTURE_OPTIONS, type CaptureOption, fetchesMore } from "../contract/settings/capture-options.ts";
+import { asTerms, optionsInTerms } from "../model/crawls/capture-terms.ts";
 import type { CampaignTerms } from "./campaign.ts";
-import { asTerms, optionsInTerms } from "./capture-terms.ts";
 
 const SCOPES = ["Page", "Prefix", "Host", "Domain"];
 const NO_LIMIT = Number.POSITIVE_INFINITY;

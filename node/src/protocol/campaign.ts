@@ -15,7 +15,7 @@ import { CAMPAIGN_LIMITS, SITE } from "../contract/settings/campaign.ts";
 import { BOUND_SCHEMAS, byOption, CAPTURE_SWITCHES } from "../contract/settings/capture-options.ts";
 import { CrawlConfigSchema } from "../contract/settings/crawls.ts";
 import { NAME, SCHEDULE } from "../contract/settings/fields.ts";
-import { asTerms } from "./capture-terms.ts";
+import { asTerms } from "../model/crawls/capture-terms.ts";
 import { admissionTag } from "./collection-record.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 import { ownerStatementFlaw } from "./owner-statement.ts";

@@ -8,7 +8,7 @@ import Type, { type Static } from "typebox";
 import { zoneOf } from "../contract/config/time-zone.ts";
 import { canonicalJson } from "../contract/cryptography/canonical-json.ts";
 import type { CrawlConfig } from "../contract/settings/crawls.ts";
-import { captureTermsOf } from "./capture-terms.ts";
+import { captureTermsOf } from "../model/crawls/capture-terms.ts";
 
 export const SHARED_CRAWL = { path: "/crawls", responseBytes: 1024 * 1024, responseMs: 10_000 } as const;
 

@@ -97,7 +97,7 @@ test("a pushed exclusion is in effect when it is acknowledged, and mistakes in o
     problems: [expect.stringMatching(/^broken in sources is invalid/), expect.stringMatching(/^scans .* books/)],
     hasTimeZones: true,
     hasLinkedPages: true,
-    captureOptions: expect.arrayContaining(["depth", "linkedPages"]),
+    captureOptions: expect.arrayContaining(["depth", "linkedPages"]) as unknown,
     hasSiteRecords: true,
   });
 });

@@ -16,10 +16,10 @@ import {
   isBlockedByLimit,
   SITE_STATES,
 } from "../../model/crawls/campaign-view.ts";
+import { optionsInTerms } from "../../model/crawls/capture-terms.ts";
 import { wholeSeconds } from "../../model/whole-seconds.ts";
 import type { CampaignTerms } from "../../protocol/campaign.ts";
 import type { CampaignStatus, Offer, Offers } from "../../protocol/campaign-status.ts";
-import { optionsInTerms } from "../../protocol/capture-terms.ts";
 import { FORMATS } from "../../web/ui/formats.ts";
 import { timeText } from "../../web/ui/transfer-progress.ts";
 import { printable } from "../printable.ts";

@@ -30,10 +30,17 @@ export const Schedule = Type.Optional(Type.String({ maxLength: 128, description:
 export const CrawlRequestSchema = Type.Object({
   seed: Seed,
   moreSeeds: Type.Optional(Type.Array(Seed)),
-  ...Type.Pick(CrawlConfigSchema, ["title", "credentials"]).properties,
+  ...Type.Pick(CrawlConfigSchema, ["title"]).properties,
   ...CAPTURE_SCHEMAS,
-  ...Type.Pick(CrawlConfigSchema, ["browser", "interact", "readOnlyPosts", "steps", "hostLimits", "ignoreRobots"])
-    .properties,
+  ...Type.Pick(CrawlConfigSchema, [
+    "browser",
+    "interact",
+    "readOnlyPosts",
+    "steps",
+    "hostLimits",
+    "ignoreRobots",
+    "credentials",
+  ]).properties,
   scope: Type.Optional(
     Type.Enum(["Page", "Prefix", "Host", "Domain"], {
       description: "Which links are followed. Default: none (`Page`)",

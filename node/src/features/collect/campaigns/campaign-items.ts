@@ -3,9 +3,9 @@
 import { byOption, CAPTURE_OPTIONS } from "../../../contract/settings/capture-options.ts";
 import { isLimit } from "../../../model/crawls/campaign-requests.ts";
 import { isBlockedByLimit } from "../../../model/crawls/campaign-view.ts";
+import { asTerms, optionsInTerms } from "../../../model/crawls/capture-terms.ts";
 import type { CampaignTerms } from "../../../protocol/campaign.ts";
 import type { CampaignStatus, Offer } from "../../../protocol/campaign-status.ts";
-import { asTerms, optionsInTerms } from "../../../protocol/capture-terms.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { joined, type MarkLevel } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";

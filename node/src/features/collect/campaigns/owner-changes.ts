@@ -8,14 +8,11 @@ import { type CampaignSetting, invitedBy } from "../../../contract/settings/camp
 import { byOption, CAPTURE_BOUNDS, namedCaptureOptions } from "../../../contract/settings/capture-options.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import { withScheme } from "../../../model/input/with-scheme.ts";
+import { withoutUndefined } from "../../../model/without-undefined.ts";
 import type { CampaignChange, CampaignOptions } from "./campaign-service.ts";
 import type { CampaignPeers } from "./definitions/campaign-peers.ts";
 import type { Revision } from "./definitions/publisher.ts";
 import { invalid } from "./errors.ts";
-
-export function withoutUndefined<T extends object>(value: T): { [K in keyof T]: Exclude<T[K], undefined> } {
-  return Object.fromEntries(Object.entries(value).filter(([, member]) => member !== undefined)) as never;
-}
 
 /** @throws {CampaignError} `CAMPAIGN_INVALID` */
 export function withOptions(crawl: CrawlConfig, options: CampaignOptions, nowMs: number): CrawlConfig {

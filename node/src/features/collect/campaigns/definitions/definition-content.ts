@@ -4,10 +4,10 @@ import type { SiteCrawlSettings } from "../../../../collect/crawl/sites/site-sou
 import { zoneOf } from "../../../../contract/config/time-zone.ts";
 import { CAMPAIGN_DEFAULTS } from "../../../../contract/settings/campaign.ts";
 import type { CrawlConfig } from "../../../../contract/settings/crawls.ts";
+import { captureTermsOf, optionsInTerms } from "../../../../model/crawls/capture-terms.ts";
+import { withoutUndefined } from "../../../../model/without-undefined.ts";
 import { type CampaignDefinition, type CampaignTerms, DEFINITION_LIMITS } from "../../../../protocol/campaign.ts";
 import { widenedTerms } from "../../../../protocol/campaign-terms.ts";
-import { captureTermsOf, optionsInTerms } from "../../../../protocol/capture-terms.ts";
-import { withoutUndefined } from "../owner-changes.ts";
 
 /** What does not change with every signature. */
 export type Content = Omit<CampaignDefinition, "version" | "delegation" | "ancestors">;

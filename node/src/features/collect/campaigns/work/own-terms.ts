@@ -3,9 +3,9 @@
 import type { SiteCrawlSettings } from "../../../../collect/crawl/sites/site-source.ts";
 import { CAMPAIGN_DEFAULTS } from "../../../../contract/settings/campaign.ts";
 import type { Participation } from "../../../../contract/settings/participations.ts";
+import { withoutUndefined } from "../../../../model/without-undefined.ts";
 import { settingsInTerms } from "../definitions/definition-content.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
-import { withoutUndefined } from "../owner-changes.ts";
 
 export interface OwnTerms {
   readonly capacity: number;

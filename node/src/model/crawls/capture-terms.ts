@@ -11,7 +11,7 @@ import {
   type Separated,
   separated,
   type WithCaptureOptions,
-} from "../contract/settings/capture-options.ts";
+} from "../../contract/settings/capture-options.ts";
 
 type AsTerms<T> = { [O in keyof T as Separated<O, "_">]: T[O] };
 type CaptureTerms = AsTerms<CaptureOptions>;
