@@ -1,14 +1,15 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { expect, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { MemberConnection } from "../../platform/outgoing/member-connection.ts";
 import type { FetchFile } from "../ingest/ingest-lines.ts";
 import { lastLines } from "./line-groups.ts";
 import { MissingFiles } from "./missing-files.ts";
-import { PrimaryRecovery, type ReplicaSource } from "./primary-recovery.ts";
+import { isNameUnknown, PrimaryRecovery, type ReplicaSource } from "./primary-recovery.ts";
 import { ReplicaProgress } from "./progress.ts";
 import { replicaUrls } from "./replica-urls.ts";
 
@@ -208,4 +209,11 @@ test("a primary with a bucket queries its readers, although it is the only pod o
   await using one = await primary(Object.fromEntries(urls.map((url) => [url, isReader(url) ? having(ALL) : absent])));
   await one.recovery.start(signal);
   expect(one.journal.bytes).toBe(ALL.length);
+});
+
+test("a member without a name in the DNS is recognised by the code of the failure, and not by its text", async () => {
+  const connection = new MemberConnection("https://library-1.invalid:8443", () => "");
+  onTestFinished(() => connection.close());
+  await expect(connection.request({ method: "GET", path: "/", headers: {} }, signal)).rejects.toSatisfy(isNameUnknown);
+  expect(isNameUnknown(new Error("the member reports ENOTFOUND"))).toBe(false);
 });

@@ -337,7 +337,6 @@ function furthest(found: readonly ReplicaState[]): Extract<ReplicaState, { kind:
 export function isNameUnknown(error: unknown): boolean {
   for (let cause: unknown = error; cause instanceof Error; cause = cause.cause) {
     if ("code" in cause && (cause.code === "ENOTFOUND" || cause.code === "EAI_NONAME")) return true;
-    if (/ENOTFOUND/.test(cause.message)) return true;
   }
   return false;
 }
