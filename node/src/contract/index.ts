@@ -72,7 +72,14 @@ export * from "./reports/transfer-progress.ts";
 export * from "./settings/accept-entries.ts";
 export * from "./settings/appearance.ts";
 export * from "./settings/campaign.ts";
-export * from "./settings/capture-options.ts";
+export {
+  CAPTURE_OPTIONS,
+  type CaptureOption,
+  captureOptionsOf,
+  fetchesMore,
+  namedCaptureOptions,
+  type WithCaptureOptions,
+} from "./settings/capture-options.ts";
 export * from "./settings/collections.ts";
 export * from "./settings/crawl-fields.ts";
 export * from "./settings/crawl-patterns.ts";
