@@ -8,6 +8,7 @@ import { type SiteFields, type SiteRecord, startUrlOf } from "../../../../contra
 import {
   byOption,
   CAPTURE_BOUNDS,
+  CAPTURE_OPTIONS,
   CAPTURE_SWITCHES,
   type CaptureBound,
   isCaptureBound,
@@ -20,34 +21,32 @@ import { tidied } from "../../../../platform/url-lists/url-list.ts";
 import { csvLine } from "../../../../web/responses/csv.ts";
 import { SHOWN } from "./limits.ts";
 
-/**
- * The columns of the CSV export of sites, after the first column `url`. A site's browser steps (scripted clicks and typing) are
- * not exported, because they may contain a password.
- */
-export const COLUMNS = [
-  ...([
-    "title",
-    "description",
-    "creator",
-    "subjects",
-    "language",
-    "rights",
-    "privateNote",
-    "frequency",
-    "show",
-  ] as const),
-  ...([
-    "startPage",
-    "browser",
-    ...CAPTURE_SWITCHES,
-    ...CAPTURE_BOUNDS,
-    "exclude",
-    "maxPages",
-    "maxSize",
-    "maxTime",
-  ] as const),
-  ...(["ignoreRobots", "privateNetworks"] as const),
+const FIRST_COLUMNS = [
+  "title",
+  "description",
+  "creator",
+  "subjects",
+  "language",
+  "rights",
+  "privateNote",
+  "frequency",
+  "show",
+  "startPage",
+  "browser",
+  "linkedPages",
+  "depth",
+  "exclude",
+  "maxPages",
+  "maxSize",
+  "maxTime",
+  "ignoreRobots",
+  "privateNetworks",
 ] as const;
+/**
+ * The columns of the CSV export of sites, after the first column `url`. Further capture options come last, because scripts read
+ * columns by position. A site's browser steps (scripted clicks and typing) are not exported, because they may contain a password.
+ */
+export const COLUMNS = [...new Set([...FIRST_COLUMNS, ...CAPTURE_OPTIONS])];
 export type Column = (typeof COLUMNS)[number];
 type Field = Column | "step";
 export type Cells = Readonly<Partial<Record<Field, string>>>;
