@@ -7,6 +7,7 @@ import { archiveFacts } from "../../kubectl/src/status/archive-facts.ts";
 import { assess } from "../../kubectl/src/status/assessment.ts";
 import type { NamedWatch } from "../../operator/src/cluster/named-watch.ts";
 import { effectiveNode } from "../../operator/src/controllers/archive-node/effective.ts";
+import { observedStatefulSet } from "../../operator/src/controllers/archive-node/observe.ts";
 import type { ObservedPod } from "../../operator/src/controllers/archive-node/observed.ts";
 import {
   type PromotionStep,
@@ -61,6 +62,14 @@ function reportsOf({ says = {} }: Pod, at: number, primary: number): [string, Po
   return [[name, { state: "answered", podUid, status: { ...POD_STATUS, ...role, problems: [], ...says } }]];
 }
 
+const CHANGED_SET = observedStatefulSet({
+  apiVersion: "apps/v1",
+  kind: "StatefulSet",
+  metadata: { name: "alpha" },
+  spec: {},
+  status: { currentRevision: "1", updateRevision: "2" },
+});
+
 function statusIn(
   { pods: given, record = FENCED, promotion, podRollout, changedTo, unresolved = [] }: Situation,
   stored?: ArchiveNodeStatus,
@@ -80,8 +89,8 @@ function statusIn(
     readyReplicas,
     ...(changedTo && {
       image: `${SETTINGS.nodeRepository}:${changedTo}`,
-      currentRevision: "1",
-      updateRevision: "2",
+      currentRevision: CHANGED_SET.currentRevision,
+      updateRevision: CHANGED_SET.updateRevision,
       updatedReplicas: pods.filter(({ revision }) => revision === "2").length,
     }),
   };

@@ -20,6 +20,7 @@ export interface StatefulSetObject extends KubeObject {
     readonly readyReplicas?: number;
     readonly updatedReplicas?: number;
     readonly updateRevision?: string;
+    readonly currentRevision?: string;
   };
 }
 

@@ -123,6 +123,7 @@ export function observedStatefulSet(object: StatefulSetObject): ObservedStateful
     readyReplicas: status?.readyReplicas ?? 0,
     updatedReplicas: status?.updatedReplicas ?? 0,
     updateRevision: status?.updateRevision ?? "",
+    currentRevision: status?.currentRevision,
     strategy:
       spec.updateStrategy?.type === "OnDelete"
         ? { type: "OnDelete" }

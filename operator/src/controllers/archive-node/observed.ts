@@ -55,6 +55,8 @@ export interface ObservedStatefulSet {
   readonly updatedReplicas: number;
   /** Revision of new pods; empty until the StatefulSet controller has set it. */
   readonly updateRevision: string;
+  /** The last revision with which all pods were ready. */
+  readonly currentRevision?: string | undefined;
   readonly strategy?: UpdateStrategy;
   /** Value of the annotation `podRestrictions`. */
   readonly podRestrictions?: string | undefined;
