@@ -223,6 +223,37 @@ test.each<[string, Pod[], Situation, string]>([
   expect(outcomeOf(pods, { record: REVOKED, contact: { ...SILENT, hasExpired: true }, ...situation })).toBe(outcome);
 });
 
+const SWITCHOVER: PrimaryRecord = {
+  ...FENCED,
+  state: "Released",
+  successor: 1,
+  uninformedPod: "uid-0",
+  isPlanned: true,
+  isSwitchover: true,
+};
+
+test.each<[string, Pod[], Situation, string]>([
+  ["its successor is down", [{ ...DEAD, uid: "new" }, DEAD], {}, "WaitingForReplica"],
+  ["its successor was far behind", [{ ...DEAD, uid: "new" }, STALE], {}, "WaitingForReplica"],
+  ["it is in its first start", [{ ...STARTING, uid: "new" }, {}], {}, "PrimaryStarting"],
+  [
+    "crashes have caused two failovers",
+    [{ ...CRASHED, uid: "new" }, {}],
+    { record: { ...SWITCHOVER, crashFailovers: [ago(3_000), ago(600)] } },
+    "RepeatedCrashes",
+  ],
+])("a switchover that waits for the primary's next pod names the safeguard if %s", (_case, pods, situation, reason) => {
+  expect(outcomeOf(pods, { record: SWITCHOVER, contact: REFUSED, ...situation })).toBe(reason);
+});
+
+test("a wait for a former primary that is ready says that the operator cannot reach it", () => {
+  const input = inputOf([{ uid: "new", says: "unreachable" }, {}], { record: SWITCHOVER, contact: SILENT });
+  expect(planPromotion(input).waiting).toEqual({
+    reason: "WaitingForPrimary",
+    message: expect.stringMatching(/^pod alpha-0 is ready, but the operator gets no response from it; /) as unknown,
+  });
+});
+
 test("a former primary counts as merged only when it follows in the present term", () => {
   const merged = { ...FIRST, term: 1, ordinal: 1 };
   const situation: Situation = { record: { ...merged, unmerged: [0] }, spec: { failover: { mode: "Manual" } } };

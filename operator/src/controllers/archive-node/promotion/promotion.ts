@@ -9,7 +9,7 @@ import { ACCEPT_LOSS } from "@archivestream/crds";
 import { podName } from "../../../cluster/names.ts";
 import { NO_RISK, type PrimaryRecord, primaryPod, type RecordedFencing } from "../../../model/primary-record.ts";
 import { type EffectiveNode, replicasOf } from "../effective.ts";
-import { podResponses } from "../observed.ts";
+import { podResponses, reportOf } from "../observed.ts";
 import { bindingFencing, currentCandidates, failover, revoke, withOutage } from "./failover.ts";
 import { withoutMerged } from "./former-primaries.ts";
 import { hasReturned } from "./outage.ts";
@@ -160,7 +160,16 @@ function whileReleased(input: PromotionInput): PromotionStep {
   if (former?.member === "replica" && former.role?.term === primary.term && former.role.state === "Released") {
     return afterStepDown(input, former.role.journalBytes, successor);
   }
-  return fence(input, successor, former?.role !== undefined);
+  return withLostContact(input, fence(input, successor, former?.role !== undefined));
+}
+
+/** A ready pod may have given up its role long ago, and the wait lasts only because the operator cannot learn that. */
+function withLostContact({ node, observed }: PromotionInput, step: PromotionStep): PromotionStep {
+  const pod = podAt(node, observed, node.primary.ordinal);
+  const isUnheard = pod?.ready === true && reportOf(observed, pod)?.state === "unreachable";
+  if (!isUnheard || step.waiting?.reason !== "WaitingForPrimary") return step;
+  const message = `pod ${pod.name} is ready, but the operator gets no response from it; ${step.waiting.message}`;
+  return { ...step, waiting: { ...step.waiting, message } };
 }
 
 function fence(input: PromotionInput, successor: number, isResponding: boolean): PromotionStep {
@@ -238,7 +247,10 @@ function awaitReplacement(input: PromotionInput, successor: number): PromotionSt
   const pod = podName(node.name, successor);
   if (acceptsLoss(input, successor)) return withoutFormer(input, successor);
   const message = `uploads wait until pod ${primaryPod(node)} has started again and pod ${pod} has its last changes. To continue without them, run kubectl archive promote ${node.name} ${pod}`;
-  return unlessFailover(input, waitingStep("WaitingForPrimary", message));
+  const step = failover(input);
+  const wait = waitingStep("WaitingForPrimary", message);
+  // A failover would end this wait, so the status names what delays it. Without a witness, the replacement has started.
+  return step.waiting?.reason === "NoSecondWitness" ? wait : preferred(step, wait);
 }
 
 function start({ term, cause: given, isSwitchover }: PrimaryRecord, ordinal: number, risk: string): PromotionStep {
