@@ -12,7 +12,9 @@ import { reasonForPause } from "./fencing/safeguards.ts";
 const SEEDS = 200;
 const LONGEST_FAULT_MS = 150_000;
 /** Long enough for a failover that has to wait for a new leader, and then for another. */
-const LASTING_FAULT_MS = 360_000;
+const JUDGED_AFTER_MS = 315_000;
+/** The longest failover after its delay. One may begin at any time, because a failing primary can serve for a moment. */
+const FAILOVER_MS = 75_000;
 
 async function settled(seed: number, delayMs: number, without?: Guard): Promise<Cluster> {
   const random = randomFrom(seed);
@@ -66,19 +68,21 @@ test("under each pair of lasting faults, writes resume unless a safeguard applie
   const pairs = ALL_FAULTS.flatMap((one, at) => ALL_FAULTS.slice(at).map((other) => [one, other] as const));
   const first = testSeed();
   for (let seed = first; seed < first + Math.max(SEEDS, pairs.length); seed += 1) {
-    using cluster = await settled(seed, seed % 3 === 0 ? 1 : 20_000);
+    const delayMs = seed % 3 === 0 ? 1 : 20_000;
+    using cluster = await settled(seed, delayMs);
     const pair = pairs[seed % pairs.length] ?? [];
     const faults = cluster.random() < 0.5 ? pair : pair.toReversed();
-    const endMs = Date.now() + LASTING_FAULT_MS;
+    const judgedMs = Date.now() + JUDGED_AFTER_MS;
+    const endMs = judgedMs + delayMs + FAILOVER_MS + 5_000;
     for (const fault of faults) {
       startFault(cluster, fault, endMs - Date.now());
       await delay(60_000 * cluster.random() ** 2);
     }
     const state = () =>
       `seed ${seed}, ${faults.join(" and ")}: ${JSON.stringify([cluster.record, cluster.objects.promoted])}`;
-    await delay(endMs - 45_000 - Date.now());
-    const isFine = await within(40_000, () => cluster.writers.length > 0 || reasonForPause(cluster) !== undefined);
-    expect.soft(isFine, state()).toBe(true);
+    await delay(judgedMs - Date.now());
+    const isFine = () => cluster.writers.length > 0 || reasonForPause(cluster) !== undefined;
+    expect.soft(await within(delayMs + FAILOVER_MS, isFine), state()).toBe(true);
     await delay(endMs - Date.now());
     expect
       .soft({ hasResumed: await recovery(cluster), conflict: cluster.conflict }, state())
@@ -283,6 +287,15 @@ test("a restart of the only replica interrupts the delay, and does not begin it 
   await delay(250_000);
   cluster.deletePod("alpha-1");
   expect(await within(50_000 + 75_000, () => cluster.writers.includes("alpha-1"))).toBe(true);
+});
+
+test("a switchover whose pods both become unavailable names the successor that is missing", async () => {
+  using cluster = await settled(0, 20_000);
+  cluster.powerOff("alpha-1");
+  afflict(cluster, "waitsForDisk");
+  cluster.deletePod("alpha-0");
+  await delay(200_000);
+  expect([cluster.record.isSwitchover, reasonForPause(cluster)]).toEqual([true, "WaitingForReplica"]);
 });
 
 test("a restart of the successor changes neither the record nor the document", async () => {
