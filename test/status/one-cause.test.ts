@@ -468,6 +468,13 @@ test("an operator that died with the primary's machine is part of that problem, 
     expect(shown(healthy(), 900, ON_DEAD_MACHINE, leases).steps[1]).toMatch(/^Check that an operator is running/);
 });
 
+test("why does not call an archive ready whose status no operator keeps current", () => {
+  expect(shown(healthy(), 900, undefined, [leaseAt(900)]).facts).toEqual([]);
+  const { facts, steps, stepsOfWhy } = shown(healthy(), 900, undefined, [leaseAt(0)]);
+  expect(facts).toEqual([expect.stringMatching(/^NoOperator: /)]);
+  expect(stepsOfWhy).toEqual(steps);
+});
+
 test("the other archives of that operator add no step, but it has its own if no machine is down", () => {
   const { archive } = shown(healthy(), 120);
   const beta = { ...archive, metadata: { ...archive.metadata, name: "beta" } };

@@ -3,6 +3,7 @@ import type { KubeObject } from "../cluster.ts";
 import { conditionOf, isOutdated, isUnhealthy, otherProblems, remedyOf } from "../conditions.ts";
 import { assess, type Surroundings } from "./assessment.ts";
 import { type Issue, overdueStep, whyStep } from "./issue.ts";
+import { operatorState } from "./operator-outage.ts";
 import { podIssue } from "./pod-issues.ts";
 
 export function factText({ condition, reason, message, remedy }: Omit<Issue, "severity">): string {
@@ -13,13 +14,14 @@ export function factText({ condition, reason, message, remedy }: Omit<Issue, "se
   return remedy === undefined ? summary : `${summary}\n→ ${remedy}`;
 }
 
-/** @returns nothing if the archive is ready */
+/** @returns nothing if the archive is ready, and an operator keeps its status current */
 export function archiveFacts(archive: KubeObject, surroundings: Surroundings): readonly string[] {
   const unhealthy = (archive.status?.conditions ?? []).filter((one) => isUnhealthy(archive, one));
   const problems = otherProblems(archive);
   const pods = surroundings.podsOf(archive);
   const isUnreported = pods !== undefined && podIssue(archive, pods, surroundings.nowMs) !== undefined;
-  if (unhealthy.length + problems.length === 0 && !isUnreported && !isOutdated(archive)) return [];
+  const isStale = isOutdated(archive) || operatorState(archive, surroundings.leases, surroundings.nowMs) !== "running";
+  if (unhealthy.length + problems.length === 0 && !isUnreported && !isStale) return [];
 
   const causes = assess([archive], surroundings).flatMap((one) => one.causes);
   const hasProblem = causes.some(({ severity }) => severity === "Problem");
