@@ -1,9 +1,5 @@
-/**
- * An outer feature is one that the core can run without. Its `index.ts` declares its routes, and creates its services
- * from the members of `Core` that it names. `docs/internals/add-a-feature.md` describes how to add one.
- */
+/** What the `index.ts` of a feature declares. `docs/internals/add-a-feature.md` describes how to add one. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyPluginAsync } from "fastify";
 import type { Registry } from "prom-client";
 import type { AccessPolicy } from "../archive/access.ts";
@@ -24,28 +20,58 @@ import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import type { Mirrors } from "../federation/mirrors/follow/mirrors.ts";
 import type { CollectionRecords } from "../federation/mirrors/records/interfaces.ts";
 import type { Sync } from "../federation/sync/sync.ts";
+import type { AnyOperation } from "../operations/operation.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";
 import type { Logger } from "../platform/observability/logging.ts";
 import type { LeafSearchRoutesOptions } from "./federate/peer-api/search.ts";
+import type { OnAnyMember, Routes } from "./member-routes.ts";
+import type { DecisionSource } from "./operate/decisions/decision.ts";
 import type { ProblemSource } from "./operate/status/problems.ts";
-import type { FeatureOptions } from "./options.ts";
+import type { Given, ServiceNames } from "./services.ts";
 
-export type Routes = FastifyPluginAsyncTypebox<FeatureOptions>;
 /** Only the listeners that peers call on the primary have these. */
 export type PeerRoutes = FastifyPluginAsync<LeafSearchRoutesOptions>;
 
-export interface Feature {
-  /** Routes for browsers, whose bodies are forms. They are loaded with `import()`, so that an idle archive does without. */
-  readonly pages?: () => Promise<readonly Routes[]>;
-  /** Routes for programs, loaded in the same way. */
-  readonly apis?: () => Promise<readonly Routes[]>;
-  /** For the list of problems, by the name under which a failure of the source appears there. */
-  readonly problems?: Readonly<Record<string, ProblemSource<FeatureOptions>>>;
+/** Each name is unique among the parts of its kind in all features. */
+type Named<Part> = Readonly<Record<string, Part>>;
+/** Uses `import()`, so that an idle archive does without the code. */
+type Lazy<Part> = () => Promise<Part>;
+
+interface Feature<Needs, RouteNeeds extends object> {
+  /** The services that the following parts get. */
+  readonly needs: ServiceNames;
+  /** Lists of operations. */
+  readonly operations?: Named<Lazy<Named<AnyOperation<Needs>>>>;
+  /** Routes for programs that do not derive from operations. */
+  readonly apis?: Named<Lazy<Routes<RouteNeeds>>>;
+  /** Routes for browsers, whose bodies are forms. */
+  readonly pages?: Lazy<readonly Routes<RouteNeeds>[]>;
+  /** A failure of a source appears in the list of problems under its name. */
+  readonly problems?: Named<ProblemSource<Needs>>;
+  /** The same holds for the list of decisions. */
+  readonly decisions?: Named<Lazy<DecisionSource<Needs>>>;
   /** Runs on the primary only. It starts nothing: `start/node.ts` starts the components that it returns. */
   readonly create?: (...needs: never[]) => { readonly peerRoutes?: PeerRoutes } & Record<string, unknown>;
 }
 
-/** What the core of a primary offers to the outer features. */
+export type AnyFeature = Feature<never, never>;
+
+/** Checks that no part takes a service that `needs` does not name. */
+export function defineFeature<
+  const Names extends ServiceNames,
+  Operations extends Named<Lazy<Named<AnyOperation<Given<Names>>>>> = Record<never, never>,
+  Create extends AnyFeature["create"] = undefined,
+>(
+  feature: { readonly needs: Names; readonly operations?: Operations; readonly create?: Create } & NoInfer<
+    Omit<Feature<Given<Names>, OnAnyMember<Given<Names>>>, "operations" | "create">
+  >,
+) {
+  return feature as Omit<AnyFeature, "operations" | "create"> & {
+    readonly operations?: Operations;
+  } & (Create extends undefined ? unknown : { readonly create: Create });
+}
+
+/** What the core of a primary offers to `create`. */
 export interface Core {
   readonly config: NodeConfig;
   readonly logger: Logger;

@@ -1,160 +1,105 @@
-/** The list of the routes of features. `docs/internals/add-a-page.md` describes how to add one. */
+/** The list of features. Its order means nothing. `docs/internals/add-a-feature.md` describes how to add one. */
 
-import { addOperationRoutes } from "../web/operation-routes.ts";
-import { addForms } from "../web/requests/forms.ts";
-import { crawlPageRoutes } from "./collect/crawls/routes.ts";
-import { sessionPageRoutes } from "./collect/crawls/sessions/routes.ts";
-import { urlListRoutes } from "./collect/crawls/url-lists-api.ts";
-import { siteReportRoutes } from "./collect/sites/report/api.ts";
-import { siteReportPageRoutes } from "./collect/sites/report/routes.ts";
-import { siteExportRoutes } from "./collect/sites/table/api.ts";
-import { siteImportRoutes } from "./collect/sites/table/import-routes.ts";
-import { siteTableRoutes } from "./collect/sites/table/routes.ts";
-import { uploadRoutes } from "./collect/uploads/api.ts";
-import { uploadPageRoutes } from "./collect/uploads/routes.ts";
-import { partialUploadRoutes } from "./collect/uploads/tus-api.ts";
-import { logoRoutes } from "./curate/appearance/logo-routes.ts";
-import { appearancePageRoutes } from "./curate/appearance/routes.ts";
-import { custodyRoutes } from "./curate/collection-settings/custody-routes.ts";
-import { collectionDeletionRoutes } from "./curate/collection-settings/delete-routes.ts";
-import { collectionImageFormRoutes, collectionImageRoutes } from "./curate/collection-settings/image-routes.ts";
-import { collectionListRoutes } from "./curate/collection-settings/list-routes.ts";
-import { publicNameRoutes } from "./curate/collection-settings/public-name-routes.ts";
-import { collectionSettingsRoutes } from "./curate/collection-settings/routes.ts";
-import { warcRoutes } from "./curate/files/api.ts";
-import { damagedFileRoutes } from "./curate/files/damaged-api.ts";
-import { wasapiRoutes } from "./curate/files/wasapi-api.ts";
-import { translationRoutes } from "./curate/languages/routes.ts";
-import { languageRoutes } from "./curate/languages/switch-routes.ts";
-import { tagPageRoutes } from "./curate/tags/routes.ts";
-import { withdrawPageRoutes } from "./curate/takedowns/files/routes.ts";
-import { withdrawnPageRoutes } from "./curate/takedowns/pages/api.ts";
-import { withdrawnPagesRoutes } from "./curate/takedowns/pages/routes.ts";
-import { takedownRecordRoutes } from "./curate/takedowns/records/routes.ts";
-import { withdrawalRequestPageRoutes } from "./curate/takedowns/requests/routes.ts";
-import { trashRoutes } from "./curate/trash/routes.ts";
-import type { Routes } from "./feature.ts";
-import { copyRoutes } from "./federate/copies/api.ts";
-import { copyPageRoutes } from "./federate/copies/routes.ts";
-import { holderPageRoutes } from "./federate/holders/routes.ts";
-import { connectedRoutes } from "./federate/invitations/connected-routes.ts";
-import { invitationPageRoutes } from "./federate/invitations/routes.ts";
-import { mirrorOfferRoutes } from "./federate/mirrors/offer-routes.ts";
-import { mirrorRoutes } from "./federate/mirrors/routes.ts";
-import { otherArchivePageRoutes } from "./federate/other-archives/routes.ts";
-import { peerRoutes } from "./federate/peers/routes.ts";
-import { relayPageRoutes } from "./federate/relay/routes.ts";
-import { policyRoutes } from "./federate/sync-policies/routes.ts";
-import { changePageRoutes } from "./operate/audit-log/routes.ts";
-import { decisionRoutes } from "./operate/decisions/routes.ts";
-import { identityPageRoutes } from "./operate/identity/routes.ts";
-import { loginRolePageRoutes } from "./operate/login/roles/routes.ts";
-import { loginRoutes } from "./operate/login/routes.ts";
-import { restorePageRoutes } from "./operate/restore/routes.ts";
-import { unknownFileRoutes } from "./operate/restore/unknown-files/routes.ts";
-import { managePageRoutes } from "./operate/staff-home/routes.ts";
-import { statePageRoutes } from "./operate/status/routes.ts";
-import { tokenPageRoutes } from "./operate/tokens/routes.ts";
-import { OPERATIONS } from "./operations.ts";
-import type { FeatureOptions } from "./options.ts";
-import { OUTER } from "./outer.ts";
-import { cdxRoutes } from "./read/cdx/api.ts";
-import { homeRoutes } from "./read/collection-pages/home-routes.ts";
-import { collectionPageRoutes } from "./read/collection-pages/routes.ts";
-import { compareRoutes } from "./read/compare/api.ts";
-import { comparePageRoutes } from "./read/compare/routes.ts";
-import { capturePageRoutes } from "./read/replay/routes.ts";
-import { searchRoutes } from "./read/search/api.ts";
-import { resultsFilesRoutes } from "./read/search/download-routes.ts";
-import { resultsRoutes } from "./read/search/routes.ts";
-import { siteListRoutes } from "./read/site-list/api.ts";
-import { siteListPageRoutes } from "./read/site-list/routes.ts";
-import { chartRoutes } from "./read/statistics/routes.ts";
+import { CAMPAIGNS } from "./collect/campaigns/index.ts";
+import { CHECKS } from "./collect/checks/index.ts";
+import { ARCHIVE_COPIES } from "./collect/copy-from-archives/index.ts";
+import { COVERAGE } from "./collect/coverage/index.ts";
+import { CRAWLS } from "./collect/crawls/index.ts";
+import { SITES } from "./collect/sites/index.ts";
+import { SOURCES } from "./collect/sources/index.ts";
+import { UPLOADS } from "./collect/uploads/index.ts";
+import { APPEARANCE } from "./curate/appearance/index.ts";
+import { COLLECTION_SETTINGS } from "./curate/collection-settings/index.ts";
+import { FILES } from "./curate/files/index.ts";
+import { LANGUAGES } from "./curate/languages/index.ts";
+import { TAGS } from "./curate/tags/index.ts";
+import { TAKEDOWNS } from "./curate/takedowns/index.ts";
+import { TRASH } from "./curate/trash/index.ts";
+import { COPIES } from "./federate/copies/index.ts";
+import { GROUPS } from "./federate/groups/index.ts";
+import { HOLDERS } from "./federate/holders/index.ts";
+import { INVITATIONS } from "./federate/invitations/index.ts";
+import { MIRRORS } from "./federate/mirrors/index.ts";
+import { OTHER_ARCHIVES } from "./federate/other-archives/index.ts";
+import { PEERS } from "./federate/peers/index.ts";
+import { RELAY } from "./federate/relay/index.ts";
+import { SYNC_POLICIES } from "./federate/sync-policies/index.ts";
+import { AUDIT_LOG } from "./operate/audit-log/index.ts";
+import { BACKUPS } from "./operate/backups/index.ts";
+import { DECISIONS } from "./operate/decisions/index.ts";
+import { IDENTITY } from "./operate/identity/index.ts";
+import { JOURNAL } from "./operate/journal/index.ts";
+import { LOGIN } from "./operate/login/index.ts";
+import { NOTIFICATIONS } from "./operate/notifications/index.ts";
+import { REPLICAS } from "./operate/replicas/index.ts";
+import { RESTORE } from "./operate/restore/index.ts";
+import { SETTINGS_EXPORT } from "./operate/settings-export/index.ts";
+import { STAFF_HOME } from "./operate/staff-home/index.ts";
+import { STATUS } from "./operate/status/index.ts";
+import { TOKENS } from "./operate/tokens/index.ts";
+import { ATTESTATIONS } from "./read/attestations/index.ts";
+import { CDX } from "./read/cdx/index.ts";
+import { CITATIONS } from "./read/citations/index.ts";
+import { COLLECTION_PAGES } from "./read/collection-pages/index.ts";
+import { COMPARE } from "./read/compare/index.ts";
+import { EXPORTS } from "./read/exports/index.ts";
+import { MEMENTO } from "./read/memento/index.ts";
+import { REPLAY } from "./read/replay/index.ts";
+import { SEARCH } from "./read/search/index.ts";
+import { SITE_LIST } from "./read/site-list/index.ts";
+import { STATISTICS } from "./read/statistics/index.ts";
+import { THUMBNAILS } from "./read/thumbnails/index.ts";
+import { WATCHES } from "./read/watches/index.ts";
 
-/** Routes for browsers, whose bodies are forms. The navigation shows their cards in this order. */
-const pageRoutes = async (): Promise<readonly Routes[]> => [
-  managePageRoutes,
-  uploadPageRoutes,
-  crawlPageRoutes,
-  sessionPageRoutes,
-  collectionListRoutes,
-  collectionSettingsRoutes,
-  custodyRoutes,
-  publicNameRoutes,
-  holderPageRoutes,
-  collectionDeletionRoutes,
-  collectionImageRoutes,
-  collectionImageFormRoutes,
-  copyPageRoutes,
-  peerRoutes,
-  invitationPageRoutes,
-  connectedRoutes,
-  otherArchivePageRoutes,
-  mirrorRoutes,
-  mirrorOfferRoutes,
-  policyRoutes,
-  statePageRoutes,
-  decisionRoutes,
-  withdrawPageRoutes,
-  trashRoutes,
-  withdrawnPagesRoutes,
-  takedownRecordRoutes,
-  withdrawalRequestPageRoutes,
-  appearancePageRoutes,
-  translationRoutes,
-  logoRoutes,
-  ...(await outerRoutes("pages")),
-  changePageRoutes,
-  loginRolePageRoutes,
-  tokenPageRoutes,
-  identityPageRoutes,
-  relayPageRoutes,
-  restorePageRoutes,
-  unknownFileRoutes,
-  loginRoutes,
-  languageRoutes,
-  homeRoutes,
-  collectionPageRoutes,
-  siteReportPageRoutes,
-  siteTableRoutes,
-  siteImportRoutes,
-  siteListPageRoutes,
-  tagPageRoutes,
-  resultsRoutes,
-  resultsFilesRoutes,
-  chartRoutes,
-  comparePageRoutes,
-  capturePageRoutes,
-];
-
-/** Routes for programs. */
-const apiRoutes = async (): Promise<readonly Routes[]> => [
-  uploadRoutes,
-  damagedFileRoutes,
-  warcRoutes,
-  withdrawnPageRoutes,
-  partialUploadRoutes,
-  copyRoutes,
-  urlListRoutes,
-  siteReportRoutes,
-  siteExportRoutes,
-  siteListRoutes,
-  searchRoutes,
-  cdxRoutes,
-  compareRoutes,
-  wasapiRoutes,
-  ...(await outerRoutes("apis")),
-];
-
-async function outerRoutes(kind: "pages" | "apis"): Promise<readonly Routes[]> {
-  return (await Promise.all(OUTER.map(async (feature) => (await feature[kind]?.()) ?? []))).flat();
-}
-
-export const featureRoutes: Routes = async (app, options) => {
-  addOperationRoutes<FeatureOptions>(app, options, OPERATIONS);
-  for (const routes of await apiRoutes()) await app.register(routes, options);
-  await app.register(async (pages) => {
-    addForms(pages, options.logins);
-    for (const routes of await pageRoutes()) await pages.register(routes, options);
-  });
-};
+export const FEATURES = [
+  ATTESTATIONS,
+  CDX,
+  CITATIONS,
+  COLLECTION_PAGES,
+  COMPARE,
+  EXPORTS,
+  MEMENTO,
+  REPLAY,
+  SEARCH,
+  SITE_LIST,
+  STATISTICS,
+  THUMBNAILS,
+  WATCHES,
+  CAMPAIGNS,
+  CHECKS,
+  ARCHIVE_COPIES,
+  COVERAGE,
+  CRAWLS,
+  SITES,
+  SOURCES,
+  UPLOADS,
+  APPEARANCE,
+  COLLECTION_SETTINGS,
+  FILES,
+  LANGUAGES,
+  TAGS,
+  TAKEDOWNS,
+  TRASH,
+  COPIES,
+  GROUPS,
+  HOLDERS,
+  INVITATIONS,
+  MIRRORS,
+  OTHER_ARCHIVES,
+  PEERS,
+  RELAY,
+  SYNC_POLICIES,
+  AUDIT_LOG,
+  BACKUPS,
+  DECISIONS,
+  IDENTITY,
+  JOURNAL,
+  LOGIN,
+  NOTIFICATIONS,
+  REPLICAS,
+  RESTORE,
+  SETTINGS_EXPORT,
+  STAFF_HOME,
+  STATUS,
+  TOKENS,
+] as const;

@@ -1,5 +1,6 @@
-/** The services that only the primary has. */
+/** The services that only the primary has. A feature that creates one adds it to this interface in its `index.ts`. */
 
+import type { FastifyRequest } from "fastify";
 import type { NameCheck } from "../archive/collections/new-collection.ts";
 import type { AuditLog, AuditLogService } from "../archive/edits/audit-log.ts";
 import type { Edit } from "../archive/edits/edits.ts";
@@ -28,139 +29,107 @@ import type { FederationEditors } from "../federation/settings/editors.ts";
 import type { Sync } from "../federation/sync/sync.ts";
 import type { ReceivedRequests } from "../federation/withdrawals/received-requests.ts";
 import type { SentRequests } from "../federation/withdrawals/sent-requests.ts";
+import type { AnyOperation } from "../operations/operation.ts";
 import type { ReportReaders } from "../operations/report-readers.ts";
 import type { LastingWarnings } from "../platform/lifecycle/lasting-warnings.ts";
-import type { CampaignConsole } from "./collect/campaigns/console/campaign-console.ts";
-import type { Comparisons } from "./collect/checks/comparisons.ts";
-import type { MissingFetches } from "./collect/checks/missing-fetches.ts";
-import type { Reviews } from "./collect/checks/reviews.ts";
-import type { ArchiveCopies } from "./collect/copy-from-archives/archive-copies.ts";
-import type { CoverageChecks } from "./collect/coverage/coverage-checks.ts";
-import type { SourceService } from "./collect/sources/source-service.ts";
+import type { PerformServices } from "../web/requests/perform.ts";
 import type { CollectionOwner } from "./curate/collection-settings/pages.ts";
 import type { CopyRemovals } from "./federate/copies/copy-removals.ts";
 import type { CopyService } from "./federate/copies/service.ts";
-import type { GroupService } from "./federate/groups/service.ts";
-import type { NotificationService } from "./operate/notifications/service.ts";
+import type { DecisionList } from "./operate/decisions/decision-list.ts";
 import type { ArchiveState } from "./operate/status/archive-state.ts";
 import type { ProblemList } from "./operate/status/problem-list.ts";
-import type { AttestationService } from "./read/attestations/service.ts";
-import type { Thumbnails } from "./read/thumbnails/thumbnails.ts";
-import type { Watches } from "./read/watches/service.ts";
 
-/** Has every member, and throws when it is called. */
-const absent = new Proxy(() => {}, {
-  get: (): unknown => absent,
-  apply: () => {
-    throw new TypeError("only the primary has this service: the route must declare that it runs on the primary");
-  },
-}) as never;
+/** An operation, and the services of its feature. */
+export interface FoundOperation {
+  readonly operation: AnyOperation<PerformServices>;
+  readonly needs: PerformServices;
+}
 
-const service = <Service>(): Service => absent;
-
-export type PrimaryServices = Readonly<typeof ON_REPLICA>;
-
-/** A read replica registers all routes with these placeholders, because the routes say which requests it forwards. */
-export const ON_REPLICA = {
-  archiveCopies: service<ArchiveCopies>(),
-  archiveState: service<() => ArchiveState>(),
-  attestations: service<AttestationService>(),
+export interface PrimaryServices {
+  /** @param name - of any operation, or of its preview */
+  readonly findOperation: (name: string) => Promise<FoundOperation | undefined>;
+  /** Of all features. @param request - of a page. Without it, the texts are for programs. */
+  readonly readDecisions: (request?: FastifyRequest) => Promise<DecisionList>;
+  readonly archiveState: () => ArchiveState;
   /** Absent if no destination is configured. */
-  backups: service<BackupsOnDemand | undefined>(),
-  drills: service<Pick<Drills, "begin" | "progress"> | undefined>(),
-  writeFolderLists: service<WriteFolderLists>(),
-  campaigns: service<CampaignConsole>(),
-  changes: service<AuditLogService & Pick<AuditLog, "page">>(),
-  comparisons: service<Comparisons>(),
+  readonly backups: BackupsOnDemand | undefined;
+  readonly drills: Pick<Drills, "begin" | "progress"> | undefined;
+  readonly writeFolderLists: WriteFolderLists;
+  readonly changes: AuditLogService & Pick<AuditLog, "page">;
   /** Absent if the archive has one process. */
-  confirmations: service<Pick<Confirmations, "standing" | "override"> | undefined>(),
-  copies: service<CopyService>(),
-  copyRemovals: service<Pick<CopyRemovals, "assess" | "during">>(),
-  folders: service<ConfiguredFolders>(),
-  coverage: service<CoverageChecks>(),
-  crawls: service<CrawlLifecycle>(),
-  erasures: service<Erasures>(),
-  federation: service<
-    FederationEditors & {
-      /** The base URL that this archive advertises to peers. */
-      readonly address: () => string;
-      readonly tunnelAddress: () => string | undefined;
-      readonly checkPeer: PeerChecks["check"];
-      /** The node id of the archive at a base URL. @throws {Error} whose message says why there is none */
-      readonly identify: (endpoint: string, signal: AbortSignal) => Promise<string>;
-    }
-  >(),
+  readonly confirmations: Pick<Confirmations, "standing" | "override"> | undefined;
+  readonly copies: CopyService;
+  readonly copyRemovals: Pick<CopyRemovals, "assess" | "during">;
+  readonly folders: ConfiguredFolders;
+  readonly crawls: CrawlLifecycle;
+  readonly erasures: Erasures;
+  readonly federation: FederationEditors & {
+    /** The base URL that this archive advertises to peers. */
+    readonly address: () => string;
+    readonly tunnelAddress: () => string | undefined;
+    readonly checkPeer: PeerChecks["check"];
+    /** The node id of the archive at a base URL. @throws {Error} whose message says why there is none */
+    readonly identify: (endpoint: string, signal: AbortSignal) => Promise<string>;
+  };
   /** Deletes a copy that enough peers keep. Returns those peers, or `undefined` if the collection lacks the file. */
-  free: service<Sync["keeping"]["free"]>(),
-  freeableBytes: service<Sync["keeping"]["freeableBytes"]>(),
-  freed: service<Sync["keeping"]["freed"]>(),
-  groups: service<GroupService>(),
-  identityExports: service<IdentityExports>(),
-  invitations: service<Invitations>(),
-  isInObjectStore: service<(hash: string, signal: AbortSignal) => Promise<boolean>>(),
-  isTrusted: service<(nodeId: string) => boolean>(),
-  lastingWarnings: service<LastingWarnings>(),
-  mirrorFiles: service<Sync["mirrors"]["filesOf"]>(),
-  mirrors: service<Mirrors>(),
-  missingFetches: service<MissingFetches>(),
-  nameConflictOf: service<NameCheck>(),
-  notifications: service<NotificationService>(),
-  otherArchives: service<OtherArchiveClients>(),
-  owner: service<CollectionOwner>(),
-  partialUploads: service<PartialUploads>(),
-  policyProgress: service<Pick<Sync, "list" | "policies" | "stopped" | "transfers">>(),
-  problems: service<Pick<ProblemList, "read">>(),
-  readers: service<ReportReaders>(),
-  recovery:
-    service<
-      Pick<
-        Recovery,
-        | "restoreFrom"
-        | "status"
-        | "end"
-        | "previewEnd"
-        | "reopen"
-        | "previewReopening"
-        | "recover"
-        | "recoverable"
-        | "prepareDeletion"
-      >
-    >(),
-  collectionHolders:
-    service<
-      Pick<
-        Holders,
-        | "report"
-        | "list"
-        | "keepsNoWithdrawn"
-        | "admit"
-        | "known"
-        | "isCutOff"
-        | "full"
-        | "hasWithdrawals"
-        | "custodyNeed"
-        | "findsAttachments"
-        | "admittedUnder"
-      >
-    >(),
-  journalFixity: service<JournalFixity>(),
-  relayedPeers: service<() => readonly RelayedPeer[]>(),
-  unknownFiles: service<Pick<UnknownFiles, "list" | "importInto" | "dismiss">>(),
-  restores: service<Pick<Restores, "begin" | "cancel" | "manual" | "requested" | "atStart">>(),
-  reviews: service<Reviews>(),
-  siteRuns: service<Pick<SiteRuns, "active" | "sites" | "crawlsInto" | "checkBrowser">>(),
-  sources: service<SourceService>(),
-  staffWatches: service<Watches>(),
-  thumbnails: service<Pick<Thumbnails, "of">>(),
+  readonly free: Sync["keeping"]["free"];
+  readonly freeableBytes: Sync["keeping"]["freeableBytes"];
+  readonly freed: Sync["keeping"]["freed"];
+  readonly identityExports: IdentityExports;
+  readonly invitations: Invitations;
+  readonly isInObjectStore: (hash: string, signal: AbortSignal) => Promise<boolean>;
+  readonly isTrusted: (nodeId: string) => boolean;
+  readonly lastingWarnings: LastingWarnings;
+  readonly mirrorFiles: Sync["mirrors"]["filesOf"];
+  readonly mirrors: Mirrors;
+  readonly nameConflictOf: NameCheck;
+  readonly otherArchives: OtherArchiveClients;
+  readonly owner: CollectionOwner;
+  readonly partialUploads: PartialUploads;
+  readonly policyProgress: Pick<Sync, "list" | "policies" | "stopped" | "transfers">;
+  readonly problems: Pick<ProblemList, "read">;
+  readonly readers: ReportReaders;
+  readonly recovery: Pick<
+    Recovery,
+    | "restoreFrom"
+    | "status"
+    | "end"
+    | "previewEnd"
+    | "reopen"
+    | "previewReopening"
+    | "recover"
+    | "recoverable"
+    | "prepareDeletion"
+  >;
+  readonly collectionHolders: Pick<
+    Holders,
+    | "report"
+    | "list"
+    | "keepsNoWithdrawn"
+    | "admit"
+    | "known"
+    | "isCutOff"
+    | "full"
+    | "hasWithdrawals"
+    | "custodyNeed"
+    | "findsAttachments"
+    | "admittedUnder"
+  >;
+  readonly journalFixity: JournalFixity;
+  readonly relayedPeers: () => readonly RelayedPeer[];
+  readonly unknownFiles: Pick<UnknownFiles, "list" | "importInto" | "dismiss">;
+  readonly restores: Pick<Restores, "begin" | "cancel" | "manual" | "requested" | "atStart">;
+  readonly siteRuns: Pick<SiteRuns, "active" | "sites" | "crawlsInto" | "checkBrowser">;
   /** Reads all stored files. */
-  verify: service<(signal: AbortSignal) => Promise<Verification>>(),
+  readonly verify: (signal: AbortSignal) => Promise<Verification>;
   /** The URL of this archive's web pages. */
-  webUrl: service<() => string>(),
-  withdrawalRequests: service<{
+  readonly webUrl: () => string;
+  readonly withdrawalRequests: {
     readonly received: Pick<ReceivedRequests, "all" | "decide">;
     readonly sent: Pick<SentRequests, "all" | "send" | "sendAll" | "recipients">;
-  }>(),
-};
+  };
+}
 
 /** What a promoted primary does about the members of earlier terms. */
 export interface ReturningMembers {

@@ -39,7 +39,8 @@ export interface InvokeServices {
   readonly collectionOfPublicName?: (name: string) => string | undefined;
   /** Absent for a stopped archive. */
   readonly fence?: WriteFence;
-  readonly changes: Pick<AuditLogService, "record">;
+  /** Absent on a read replica, which runs only operations that change nothing. */
+  readonly changes?: Pick<AuditLogService, "record">;
 }
 
 export interface Invocation {
@@ -72,6 +73,8 @@ export async function invoke<Needs, Input extends TObject, Result>(
   const input = admittedInput(operation, services, given, { caller, isLocal }) as never;
   const { audit, version } = operation;
   const isReading = audit === "read-only";
+  if (!isReading && services.changes === undefined)
+    throw new TypeError("only the primary makes changes: the route must declare that it runs on the primary");
   const timeout = AbortSignal.timeout(timeoutOf(operation));
   // A change is completed even if its caller has gone.
   const signal = isReading && left !== undefined ? anySignal([left, timeout]) : timeout;
@@ -91,7 +94,7 @@ export async function invoke<Needs, Input extends TObject, Result>(
   if (removed !== undefined) onRemovedCopies?.(removed);
   if (!isReading) onEtag?.(etag());
   const change = typeof audit === "function" && !isUnchanged(result) ? audit(input, result, services) : undefined;
-  if (change !== undefined) await services.changes.record(author, change);
+  if (change !== undefined) await services.changes?.record(author, change);
   checkFence(operation, services, "CHANGE_UNACKNOWLEDGED");
   return result ?? (null as Result);
 }

@@ -58,13 +58,14 @@ function fromText(text: unknown, schema: TSchema | undefined): unknown {
   return (Type.IsInteger(schema) || Type.IsNumber(schema)) && /^-?\d+(\.\d+)?$/.test(text) ? Number(text) : text;
 }
 
+/** @param servicesOf - the services of the operation with a name */
 export function addOperationRoutes<Needs>(
   app: FastifyInstance,
-  services: Needs & PerformServices,
   operations: Readonly<Record<string, AnyOperation<Needs>>>,
+  servicesOf: (name: string) => Needs & PerformServices,
 ): void {
-  const run = (operation: AnyOperation<Needs>, input: unknown, reply: FastifyReply): Promise<unknown> =>
-    perform(services, reply.request, operation, input, (etag) => void (etag && reply.header("etag", etag)));
+  const run = (name: string, operation: AnyOperation<Needs>, input: unknown, reply: FastifyReply): Promise<unknown> =>
+    perform(servicesOf(name), reply.request, operation, input, (etag) => void (etag && reply.header("etag", etag)));
 
   for (const [name, operation] of Object.entries(operations)) {
     const binding = bindingOf(operation);
@@ -81,14 +82,14 @@ export function addOperationRoutes<Needs>(
         ...described(name, operation, binding, status),
         ...(resource && { description: `${operation.description ?? ""} ${sentBackText(resource)}`.trim() }),
       },
-      ...(resource && { preValidation: acceptSentBack(resource, binding, services) }),
+      ...(resource && { preValidation: acceptSentBack(resource, binding, servicesOf(name)) }),
       serializerCompiler,
       ...(binding.isReleased !== true && { validatorCompiler }),
       ...(operation.maxInputBytes !== undefined && { bodyLimit: operation.maxInputBytes }),
       handler: async (request, reply) => {
         const { limit, after, ...rest } = request.query as { readonly limit?: number; readonly after?: string };
         const query = binding.list === undefined ? (request.query as Fields) : rest;
-        const result = await run(operation, inputOf(operation, binding, request, query), reply);
+        const result = await run(name, operation, inputOf(operation, binding, request, query), reply);
         reply.headers(removalHeaders(request));
         if (status === 204) return reply.code(status).send();
         if (binding.list === undefined) return reply.code(status).send(result);
@@ -103,9 +104,9 @@ export function addOperationRoutes<Needs>(
     });
   }
 
-  const named = ({ params }: FastifyRequest): AnyOperation<Needs> => {
-    const { name } = params as { readonly name: string };
-    const operation = operationIn(operations, name);
+  const nameIn = ({ params }: FastifyRequest): string => (params as { readonly name: string }).name;
+  const named = (request: FastifyRequest): AnyOperation<Needs> => {
+    const operation = operationIn(operations, nameIn(request));
     if (operation === undefined) throw new HttpProblem("not-found", NO_OPERATION);
     return operation;
   };
@@ -117,7 +118,7 @@ export function addOperationRoutes<Needs>(
     // Only those who may run an operation with a large input may send one.
     preParsing: async (request) => {
       const { role, maxInputBytes = HTTP_LIMITS.bodyBytes } = named(request);
-      requireRoleInAnyCollection(services.callerOf(request), role);
+      requireRoleInAnyCollection(servicesOf(nameIn(request)).callerOf(request), role);
       if (!(Number(request.headers["content-length"]) <= maxInputBytes))
         throw new HttpProblem("payload-too-large", `send a Content-Length of at most ${maxInputBytes} bytes`);
     },
@@ -125,7 +126,7 @@ export function addOperationRoutes<Needs>(
       const operation = named(request);
       refuseUnknown(request.body, operation.input as TObject);
       refuseUnknown(request.query, NoInput);
-      const result = await run(operation, request.body, reply);
+      const result = await run(nameIn(request), operation, request.body, reply);
       return { result, removedCopies: copiesRemovedBy(request) };
     },
   });

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { Registry } from "prom-client";
 import { AccessPolicy } from "../../../node/src/archive/access.ts";
 import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
-import { ON_REPLICA } from "../../../node/src/features/primary-services.ts";
+import type { PrimaryServices } from "../../../node/src/features/primary-services.ts";
 import { type InquiryParts, inquire } from "../../../node/src/features/read/attestations/capture-inquiry.ts";
 import { entriesOf } from "../../../node/src/platform/config/config-entries.ts";
 import { NodeState } from "../../../node/src/platform/lifecycle/node-state.ts";
@@ -158,10 +158,13 @@ function sharedOptions(
     mementos: mementosOf(archive.services, peers),
     nodeId: () => SELF,
     primaryOnly: {
-      ...ON_REPLICA,
+      // Tests that need more services of the primary start a whole node.
+      ...({} as PrimaryServices),
       attestations: {
         inquire: (...inquiry) => inquire(withoutHolders, ...inquiry),
-        signer: ON_REPLICA.attestations.signer,
+        signer: () => {
+          throw new TypeError("this archive has no identity");
+        },
       },
       copyRemovals: {
         assess: async () => undefined,

@@ -7,8 +7,8 @@ import type {
 } from "../../../node/src/features/operate/status/archive-state.ts";
 import { statePage } from "../../../node/src/features/operate/status/pages.ts";
 import { ProblemList } from "../../../node/src/features/operate/status/problem-list.ts";
-import type { FeatureOptions } from "../../../node/src/features/options.ts";
 import { problemSources } from "../../../node/src/features/problems.ts";
+import type { NodeServices } from "../../../node/src/features/services.ts";
 import { NodeState } from "../../../node/src/platform/lifecycle/node-state.ts";
 import type { Language } from "../../../node/src/web/ui/language.ts";
 
@@ -45,7 +45,7 @@ export const HEALTHY: DescribedArchive = {
   copySummaries: [],
 };
 
-function needsOf(archive: DescribedArchive): FeatureOptions {
+function needsOf(archive: DescribedArchive): NodeServices {
   const { damagedFile, mirrors = [], failedCrawls = [], unusableSessions = [] } = archive;
   const failed = { owner: "file", state: "unreachable", settings: {} };
   const services = {
@@ -79,7 +79,7 @@ function needsOf(archive: DescribedArchive): FeatureOptions {
       all: async () => failedCrawls.map((id) => ({ ...failed, id })),
       sessions: { list: async () => unusableSessions.map((name) => ({ name, condition: "expired" })) },
     },
-  } as unknown as FeatureOptions;
+  } as unknown as NodeServices;
 }
 
 export function problemsOf(change: Partial<DescribedArchive>, language: Language = "en", state = new NodeState()) {

@@ -14,16 +14,16 @@ import type { CaptureSearchService, SharedCaptureService } from "../../archive/s
 import { shortId } from "../../contract/identity/peer-name.ts";
 import type { PeerRoutes } from "../../features/feature.ts";
 import { captureListRoutes } from "../../features/federate/peer-api/captures.ts";
-import { type CopiesRoutesOptions, copiesRoutes } from "../../features/federate/peer-api/copies.ts";
+import { type CopiesRoutesOptions, keptCopiesRoutes } from "../../features/federate/peer-api/copies.ts";
 import { type CopyListRoutesOptions, copyListRoutes } from "../../features/federate/peer-api/copy-lists.ts";
-import { type CrawlRoutesOptions, crawlRoutes } from "../../features/federate/peer-api/crawls.ts";
+import { type CrawlRoutesOptions, sharedCrawlRoutes } from "../../features/federate/peer-api/crawls.ts";
 import { type DocumentRoutesOptions, documentRoutes } from "../../features/federate/peer-api/documents.ts";
 import { type HandshakeResponder, handshakeRoutes } from "../../features/federate/peer-api/handshake.ts";
 import { type InventoryRoutesOptions, inventoryRoutes } from "../../features/federate/peer-api/inventory.ts";
 import { type InvitationRouteOptions, invitationRoute } from "../../features/federate/peer-api/invitation.ts";
 import { type MirrorRecordRoutesOptions, mirrorRecordRoutes } from "../../features/federate/peer-api/mirrors.ts";
 import type { Balancing } from "../../features/federate/peer-api/peer-read.ts";
-import { type PeersRoutesOptions, peersRoutes } from "../../features/federate/peer-api/peers.ts";
+import { gossipRoutes, type PeersRoutesOptions } from "../../features/federate/peer-api/peers.ts";
 import { probeRoutes } from "../../features/federate/peer-api/probe.ts";
 import { profileRoutes } from "../../features/federate/peer-api/profile.ts";
 import { type ReverseRoutesOptions, reverseRoutes } from "../../features/federate/peer-api/reverse.ts";
@@ -49,10 +49,9 @@ import { returnedTrashRoutes } from "../../features/operate/replicas/returned-tr
 import { returnedWithdrawalRoutes } from "../../features/operate/replicas/returned-withdrawals-api.ts";
 import { secretRoutes } from "../../features/operate/replicas/secrets-api.ts";
 import { type SnapshotRoutesOptions, snapshotRoutes } from "../../features/operate/replicas/snapshots-api.ts";
-import type { FeatureOptions } from "../../features/options.ts";
-import type { ReturningMembers } from "../../features/primary-services.ts";
-import { ON_REPLICA, type PrimaryServices } from "../../features/primary-services.ts";
+import type { PrimaryServices, ReturningMembers } from "../../features/primary-services.ts";
 import { addRobotTags } from "../../features/read/robots-txt/routes.ts";
+import type { NodeServices } from "../../features/services.ts";
 import { shownNames } from "../../federation/names/collection-names.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { type AppOptions, createApp } from "../../web/app.ts";
@@ -285,18 +284,17 @@ async function replicaRoutes(app: FastifyInstance, options: PublicAppOptions): P
   });
 }
 
-/** What the routes and operations of features are given. */
-export function featureOptions(options: Omit<PublicAppOptions, "listener">): FeatureOptions {
+/** The services among which features choose. */
+export function nodeServices(options: Omit<PublicAppOptions, "listener">): NodeServices {
   const { services, nodeId, openId, sites, logger, state, body, slots, primaryOnly, isMemberProof } = options;
   return {
     ...services,
     ...captureOptions(options),
     ...{ services, nodeId, openId, sites, logger, body, slots, isMemberProof },
-    ...(primaryOnly ?? ON_REPLICA),
+    primary: primaryOnly,
     unrestricted: services,
     peerName: options.peerName ?? shortId,
     partnerNames: options.partnerNames ?? (async () => []),
-    isPrimary: primaryOnly !== undefined,
     isDraining: () => state.phase === "Draining",
     draining: state.draining,
     fence: state.fence,
@@ -304,7 +302,7 @@ export function featureOptions(options: Omit<PublicAppOptions, "listener">): Fea
   };
 }
 
-/** What peers ask on behalf of their users, and what they ask the outer features. */
+/** What peers ask on behalf of their users, and what they ask features. */
 async function lookupRoutes(app: FastifyInstance, options: PublicAppOptions): Promise<void> {
   const { services, access, callerOf, balancer } = options;
   if (options.leafSearch === undefined) return;
@@ -325,11 +323,11 @@ async function peerRoutes(app: FastifyInstance, options: PublicAppOptions): Prom
   });
   await lookupRoutes(app, options);
   if (options.peers !== undefined) {
-    await app.register(peersRoutes, { callerOf, ...options.peers });
+    await app.register(gossipRoutes, { callerOf, ...options.peers });
     await app.register(probeRoutes, { callerOf, ...options.peers });
   }
   if (options.reverse !== undefined) await app.register(reverseRoutes, { callerOf, ...options.reverse });
-  if (options.crawls !== undefined) await app.register(crawlRoutes, { callerOf, ...options.crawls });
+  if (options.crawls !== undefined) await app.register(sharedCrawlRoutes, { callerOf, ...options.crawls });
   if (options.withdrawalRequests !== undefined) {
     await app.register(withdrawalRequestRoutes, { callerOf, ...options.withdrawalRequests });
   }
@@ -339,7 +337,7 @@ async function peerRoutes(app: FastifyInstance, options: PublicAppOptions): Prom
   }
   if (options.copyLists !== undefined) await app.register(copyListRoutes, { access, callerOf, ...options.copyLists });
   if (options.copies !== undefined) {
-    await app.register(copiesRoutes, { ...services, access, callerOf, ...options.copies });
+    await app.register(keptCopiesRoutes, { ...services, access, callerOf, ...options.copies });
   }
   if (options.sync !== undefined)
     await app.register(syncRoutes, { ...services, access, callerOf, untrusted, ...options.sync });

@@ -4,13 +4,12 @@ import type { FastifyInstance } from "fastify";
 import { pathPrefixOf } from "../../contract/config/public-url.ts";
 import { FEDERATION_PATH } from "../../contract/identity/federation-url.ts";
 import { logoRoutes } from "../../features/curate/appearance/logo-routes.ts";
-import { featureRoutes } from "../../features/features.ts";
 import { collectionRoutes } from "../../features/read/collection-pages/api.ts";
 import { mementoRoutes } from "../../features/read/memento/api.ts";
-import { waybackAvailableRoutes } from "../../features/read/memento/wayback-api.ts";
 import { type CaptureRoutesOptions, captureRoutes } from "../../features/read/replay/api.ts";
 import { flashPlayerRoutes } from "../../features/read/replay/flash-routes.ts";
 import { addRobotRules } from "../../features/read/robots-txt/routes.ts";
+import { featureRoutes } from "../../features/routes.ts";
 import { shownNames } from "../../federation/names/collection-names.ts";
 import { CAPTURES_PATH } from "../../protocol/search-messages.ts";
 import { createApp } from "../../web/app.ts";
@@ -33,7 +32,7 @@ import {
   addCors,
   addPeerRoutes,
   captureOptions,
-  featureOptions,
+  nodeServices,
   type PublicAppOptions,
 } from "./public-app.ts";
 import { addSites } from "./sites-app.ts";
@@ -73,14 +72,9 @@ async function addReaderRoutes(app: FastifyInstance, options: PublicAppOptions):
 }
 
 async function limitedRoutes(app: FastifyInstance, options: PublicAppOptions): Promise<void> {
-  const { services, callerOf, sites, untrusted } = options;
+  const { services, callerOf, untrusted } = options;
   await limitUntrusted(app, callerOf, untrusted);
-  await app.register(featureRoutes, featureOptions(options));
-  const people = { ...captureOptions(options), sites };
-  await app.register(captureRoutes, people);
-  await app.register(mementoRoutes, people);
-  await app.register(flashPlayerRoutes);
-  await app.register(waybackAvailableRoutes, people);
+  await app.register(featureRoutes, nodeServices(options));
   if (options.leafSearch !== undefined) {
     // Peers get only local captures, never those of other peers.
     await app.register(captureRoutes, {

@@ -3,7 +3,7 @@
 import type { TObject } from "typebox";
 import { messageOf } from "../../contract/coded-error.ts";
 import { STRICT_SUFFIX } from "../../contract/operation-calls.ts";
-import type { FeatureOptions } from "../../features/options.ts";
+import type { Services } from "../../features/services.ts";
 import type { RemovedCopies } from "../../model/collections/effects.ts";
 import type { CommandResponse } from "../../model/replicas/member-api.ts";
 import { invoke, LOCAL_USER } from "../../operations/invoke.ts";
@@ -15,19 +15,22 @@ import { refusalFacts } from "../../web/responses/error-mapping.ts";
 export type CommandHandler = (name: string, params: unknown, left: AbortSignal) => Promise<CommandResponse>;
 
 /** The handler never rejects. */
-export function createCommandHandler(services: FeatureOptions, logger: Logger): CommandHandler {
+export function createCommandHandler(
+  services: Pick<Services, "findOperation" | "replicaWait">,
+  logger: Logger,
+): CommandHandler {
   const run: CommandHandler = async (sent, params, left) => {
     const name = sent.replace(STRICT_SUFFIX, "");
-    const { operationNamed } = await import("../../features/operations.ts");
-    const operation = operationNamed(name);
-    if (operation === undefined) {
+    const found = await services.findOperation(name);
+    if (found === undefined) {
       const message = `the running node does not support "${name}"; restart it`;
       return { status: 404, body: { code: "COMMAND_UNKNOWN", message } };
     }
+    const { operation, needs } = found;
     if (name !== sent) refuseUnknown(params, operation.input as TObject);
     const removal: { removedCopies?: RemovedCopies } = {};
     const onRemovedCopies = (removedCopies: RemovedCopies) => void Object.assign(removal, { removedCopies });
-    const result: unknown = await invoke(operation, services, params, { ...LOCAL_USER, left, onRemovedCopies });
+    const result: unknown = await invoke(operation, needs, params, { ...LOCAL_USER, left, onRemovedCopies });
     const lacking = operation.audit === "read-only" ? [] : ((await services.replicaWait?.lacking()) ?? []);
     return { status: 200, body: { result, ...removal, ...(lacking.length > 0 && { lackingReplicas: lacking }) } };
   };

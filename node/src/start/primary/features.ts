@@ -1,4 +1,4 @@
-/** The fifth stage of a primary: the crawler and the outer features. */
+/** The fifth stage of a primary: the crawler and the services of features. */
 
 import { createCrawls } from "../../collect/crawl/crawls.ts";
 import type { CrawlLifecycle } from "../../collect/crawl/lifecycle/crawl-lifecycle.ts";
@@ -21,7 +21,7 @@ import { problemSources } from "../../features/problems.ts";
 import { ATTESTATIONS } from "../../features/read/attestations/index.ts";
 import { THUMBNAILS } from "../../features/read/thumbnails/index.ts";
 import { WATCHES } from "../../features/read/watches/index.ts";
-import { featureOptions, type PublicAppOptions } from "../apps/public-app.ts";
+import { nodeServices, type PublicAppOptions } from "../apps/public-app.ts";
 import { openOwnReplaySource, openReplaySource } from "../apps/replay-source.ts";
 import { createBrowsers } from "../create-browsers.ts";
 import { admission } from "../listeners.ts";
@@ -74,7 +74,7 @@ export function addFeatures(node: WithCopies, routes: () => Omit<PublicAppOption
   const copies = createCopyReporting({ ...ofCopies, localFacts, groups: groups.services.groups.views });
   const problems = new ProblemList({
     ...{ state, logger, monotonicMs: () => performance.now() },
-    sources: (language, signal) => problemSources(featureOptions(routes()), language, signal),
+    sources: (language, signal) => problemSources(nodeServices(routes()), language, signal),
   });
   createProblemMetrics(registry, problems);
   const notifications = NOTIFICATIONS.create(core, async () => ({

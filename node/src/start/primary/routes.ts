@@ -2,11 +2,12 @@
 import { PartialUploads } from "../../archive/ingest/partial-uploads.ts";
 import { verifyAll } from "../../archive/integrity/verify-all.ts";
 import { checkpointSource } from "../../collect/crawl/failover/checkpoint-source.ts";
+import type { PrimaryServices } from "../../features/primary-services.ts";
 import { partnerNames } from "../../federation/names/partner-names.ts";
 import { ReportReaders } from "../../operations/report-readers.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { createAuthentication, type RecognisedCallers } from "../../web/requests/authenticate.ts";
-import { featureOptions, type PublicAppOptions } from "../apps/public-app.ts";
+import { nodeServices, type PublicAppOptions } from "../apps/public-app.ts";
 import { type CommandHandler, createCommandHandler } from "../control/command-handler.ts";
 import { isMemberProof } from "../control/member-proof.ts";
 import { createExports } from "../create-identity-exports.ts";
@@ -43,6 +44,10 @@ export async function createListeners(node: WithFeatures, recovery: ReturnType<t
       ? `https://${displayAddress(ofPeers.federation.boundTo)}`
       : `http://${displayAddress(web)}`;
   };
+  const findOperation: PrimaryServices["findOperation"] = async (name) =>
+    (await import("../../features/operations.ts")).findOperation(name, nodeServices(routes));
+  const readDecisions: PrimaryServices["readDecisions"] = async (request) =>
+    (await import("../../features/decisions.ts")).readDecisions(nodeServices(routes), request);
   const routes: Omit<PublicAppOptions, "listener"> = {
     ...{ logger, metrics, state, work, nodeId, logins, openId, balancer, tunnels, secrets },
     ...node.admitted,
@@ -72,7 +77,7 @@ export async function createListeners(node: WithFeatures, recovery: ReturnType<t
     isMemberProof: (offered) => isMemberProof(offered, identity.keys().tls.key),
     primaryOnly: {
       ...servicesOf(features),
-      ...{ partialUploads, changes, webUrl },
+      ...{ partialUploads, changes, webUrl, findOperation, readDecisions },
       archiveState: reports.archiveState,
       folders: buckets.folders,
       backups: buckets.backupsOnDemand,
@@ -123,7 +128,10 @@ export async function createListeners(node: WithFeatures, recovery: ReturnType<t
   const admin = await adminListener(node, reports.admin);
   const readers = await readerListeners(loaded, routes);
   const ofPeers: PeerListeners = await createPeerListeners(node, routes, recognised);
-  const handleCommand: CommandHandler = createCommandHandler(featureOptions(routes), logger);
+  const handleCommand: CommandHandler = createCommandHandler(
+    { findOperation, replicaWait: routes.replicaWait },
+    logger,
+  );
   return { routes, probes, admin, readers, ...ofPeers, balancer, partialUploads, handleCommand, webAt };
 }
 

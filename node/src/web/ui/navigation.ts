@@ -17,7 +17,9 @@ export interface StaffPage {
   readonly texts: Catalog<{ readonly card: { readonly title: string; readonly text: string } }>;
   /** Paths of other routes that belong to this page. Those below any of its paths do too. */
   readonly related?: readonly string[];
-  /** Its place in its section. The pages that are `advanced` are seldom needed, and folded away. */
+  /** Pages of the same section and rank are in the order of these numbers, which leave gaps for new pages. */
+  readonly position: number;
+  /** The pages that are `advanced` are seldom needed, and folded away. */
   readonly rank?: "first" | "advanced";
 }
 
@@ -43,7 +45,8 @@ export interface SectionPages {
 
 /** Leaves out sections without pages. */
 export function sectionsOf(all: readonly StaffPage[]): readonly SectionPages[] {
-  const ranked = ["first", undefined, "advanced"].flatMap((rank) => all.filter((page) => page.rank === rank));
+  const ordered = all.toSorted((a, b) => a.position - b.position || (a.path < b.path ? -1 : 1));
+  const ranked = ["first", undefined, "advanced"].flatMap((rank) => ordered.filter((page) => page.rank === rank));
   return SECTIONS.map((section) => ({ section, pages: ranked.filter((page) => page.section === section) })).filter(
     ({ pages }) => pages.length > 0,
   );

@@ -19,14 +19,16 @@ import { ADMINISTRATION, type RouteDeclaration } from "../../../web/requests/dec
 import { refuseIgnoredOptions } from "../../../web/requests/ignored-options.ts";
 import { strictBody } from "../../../web/requests/strict-body.ts";
 import { textReply } from "../../../web/responses/schemas.ts";
-import { call, describedAs, openDownload, tokenRoute } from "../../calls.ts";
-import type { Routes } from "../../feature.ts";
-import type { OperationName } from "../../operations.ts";
+import { callsOf, openDownload, tokenRoute } from "../../calls.ts";
+import { onPrimary, type Routes } from "../../member-routes.ts";
 import { CRAWLING } from "../crawls/options.ts";
 import type { SeedChange } from "./campaign-service.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { CAMPAIGN_OPERATIONS } from "./operations.ts";
 import { visibleCampaign } from "./permissions.ts";
 import { sendSeeds, sendSitesCsv } from "./shown.ts";
+
+const { call, describedAs } = callsOf(CAMPAIGN_OPERATIONS);
 
 const PATH = "/api/v1/campaigns";
 const ONE = `${PATH}/:name`;
@@ -62,20 +64,24 @@ const SeedsQuery = Type.Object({
 const asReply = <T extends SeedChange>(change: T) => ({ ...change, skippedExamples: [...change.skippedExamples] });
 
 /** A change that responds with the status of the campaign. */
-function changeRoute<Body extends TSchema>(config: RouteDeclaration, name: OperationName, body: Body) {
+function changeRoute<Body extends TSchema>(
+  config: RouteDeclaration,
+  name: keyof typeof CAMPAIGN_OPERATIONS,
+  body: Body,
+) {
   return {
     ...STRICT,
     ...tokenRoute(config, { ...describedAs(name), params, body, response: { 200: CampaignStatusSchema } }),
   };
 }
 
-export const campaignApiRoutes: Routes = async (app, options) => {
+export const campaignApiRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   await app.register(readingRoutes, options);
   await app.register(ownerRoutes, options);
   await app.register(participationRoutes, options);
-};
+});
 
-const readingRoutes: Routes = async (app, options) => {
+const readingRoutes: Routes<FeatureNeeds> = async (app, options) => {
   const { campaigns, callerOf } = options;
 
   const response = { 200: CAMPAIGN_OPERATIONS["campaign-sites"].output };
@@ -97,7 +103,7 @@ const readingRoutes: Routes = async (app, options) => {
   });
 };
 
-const ownerRoutes: Routes = async (app, options) => {
+const ownerRoutes: Routes<FeatureNeeds> = async (app, options) => {
   const { campaigns, callerOf } = options;
 
   const create = tokenRoute(SENDING_SEEDS, {
@@ -150,7 +156,7 @@ const ownerRoutes: Routes = async (app, options) => {
 };
 
 /** Administrators see the invitations of peers, and take part in their campaigns. */
-const participationRoutes: Routes = async (app, options) => {
+const participationRoutes: Routes<FeatureNeeds> = async (app, options) => {
   const { campaigns } = options;
 
   const text = { summary: "The seeds of an offered campaign", params: OfOffer, response: SEED_LINES };

@@ -12,16 +12,17 @@ import { shownOwner } from "../../../web/ui/entries.ts";
 import type { FormValues } from "../../../web/ui/form-controls.ts";
 import { CAMPAIGN_PATHS, campaignPath } from "../../../web/ui/paths.ts";
 import { filled, type TypedValues } from "../../../web/ui/typed-values.ts";
-import { call, previewCall } from "../../calls.ts";
+import { callsOf } from "../../calls.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { sendReview } from "../../curate/change-previews/send-review.ts";
-import type { Routes } from "../../feature.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Routes } from "../../member-routes.ts";
 import { gapsOf } from "../coverage/downloads.ts";
 import { CRAWLING, linesOf } from "../crawls/options.ts";
 import type { SeedChange } from "./campaign-service.ts";
 import { INVITE_PREFIX } from "./forms.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { newCampaignPage } from "./new-forms.ts";
+import { CAMPAIGN_OPERATIONS } from "./operations.ts";
 import { mayChange, visibleCampaign } from "./permissions.ts";
 import { type SettingsPage, settingsPage } from "./settings-page.ts";
 import { formOf, reasonOf } from "./shown.ts";
@@ -34,6 +35,8 @@ import {
   typedOptions,
   typedOwnTerms,
 } from "./typed-fields.ts";
+
+const { call, previewCall } = callsOf(CAMPAIGN_OPERATIONS);
 
 const SETTINGS_PATH = "/campaigns/settings";
 /** The role is checked before the body is read into memory. */
@@ -49,7 +52,7 @@ const Named = Type.Object({
   sites: Type.Optional(Type.String({ maxLength: 255 })),
 });
 
-export const campaignFormRoutes: Routes = async (app, options) => {
+export const campaignFormRoutes: Routes<FeatureNeeds> = async (app, options) => {
   const { campaigns, callerOf, access } = options;
   const defaults = optionValues({ ...newEntry("", ""), networks: "public" });
   addMultipartForms(app);
@@ -129,7 +132,7 @@ export const campaignFormRoutes: Routes = async (app, options) => {
   });
 };
 
-function whyReadOnly(options: FeatureOptions, status: CampaignStatus, caller: Caller): SettingsPage["readOnly"] {
+function whyReadOnly(options: FeatureNeeds, status: CampaignStatus, caller: Caller): SettingsPage["readOnly"] {
   const owner = shownOwner(status.managedBy, options.owner);
   if (owner !== "user") return owner === "operator" ? "inKubernetes" : "inFile";
   return mayChange(options, status, caller) ? undefined : "restricted";
@@ -143,7 +146,7 @@ function typedCreation(fields: TypedValues) {
 }
 
 /** @returns what happened to the seeds, if the form was about them */
-async function change(options: FeatureOptions, request: FastifyRequest, name: string): Promise<SeedChange | undefined> {
+async function change(options: FeatureNeeds, request: FastifyRequest, name: string): Promise<SeedChange | undefined> {
   const fields = fieldsOf(request.body);
   const { action } = fields;
   if (action === "add-seeds" || action === "remove-seeds") {

@@ -1,18 +1,28 @@
 /** Campaigns: crawls of many sites, which several archives divide among themselves. */
 
 import type { Measured } from "../../../protocol/campaign-messages.ts";
-import type { Feature, PeerRoutes } from "../../feature.ts";
+import { defineFeature, type PeerRoutes } from "../../feature.ts";
 import { CampaignConsole } from "./console/campaign-console.ts";
 import { createDefinitions, type DefinitionNeeds } from "./definitions/create-definitions.ts";
 import { campaignDefinitionRoutes } from "./definitions/peer-api.ts";
+import { NEEDS } from "./needs.ts";
 import { campaignProblems } from "./problems.ts";
 import { createReports } from "./reports/create-reports.ts";
 import { campaignReportRoutes } from "./reports/peer-api.ts";
 import { createWork, type WorkNeeds } from "./work/create-work.ts";
 
-export const CAMPAIGNS = {
+declare module "../../primary-services.ts" {
+  interface PrimaryServices {
+    readonly campaigns: CampaignConsole;
+  }
+}
+
+export const CAMPAIGNS = defineFeature({
+  needs: NEEDS,
+  operations: { campaign: async () => (await import("./operations.ts")).CAMPAIGN_OPERATIONS },
+  apis: { campaign: async () => (await import("./api.ts")).campaignApiRoutes },
   pages: async () => [(await import("./routes.ts")).campaignPageRoutes],
-  apis: async () => [(await import("./api.ts")).campaignApiRoutes],
+  decisions: { campaigns: async () => (await import("./decisions.ts")).campaignDecisions },
   problems: { campaigns: campaignProblems },
   /** @param hasAllEntries - false while the operator has not delivered all seed lists */
   create(needs: DefinitionNeeds & WorkNeeds, hasAllEntries: () => boolean) {
@@ -53,4 +63,4 @@ export const CAMPAIGNS = {
       views: { ...work.views, list: held.service.list },
     };
   },
-} satisfies Feature;
+});

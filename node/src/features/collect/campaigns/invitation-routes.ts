@@ -13,18 +13,21 @@ import { sendPage } from "../../../web/responses/send-page.ts";
 import type { FormValues } from "../../../web/ui/form-controls.ts";
 import { campaignPath } from "../../../web/ui/paths.ts";
 import { filled } from "../../../web/ui/typed-values.ts";
-import { call, openDownload } from "../../calls.ts";
-import type { Routes } from "../../feature.ts";
+import { callsOf, openDownload } from "../../calls.ts";
+import type { Routes } from "../../member-routes.ts";
 import { CampaignError } from "./errors.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { invitationPage } from "./new-forms.ts";
 import { CAMPAIGN_OPERATIONS } from "./operations.ts";
 import { firstSeeds, formOf, reasonOf, sendSeeds } from "./shown.ts";
 import { checked, ownTermValues, typedOwnTerms } from "./typed-fields.ts";
 
+const { call } = callsOf(CAMPAIGN_OPERATIONS);
+
 const PATH = "/campaigns/invitation";
 const Offered = Type.Object({ peer: NodeIdSchema, campaign: Type.String(NAME) });
 
-export const invitationRoutes: Routes = async (app, options) => {
+export const campaignInvitationRoutes: Routes<FeatureNeeds> = async (app, options) => {
   const { campaigns } = options;
 
   const show = async (reply: FastifyReply, query: Static<typeof Offered>, values: FormValues, refusal?: string) => {

@@ -4,7 +4,7 @@ import type { UrlListing, UrlQuery } from "../../../collect/crawl/frontier/front
 import { taskNameOf } from "../../../collect/crawl/sites/site-crawls.ts";
 import type { CampaignParticipant, SiteOmissions } from "../../../model/crawls/campaign-view.ts";
 import type { CampaignStatus } from "../../../protocol/campaign-status.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 
 export type Elsewhere = readonly { readonly nodeId: string; readonly incomplete: number }[];
 
@@ -17,7 +17,7 @@ const NOTHING: OwnListing = { urls: [], queued: undefined };
 
 /** @returns `undefined` if the volume has no list */
 export async function ownOmissions(
-  { campaigns, crawls }: Pick<FeatureOptions, "campaigns" | "crawls">,
+  { campaigns, crawls }: Pick<Services, "campaigns" | "crawls">,
   { name, self, progress }: CampaignStatus,
   query: Omit<UrlQuery, "list" | "run">,
   signal: AbortSignal,

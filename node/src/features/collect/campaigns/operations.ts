@@ -17,16 +17,19 @@ import { CampaignSiteSchema } from "../../../model/crawls/campaign-view.ts";
 import { COMMAND_BYTES } from "../../../model/replicas/member-api.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import type { Call, Previewed } from "../../../operations/operation.ts";
+import { operationsWith } from "../../../operations/operation.ts";
 import { CampaignStatusSchema, OffersSchema } from "../../../protocol/campaign-status.ts";
-import { operation } from "../../declare.ts";
-import { download, readReport } from "../../downloads.ts";
-import type { FeatureOptions } from "../../options.ts";
+import { downloadsWith, readReport } from "../../downloads.ts";
 import { INCOMPLETE_PAGES, incompletePages } from "../crawls/incomplete-pages.ts";
 import { OF_CONTRIBUTORS } from "../crawls/permissions.ts";
 import { seedsText } from "./downloads.ts";
 import { visibleCampaigns } from "./listed.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { elsewhereOf, ownOmissions, unfinishedSitesOf } from "./omissions.ts";
 import { authorizeChange, authorizedCreation, authorizeOptions, visibleCampaign } from "./permissions.ts";
+
+const download = downloadsWith<FeatureNeeds>();
+const operation = operationsWith<FeatureNeeds>();
 
 /** A campaign has up to a million seeds, which are sorted and stored, or fetched from its owner. */
 const SEEDS_MS = 10 * 60_000;
@@ -243,14 +246,14 @@ export const CAMPAIGN_OPERATIONS = {
   }),
 };
 
-async function seedRemovalEffects(needs: FeatureOptions, { name }: { name: string }, call: Call): Promise<Previewed> {
+async function seedRemovalEffects(needs: FeatureNeeds, { name }: { name: string }, call: Call): Promise<Previewed> {
   authorizeChange(needs, name, "edit", call.caller);
   const invited = needs.campaigns.service.checkDeletion(name);
   return { ...ending(needs, `the matching seeds of ${name}`, invited, "stops-crawling"), canUndo: true };
 }
 
 function ending(
-  { federation }: FeatureOptions,
+  { federation }: FeatureNeeds,
   subject: string,
   peers: readonly string[],
   effect: PartnerEffect["effect"],

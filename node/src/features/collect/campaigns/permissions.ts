@@ -3,11 +3,11 @@ import { requireRole } from "../../../archive/access.ts";
 import { type Caller, hasRole, type Role } from "../../../archive/caller.ts";
 import type { Creation, Options } from "../../../model/crawls/campaign-requests.ts";
 import type { CampaignStatus } from "../../../protocol/campaign-status.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 import { requireRoleFor, roleFor } from "../crawls/permissions.ts";
 import { governingCollection } from "./listed.ts";
 
-type Parts = Pick<FeatureOptions, "campaigns" | "access">;
+type Parts = Pick<Services, "campaigns" | "access">;
 
 /** It refuses before it says that a name is unknown. */
 export function visibleCampaign({ campaigns }: Parts, name: string, caller: Caller): CampaignStatus {

@@ -9,23 +9,25 @@ import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { CAMPAIGN_PATHS, campaignPath } from "../../../web/ui/paths.ts";
-import { call, openDownload } from "../../calls.ts";
-import type { Routes } from "../../feature.ts";
-import type { FeatureOptions } from "../../options.ts";
+import { callsOf, openDownload } from "../../calls.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { CRAWLING } from "../crawls/options.ts";
 import { CAMPAIGN_TEXTS } from "./campaign-items.ts";
 import { campaignPage } from "./campaign-page.ts";
 import { sitesInBatches } from "./downloads.ts";
 import { invalid } from "./errors.ts";
 import { campaignFormRoutes } from "./form-routes.ts";
-import { invitationRoutes } from "./invitation-routes.ts";
+import { campaignInvitationRoutes } from "./invitation-routes.ts";
 import { campaignsPage } from "./list-page.ts";
 import { listedFor } from "./listed.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { elsewhereOf, ownOmissions, unfinishedSitesOf } from "./omissions.ts";
 import { omissionsPage } from "./omissions-page.ts";
 import { CAMPAIGN_OPERATIONS } from "./operations.ts";
 import { mayChange, visibleCampaign } from "./permissions.ts";
 import { firstSeeds, reasonOf, sendSeeds, sendSitesCsv } from "./shown.ts";
+
+const { call } = callsOf(CAMPAIGN_OPERATIONS);
 
 const SITES_PER_PAGE = 50;
 const URLS_PER_PAGE = 100;
@@ -72,12 +74,12 @@ function filterOf({ run, state, crawler, text, problems }: Static<typeof OfSites
   };
 }
 
-export const campaignPageRoutes: Routes = async (app, options) => {
+export const campaignPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { campaigns, callerOf } = options;
 
   app.get(
     CAMPAIGN_PATHS.list,
-    pageRoute({ ...CRAWLING, card: { texts: CAMPAIGN_TEXTS, section: "crawl", related: ["/campaign"] } }),
+    pageRoute({ ...CRAWLING, card: { texts: CAMPAIGN_TEXTS, section: "crawl", position: 20, related: ["/campaign"] } }),
     async (request, reply) => {
       const listed = await listedFor(campaigns, callerOf(request), "ofCampaigns");
       return sendPage(reply, (language) => campaignsPage(listed, language));
@@ -140,10 +142,10 @@ export const campaignPageRoutes: Routes = async (app, options) => {
   });
 
   await app.register(campaignFormRoutes, options);
-  await app.register(invitationRoutes, options);
-};
+  await app.register(campaignInvitationRoutes, options);
+});
 
-async function run(options: FeatureOptions, request: FastifyRequest, name: string, form: Static<typeof Command>) {
+async function run(options: FeatureNeeds, request: FastifyRequest, name: string, form: Static<typeof Command>) {
   if (form.action === "approve") return call(options, request, "campaign-approve", { name, digest: form.digest });
   if (form.action === "start-changes")
     return call(options, request, "campaign-change", { name, command: { action: "start", onlyChanges: true } });
@@ -154,7 +156,7 @@ async function run(options: FeatureOptions, request: FastifyRequest, name: strin
   return call(options, request, "campaign-change", { name, command });
 }
 
-async function sitesWithScripts(options: FeatureOptions, request: FastifyRequest, name: string): Promise<string[]> {
+async function sitesWithScripts(options: FeatureNeeds, request: FastifyRequest, name: string): Promise<string[]> {
   const { listedSites } = CAMPAIGN_LIMITS;
   const batches = sitesInBatches((page) =>
     call(options, request, "campaign-sites", { name, query: { hasProblems: true, ...page } }),

@@ -7,18 +7,18 @@ import type { CampaignStatus } from "../../../protocol/campaign-status.ts";
 import { csvStart } from "../../../web/responses/csv.ts";
 import { sendText } from "../../../web/responses/stream-reply.ts";
 import type { Download } from "../../downloads.ts";
-import type { FeatureOptions } from "../../options.ts";
 import { asCsvDownload } from "../crawls/results-routes.ts";
 import type { ListedSeed } from "./campaign-service.ts";
 import type { CampaignConsole } from "./console/campaign-console.ts";
 import { sitesCsv } from "./downloads.ts";
 import { CampaignError } from "./errors.ts";
 import type { CampaignForm } from "./forms.ts";
+import type { FeatureNeeds } from "./needs.ts";
 
 const SHOWN_SEEDS = 20;
 
 export async function formOf(
-  { callerOf, crawls, federation }: FeatureOptions,
+  { callerOf, crawls, federation }: FeatureNeeds,
   request: FastifyRequest,
 ): Promise<Omit<CampaignForm, "values">> {
   const caller = callerOf(request);

@@ -1,8 +1,9 @@
 /** `GET /api/v1/collections/{collection}/checks`: the check results of crawled pages, as JSON. */
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+
 import Type from "typebox";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { CollectionName, ProblemReplies } from "../../../web/responses/schemas.ts";
+import { onPrimary } from "../../member-routes.ts";
 import type { Comparisons } from "./comparisons.ts";
 import { ReplayModeSchema } from "./missing-api.ts";
 import type { Reviews } from "./reviews.ts";
@@ -46,7 +47,7 @@ const Reply = Type.Object({
 
 const CHECKS_ON_PAGE = 1_000;
 
-export const checkRoutes: FastifyPluginAsyncTypebox<CheckRoutesOptions> = async (app, options) => {
+export const checkRoutes = onPrimary<CheckRoutesOptions>(async (app, options) => {
   const { comparisons, reviews } = options;
   app.get(
     "/api/v1/collections/:collection/checks",
@@ -86,4 +87,4 @@ export const checkRoutes: FastifyPluginAsyncTypebox<CheckRoutesOptions> = async 
       return { count: all.length, checks };
     },
   );
-};
+});

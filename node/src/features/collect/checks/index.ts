@@ -1,10 +1,11 @@
 /** Quality checks: compares replayed pages with their screenshots, fetches what they lack, and keeps reviews. */
 
 import { siteOfCrawl } from "../../../collect/site-care/site-crawl.ts";
-import type { Core, Feature } from "../../feature.ts";
+import { type Core, defineFeature } from "../../feature.ts";
 import type { Campaigns } from "../campaigns/campaign-service.ts";
 import { Comparisons, type ComparisonsParts } from "./comparisons.ts";
 import { MissingFetches } from "./missing-fetches.ts";
+import { NEEDS } from "./needs.ts";
 import { Reviews } from "./reviews.ts";
 
 type Needs = Pick<
@@ -12,9 +13,22 @@ type Needs = Pick<
   "config" | "services" | "intake" | "search" | "browsers" | "allCrawls" | "activeSites" | "logger"
 >;
 
-export const CHECKS = {
+declare module "../../primary-services.ts" {
+  interface PrimaryServices {
+    readonly comparisons: Comparisons;
+    readonly missingFetches: MissingFetches;
+    readonly reviews: Reviews;
+  }
+}
+
+export const CHECKS = defineFeature({
+  needs: NEEDS,
+  operations: { check: async () => (await import("./operations.ts")).CHECK_OPERATIONS },
+  apis: {
+    check: async () => (await import("./api.ts")).checkRoutes,
+    "missing-resources": async () => (await import("./missing-api.ts")).missingResourcesRoutes,
+  },
   pages: async () => [(await import("./routes.ts")).checkPageRoutes],
-  apis: async () => [(await import("./api.ts")).checkRoutes, (await import("./missing-api.ts")).missingResourcesRoutes],
   create(needs: Needs, openReplay: ComparisonsParts["openReplay"], campaigns: Pick<Campaigns, "list">) {
     const { config, services, intake, search, browsers, allCrawls, activeSites, logger } = needs;
     const isCrawling = async () =>
@@ -47,4 +61,4 @@ export const CHECKS = {
     });
     return { services: { comparisons, missingFetches, reviews: new Reviews(services.edits) } };
   },
-} satisfies Feature;
+});

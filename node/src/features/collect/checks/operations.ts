@@ -6,13 +6,14 @@ import { hasRole, type Role } from "../../../archive/caller.ts";
 import type { PageResources } from "../../../archive/services/missing-resources.ts";
 import { localView } from "../../../archive/services/view.ts";
 import { OperationError } from "../../../operations/errors.ts";
-import { type Call, contributorOf } from "../../../operations/operation.ts";
-import { operation } from "../../declare.ts";
-import type { FeatureOptions } from "../../options.ts";
+import { type Call, contributorOf, operationsWith } from "../../../operations/operation.ts";
 import type { Comparison } from "./comparisons.ts";
 import type { MissingFetch } from "./missing-fetches.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import type { PageRef } from "./page-ref.ts";
 import { CheckResultSchema, PageSchema } from "./schemas.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 export interface CheckResult {
   readonly found: PageResources;
@@ -23,7 +24,7 @@ export interface CheckResult {
 const NEWEST = "99991231235959";
 
 /** A local user may also check the pages of mirrors. */
-function authorize({ access }: FeatureOptions, role: Role, collection: string, { caller, isLocal }: Call): void {
+function authorize({ access }: FeatureNeeds, role: Role, collection: string, { caller, isLocal }: Call): void {
   // With this code, `kubectl archive` runs the check in the pod.
   if (!isLocal && role === "contributor" && access.isMirror(collection) && hasRole(caller, "administrator"))
     throw new OperationError("LOCAL_ONLY", { field: undefined });
@@ -31,7 +32,7 @@ function authorize({ access }: FeatureOptions, role: Role, collection: string, {
   else if (!access.has(collection)) throw new OperationError("COLLECTION_UNKNOWN", { collection });
 }
 
-async function resourcesOf(needs: FeatureOptions, page: PageRef, { signal }: Call): Promise<PageResources> {
+async function resourcesOf(needs: FeatureNeeds, page: PageRef, { signal }: Call): Promise<PageResources> {
   const { collection, url, timestamp } = page;
   const found = await needs.comparisons.missingResources.of(localView(collection), { url, timestamp }, signal);
   if (found !== undefined) return found;

@@ -14,11 +14,15 @@ import { HttpProblem } from "../../../web/responses/problem.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { checkPath } from "../../../web/ui/paths.ts";
-import { call } from "../../calls.ts";
-import type { Routes } from "../../feature.ts";
+import { callsOf } from "../../calls.ts";
+import { onPrimary } from "../../member-routes.ts";
 import type { Comparison } from "./comparisons.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { CHECK_OPERATIONS } from "./operations.ts";
 import { type CheckedPage, type ChecksPage, checkPage, checksPage, TEXTS } from "./pages.ts";
 import type { Review } from "./reviews.ts";
+
+const { call } = callsOf(CHECK_OPERATIONS);
 
 const WRITING = contributorIn("body.collection");
 const MAX_LISTED = 200;
@@ -45,7 +49,7 @@ const ReviewForm = Type.Object({
   note: Type.String({ maxLength: 2_000, default: "" }),
 });
 
-export const checkPageRoutes: Routes = async (app, options) => {
+export const checkPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { logins, access, callerOf, missingFetches, comparisons, reviews } = options;
 
   app.get(
@@ -88,7 +92,7 @@ export const checkPageRoutes: Routes = async (app, options) => {
         role: "reader",
         in: "any-collection",
         runsOn: "primary",
-        card: { texts: TEXTS, section: "crawl", related: ["/check"] },
+        card: { texts: TEXTS, section: "crawl", position: 40, related: ["/check"] },
       },
       { querystring: Shown },
     ),
@@ -127,7 +131,7 @@ export const checkPageRoutes: Routes = async (app, options) => {
     await call(options, request, "check-fetch", { collection, url, timestamp, isPrivate });
     return reply.redirect(checkPath(collection, timestamp, url), 303);
   });
-};
+});
 
 /** Those that differ most come first, and then those that were reviewed without a comparison. */
 function checkedPages(

@@ -4,9 +4,12 @@ import Type from "typebox";
 import { OTHER_PROTOCOLS } from "../../../contract/config/other-archive-names.ts";
 import { ArchiveCopySchema, CopyRequestSchema } from "../../../model/crawls/archive-copies.ts";
 import { linkTo } from "../../../web/links.ts";
-import { call, describedAs, tokenRoute } from "../../calls.ts";
-import type { Routes } from "../../feature.ts";
-import { COPYING } from "./operations.ts";
+import { callsOf, tokenRoute } from "../../calls.ts";
+import { onPrimary } from "../../member-routes.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { ARCHIVE_COPY_OPERATIONS, COPYING } from "./operations.ts";
+
+const { call, describedAs } = callsOf(ARCHIVE_COPY_OPERATIONS);
 
 const PATH = "/api/v1/archive-copies";
 const config = { ...COPYING, runsOn: "primary", isCheckedFirst: true } as const;
@@ -19,7 +22,7 @@ const Listing = Type.Object({
   ),
 });
 
-export const archiveCopyRoutes: Routes = async (app, options) => {
+export const archiveCopyRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const start = tokenRoute(config, { ...describedAs("copy-start"), body: Start, response: { 202: ArchiveCopySchema } });
   app.post(PATH, start, async (request, reply) => {
     const copy = await call(options, request, "copy-start", request.body);
@@ -32,4 +35,4 @@ export const archiveCopyRoutes: Routes = async (app, options) => {
     copies: [...(await call(options, request, "copy-list", {}))],
     archives: options.otherArchives.all().map(({ address: { id, name, protocol } }) => ({ id, name, protocol })),
   }));
-};
+});

@@ -1,15 +1,25 @@
 /** Copies of captures from archives that speak Memento or CDX. */
+
 import { dataFiles } from "../../../platform/config/data-files.ts";
-import type { Core, Feature } from "../../feature.ts";
+import { type Core, defineFeature } from "../../feature.ts";
 import { ArchiveCopies } from "./archive-copies.ts";
 import { CopyStore } from "./copy-store.ts";
+import { NEEDS } from "./needs.ts";
 import { archiveCopyProblems } from "./problems.ts";
 
 type Needs = Pick<Core, "config" | "services" | "intake" | "withheld" | "search" | "logger">;
 
-export const ARCHIVE_COPIES = {
+declare module "../../primary-services.ts" {
+  interface PrimaryServices {
+    readonly archiveCopies: ArchiveCopies;
+  }
+}
+
+export const ARCHIVE_COPIES = defineFeature({
+  needs: NEEDS,
+  operations: { "archive-copy": async () => (await import("./operations.ts")).ARCHIVE_COPY_OPERATIONS },
+  apis: { "archive-copy": async () => (await import("./api.ts")).archiveCopyRoutes },
   pages: async () => [(await import("./routes.ts")).archiveCopyPageRoutes],
-  apis: async () => [(await import("./api.ts")).archiveCopyRoutes],
   problems: { "archive-copies": archiveCopyProblems },
   create({ config, services, intake, withheld, search, logger }: Needs) {
     const files = dataFiles(config.dataDir);
@@ -23,4 +33,4 @@ export const ARCHIVE_COPIES = {
     });
     return { services: { archiveCopies }, component: archiveCopies };
   },
-} satisfies Feature;
+});

@@ -8,10 +8,11 @@ import {
   CopyRequestSchema,
   isCopyActive,
 } from "../../../model/crawls/archive-copies.ts";
-import { type Call, unchanged } from "../../../operations/operation.ts";
-import { operation } from "../../declare.ts";
-import type { FeatureOptions } from "../../options.ts";
+import { type Call, operationsWith, unchanged } from "../../../operations/operation.ts";
 import { ArchiveCopyError } from "./errors.ts";
+import type { FeatureNeeds } from "./needs.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 export const COPYING = { role: "contributor", in: "any-collection" } as const;
 const OfCopy = Type.Object({ id: Type.String({ maxLength: 63, description: "Id of the copy" }) });
@@ -59,11 +60,11 @@ export const ARCHIVE_COPY_OPERATIONS = {
 };
 
 /** A local user also sees those whose collection is gone. */
-function copiesOf({ access, archiveCopies }: FeatureOptions, { caller, isLocal }: Call): readonly ArchiveCopy[] {
+function copiesOf({ access, archiveCopies }: FeatureNeeds, { caller, isLocal }: Call): readonly ArchiveCopy[] {
   return archiveCopies.all().filter(({ collection }) => isLocal || access.isWritable(caller, collection));
 }
 
-function copyOf(needs: FeatureOptions, id: string, call: Call): ArchiveCopy {
+function copyOf(needs: FeatureNeeds, id: string, call: Call): ArchiveCopy {
   const copy = copiesOf(needs, call).find((one) => one.id === id);
   if (copy === undefined) throw new ArchiveCopyError("COPY_UNKNOWN", { id });
   return copy;

@@ -7,11 +7,14 @@ import { parseBytes, sizeText } from "../../../contract/input/size-input.ts";
 import { COPY_LIMITS, CopyRequestSchema } from "../../../model/crawls/archive-copies.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
-import { call } from "../../calls.ts";
-import type { Routes } from "../../feature.ts";
+import { callsOf } from "../../calls.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { ArchiveCopyError } from "./errors.ts";
-import { COPYING } from "./operations.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { ARCHIVE_COPY_OPERATIONS, COPYING } from "./operations.ts";
 import { type CopiesPage, copiesPage, PATHS, TEXTS } from "./pages.ts";
+
+const { call } = callsOf(ARCHIVE_COPY_OPERATIONS);
 
 const ON_PRIMARY = { ...COPYING, runsOn: "primary" } as const;
 const { max_bytes: _bytes, ...FIELDS } = CopyRequestSchema.properties;
@@ -20,7 +23,7 @@ const Form = Type.Object({ ...FIELDS, max_size: Type.Optional(Type.String({ maxL
 const Suggested = Type.Partial(Type.Pick(Form, ["archive", "url", "collection", "scope", "to"]));
 const OfCopy = Type.Object({ key: Type.String({ maxLength: 63 }) });
 
-export const archiveCopyPageRoutes: Routes = async (app, options) => {
+export const archiveCopyPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { access, callerOf, otherArchives } = options;
 
   const show = async (reply: FastifyReply, typed: CopiesPage["typed"], refusal?: ArchiveCopyError) => {
@@ -35,7 +38,10 @@ export const archiveCopyPageRoutes: Routes = async (app, options) => {
     return sendPage(reply, (language) => copiesPage(page, language));
   };
 
-  const list = pageRoute({ ...ON_PRIMARY, card: { texts: TEXTS, section: "import" } }, { querystring: Suggested });
+  const list = pageRoute(
+    { ...ON_PRIMARY, card: { texts: TEXTS, section: "import", position: 20 } },
+    { querystring: Suggested },
+  );
   app.get(PATHS.list, list, (request, reply) => show(reply, request.query));
 
   app.post(PATHS.list, formRoute(ON_PRIMARY, { body: Form }), async (request, reply) => {
@@ -53,7 +59,7 @@ export const archiveCopyPageRoutes: Routes = async (app, options) => {
     await call(options, request, "copy-cancel", { id: request.body.key });
     return reply.redirect(`${PATHS.list}#copies`, 303);
   });
-};
+});
 
 /** @throws {ArchiveCopyError} */
 function bytesOf(typed: string): number {

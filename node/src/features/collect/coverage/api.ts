@@ -4,12 +4,16 @@ import Type from "typebox";
 import { MAX_OTHER_ARCHIVES } from "../../../contract/settings/other-archives.ts";
 import { linkTo } from "../../../web/links.ts";
 import { textReply } from "../../../web/responses/schemas.ts";
-import { call, describedAs, tokenRoute } from "../../calls.ts";
-import type { Routes } from "../../feature.ts";
+import { callsOf, tokenRoute } from "../../calls.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { CHECKING, FilterFields, requireResults, sendSites, siteQueryOf } from "./downloads.ts";
 import { checkMessage, siteMessage } from "./exports.ts";
 import { CHECK_SCOPES, LIST_LIMITS } from "./limits.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { COVERAGE_OPERATIONS } from "./operations.ts";
 import { CheckId, CheckSchema, SiteSchema } from "./schemas.ts";
+
+const { call, describedAs } = callsOf(COVERAGE_OPERATIONS);
 
 const PATH = "/api/v1/coverage";
 const config = { ...CHECKING, isCheckedFirst: true };
@@ -42,7 +46,7 @@ const FILES = [
   { name: "sites.txt", format: "text", type: "text/plain", summary: "Sites of a coverage check as a list of seeds" },
 ] as const;
 
-export const coverageRoutes: Routes = async (app, options) => {
+export const coverageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { coverage, callerOf } = options;
   app.removeAllContentTypeParsers();
   app.addContentTypeParser("*", { parseAs: "buffer" }, (_request, body, done) => done(null, body));
@@ -98,4 +102,4 @@ export const coverageRoutes: Routes = async (app, options) => {
     await call(options, request, "coverage-remove", { id: request.params.id });
     return reply.code(204).send(null);
   });
-};
+});

@@ -1,16 +1,26 @@
 /** Coverage checks: which sites of a list this archive, its peers and other archives have. */
+
 import { SiteReader } from "../../../archive/catalog/sites/site-reader.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
-import type { Core, Feature, PeerRoutes } from "../../feature.ts";
+import { type Core, defineFeature, type PeerRoutes } from "../../feature.ts";
 import { CoverageChecks } from "./coverage-checks.ts";
+import { NEEDS } from "./needs.ts";
 import { siteSummaryRoutes } from "./peer-api.ts";
 
 type Needs = Pick<Core, "config" | "services" | "access" | "withheld" | "nodeId" | "peers" | "gossip" | "search">;
 
-export const COVERAGE = {
+declare module "../../primary-services.ts" {
+  interface PrimaryServices {
+    readonly coverage: CoverageChecks;
+  }
+}
+
+export const COVERAGE = defineFeature({
+  needs: NEEDS,
+  operations: { coverage: async () => (await import("./operations.ts")).COVERAGE_OPERATIONS },
+  apis: { coverage: async () => (await import("./api.ts")).coverageRoutes },
   pages: async () => [(await import("./routes.ts")).coveragePageRoutes],
-  apis: async () => [(await import("./api.ts")).coverageRoutes],
   create({ config, services, access, withheld, nodeId, peers, gossip, search }: Needs) {
     const { withdrawnPages } = services;
     const collections = services.collectionList.all;
@@ -38,4 +48,4 @@ export const COVERAGE = {
     };
     return { services: { coverage }, component, peerRoutes };
   },
-} satisfies Feature;
+});

@@ -1,10 +1,13 @@
 /** The operations on coverage checks. A check belongs to whoever started it, and changes nothing in the archive. */
 
 import Type from "typebox";
-import { operation } from "../../declare.ts";
+import { operationsWith } from "../../../operations/operation.ts";
 import { OF_CONTRIBUTORS } from "../crawls/permissions.ts";
 import { CHECK_SCOPES, LIST_LIMITS, SITE_FILTERS } from "./limits.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { CheckId, CheckStatusSchema, SitePageSchema } from "./schemas.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 const SITES_PER_CALL = 2_000;
 const OfCheck = Type.Object({ id: CheckId });

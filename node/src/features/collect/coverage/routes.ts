@@ -5,14 +5,18 @@ import { parseDate } from "../../../contract/input/date-input.ts";
 import { addMultipartForms } from "../../../web/requests/multipart-forms.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
-import { call } from "../../calls.ts";
-import type { Routes } from "../../feature.ts";
+import { callsOf } from "../../calls.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { CHECKING, FilterFields, sendSites, siteQueryOf } from "./downloads.ts";
 import { CoverageError } from "./errors.ts";
 import { CHECK_SCOPES, LIST_LIMITS } from "./limits.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { COVERAGE_OPERATIONS } from "./operations.ts";
 import { archiveField, COVERAGE_PATHS, COVERAGE_TEXTS, type ListForm, listPage, resultsPath } from "./pages.ts";
 import { resultsPage, SITES_PER_PAGE } from "./results-page.ts";
 import { CheckId } from "./schemas.ts";
+
+const { call } = callsOf(COVERAGE_OPERATIONS);
 
 /** Room for the other fields, so that a list that is just too long is rejected in the form. */
 const FORM_BYTES = LIST_LIMITS.bytes + 1024 ** 2;
@@ -29,14 +33,14 @@ const Paged = Type.Object({
   offset: Type.Integer({ minimum: 0, maximum: LIST_LIMITS.sites, default: 0 }),
 });
 
-export const coveragePageRoutes: Routes = async (app, options) => {
+export const coveragePageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { coverage, callerOf } = options;
   const offered = () => options.otherArchives.all().map(({ address }) => address);
   addMultipartForms(app);
 
   app.get(
     COVERAGE_PATHS.form,
-    pageRoute({ ...CHECKING, card: { texts: COVERAGE_TEXTS, section: "crawl" } }),
+    pageRoute({ ...CHECKING, card: { texts: COVERAGE_TEXTS, section: "crawl", position: 30 } }),
     async (request, reply) =>
       sendPage(reply, (language) =>
         listPage(
@@ -99,4 +103,4 @@ export const coveragePageRoutes: Routes = async (app, options) => {
     const id = await call(options, request, "coverage-repeat", { id: request.body.id });
     return reply.redirect(resultsPath("results", id), 303);
   });
-};
+});

@@ -22,13 +22,16 @@ import { CollectionName } from "../../../web/responses/schemas.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import type { FormValues } from "../../../web/ui/form-controls.ts";
 import type { Language } from "../../../web/ui/language.ts";
-import { call } from "../../calls.ts";
+import { callsOf } from "../../calls.ts";
 import { CRAWL_FORM_NAMES, crawlFormValues, readCrawlForm } from "./form-values.ts";
 import { FORM_LIMITS } from "./forms.ts";
 import { type CrawlForm, newCrawlPage, type ScopePreview, savePage } from "./new-crawl-page.ts";
+import { CRAWL_OPERATIONS } from "./operations.ts";
 import { CRAWLING, type CrawlPagesOptions, crawlRefusal, ScheduleFields } from "./options.ts";
 import { crawlPath } from "./pages.ts";
 import { authorizedRequest, changeableCrawl, LOGIN_ROLE } from "./permissions.ts";
+
+const { call } = callsOf(CRAWL_OPERATIONS);
 
 const SAVE_PATH = "/save/";
 const NEW_PATH = "/crawls/new";

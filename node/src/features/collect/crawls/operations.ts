@@ -18,15 +18,15 @@ import { crawlName, cutOffBy } from "../../../model/crawls/crawl-requests.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { type Call, type Fields, operationsWith, unchanged } from "../../../operations/operation.ts";
 import { entryRemoved } from "../../../operations/preview.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 import { type BrowserNeeds, browserSeeds, rememberBrowser } from "../sites/care/remembered-browser.ts";
 import { INCOMPLETE_PAGES, incompletePages } from "./incomplete-pages.ts";
 import { authorizedRequest, changeableCrawl, OF_CONTRIBUTORS, visibleCrawl, visibleCrawls } from "./permissions.ts";
 import { CrawlId, CrawlStatusSchema, SHOWN_SETTINGS } from "./schemas.ts";
 
-export type CrawlNeeds = Pick<FeatureOptions, "access" | "crawls" | "webUrl"> &
+export type CrawlNeeds = Pick<Services, "access" | "crawls" | "webUrl"> &
   BrowserNeeds & {
-    readonly settings: Pick<FeatureOptions["settings"], "get">;
+    readonly settings: Pick<Services["settings"], "get">;
   };
 const operation = operationsWith<CrawlNeeds>();
 

@@ -12,9 +12,9 @@ import { CrawlError } from "../../../collect/crawl/errors.ts";
 import type { CrawlLifecycle } from "../../../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import { DEFAULT_POLITENESS } from "../../../contract/settings/crawls.ts";
 import { OperationError } from "../../../operations/errors.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 
-type Parts = Pick<FeatureOptions, "access" | "crawls">;
+type Parts = Pick<Services, "access" | "crawls">;
 
 /** For operations that check the collection of each crawl themselves. */
 export const OF_CONTRIBUTORS = { role: "contributor", in: "any-collection" } as const;

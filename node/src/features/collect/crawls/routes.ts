@@ -1,6 +1,5 @@
 /** `/crawls` lists the crawls. `/crawl` follows and changes one of them, and `/crawl.csv` is its report. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
 import { hasRole } from "../../../archive/caller.ts";
@@ -11,19 +10,23 @@ import { crawlReportCsv } from "../../../web/responses/crawl-report-csv.ts";
 import { csvStart } from "../../../web/responses/csv.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { sendText } from "../../../web/responses/stream-reply.ts";
-import { call, previewCall } from "../../calls.ts";
+import { callsOf } from "../../calls.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { sendReview } from "../../curate/change-previews/send-review.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { campaignsSection } from "../campaigns/list-page.ts";
 import { listedFor } from "../campaigns/listed.ts";
 import { adoptionRefusal } from "../sites/care/crawl-seeds.ts";
 import { type CrawlPage, crawlPage, type ShownList } from "./crawl-page.ts";
 import { scheduleOf } from "./forms.ts";
 import { newCrawlRoutes } from "./new-crawl-routes.ts";
+import { CRAWL_OPERATIONS } from "./operations.ts";
 import { CRAWLING, type CrawlPagesOptions, crawlRefusal, linesOf, ScheduleFields } from "./options.ts";
 import { CRAWL_TEXTS, crawlPath, crawlsPage } from "./pages.ts";
 import { LOGIN_ROLE, roleFor, visibleCrawl, visibleCrawls } from "./permissions.ts";
 import { asCsvDownload, crawlResultRoutes } from "./results-routes.ts";
+
+const { call, previewCall } = callsOf(CRAWL_OPERATIONS);
 
 export type { CrawlPagesOptions };
 
@@ -57,14 +60,17 @@ const Change = Type.Object({
   ...ScheduleFields,
 });
 
-export const crawlPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = async (app, options) => {
+export const crawlPageRoutes = onPrimary<CrawlPagesOptions>(async (app, options) => {
   const { callerOf, crawls, owner } = options;
   await app.register(newCrawlRoutes, options);
   await app.register(crawlResultRoutes, options);
 
   app.get(
     "/crawls",
-    pageRoute({ ...CRAWLING, card: { texts: CRAWL_TEXTS, section: "crawl", related: ["/crawl", "/save"] } }),
+    pageRoute({
+      ...CRAWLING,
+      card: { texts: CRAWL_TEXTS, section: "crawl", position: 10, related: ["/crawl", "/save"] },
+    }),
     async (request, reply) => {
       const caller = callerOf(request);
       const visible = await visibleCrawls(crawls, caller);
@@ -144,7 +150,7 @@ export const crawlPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asy
     }
     return reply.redirect(body.action === "delete" ? "/crawls" : crawlPath(query.id), 303);
   });
-};
+});
 
 async function listsOf(
   crawls: CrawlLifecycle,

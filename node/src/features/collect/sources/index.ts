@@ -1,13 +1,24 @@
 /** Sources: folders, buckets and servers from which archive files are imported, or served in place. */
+
 import { SavedSecrets } from "../../../collect/sessions/saved-secrets.ts";
-import type { Core, Feature } from "../../feature.ts";
+import { type Core, defineFeature } from "../../feature.ts";
 import { createSourceMetrics } from "./metrics.ts";
+import { NEEDS } from "./needs.ts";
 import { sourceReports } from "./source-reports.ts";
+import type { SourceService } from "./source-service.ts";
 import { createSources } from "./sources.ts";
 
 type Needs = Pick<Core, "config" | "services" | "intake" | "secrets" | "registry" | "state" | "logger">;
 
-export const SOURCES = {
+declare module "../../primary-services.ts" {
+  interface PrimaryServices {
+    readonly sources: SourceService;
+  }
+}
+
+export const SOURCES = defineFeature({
+  needs: NEEDS,
+  operations: { source: async () => (await import("./operations.ts")).SOURCE_OPERATIONS },
   pages: async () => [(await import("./routes.ts")).sourcePageRoutes],
   create({ config, services, intake, secrets, registry, state, logger }: Needs) {
     const { settings, inPlace, stored } = services;
@@ -21,4 +32,4 @@ export const SOURCES = {
     const status = sourceReports({ settings, sources, monotonicMs: () => performance.now() });
     return { services: { sources }, component, status };
   },
-} satisfies Feature;
+});

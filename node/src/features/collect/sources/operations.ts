@@ -9,11 +9,13 @@ import { NAME, PATH } from "../../../contract/settings/fields.ts";
 import { type SourceConfig, SourceConfigSchema } from "../../../contract/settings/sources.ts";
 import { type SourceView, SourceViewSchema } from "../../../model/files/source-view.ts";
 import { OperationError } from "../../../operations/errors.ts";
+import { operationsWith } from "../../../operations/operation.ts";
 import { refuseUnknown } from "../../../operations/unknown-fields.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";
-import { operation } from "../../declare.ts";
-import type { FeatureOptions } from "../../options.ts";
 import { storageOf } from "./forms.ts";
+import type { FeatureNeeds } from "./needs.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 const Named = Type.Object({ name: Type.String({ ...NAME, description: "Name of the source" }) });
 /** The settings model validates the rest, and names the field. */
@@ -33,7 +35,7 @@ const STORAGE_NOTES = { "": "", inPlace: ", in place", copy: ", in place until c
 const RELEASED = { params: { source: "name" }, isReleased: true } as const;
 const version = {
   key: "name",
-  read: ({ settings }: FeatureOptions, { name }: { readonly name: string }): unknown =>
+  read: ({ settings }: FeatureNeeds, { name }: { readonly name: string }): unknown =>
     settings.get("sources", name)?.value,
 } as const;
 
@@ -130,7 +132,7 @@ export const SOURCE_OPERATIONS = {
   }),
 };
 
-function viewOf({ sources }: FeatureOptions, name: string): SourceView {
+function viewOf({ sources }: FeatureNeeds, name: string): SourceView {
   const view = sources.views().find((source) => source.name === name);
   if (view === undefined) throw new OperationError("SOURCE_UNKNOWN", { name });
   return view;

@@ -8,12 +8,16 @@ import { checkNewEntry, knownEntry, refusalOf, TypedFields } from "../../../web/
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { shownOwner } from "../../../web/ui/entries.ts";
-import { call, previewCall } from "../../calls.ts";
+import { callsOf } from "../../calls.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { sendReview } from "../../curate/change-previews/send-review.ts";
-import type { Routes } from "../../feature.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { SOURCE_TYPES, sourceOf, typeOf, valuesOf } from "./forms.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { SOURCE_OPERATIONS } from "./operations.ts";
 import { type SourceForm, sourcePage, sourcesPage, TEXTS } from "./pages.ts";
+
+const { call, previewCall } = callsOf(SOURCE_OPERATIONS);
 
 const Action = Type.Object({ key: Type.String(), do: Type.Enum(["check", "remove"]) });
 const querystring = Type.Object({
@@ -21,7 +25,7 @@ const querystring = Type.Object({
   type: Type.Enum(SOURCE_TYPES, { default: "urls" }),
 });
 
-export const sourcePageRoutes: Routes = async (app, options) => {
+export const sourcePageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { settings, sources } = options;
   const allowance = () => allowanceOf(settings.entries("allowInBrowser"));
   const collections = () => options.collectionList.own().map(({ name }) => name);
@@ -32,7 +36,7 @@ export const sourcePageRoutes: Routes = async (app, options) => {
 
   app.get(
     "/sources",
-    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "import", related: ["/source"] } }),
+    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "import", position: 30, related: ["/source"] } }),
     async (request, reply) => {
       const listed = settings.entries("sources").map((entry) => ({
         ...entry,
@@ -75,4 +79,4 @@ export const sourcePageRoutes: Routes = async (app, options) => {
     if (refusal === undefined) return reply.redirect("/sources", 303);
     return sendForm(reply.code(400), { type: query.type, isNew, values, refusal });
   });
-};
+});

@@ -1,5 +1,5 @@
 /** `POST /api/v1/collections/{name}/warcs` and `.../wacz`: uploads. `ingest` stores the received files. */
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+
 import { parse } from "content-disposition";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
@@ -19,6 +19,7 @@ import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { CollectionName, ProblemReplies } from "../../../web/responses/schemas.ts";
 import { packageReply, StoredSchema, storedReply, WaczReceiptSchema } from "../../../web/responses/upload-receipt.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { handedOverOrigin, type MemberCheck } from "../../operate/replicas/member-check.ts";
 
 /** For the API documentation only. Clients often send another type, so the format is detected from the first bytes. */
@@ -53,7 +54,7 @@ const UploadQuery = Type.Object(
   { additionalProperties: false },
 );
 
-export const uploadRoutes: FastifyPluginAsyncTypebox<UploadRoutesOptions> = async (app, options) => {
+export const uploadRoutes = onPrimary<UploadRoutesOptions>(async (app, options) => {
   app.removeAllContentTypeParsers();
   app.addContentTypeParser("*", (_request, _payload, done) => done(null));
   const shared = { security: [{ token: [] }], params: Params, querystring: UploadQuery };
@@ -107,7 +108,7 @@ export const uploadRoutes: FastifyPluginAsyncTypebox<UploadRoutesOptions> = asyn
       return reply.code(statusOf(receipt.files)).send(packageReply(receipt));
     },
   );
-};
+});
 
 interface UploadRequest extends FastifyRequest {
   readonly params: Static<typeof Params>;

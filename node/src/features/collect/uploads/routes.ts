@@ -1,21 +1,27 @@
 /** `/upload`: the page that uploads files with `tus-api.ts`. */
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+
 import Type from "typebox";
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 import { pageRoute } from "../../../web/requests/page-routes.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { OnAnyMember, Routes } from "../../member-routes.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { TEXTS, uploadPage } from "./pages.ts";
 
 const RETRY_MS = [1, 2, 3, 4, 5, 6].map((failures) => backoffMs({ firstMs: 1_000, maxMs: 30_000 }, failures));
 const Chosen = Type.Object({ collection: Type.Optional(CollectionName) });
 
-export const uploadPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, { access, callerOf }) => {
+export const uploadPageRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, { access, callerOf }) => {
   app.get(
     "/upload",
     pageRoute(
-      { role: "contributor", in: "any-collection", runsOn: "any", card: { texts: TEXTS, section: "import" } },
+      {
+        role: "contributor",
+        in: "any-collection",
+        runsOn: "any",
+        card: { texts: TEXTS, section: "import", position: 10 },
+      },
       { querystring: Chosen },
     ),
     async (request, reply) => {

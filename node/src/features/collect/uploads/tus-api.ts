@@ -5,7 +5,6 @@
  * @see https://tus.io/protocols/resumable-upload
  */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { AccessPolicy } from "../../../archive/access.ts";
@@ -21,6 +20,7 @@ import { TUS_VERSION } from "../../../web/requests/tus-protocol.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { CollectionName, ProblemReplies } from "../../../web/responses/schemas.ts";
 import { StoredSchema, storedReply } from "../../../web/responses/upload-receipt.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { UPLOADING } from "./api.ts";
 
 export interface PartialUploadRoutesOptions {
@@ -44,7 +44,7 @@ const Length = Type.Integer({ minimum: 1, description: "Size of the whole file i
 const Offset = Type.Integer({ minimum: 0, description: "Bytes received so far" });
 const emptyReply = (description: string) => ({ description, type: "null" });
 
-export const partialUploadRoutes: FastifyPluginAsyncTypebox<PartialUploadRoutesOptions> = async (app, options) => {
+export const partialUploadRoutes = onPrimary<PartialUploadRoutesOptions>(async (app, options) => {
   const { partialUploads, access, callerOf, body } = options;
   app.removeAllContentTypeParsers();
   app.addContentTypeParser("*", (_request, _payload, done) => done(null));
@@ -196,7 +196,7 @@ export const partialUploadRoutes: FastifyPluginAsyncTypebox<PartialUploadRoutesO
       return reply.code(204).send();
     },
   );
-};
+});
 
 /** tus allows no body in the response to a part. */
 function warningHeader(receipt: ReturnType<PartialUploads["receiptOf"]>): Readonly<Record<string, number>> {

@@ -2,9 +2,11 @@
 
 import Type, { type TOptional, type TString } from "typebox";
 import { APPEARANCE_FIELDS, type AppearanceField } from "../../../contract/settings/appearance.ts";
+import { operationsWith } from "../../../operations/operation.ts";
 import { OwnerSchema } from "../../../operations/setting-operations.ts";
-import { operation } from "../../declare.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { FeatureNeeds } from "./needs.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 const Field = Type.Enum([...APPEARANCE_FIELDS], { description: "A field of `appearance` in the configuration file" });
 /** The settings model validates the values that are not empty. */
@@ -14,7 +16,7 @@ const Fields = Type.Object(TEXTS as Record<AppearanceField, TOptional<TString>>,
   description: "As `appearance` in the configuration file. An absent field stays, and an empty one is reset",
 });
 
-const version = { read: ({ appearance }: FeatureOptions): unknown => appearance.rows() } as const;
+const version = { read: ({ appearance }: FeatureNeeds): unknown => appearance.rows() } as const;
 
 export const APPEARANCE_OPERATIONS = {
   "appearance-show": operation.readOnly({

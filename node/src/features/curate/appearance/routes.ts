@@ -14,8 +14,11 @@ import { addMultipartForms } from "../../../web/requests/multipart-forms.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { shownOwner } from "../../../web/ui/entries.ts";
-import { call } from "../../calls.ts";
-import type { Routes } from "../../feature.ts";
+import { callsOf } from "../../calls.ts";
+import { onPrimary } from "../../member-routes.ts";
+import { TRANSLATION_OPERATIONS } from "../languages/operations.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { APPEARANCE_OPERATIONS } from "./operations.ts";
 import {
   APPEARANCE_PATH,
   type AppearancePage,
@@ -25,11 +28,13 @@ import {
   TYPED_DEFAULTS,
 } from "./pages.ts";
 
+const { call } = callsOf({ ...APPEARANCE_OPERATIONS, ...TRANSLATION_OPERATIONS });
+
 const Query = Type.Object({ saved: Type.Optional(Type.String()) });
 /** Well above the limit for logos, so that a photo from a camera is rejected with a message in the form. */
 const FORM_BYTES = 16 * 1024 ** 2;
 
-export const appearancePageRoutes: Routes = async (app, options) => {
+export const appearancePageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { appearance } = options;
   const translatedIn = (body: unknown) =>
     options.settings.entries("translations").map((entry) => typedTexts(entry, membersOf(body)));
@@ -47,7 +52,10 @@ export const appearancePageRoutes: Routes = async (app, options) => {
 
   addMultipartForms(app);
 
-  const page = pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "settings" } }, { querystring: Query });
+  const page = pageRoute(
+    { ...ADMINISTRATION, card: { texts: TEXTS, section: "settings", position: 10 } },
+    { querystring: Query },
+  );
   app.get(APPEARANCE_PATH, page, async ({ query }, reply) => show(reply, { isSaved: query.saved !== undefined }));
 
   // The role is checked before the body is read into memory.
@@ -68,7 +76,7 @@ export const appearancePageRoutes: Routes = async (app, options) => {
     }
     return reply.redirect(`${APPEARANCE_PATH}?saved`, 303);
   });
-};
+});
 
 function typedTexts({ value, owner }: Entry<TranslationSetting>, body: Readonly<Record<string, unknown>>) {
   const textOf = (field: "name" | "introduction"): string => {

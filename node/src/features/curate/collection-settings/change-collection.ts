@@ -29,8 +29,8 @@ import {
 import { OperationError } from "../../../operations/errors.ts";
 import type { Call, Previewed } from "../../../operations/operation.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
-import type { FeatureOptions } from "../../options.ts";
 import { changeEffects, creationEffects } from "./effects.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import type { CollectionChange, DescriptionChange } from "./schemas.ts";
 import { trustedPeers } from "./trusted-peers.ts";
 
@@ -62,7 +62,7 @@ export const refusedChange = (problem: string): OperationError =>
  * @param fields - the custody as typed, in place of the members of `change`
  */
 export async function changeCollection(
-  needs: FeatureOptions,
+  needs: FeatureNeeds,
   change: CollectionChange,
   call: Call,
   fields?: CustodyFields,
@@ -89,7 +89,7 @@ export async function changeCollection(
   });
 }
 
-async function setPublicName(needs: FeatureOptions, collection: string, name: string, call: Call): Promise<void> {
+async function setPublicName(needs: FeatureNeeds, collection: string, name: string, call: Call): Promise<void> {
   const { author, signal } = call;
   const refusal = await needs.collectionList.publicNames.set(collection, name, hasFilesIn(needs, signal), author);
   if (refusal !== undefined) throw refusedChange(PROBLEMS[refusal]);
@@ -97,13 +97,13 @@ async function setPublicName(needs: FeatureOptions, collection: string, name: st
   await needs.changes.record(author, { action: "change-collection", collection, subject });
 }
 
-export function hasFilesIn({ nameConflictOf }: FeatureOptions, signal: AbortSignal): HasFiles {
+export function hasFilesIn({ nameConflictOf }: FeatureNeeds, signal: AbortSignal): HasFiles {
   return async (name) => (await nameConflictOf(name, OPEN, signal)) === "name-has-files";
 }
 
 /** What `changeCollection` would take away or make visible. */
 export async function previewChange(
-  needs: FeatureOptions,
+  needs: FeatureNeeds,
   change: CollectionChange,
   call: Call,
   fields?: CustodyFields,
@@ -120,7 +120,7 @@ export async function previewChange(
 }
 
 async function checkedChange(
-  needs: FeatureOptions,
+  needs: FeatureNeeds,
   change: CollectionChange,
   call: Call,
   fields: CustodyFields = custodyFieldsOf(change),
@@ -138,7 +138,7 @@ async function checkedChange(
 
 /** @returns the name for readers, which may be the collection's own; `undefined` if it stays as it is */
 async function checkedName(
-  needs: FeatureOptions,
+  needs: FeatureNeeds,
   entry: CollectionConfig | undefined,
   { name, publicName }: CollectionChange,
   { caller, signal }: Call,
@@ -154,7 +154,7 @@ async function checkedName(
 }
 
 /** Refuses an existing name, unless that collection has the rules that a new one would get. */
-export function checkUnused({ settings, collectionList }: FeatureOptions, change: CollectionChange): void {
+export function checkUnused({ settings, collectionList }: FeatureNeeds, change: CollectionChange): void {
   const entry = settings.get("collections", change.name)?.value;
   if (entry === undefined) return;
   const isSame = isDeepStrictEqual(storedOf(collectionList.asWritten(entry)), storedOf(rulesAfter(OPEN, change)));
@@ -162,7 +162,7 @@ export function checkUnused({ settings, collectionList }: FeatureOptions, change
 }
 
 async function checkedRules(
-  { nameConflictOf }: FeatureOptions,
+  { nameConflictOf }: FeatureNeeds,
   before: Rules | undefined,
   change: CollectionChange,
   signal: AbortSignal,
@@ -203,7 +203,7 @@ function storedOf(rules: Rules): Rules {
  * @returns `undefined` if it stays as it is
  */
 function checkedCustody(
-  needs: FeatureOptions,
+  needs: FeatureNeeds,
   before: readonly (Custody | undefined)[],
   fields: CustodyFields,
   { isLocal }: Call,
@@ -228,7 +228,7 @@ function custodyFieldsOf({ group, custodians, holders, copies }: CollectionChang
 
 /** @returns `undefined` if it stays as it is */
 function checkedDescription(
-  { collectionList }: FeatureOptions,
+  { collectionList }: FeatureNeeds,
   name: string,
   change: DescriptionChange | undefined,
   { caller }: Call,

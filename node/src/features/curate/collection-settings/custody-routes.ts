@@ -6,32 +6,35 @@ import { withCustodyFields } from "../../../model/input/custody-fields.ts";
 import { adminIn } from "../../../web/requests/declarations.ts";
 import { formRoute } from "../../../web/requests/page-routes.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";
-import { call, previewCall } from "../../calls.ts";
-import type { Routes } from "../../feature.ts";
-import type { FeatureOptions } from "../../options.ts";
+import { callsOf } from "../../calls.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { hasEffects } from "../change-previews/effect-items.ts";
 import { REVIEW } from "../change-previews/pages.ts";
 import { sendReview } from "../change-previews/send-review.ts";
 import { CUSTODY_PATH, custodyFieldsIn, custodyFingerprint } from "./custody-forms.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { COLLECTION_OPERATIONS } from "./operations.ts";
 import { collectionSettingsPath } from "./pages.ts";
 import { savedPath, sendSettings } from "./routes.ts";
 import { trustedPeers } from "./trusted-peers.ts";
 
+const { call, previewCall } = callsOf(COLLECTION_OPERATIONS);
+
 /** The names of the checkboxes contain node ids. */
 const Form = Type.Object({ name: CollectionName }, { additionalProperties: Type.String({ maxLength: 200 }) });
 
-export const custodyRoutes: Routes = async (app, options) => {
+export const custodyRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   for (const path of [CUSTODY_PATH, `${CUSTODY_PATH}${REVIEW}`]) {
     app.post(path, formRoute(adminIn("body.name"), { body: Form }), ({ body }, reply) =>
       submit(reply, options, body, path !== CUSTODY_PATH),
     );
   }
-};
+});
 
 /** @param asksFirst - if the change adds a custodian, closes a mirror, or reduces the copies */
 async function submit(
   reply: FastifyReply,
-  options: FeatureOptions,
+  options: FeatureNeeds,
   form: Readonly<Record<string, string>>,
   asksFirst: boolean,
 ): Promise<FastifyReply> {

@@ -2,10 +2,10 @@
 
 import { inEnglish } from "../../../web/ui/language.ts";
 import type { Decision, DecisionSource } from "../../operate/decisions/decision.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { collectionSettingsPath, TEXTS } from "./pages.ts";
 
-export const inheritedRuleDecisions: DecisionSource<FeatureOptions> = ({ services }, { nameOf, language }) => {
+export const inheritedRuleDecisions: DecisionSource<FeatureNeeds> = ({ services }, { nameOf, language }) => {
   const t = TEXTS[language].inherited;
   return services.collectionList.own().flatMap(({ name }): Decision | [] => {
     const summary = services.inheritedRules.of(name)?.summary;

@@ -6,13 +6,16 @@ import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
-import { call, previewCall } from "../../calls.ts";
-import type { Routes } from "../../feature.ts";
+import { callsOf } from "../../calls.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { sendOutcome } from "../change-previews/send-review.ts";
 import { TRASH_PATH } from "../trash/pages.ts";
 import { deletedPage, deletionPage } from "./delete-page.ts";
-import { deletionObstacle } from "./operations.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { COLLECTION_OPERATIONS, deletionObstacle } from "./operations.ts";
 import { DELETION_PATH } from "./pages.ts";
+
+const { call, previewCall } = callsOf(COLLECTION_OPERATIONS);
 
 const Query = Type.Object({ name: CollectionName });
 const Form = Type.Object({
@@ -21,7 +24,7 @@ const Form = Type.Object({
   trash: Type.Optional(Type.String()),
 });
 
-export const collectionDeletionRoutes: Routes = async (app, options) => {
+export const collectionDeletionRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { access, callerOf, services } = options;
   const { collectionList } = services;
 
@@ -55,4 +58,4 @@ export const collectionDeletionRoutes: Routes = async (app, options) => {
     }
     return sendOutcome(reply, `${DELETION_PATH}?name=${name}`);
   });
-};
+});

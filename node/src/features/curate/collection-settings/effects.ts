@@ -1,21 +1,23 @@
 /** What a change or the deletion of a collection takes away or makes visible. */
+
 import { areAsStrict, hidesCaptures, isRestricted, rulesOf } from "../../../contract/collections/collection-rules.ts";
 import { type CollectionConfig, groupCopiesOf } from "../../../contract/settings/collections.ts";
 import type { EffectNote } from "../../../model/collections/effects.ts";
 import type { Previewed } from "../../../operations/operation.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 import { minutesNotes, shownEffects } from "../change-previews/shown-effects.ts";
 import { atHolders, type ContentNeeds, combined, erasedNote } from "../takedowns/content-effects.ts";
+import type { FeatureNeeds } from "./needs.ts";
 
 export type EffectNeeds = ContentNeeds &
-  Pick<FeatureOptions, "collectionHolders" | "collectionList" | "collections" | "tags" | "trash">;
+  Pick<Services, "collectionHolders" | "collectionList" | "collections" | "tags" | "trash">;
 
 const HIDES_NOTHING = { embargoSeconds: 0, exclude: [], visibilityRules: [] };
 const FOR_EVERYONE = { access: "Public" } as const;
 
 /** @param written - the new entry, to which inherited restrictions and a closure still apply */
 export async function changeEffects(
-  needs: FeatureOptions,
+  needs: FeatureNeeds,
   before: CollectionConfig,
   written: CollectionConfig,
   signal: AbortSignal,
@@ -41,7 +43,7 @@ export async function creationEffects(
 
 /** What readers and custodians get that they lack now. */
 export async function openingEffects(
-  needs: FeatureOptions,
+  needs: FeatureNeeds,
   before: CollectionConfig,
   after: CollectionConfig,
   signal: AbortSignal,

@@ -9,19 +9,23 @@ import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";
 import { COLLECTION_IMAGE_PATH } from "../../../web/ui/paths.ts";
-import { call, previewCall } from "../../calls.ts";
-import type { Routes } from "../../feature.ts";
+import { callsOf } from "../../calls.ts";
+import { type OnAnyMember, onPrimary, type Routes } from "../../member-routes.ts";
 import { REVIEW } from "../change-previews/pages.ts";
 import { sendReview } from "../change-previews/send-review.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { COLLECTION_OPERATIONS } from "./operations.ts";
 import { collectionSettingsPath } from "./pages.ts";
 import { savedPath, sendSettings } from "./routes.ts";
+
+const { call, previewCall } = callsOf(COLLECTION_OPERATIONS);
 
 const Query = Type.Object({ name: CollectionName });
 /** Well above the limit for images, so that a photo from a camera is rejected with a message in the form. */
 const FORM_BYTES = 16 * 1024 ** 2;
 
 /** Also on read replicas. */
-export const collectionImageRoutes: Routes = async (app, options) => {
+export const collectionImageRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, options) => {
   const { access, callerOf, services } = options;
   const { images } = services.collectionList;
 
@@ -37,7 +41,7 @@ export const collectionImageRoutes: Routes = async (app, options) => {
   });
 };
 
-export const collectionImageFormRoutes: Routes = async (app, options) => {
+export const collectionImageFormRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   // The role is checked before the body is read into memory.
   const form = formRoute(
     { role: "contributor", in: "query.name", runsOn: "primary", isCheckedFirst: true },
@@ -74,4 +78,4 @@ export const collectionImageFormRoutes: Routes = async (app, options) => {
     await call(options, request, "collection-image-remove", { name });
     return reply.redirect(savedPath(name, "image"), 303);
   });
-};
+});

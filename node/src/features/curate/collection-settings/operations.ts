@@ -9,14 +9,13 @@ import { type CollectionConfig, publicNameOf } from "../../../contract/settings/
 import { pageNameWarning } from "../../../model/collections/page-names.ts";
 import { CustodyFieldsSchema } from "../../../model/input/custody-fields.ts";
 import { OperationError } from "../../../operations/errors.ts";
-import { adminOf, type Call, contributorOf } from "../../../operations/operation.ts";
+import { adminOf, type Call, contributorOf, operationsWith } from "../../../operations/operation.ts";
 import { entryRemoved } from "../../../operations/preview.ts";
 import { entryOf } from "../../../operations/setting-operations.ts";
-import { operation } from "../../declare.ts";
-import type { FeatureOptions } from "../../options.ts";
 import { INTO_TRASH, withTrash } from "../trash/deletions.ts";
 import { changeCollection, checkUnused, previewChange, refusedChange } from "./change-collection.ts";
 import { deletionEffects, openingEffects } from "./effects.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import {
   type CollectionChange,
   CollectionChangeSchema,
@@ -27,6 +26,8 @@ import {
   TypedName,
 } from "./schemas.ts";
 
+const operation = operationsWith<FeatureNeeds>();
+
 const PATH = "/api/v1/collections/:name";
 const OfCollection = Type.Object({ name: TypedName });
 const { access: Access, fullText: FullText, quota: Quota, publicName: PublicName } = CollectionChangeSchema.properties;
@@ -36,7 +37,7 @@ const OBSTACLES = {
 };
 const IMAGE_RULE = `must be a PNG, JPEG or WebP image of at most ${IMAGE_LIMITS.bytes} bytes and ${IMAGE_LIMITS.sidePixels} pixels on each side`;
 
-function viewOf(needs: FeatureOptions, name: string): CollectionView {
+function viewOf(needs: FeatureNeeds, name: string): CollectionView {
   const { collectionList } = needs;
   const { value, owner } = entryOf(
     needs,
@@ -66,7 +67,7 @@ export function namesOf(collection: CollectionConfig): Pick<CollectionView, "pub
 }
 
 /** @returns the collection that had the name; `undefined` if none had it @throws {OperationError} if it is in use */
-function formerlyNamed({ collectionList, settings }: FeatureOptions, publicName: string): string | undefined {
+function formerlyNamed({ collectionList, settings }: FeatureNeeds, publicName: string): string | undefined {
   const collection = collectionList.publicNames.collectionOf(publicName);
   if (settings.get("collections", collection ?? "")?.value.publicName !== publicName) return collection;
   throw refusedChange(`it is the present public name of ${collection}: change or remove that first`);
@@ -74,7 +75,7 @@ function formerlyNamed({ collectionList, settings }: FeatureOptions, publicName:
 
 const version = {
   key: "name",
-  read: (needs: FeatureOptions, { name }: { readonly name: string }): CollectionView | undefined =>
+  read: (needs: FeatureNeeds, { name }: { readonly name: string }): CollectionView | undefined =>
     needs.access.has(name) ? viewOf(needs, name) : undefined,
 } as const;
 
@@ -111,7 +112,7 @@ function changeIn({
 }
 
 /** A collection in the trash can still be erased. @throws {OperationError} if an erased one is to go into the trash */
-function isDone({ collectionList }: FeatureOptions, name: string, trash: boolean): boolean {
+function isDone({ collectionList }: FeatureNeeds, name: string, trash: boolean): boolean {
   if (collectionList.isTrashed(name)) return trash;
   const isErased = collectionList.isErased(name);
   if (isErased && trash)
@@ -119,7 +120,7 @@ function isDone({ collectionList }: FeatureOptions, name: string, trash: boolean
   return isErased;
 }
 
-function checkDeletable({ access, collectionList }: FeatureOptions, name: string, { caller }: Call): void {
+function checkDeletable({ access, collectionList }: FeatureNeeds, name: string, { caller }: Call): void {
   const obstacle = deletionObstacle(collectionList, access.manageable(caller, name).name);
   if (obstacle !== undefined) throw refusedChange(OBSTACLES[obstacle]);
 }

@@ -23,17 +23,17 @@ import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import type { Language } from "../../../web/ui/language.ts";
-import { call, previewCall } from "../../calls.ts";
-import type { Routes } from "../../feature.ts";
+import { callsOf } from "../../calls.ts";
 import { holderEffects } from "../../federate/holders/pages.ts";
-import type { FeatureOptions } from "../../options.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { hasEffects, type ShownEffects } from "../change-previews/effect-items.ts";
 import { REVIEW } from "../change-previews/pages.ts";
 import { sendReview } from "../change-previews/send-review.ts";
 import { OPEN } from "./change-collection.ts";
 import type { CustodySection } from "./custody-forms.ts";
 import { type CollectionSettings, fieldsOf, fingerprintOf, QUOTA_PATTERN, withChanges } from "./forms.ts";
-import { namesOf } from "./operations.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { COLLECTION_OPERATIONS, namesOf } from "./operations.ts";
 import {
   COLLECTION_SETTINGS_PATH,
   type CollectionSettingsPage,
@@ -45,6 +45,8 @@ import {
 } from "./pages.ts";
 import { type CollectionChange, DescriptionChangeSchema, MAX_EMBARGO_DAYS } from "./schemas.ts";
 import { trustedPeers } from "./trusted-peers.ts";
+
+const { call, previewCall } = callsOf(COLLECTION_OPERATIONS);
 
 const Query = Type.Object({
   name: Type.Optional(CollectionName),
@@ -82,7 +84,7 @@ const Form = Type.Object({
 });
 const UNSET = { licence: "", isFeatured: false, isSilent: false };
 
-export const collectionSettingsRoutes: Routes = async (app, options) => {
+export const collectionSettingsRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   app.get(
     COLLECTION_SETTINGS_PATH,
     pageRoute(contributorIn("any-collection"), { querystring: Query }),
@@ -132,10 +134,10 @@ export const collectionSettingsRoutes: Routes = async (app, options) => {
       submit(reply, options, request.body),
     );
   }
-};
+});
 
 /** Saves everything that the form changes, or nothing if a part is invalid. */
-async function submit(reply: FastifyReply, options: FeatureOptions, form: Static<typeof Form>): Promise<FastifyReply> {
+async function submit(reply: FastifyReply, options: FeatureNeeds, form: Static<typeof Form>): Promise<FastifyReply> {
   const { access, callerOf, services } = options;
   const { collectionList } = services;
   const caller = callerOf(reply.request);
@@ -164,7 +166,7 @@ async function submit(reply: FastifyReply, options: FeatureOptions, form: Static
 /** @returns `undefined` if the change is to be saved at once */
 async function previewToShow(
   { request }: FastifyReply,
-  options: FeatureOptions,
+  options: FeatureNeeds,
   change: Accepted<CollectionChange>,
   action: Static<typeof Form>["do"],
   mayRestrict: boolean,
@@ -176,7 +178,7 @@ async function previewToShow(
 
 async function sendPreview(
   reply: FastifyReply,
-  options: FeatureOptions,
+  options: FeatureNeeds,
   form: Static<typeof Form>,
   view: SettingsView & Pick<CollectionSettingsPage, "rules"> & { readonly preview: ShownEffects },
 ): Promise<FastifyReply> {
@@ -199,7 +201,7 @@ async function sendPreview(
 
 async function effectsOf(
   { request }: FastifyReply,
-  options: FeatureOptions,
+  options: FeatureNeeds,
   { name, rules }: Pick<CollectionSettingsPage, "name" | "rules">,
 ): Promise<CollectionSettingsPage["effects"]> {
   const { access, callerOf, collectionHolders, federation } = options;
@@ -215,7 +217,7 @@ async function effectsOf(
 
 async function save(
   { request }: FastifyReply,
-  options: FeatureOptions,
+  options: FeatureNeeds,
   change: Accepted<CollectionChange>,
   { isNew, hasRules }: ReturnType<typeof authorize>,
 ): Promise<void> {
@@ -224,7 +226,7 @@ async function save(
   else await call(options, request, "collection-describe", { name: change.name, ...change.description });
 }
 
-function withCustodian(options: FeatureOptions, entry: CollectionConfig, nodeId: string): Custody | CustodyProblem {
+function withCustodian(options: FeatureNeeds, entry: CollectionConfig, nodeId: string): Custody | CustodyProblem {
   const before = options.collectionList.namedCustody(entry);
   const custodians = [...(before.custodians ?? []), nodeId];
   return withCustodyFields(before, { custodians }, (id) => trustedPeers(options).includes(id));
@@ -293,7 +295,7 @@ type SettingsView = Pick<CollectionSettingsPage, "name"> &
 
 export function sendSettings(
   reply: FastifyReply,
-  options: FeatureOptions,
+  options: FeatureNeeds,
   { typedCustody, ...view }: SettingsView,
 ): FastifyReply {
   const { access, callerOf, owner } = options;
@@ -332,7 +334,7 @@ export function sendSettings(
 }
 
 function custodySectionOf(
-  options: FeatureOptions,
+  options: FeatureNeeds,
   entry: CollectionConfig,
   typed: CustodyFields | undefined,
 ): CustodySection {
@@ -354,7 +356,7 @@ export function savedPath(name: string, saved: "settings" | "image"): string {
 }
 
 function checkOf(
-  { services }: FeatureOptions,
+  { services }: FeatureNeeds,
   collection: CollectionConfig,
   typed: Pick<RuleCheck, "url" | "date">,
 ): RuleCheck {

@@ -7,7 +7,7 @@ import { createApp } from "../../../web/app.ts";
 import { createUntrustedLimits } from "../../../web/limits/untrusted-slots.ts";
 import { createHttpMetrics } from "../../../web/metrics.ts";
 import { createAuthentication } from "../../../web/requests/authenticate.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 import { warcRoutes } from "./api.ts";
 
 test("an anonymous client gets two exports at a time, because each takes memory; a token holder has no such limit", async () => {
@@ -28,7 +28,7 @@ test("an anonymous client gets two exports at a time, because each takes memory;
     access: new AccessPolicy([{ name: "default", access: "Public", embargoSeconds: 0, exclude: [] }]),
     callerOf: createAuthentication({ holderOf: () => ({ kind: "token" }), peerOf: () => undefined }),
     untrusted: createUntrustedLimits(() => performance.now()),
-  } as unknown as FeatureOptions);
+  } as unknown as Services);
   const url = await app.listen({ port: 0, host: "127.0.0.1" });
   const ask = (headers = {}) => fetch(`${url}/api/v1/collections/default/wacz`, { headers });
   const answers = [await ask(), await ask(), await ask(), await ask({ authorization: "Bearer token" })];

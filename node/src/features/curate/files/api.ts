@@ -32,12 +32,14 @@ import {
 } from "../../../web/responses/schemas.ts";
 import { sendBlob } from "../../../web/responses/send-blob.ts";
 import { sendHeadOnly, sendStream } from "../../../web/responses/stream-reply.ts";
-import { call, describedAs, tokenRoute } from "../../calls.ts";
-import type { Routes } from "../../feature.ts";
+import { callsOf, tokenRoute } from "../../calls.ts";
+import type { OnAnyMember, Routes } from "../../member-routes.ts";
 import { isHandOver } from "../../operate/replicas/member-check.ts";
-import type { FeatureOptions } from "../../options.ts";
 import { INTO_TRASH } from "../trash/deletions.ts";
-import { showsFileNames } from "./operations.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { FILE_OPERATIONS, showsFileNames } from "./operations.ts";
+
+const { call, describedAs } = callsOf(FILE_OPERATIONS);
 
 const WACZ_TYPE = "application/wacz";
 /** For each trusted peer. */
@@ -56,7 +58,7 @@ const BlobPage = Type.Object({
   next: Type.Optional(Type.String({ description: "`after` of the next page, if there is one" })),
 });
 
-export const warcRoutes: Routes = async (app, options) => {
+export const warcRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, options) => {
   const { access, blobs } = options;
   await app.register(withdrawRoute, options);
   await app.register(packageRoute, options);
@@ -127,7 +129,7 @@ export const warcRoutes: Routes = async (app, options) => {
   );
 };
 
-const packageRoute: Routes = async (app, options) => {
+const packageRoute: Routes<FeatureNeeds> = async (app, options) => {
   const slots = { peers: new Semaphore(CONCURRENT_EXPORTS), untrusted: options.untrusted.packages };
   app.get(
     "/api/v1/collections/:name/wacz",
@@ -167,7 +169,7 @@ const packageRoute: Routes = async (app, options) => {
 };
 
 /** A withdrawn file ends the export for everyone, a withdrawn page only for those who may not have whole files then. */
-function whileExportAllowed(request: FastifyRequest, name: string, options: FeatureOptions): void {
+function whileExportAllowed(request: FastifyRequest, name: string, options: FeatureNeeds): void {
   const { access, callerOf, withdrawals } = options;
   const withdrawnFiles = withdrawals.countsIn(name).files;
   const confirm = async (caller: Caller): Promise<boolean> => {
@@ -183,7 +185,7 @@ const Withdrawn = Type.Object({
   detail: Type.String({ description: "What is still to be done" }),
 });
 
-const withdrawRoute: Routes = async (app, options) => {
+const withdrawRoute: Routes<FeatureNeeds> = async (app, options) => {
   const config = { ...adminIn("params.name"), laterOption: { name: "trash", cameWith: "/api/v1/trash" } };
   const route = tokenRoute(config, {
     ...describedAs("withdraw"),
@@ -242,7 +244,7 @@ function namesOf({ files, isCut }: OtherFiles): readonly string[] {
 async function findBlob(
   request: FastifyRequest,
   params: { readonly name: string; readonly hash: string },
-  options: FeatureOptions,
+  options: FeatureNeeds,
 ): Promise<BlobInfo> {
   const { name } = options.access.readable(options.callerOf(request), params.name);
   const hash = params.hash.toLowerCase();
@@ -257,7 +259,7 @@ async function findBlob(
 function blobReply(
   blob: BlobInfo,
   request: FastifyRequest & { readonly params: { readonly name: string } },
-  { access, callerOf }: FeatureOptions,
+  { access, callerOf }: FeatureNeeds,
 ) {
   const caller = callerOf(request);
   const showsName = showsFileNames(access, caller, request.params.name);

@@ -15,8 +15,6 @@ import { OperationError } from "../../../operations/errors.ts";
 import { adminOf, type Call, operationsWith, type Previewed } from "../../../operations/operation.ts";
 import { NEXT, PAGING } from "../../../web/responses/paging.ts";
 import { BlobInfoSchema, CollectionName, Hash, ListCursor } from "../../../web/responses/schemas.ts";
-import { operation } from "../../declare.ts";
-import type { FeatureOptions } from "../../options.ts";
 import { fileEffects, fileRemoval } from "../takedowns/content-effects.ts";
 import { LOST_REVISITS, lostRevisits } from "../takedowns/lost-revisits.ts";
 import {
@@ -31,6 +29,9 @@ import {
   withReach,
 } from "../takedowns/reach.ts";
 import { erasureEffects, INTO_TRASH, withTrash } from "../trash/deletions.ts";
+import type { FeatureNeeds } from "./needs.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 export interface FileWithdrawalNeeds extends ReachNeeds {
   readonly blobs: Pick<BlobQueries, "blob">;
@@ -83,7 +84,7 @@ export const FILE_OPERATIONS = {
       return { files, next: page.next };
     },
   }),
-  withdraw: operationsWith<FileWithdrawalNeeds, FeatureOptions>()({
+  withdraw: operationsWith<FileWithdrawalNeeds, FeatureNeeds>()({
     summary: "Withdraw a file from a collection",
     description: "Its captures, its text and, unless another collection holds it, its bytes are deleted.",
     input: Type.Object({
@@ -170,7 +171,7 @@ export const FILE_OPERATIONS = {
 
 /** Adds the shorter versions that go with the file. It has all their captures. */
 async function withShorter(
-  { blobs }: FeatureOptions,
+  { blobs }: FeatureNeeds,
   collection: string,
   versions: readonly string[],
   effects: Previewed,

@@ -1,18 +1,21 @@
 /** The operations on the languages that an archive adds to its pages. */
+
 import Type from "typebox";
 import { SettingsError } from "../../../archive/errors.ts";
 import { unknownLanguages } from "../../../archive/settings/appearance-fields.ts";
 import type { ValueOf } from "../../../contract/schemas/schema-fields.ts";
 import { APPEARANCE_LIMITS } from "../../../contract/settings/appearance.ts";
 import { CATALOG_LIMITS, TranslationSchema } from "../../../contract/settings/translations.ts";
+import { operationsWith } from "../../../operations/operation.ts";
 import { entryRemoved } from "../../../operations/preview.ts";
 import { entryOf, OwnerSchema } from "../../../operations/setting-operations.ts";
 import { shownAppearance } from "../../../web/ui/appearance.ts";
 import { messageKeys } from "../../../web/ui/texts/messages.ts";
 import { translationOf } from "../../../web/ui/texts/translation.ts";
-import { operation } from "../../declare.ts";
-import type { FeatureOptions } from "../../options.ts";
 import { exportedCatalog, storedCatalog } from "./catalogs.ts";
+import type { FeatureNeeds } from "./needs.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 const KIND = { kind: "translations", noun: "translation", listedBy: "translation list" } as const;
 const Tagged = Type.Pick(TranslationSchema, ["language"]);
@@ -30,7 +33,7 @@ const ViewSchema = Type.Object({
   unknownKeys: Type.Array(Type.String(), { description: "Keys that this version does not have" }),
 });
 
-function viewOf(needs: FeatureOptions, language: string): ValueOf<typeof ViewSchema> {
+function viewOf(needs: FeatureNeeds, language: string): ValueOf<typeof ViewSchema> {
   const { value, owner } = entryOf(needs, KIND, language);
   const { catalog: _catalog, ...texts } = value;
   const { added, problems, unknownKeys } = translationOf(value);
@@ -40,7 +43,7 @@ function viewOf(needs: FeatureOptions, language: string): ValueOf<typeof ViewSch
 }
 
 /** A chosen language without a translation would be reported as a problem. */
-async function dropFromChosen({ settings }: FeatureOptions, removed: string, author: string): Promise<void> {
+async function dropFromChosen({ settings }: FeatureNeeds, removed: string, author: string): Promise<void> {
   const entry = settings.get("appearance", "languages");
   const chosen = entry?.value.languages ?? [];
   if (entry?.owner !== "user" || !unknownLanguages(settings, chosen).includes(removed)) return;

@@ -10,11 +10,15 @@ import { addMultipartForms } from "../../../web/requests/multipart-forms.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { shownOwner } from "../../../web/ui/entries.ts";
-import { call, previewCall } from "../../calls.ts";
-import type { Routes } from "../../feature.ts";
+import { callsOf } from "../../calls.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { REVIEW } from "../change-previews/pages.ts";
 import { sendReview } from "../change-previews/send-review.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { TRANSLATION_OPERATIONS } from "./operations.ts";
 import { PATHS, TEXTS, type TranslationsPage, translationsPage } from "./pages.ts";
+
+const { call, previewCall } = callsOf(TRANSLATION_OPERATIONS);
 
 const Tag = Type.String(LANGUAGE_TAG);
 const Query = Type.Object({ saved: Type.Optional(Type.String()) });
@@ -22,7 +26,7 @@ const Download = Type.Object({ tag: Tag, readers: Type.Optional(Type.String()) }
 const Upload = Type.Object({ language: Tag, catalog: Type.Unknown() });
 const Removal = Type.Object({ key: Tag });
 
-export const translationRoutes: Routes = async (app, options) => {
+export const translationRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const show = async (reply: FastifyReply, result: Pick<TranslationsPage, "isSaved" | "refused">) => {
     const listed = await call(options, reply.request, "translation-list", {});
     const translations = listed.map((one) => ({ ...one, owner: shownOwner(one.owner, options.owner) }));
@@ -32,7 +36,10 @@ export const translationRoutes: Routes = async (app, options) => {
 
   addMultipartForms(app);
 
-  const page = pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "settings" } }, { querystring: Query });
+  const page = pageRoute(
+    { ...ADMINISTRATION, card: { texts: TEXTS, section: "settings", position: 20 } },
+    { querystring: Query },
+  );
   app.get(PATHS.list, page, ({ query }, reply) => show(reply, { isSaved: query.saved !== undefined }));
 
   app.get(PATHS.catalog, pageRoute(ADMINISTRATION, { querystring: Download }), async (request, reply) => {
@@ -70,7 +77,7 @@ export const translationRoutes: Routes = async (app, options) => {
     await call(options, request, "translation-remove", { language: request.body.key });
     return reply.redirect(PATHS.list, 303);
   });
-};
+});
 
 function reasonOf(error: SettingsError): string {
   return error.code === "INVALID" ? error.details.problem : error.message;

@@ -10,7 +10,7 @@ import { pageRoute } from "../../../web/requests/page-routes.ts";
 
 const Query = Type.Object({ to: Type.String(LANGUAGE_TAG) });
 
-export const languageRoutes: FastifyPluginAsyncTypebox = async (app) => {
+export const languageSwitchRoutes: FastifyPluginAsyncTypebox = async (app) => {
   app.get("/language", pageRoute(PUBLIC, { querystring: Query }), (request, reply) =>
     reply
       .headers({ "set-cookie": languageCookie(request.query.to, request.pathPrefix), "cache-control": "no-store" })

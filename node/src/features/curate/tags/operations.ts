@@ -3,11 +3,12 @@
 import Type from "typebox";
 import type { TagSubject } from "../../../archive/edits/tags.ts";
 import { OperationError } from "../../../operations/errors.ts";
-import { contributorOf } from "../../../operations/operation.ts";
+import { contributorOf, operationsWith } from "../../../operations/operation.ts";
 import { CollectionName, Hash } from "../../../web/responses/schemas.ts";
-import { operation } from "../../declare.ts";
-import type { FeatureOptions } from "../../options.ts";
 import { TAG_LIMITS } from "./limits.ts";
+import type { FeatureNeeds } from "./needs.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 const PATH = "/api/v1/collections/:collection/tags";
 export const TaggedSchema = Type.Object({
@@ -46,7 +47,7 @@ export function distinctTags(typed: readonly string[]): readonly string[] {
 
 const version = {
   key: "collection",
-  read: ({ tags }: FeatureOptions, input: Named & { readonly collection: string }) =>
+  read: ({ tags }: FeatureNeeds, input: Named & { readonly collection: string }) =>
     tags.of(input.collection, requiredSubject(input)),
 } as const;
 

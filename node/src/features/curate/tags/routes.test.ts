@@ -9,7 +9,7 @@ import { createLogger } from "../../../platform/observability/logging.ts";
 import { createApp } from "../../../web/app.ts";
 import { createHttpMetrics } from "../../../web/metrics.ts";
 import { addShownNames } from "../../../web/requests/shown-names.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 import { tagPageRoutes } from "./routes.ts";
 
 const SHOWN = "http://example.org/fern";
@@ -48,7 +48,7 @@ test("tags name and count only pages and files that the collection shows", async
       access: new AccessPolicy([{ name: "web", access: "Public", embargoSeconds: 0, exclude: [] }]),
       callerOf: () => ANONYMOUS,
       services,
-    }) as unknown as FeatureOptions,
+    }) as unknown as Services,
   );
   const page = (await app.inject("/tags?collection=web&tag=plants")).body;
   expect(page).toContain("plants: 1 page or file");

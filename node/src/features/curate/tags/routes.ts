@@ -9,14 +9,17 @@ import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { deadlineSignal } from "../../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
-import { call } from "../../calls.ts";
-import type { Routes } from "../../feature.ts";
+import { callsOf } from "../../calls.ts";
+import type { OnAnyMember, Routes } from "../../member-routes.ts";
 import { headOf } from "../../read/collection-pages/head.ts";
 import { TAG_LIMITS } from "./limits.ts";
 import { tagsPage } from "./list-page.ts";
-import { distinctTags, subjectOf, TaggedSchema } from "./operations.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { distinctTags, subjectOf, TAG_OPERATIONS, TaggedSchema } from "./operations.ts";
 import { editTagsPage, TAGS_PATH, type TaggedItems, tagsPath } from "./pages.ts";
 import { taggedFiles } from "./tagged-files.ts";
+
+const { call } = callsOf(TAG_OPERATIONS);
 
 const Subject = TaggedSchema.properties;
 const Query = Type.Object({
@@ -26,7 +29,7 @@ const Query = Type.Object({
 });
 const Form = Type.Object({ ...Subject, tags: Type.String({ default: "", maxLength: 10_000 }) });
 
-export const tagPageRoutes: Routes = async (app, options) => {
+export const tagPageRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, options) => {
   const { access, callerOf, services } = options;
   const { tags } = services;
 

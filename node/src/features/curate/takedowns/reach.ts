@@ -11,7 +11,7 @@ import type { EffectNote } from "../../../model/collections/effects.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import type { Call, Previewed } from "../../../operations/operation.ts";
 import { CollectionName, Hash } from "../../../web/responses/schemas.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 import { combined } from "./content-effects.ts";
 
 /** A stopped node lacks the optional members. */
@@ -53,7 +53,7 @@ export function otherFileFields({ files, isCut }: OtherFiles) {
 
 /** Adds the names of the files that the caller may withdraw. A name can tell of content that is hidden from readers. */
 export async function withNames(
-  { blobs }: Pick<FeatureOptions, "blobs">,
+  { blobs }: Pick<Services, "blobs">,
   { files, isCut }: OtherFiles,
   { caller, signal }: Pick<Call, "caller" | "signal">,
 ) {
@@ -72,7 +72,7 @@ interface Reach {
 
 /** Adds the peers that would be asked, and the collections and files that the withdrawal does not reach, to its effects. */
 export function withReach(
-  { withdrawalRequests, federation }: FeatureOptions,
+  { withdrawalRequests, federation }: Pick<Services, "federation" | "withdrawalRequests">,
   effects: Previewed,
   { askPeers, stillIn, others }: Reach,
 ): Previewed {

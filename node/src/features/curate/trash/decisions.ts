@@ -1,9 +1,10 @@
 /** The files that a takedown has moved into the trash, where they stay until a user decides. */
+
 import type { Decision, DecisionSource } from "../../operate/decisions/decision.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { TEXTS, TRASH_PATH } from "./pages.ts";
 
-export const trashDecisions: DecisionSource<FeatureOptions> = async ({ trash }, { nameOf, language, signal }) => {
+export const trashDecisions: DecisionSource<FeatureNeeds> = async ({ trash }, { nameOf, language, signal }) => {
   const t = TEXTS[language];
   return (await trash.toReview(signal)).map(({ collection, hash, filename: subject = hash }): Decision => {
     const input = { collection, hash };

@@ -12,17 +12,14 @@ import { type Call, operationsWith } from "../../../operations/operation.ts";
 import { NoInput } from "../../../operations/setting-operations.ts";
 import { CollectionName, Hash } from "../../../web/responses/schemas.ts";
 import { type ReasonNeeds, reasonNotes } from "../../operate/restore/recovery-effects.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 import { shownEffects } from "../change-previews/shown-effects.ts";
 import { deletionEffects, type EffectNeeds } from "../collection-settings/effects.ts";
 import { combined } from "../takedowns/content-effects.ts";
 import { erasureEffects } from "./deletions.ts";
 
-type Needs = Pick<
-  FeatureOptions,
-  "trash" | "edits" | "collectionList" | "withdrawals" | "blobs" | "changes" | "recovery"
->;
-const operation = operationsWith<Needs, Needs & EffectNeeds & ReasonNeeds & Pick<FeatureOptions, "access">>();
+type Needs = Pick<Services, "trash" | "edits" | "collectionList" | "withdrawals" | "blobs" | "changes" | "recovery">;
+const operation = operationsWith<Needs, Needs & EffectNeeds & ReasonNeeds & Pick<Services, "access">>();
 
 const COLLECTION_PATH = "/api/v1/trash/:collection";
 const FILE_PATH = `${COLLECTION_PATH}/files/:hash`;

@@ -1,25 +1,28 @@
 /** `/_trash`: lists what is in the trash, and restores or erases it after a confirmation. */
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+
 import Type from "typebox";
 import { hasRole } from "../../../archive/caller.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { perform } from "../../../web/requests/perform.ts";
 import { CollectionName, Hash } from "../../../web/responses/schemas.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
-import { previewCall } from "../../calls.ts";
-import type { FeatureOptions } from "../../options.ts";
+import { callsOf } from "../../calls.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { REVIEW } from "../change-previews/pages.ts";
 import { sendOutcome, sendReview } from "../change-previews/send-review.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { TRASH_OPERATIONS } from "./operations.ts";
 import { erasurePage, TEXTS, TRASH_PATH, trashPage } from "./pages.ts";
+
+const { previewCall } = callsOf(TRASH_OPERATIONS);
 
 const DECLARED = { role: "administrator", in: "any-collection", runsOn: "primary" } as const;
 const Action = Type.Union([Type.Literal("restore"), Type.Literal("erase")]);
 const Item = Type.Object({ collection: CollectionName, hash: Type.Optional(Hash) });
 const Query = Type.Object({ done: Type.Optional(Action) });
 
-export const trashRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const card = { texts: TEXTS, section: "collections" } as const;
+export const trashRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
+  const card = { texts: TEXTS, section: "collections", position: 20 } as const;
 
   app.get(TRASH_PATH, pageRoute({ ...DECLARED, card }, { querystring: Query }), async (request, reply) => {
     const caller = options.callerOf(request);
@@ -64,4 +67,4 @@ export const trashRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app
       : perform(options, request, TRASH_OPERATIONS[`trash-${action}-file`], { collection, hash }));
     return sendOutcome(reply, `${TRASH_PATH}?done=${action}`);
   });
-};
+});

@@ -8,12 +8,14 @@ import { csvStart } from "../../../web/responses/csv.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { CollectionName, Hash, textReply } from "../../../web/responses/schemas.ts";
 import { sendStream } from "../../../web/responses/stream-reply.ts";
-import { call, describedAs, openDownload, tokenRoute } from "../../calls.ts";
-import type { Routes } from "../../feature.ts";
-import type { FeatureOptions } from "../../options.ts";
+import { callsOf, openDownload, tokenRoute } from "../../calls.ts";
+import { onPrimary } from "../../member-routes.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { COPY_OPERATIONS } from "./operations.ts";
 import { OVERSIGHT } from "./oversight.ts";
 import { Cursor, FilesSchema } from "./schemas.ts";
+
+const { call, describedAs } = callsOf(COPY_OPERATIONS);
 
 const PATH = "/api/v1/collections/:collection/copies";
 const params = Type.Object({ collection: CollectionName });
@@ -44,7 +46,7 @@ const FETCH = tokenRoute(adminIn("params.collection"), {
 const asReply = <T>(value: T): Writable<T> => value as Writable<T>;
 type Writable<T> = { -readonly [K in keyof T]: Writable<Exclude<T[K], undefined>> };
 
-export const copyRoutes: Routes = async (app, options) => {
+export const copyReportRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const files = { ...describedAs("copies-at-risk"), params, querystring: FilesQuery, response: { 200: FilesSchema } };
   app.get(`${PATH}/files`, tokenRoute(config, files), async (request) =>
     asReply(await call(options, request, "copies-at-risk", { ...request.query, ...request.params })),
@@ -75,11 +77,11 @@ export const copyRoutes: Routes = async (app, options) => {
     });
     return sendStream(reply, parts);
   });
-};
+});
 
 /** @throws {HttpProblem} `blob-unknown` if no holder delivers the file */
 export async function fetchFile(
-  options: FeatureOptions,
+  options: FeatureNeeds,
   request: FastifyRequest,
   { collection, hash }: { readonly collection: string; readonly hash: string },
 ): Promise<void> {

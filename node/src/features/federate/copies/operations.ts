@@ -4,12 +4,16 @@ import Type from "typebox";
 import type { Verification } from "../../../archive/integrity/verify-all.ts";
 import { CopySummarySchema } from "../../../contract/reports/copy-map.ts";
 import { OperationError } from "../../../operations/errors.ts";
+import { operationsWith } from "../../../operations/operation.ts";
 import { CollectionName, Hash } from "../../../web/responses/schemas.ts";
-import { operation } from "../../declare.ts";
-import { download, readReport } from "../../downloads.ts";
+import { downloadsWith, readReport } from "../../downloads.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { found, overseenSummaries } from "./oversight.ts";
 import type { ReportRequest } from "./report.ts";
 import { CopiesSchema, Cursor, FilesSchema, FreedRowSchema, ReceiptSchema, StoredFilesCheck } from "./schemas.ts";
+
+const download = downloadsWith<FeatureNeeds>();
+const operation = operationsWith<FeatureNeeds>();
 
 const Collection = Type.Object({ collection: CollectionName });
 const File = Type.Object({ collection: CollectionName, hash: Hash });

@@ -2,7 +2,7 @@
 import type { Caller } from "../../../archive/caller.ts";
 import type { CopySummary } from "../../../contract/reports/copy-map.ts";
 import { OperationError } from "../../../operations/errors.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 
 export const OVERSIGHT = {
   role: "administrator",
@@ -12,7 +12,7 @@ export const OVERSIGHT = {
 } as const;
 
 export function overseenSummaries(
-  { access, copies }: Pick<FeatureOptions, "access" | "copies">,
+  { access, copies }: Pick<Services, "access" | "copies">,
   caller: Caller,
 ): readonly CopySummary[] {
   const allowed = new Set(access.allOverseeable(caller).map(({ name }) => name));

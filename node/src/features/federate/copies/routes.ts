@@ -9,15 +9,19 @@ import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { CollectionName, Hash } from "../../../web/responses/schemas.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { copiesPath } from "../../../web/ui/paths.ts";
-import { call } from "../../calls.ts";
+import { callsOf } from "../../calls.ts";
 import { lackingDescriptions } from "../../collect/sites/records/mirror-notice.ts";
-import type { Routes } from "../../feature.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { fetchFile } from "./api.ts";
 import { COPY_TEXTS } from "./map-items.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { COPY_OPERATIONS } from "./operations.ts";
 import { found, OVERSIGHT, overseenSummaries } from "./oversight.ts";
 import { overviewPage } from "./overview-page.ts";
 import { copiesPage } from "./pages.ts";
 import { Cursor } from "./schemas.ts";
+
+const { call } = callsOf(COPY_OPERATIONS);
 
 const FILES_ON_PAGE = 25;
 const COLLECTIONS_ON_PAGE = 50;
@@ -30,7 +34,7 @@ const Query = Type.Object({
   page: Type.Integer({ minimum: 1, maximum: 100_000, default: 1 }),
 });
 
-export const copyPageRoutes: Routes = async (app, options) => {
+export const copyPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { copies } = options;
 
   const showOverview = async (request: FastifyRequest, reply: FastifyReply, page: number) => {
@@ -43,7 +47,10 @@ export const copyPageRoutes: Routes = async (app, options) => {
     return sendPage(reply, (language) => overviewPage(overview, language));
   };
 
-  const route = pageRoute({ ...OVERSIGHT, card: { texts: COPY_TEXTS, section: "partners" } }, { querystring: Query });
+  const route = pageRoute(
+    { ...OVERSIGHT, card: { texts: COPY_TEXTS, section: "partners", position: 10 } },
+    { querystring: Query },
+  );
   app.get("/copies", route, async (request, reply) => {
     const { collection, after, skipped, page } = request.query;
     if (collection === undefined) return showOverview(request, reply, page);
@@ -77,4 +84,4 @@ export const copyPageRoutes: Routes = async (app, options) => {
       303,
     );
   });
-};
+});

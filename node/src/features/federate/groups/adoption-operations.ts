@@ -6,9 +6,9 @@ import type { EffectNote } from "../../../model/collections/effects.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { operationsWith, type Previewed } from "../../../operations/operation.ts";
 import { Named } from "../../../operations/setting-operations.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 
-type Needs = Pick<FeatureOptions, "groups">;
+type Needs = Pick<Services, "groups">;
 const operation = operationsWith<Needs>();
 
 const PATH = "/api/v1/groups/:name/members/:member";

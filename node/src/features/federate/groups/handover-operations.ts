@@ -6,9 +6,9 @@ import { NAME } from "../../../contract/settings/fields.ts";
 import { operationsWith, type Previewed } from "../../../operations/operation.ts";
 import { Named, NoResult } from "../../../operations/setting-operations.ts";
 import { siteHandoverNotes } from "../../collect/sites/records/handover-notes.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 
-const operation = operationsWith<Pick<FeatureOptions, "groups" | "settings">>();
+const operation = operationsWith<Pick<Services, "groups" | "settings">>();
 
 const CHANGE = { role: "administrator", audit: "by-service" } as const;
 const PATH = "/api/v1/groups/:name/handovers/:collection";

@@ -1,15 +1,26 @@
 /** Groups as users see them. `federation/groups` makes their decisions. */
 
 import { titleOf } from "../../../federation/names/collection-names.ts";
-import type { Core, Feature } from "../../feature.ts";
+import { type Core, defineFeature } from "../../feature.ts";
 import type { LocalFacts } from "../copies/local-facts.ts";
 import { createGroupMetrics } from "./metrics.ts";
+import { NEEDS } from "./needs.ts";
+import type { GroupService } from "./service.ts";
 import { groupService, type LoadedGroups } from "./service.ts";
 
 type Needs = Pick<Core, "nodeId" | "ownIds" | "peers" | "registry" | "services">;
 
-export const GROUPS = {
+declare module "../../primary-services.ts" {
+  interface PrimaryServices {
+    readonly groups: GroupService;
+  }
+}
+
+export const GROUPS = defineFeature({
+  needs: NEEDS,
+  operations: { group: async () => (await import("./operations.ts")).GROUP_OPERATIONS },
   pages: async () => [(await import("./routes.ts")).groupRoutes],
+  decisions: { groups: async () => (await import("./decisions.ts")).decisionsOfGroups },
   problems: {
     groups: async ({ groups }, { language }) => {
       const views = groups.views();
@@ -33,4 +44,4 @@ export const GROUPS = {
     createGroupMetrics(registry, groups.views);
     return { services: { groups } };
   },
-} satisfies Feature;
+});

@@ -19,12 +19,12 @@ import { type Call, operationsWith, type Previewed } from "../../../operations/o
 import { entryOf, Named, NoInput, NoResult, OwnerSchema } from "../../../operations/setting-operations.ts";
 import { siteHandoverNotes } from "../../collect/sites/records/handover-notes.ts";
 import { erasedNote } from "../../curate/takedowns/content-effects.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 import { ADOPTION_OPERATIONS } from "./adoption-operations.ts";
 import { HANDOVER_OPERATIONS } from "./handover-operations.ts";
 
-type Needs = Pick<FeatureOptions, "groups" | "settings">;
-const operation = operationsWith<Needs, Needs & Pick<FeatureOptions, "backups">>();
+type Needs = Pick<Services, "groups" | "settings">;
+const operation = operationsWith<Needs, Needs & Pick<Services, "backups">>();
 
 const GroupSchema = Type.Object({
   ...GroupViewSchema.properties,

@@ -1,5 +1,5 @@
 /** `/_groups` and `/_group`: administrators found, join, oversee and leave groups. */
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import { SettingsError } from "../../../archive/errors.ts";
@@ -20,10 +20,11 @@ import { hasEffects } from "../../curate/change-previews/effect-items.ts";
 import { REVIEW, type Review } from "../../curate/change-previews/pages.ts";
 import { sendReview } from "../../curate/change-previews/send-review.ts";
 import { COLLECTION_OPERATIONS } from "../../curate/collection-settings/operations.ts";
-import type { FeatureOptions } from "../../options.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { GROUP_ACTIONS, type GroupAction } from "./action-forms.ts";
 import { APPROVE_PREFIX, type Fields, type FormState, type Refusal, sentChoices } from "./forms.ts";
 import { adoptionOffer, type GroupPage, groupPage } from "./group-page.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { GROUP_OPERATIONS } from "./operations.ts";
 import { groupsPage, joinPage } from "./pages.ts";
 import { GROUP_PATH, GROUPS_PATH, groupPath } from "./paths.ts";
@@ -42,7 +43,7 @@ const Decision = Type.Object({
 
 type Refused = Omit<FormState, "formToken">;
 
-export const groupRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const groupRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { groups, settings } = options;
   const route = formRoute(ADMINISTRATION, { body: Form });
 
@@ -93,7 +94,7 @@ export const groupRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app
     }
   };
 
-  const card = { texts: GROUP_TEXTS, section: "partners", related: [GROUP_PATH], rank: "first" } as const;
+  const card = { texts: GROUP_TEXTS, section: "partners", position: 70, related: [GROUP_PATH], rank: "first" } as const;
   app.get(GROUPS_PATH, pageRoute({ ...ADMINISTRATION, card }), (_request, reply) => sendList(reply));
 
   app.get(GROUP_PATH, pageRoute(ADMINISTRATION, { querystring: Query }), ({ query }, reply) =>
@@ -236,9 +237,9 @@ export const groupRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app
       return sendReview(reply, { effects, question, subject, alternatives, back: groupPath(name) });
     }),
   );
-};
+});
 
-const operationOf = (action: GroupAction): AnyOperation<FeatureOptions> =>
+const operationOf = (action: GroupAction): AnyOperation<FeatureNeeds> =>
   GROUP_OPERATIONS[GROUP_ACTIONS[action].operation];
 
 const offerOf = ({ name = "", offered: collection = "", newOwner: member = "" }: Fields) => ({

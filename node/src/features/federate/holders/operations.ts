@@ -4,9 +4,11 @@ import Type from "typebox";
 import { NodeIdSchema } from "../../../contract/documents/documents.ts";
 import { ADMISSION_PROBLEMS, CollectionHoldersSchema } from "../../../model/collections/collection-holders.ts";
 import { OperationError } from "../../../operations/errors.ts";
-import { adminOf } from "../../../operations/operation.ts";
+import { adminOf, operationsWith } from "../../../operations/operation.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";
-import { operation } from "../../declare.ts";
+import type { FeatureNeeds } from "./needs.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 const PATH = "/api/v1/collections/:name/holders";
 /** A report can read the index rows of thousands of files. */

@@ -3,10 +3,10 @@ import { copiesPath } from "../../../web/ui/paths.ts";
 import { naming } from "../../../web/ui/slots.ts";
 import type { StateItem } from "../../operate/status/archive-state.ts";
 import type { ProblemSource } from "../../operate/status/problems.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 import { COPY_TEXTS } from "../copies/map-items.ts";
 
-type Needs = Pick<FeatureOptions, "collectionHolders" | "collectionList">;
+type Needs = Pick<Services, "collectionHolders" | "collectionList">;
 
 export const holderProblems: ProblemSource<Needs> = ({ collectionHolders, collectionList }, { language }) => {
   const { title, holders: t } = COPY_TEXTS[language];

@@ -10,11 +10,15 @@ import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
-import { call } from "../../calls.ts";
+import { callsOf } from "../../calls.ts";
 import { collectionSettingsPath } from "../../curate/collection-settings/pages.ts";
 import { trustedPeers } from "../../curate/collection-settings/trusted-peers.ts";
-import type { Routes } from "../../feature.ts";
+import { onPrimary } from "../../member-routes.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { HOLDER_OPERATIONS } from "./operations.ts";
 import { HOLDERS_PATH, type HoldersPage, holdersPage, holdersPath } from "./pages.ts";
+
+const { call } = callsOf(HOLDER_OPERATIONS);
 
 const Query = Type.Object({ name: CollectionName, admitted: Type.Optional(Type.String({ maxLength: 64 })) });
 const Form = Type.Object({ name: CollectionName, peer: NodeIdSchema });
@@ -24,7 +28,7 @@ interface Result extends Pick<HoldersPage, "problem"> {
   readonly admitted?: string | undefined;
 }
 
-export const holderPageRoutes: Routes = async (app, options) => {
+export const holderPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { access, callerOf, collectionHolders, federation } = options;
   const show = async (reply: FastifyReply, name: string, { admitted, ...result }: Result) => {
     const { request } = reply;
@@ -61,4 +65,4 @@ export const holderPageRoutes: Routes = async (app, options) => {
     }
     return reply.redirect(`${holdersPath(name)}&admitted=${peer}`, 303);
   });
-};
+});

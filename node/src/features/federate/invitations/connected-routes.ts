@@ -1,16 +1,17 @@
 /** `/connected`: the first steps with a new peer, which are a joint search and mirrors of its collections. */
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+
 import Type from "typebox";
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
 import { pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
-import type { FeatureOptions } from "../../options.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { offersOf, offersView } from "../mirrors/offer-routes.ts";
 import { connectedPage } from "./connected-page.ts";
+import type { FeatureNeeds } from "./needs.ts";
 
 const Id = Type.Object({ id: Type.String({ maxLength: 1_000 }) });
 
-export const connectedRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const connectedRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { federation, invitations } = options;
 
   app.get("/connected", pageRoute(ADMINISTRATION, { querystring: Id }), async (request, reply) => {
@@ -21,4 +22,4 @@ export const connectedRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async 
     const page = { ...offersView(request, options), ...offers, isAlive: invitations.isConnected(id) };
     return sendPage(reply, (language) => connectedPage(page, language));
   });
-};
+});

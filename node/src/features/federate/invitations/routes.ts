@@ -7,10 +7,12 @@ import { InvitationError, readPeerInvitation } from "../../../federation/invitat
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
-import { call, previewCall } from "../../calls.ts";
+import { callsOf } from "../../calls.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { sendReview } from "../../curate/change-previews/send-review.ts";
-import type { Routes } from "../../feature.ts";
+import { onPrimary } from "../../member-routes.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { INVITATION_OPERATIONS } from "./operations.ts";
 import {
   connectedPath,
   INVITATION_TEXTS,
@@ -20,6 +22,8 @@ import {
   sentInvitation,
 } from "./pages.ts";
 
+const { call, previewCall } = callsOf(INVITATION_OPERATIONS);
+
 const Short = Type.String({ maxLength: 1_000 });
 const Invite = Type.Record(Type.String(), Short);
 const Pasted = Type.Object({
@@ -28,7 +32,7 @@ const Pasted = Type.Object({
 });
 const Id = Type.Object({ id: Short });
 
-export const invitationPageRoutes: Routes = async (app, options) => {
+export const invitationPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { invitations } = options;
 
   const sendList = (reply: FastifyReply, view: Pick<InvitationsPage, "created" | "refusal" | "typed"> = {}) => {
@@ -63,7 +67,7 @@ export const invitationPageRoutes: Routes = async (app, options) => {
     "/invitations",
     pageRoute({
       ...ADMINISTRATION,
-      card: { texts: INVITATION_TEXTS, section: "partners", rank: "advanced", related: ["/connected"] },
+      card: { texts: INVITATION_TEXTS, section: "partners", position: 30, rank: "advanced", related: ["/connected"] },
     }),
     (_request, reply) => sendList(reply),
   );
@@ -106,7 +110,7 @@ export const invitationPageRoutes: Routes = async (app, options) => {
       return sendPreview(reply.code(400), text, name, refusalOf(error));
     }
   });
-};
+});
 
 /** @throws the error itself, if it is of another kind */
 function refusalOf(error: unknown): InvitationError {

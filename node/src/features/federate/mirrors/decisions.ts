@@ -4,12 +4,12 @@ import type { MirrorStatus } from "../../../contract/reports/mirror-status.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { mirrorPath } from "../../../web/ui/paths.ts";
 import type { Decision, DecisionSource } from "../../operate/decisions/decision.ts";
-import type { FeatureOptions } from "../../options.ts";
 import { consentDecision } from "./consent-items.ts";
 import { findingOf, type MirrorNames, mirrorNames } from "./finding-items.ts";
 import { MIRROR_TEXTS } from "./forms.ts";
+import type { FeatureNeeds } from "./needs.ts";
 
-export const mirrorDecisions: DecisionSource<FeatureOptions> = async (needs, { nameOf, language, signal }) => {
+export const mirrorDecisions: DecisionSource<FeatureNeeds> = async (needs, { nameOf, language, signal }) => {
   const names = mirrorNames(needs.federation.names.of, nameOf);
   return (await needs.mirrors.list(signal, false)).flatMap(({ status, entry }) => {
     const consents = status.pending.map((change) => consentDecision(status, change, names, language));

@@ -9,10 +9,10 @@ import type { PartnerEffect } from "../../../model/collections/effects.ts";
 import type { Call, Previewed, Removal } from "../../../operations/operation.ts";
 import { minutesNotes, shownEffects } from "../../curate/change-previews/shown-effects.ts";
 import { combined, erasedNote } from "../../curate/takedowns/content-effects.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 
 export type MirrorEffectNeeds = Pick<
-  FeatureOptions,
+  Services,
   "access" | "backups" | "collections" | "federation" | "mirrors" | "mirrorStates" | "settings" | "withdrawnPages"
 >;
 

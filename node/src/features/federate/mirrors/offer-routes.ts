@@ -1,5 +1,5 @@
 /** `/mirrors/offers` and `/mirror/new`: administrators see what peers offer, and add mirrors. */
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+
 import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import { NodeIdSchema } from "../../../contract/documents/documents.ts";
@@ -10,8 +10,10 @@ import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { perform } from "../../../web/requests/perform.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { mirrorPath } from "../../../web/ui/paths.ts";
-import type { FeatureOptions } from "../../options.ts";
+import { onPrimary } from "../../member-routes.ts";
+import type { Services } from "../../services.ts";
 import { sentFields } from "./forms.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { newMirrorPage, OFFERS_PATH, type OffersView, offersPage, type PeerOffers } from "./offers-page.ts";
 import { MIRROR_OPERATIONS } from "./operations.ts";
 import { saveTyped } from "./refusals.ts";
@@ -24,7 +26,7 @@ const PEERS_PER_PAGE = 20;
 /** One peer must not hold up the page. */
 const OFFERS_MS = 5_000;
 
-export const mirrorOfferRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const mirrorOfferRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { federation } = options;
 
   const Offset = Type.Object({ offset: Type.Optional(Type.Integer({ minimum: 0 })) });
@@ -54,13 +56,13 @@ export const mirrorOfferRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asyn
     const page = { ...offersView(request, options), ...mirror, fields, refusal };
     return sendPage(reply.code(400), (language) => newMirrorPage(page, language));
   });
-};
+});
 
-export function offersView({ formToken }: FastifyRequest, { federation }: FeatureOptions): OffersView {
+export function offersView({ formToken }: FastifyRequest, { federation }: Pick<Services, "federation">): OffersView {
   return { peerName: federation.names.of, mayAdd: federation.settings.allowsUserEntries, formToken };
 }
 
-export async function offersOf({ mirrors }: FeatureOptions, nodeId: string): Promise<PeerOffers> {
+export async function offersOf({ mirrors }: Pick<Services, "mirrors">, nodeId: string): Promise<PeerOffers> {
   const signal = AbortSignal.timeout(OFFERS_MS);
   try {
     return { nodeId, offers: await unlessAborted(mirrors.offers(nodeId, signal), signal) };

@@ -11,7 +11,7 @@ import type { ListedMirror } from "../../../federation/mirrors/follow/mirrors.ts
 import type { MirrorFiles } from "../../../federation/sync/mirrors/mirror-source.ts";
 import { type Call, operationsWith } from "../../../operations/operation.ts";
 import { Named, NoInput, NoResult, OwnerSchema } from "../../../operations/setting-operations.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 import { knownPeer } from "../peers/operations.ts";
 import {
   changeEffects,
@@ -23,7 +23,7 @@ import {
 } from "./effects.ts";
 import { withoutUnchangedRules } from "./shown-status.ts";
 
-type Needs = Pick<FeatureOptions, "federation" | "mirrors" | "mirrorFiles" | "settings">;
+type Needs = Pick<Services, "federation" | "mirrors" | "mirrorFiles" | "settings">;
 const operation = operationsWith<Needs, MirrorEffectNeeds>();
 
 interface MirrorRow extends ListedMirror {

@@ -1,6 +1,5 @@
 /** `/mirrors` and `/mirror`: administrators follow, change, adopt and remove mirrors, and give their consent. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import type { ListedMirror } from "../../../federation/mirrors/follow/mirrors.ts";
@@ -15,11 +14,11 @@ import { collectionPath, mirrorPath } from "../../../web/ui/paths.ts";
 import { hasEffects } from "../../curate/change-previews/effect-items.ts";
 import { REVIEW, type Review } from "../../curate/change-previews/pages.ts";
 import { sendOutcome, sendReview } from "../../curate/change-previews/send-review.ts";
-import { readDecisions } from "../../operate/decisions/sources.ts";
-import type { FeatureOptions } from "../../options.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { groupPath } from "../groups/paths.ts";
 import { mirrorNames } from "./finding-items.ts";
 import { MIRROR_TEXTS, type MirrorRefusal, sentFields } from "./forms.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { MirrorForm } from "./offer-routes.ts";
 import { MIRROR_OPERATIONS } from "./operations.ts";
 import { type MirrorPage, mirrorPage, mirrorsPage } from "./pages.ts";
@@ -30,7 +29,7 @@ const Consent = Type.Object({ ...Named.properties, id: Type.String({ maxLength: 
 const Adoption = Type.Object({ ...Named.properties, confirmed: Type.Literal("true") });
 const Removal = Type.Object({ ...Named.properties, deleteFiles: Type.Optional(Type.Literal("true")) });
 
-export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const mirrorPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { mirrors, access, callerOf } = options;
   const list = (reply: FastifyReply) => mirrors.list(requestSignal(reply.request));
   const viewOf = async (reply: FastifyReply, shown: readonly ListedMirror[]) => {
@@ -51,7 +50,7 @@ export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
   const sendMirror = async (reply: FastifyReply, name: string, refused: Pick<MirrorPage, "refusal" | "typed"> = {}) => {
     const mirror = (await list(reply)).find(({ status }) => status.name === name);
     if (mirror === undefined) return sendList(reply.code(404), { code: "MIRROR_UNKNOWN", details: { name } });
-    const all = await readDecisions(options, reply.request);
+    const all = await options.readDecisions(reply.request);
     const group = mirror.entry?.value.placed?.group;
     const decisions = all.decisions.filter(({ path, kind, member, needsPage }) =>
       path === mirrorPath(name)
@@ -78,7 +77,10 @@ export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
 
   app.get(
     "/mirrors",
-    pageRoute({ ...ADMINISTRATION, card: { texts: MIRROR_TEXTS, section: "partners", related: ["/mirror"] } }),
+    pageRoute({
+      ...ADMINISTRATION,
+      card: { texts: MIRROR_TEXTS, section: "partners", position: 50, related: ["/mirror"] },
+    }),
     (_request, reply) => sendList(reply),
   );
 
@@ -146,4 +148,4 @@ export const mirrorRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (ap
     const removal = { name, files: deleteFiles ? "delete" : "keep" } as const;
     return act(reply, name, "/mirrors", () => perform(options, request, MIRROR_OPERATIONS["mirror-remove"], removal));
   });
-};
+});

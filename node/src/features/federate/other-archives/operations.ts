@@ -8,11 +8,12 @@ import { PeerRowSchema } from "../../../federation/settings/peer-rows.ts";
 import { operationsWith } from "../../../operations/operation.ts";
 import { entryRemoved } from "../../../operations/preview.ts";
 import { OwnerSchema } from "../../../operations/setting-operations.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 import { typedFields } from "../peers/schemas.ts";
+import type { FeatureNeeds } from "./needs.ts";
 
 /** A stopped node has no clients for `otherArchives`. */
-interface Needs extends Partial<Pick<FeatureOptions, "otherArchives">> {
+interface Needs extends Partial<Pick<Services, "otherArchives">> {
   readonly federation: FederationEditors;
 }
 
@@ -106,7 +107,7 @@ export const OTHER_ARCHIVE_OPERATIONS = {
     audit: (_input, entry) => changeOf("remove-other-archive", entry),
     http: { route: "DELETE /api/v1/other-archives/:id", status: 204 },
   }),
-  "other-archive-check": operationsWith<FeatureOptions>().readOnly({
+  "other-archive-check": operationsWith<FeatureNeeds>().readOnly({
     summary: "Send a test request to a Memento or CDX archive",
     input: OfArchive,
     output: RowSchema,

@@ -6,12 +6,16 @@ import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { shownOwner } from "../../../web/ui/entries.ts";
-import { call, previewCall } from "../../calls.ts";
+import { callsOf } from "../../calls.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { sendReview } from "../../curate/change-previews/send-review.ts";
-import type { Routes } from "../../feature.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { refusalOf } from "../peers/refusals.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { OTHER_ARCHIVE_OPERATIONS } from "./operations.ts";
 import { type OtherArchivesPage, otherArchivesPage, PATHS, TEXTS } from "./pages.ts";
+
+const { call, previewCall } = callsOf(OTHER_ARCHIVE_OPERATIONS);
 
 const Text = Type.String({ maxLength: 4096 });
 const Optional = Type.Optional(Text);
@@ -24,7 +28,7 @@ const Added = Type.Object({
 });
 const Action = Type.Object({ key: Text, do: Type.Enum(["add", "check", "suspend", "resume", "remove"]) });
 
-export const otherArchivePageRoutes: Routes = async (app, options) => {
+export const otherArchivePageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { federation, otherArchives } = options;
 
   const show = (reply: FastifyReply, view: Pick<OtherArchivesPage, "typed" | "refusal" | "checked"> = {}) => {
@@ -45,7 +49,7 @@ export const otherArchivePageRoutes: Routes = async (app, options) => {
 
   app.get(
     PATHS.list,
-    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "partners", rank: "advanced" } }),
+    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "partners", position: 40, rank: "advanced" } }),
     (_request, reply) => show(reply),
   );
 
@@ -75,4 +79,4 @@ export const otherArchivePageRoutes: Routes = async (app, options) => {
     });
     return show(reply.code(refusal === undefined ? 200 : 400), { checked, refusal });
   });
-};
+});

@@ -46,7 +46,7 @@ const UNTRUSTED = "untrusted";
 const RETAINS = { perSecond: 20, burst: 200 };
 const Params = Type.Object({ hash: Hash });
 
-export const copiesRoutes: FastifyPluginAsyncTypebox<CopiesRoutesOptions> = async (app, options) => {
+export const keptCopiesRoutes: FastifyPluginAsyncTypebox<CopiesRoutesOptions> = async (app, options) => {
   const { keeping, monotonicMs } = options;
   requireStore(app, options);
   const audits = new TokenBuckets(AUDITS, monotonicMs);

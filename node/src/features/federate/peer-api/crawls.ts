@@ -15,7 +15,7 @@ export interface CrawlRoutesOptions {
 
 const Params = Type.Object({ campaign: Hash });
 
-export const crawlRoutes: FastifyPluginAsyncTypebox<CrawlRoutesOptions> = async (app, { callerOf, progress }) => {
+export const sharedCrawlRoutes: FastifyPluginAsyncTypebox<CrawlRoutesOptions> = async (app, { callerOf, progress }) => {
   app.get(
     `${FEDERATION_PATH}${SHARED_CRAWL.path}/:campaign`,
     {

@@ -83,7 +83,7 @@ const Reply = Type.Object({
   revocations: Type.Optional(Type.Array(Type.Unsafe<unknown>({ description: "Identities that their owners revoked" }))),
 });
 
-export const peersRoutes: FastifyPluginAsyncTypebox<PeersRoutesOptions> = async (app, options) => {
+export const gossipRoutes: FastifyPluginAsyncTypebox<PeersRoutesOptions> = async (app, options) => {
   const response = { 200: Reply, ...ProblemReplies };
   // The page is text already: records pass through unchanged.
   const serializerCompiler = () => JSON.stringify;

@@ -5,10 +5,10 @@ import { peerPath } from "../../../web/ui/paths.ts";
 import type { Choice, Decision, DecisionSource } from "../../operate/decisions/decision.ts";
 import { STATE_TEXTS } from "../../operate/status/archive-state.ts";
 import { applicantsOf, SHOWN_APPLICANTS } from "../../operate/status/federation-items.ts";
-import type { FeatureOptions } from "../../options.ts";
 import { PEER_TEXTS } from "./forms.ts";
+import type { FeatureNeeds } from "./needs.ts";
 
-export const peerDecisions: DecisionSource<FeatureOptions> = ({ archiveState, federation, settings }, { language }) => {
+export const peerDecisions: DecisionSource<FeatureNeeds> = ({ archiveState, federation, settings }, { language }) => {
   const t = PEER_TEXTS[language];
   const shown = applicantsOf(archiveState()).slice(0, SHOWN_APPLICANTS);
   return shown.map(({ nodeID: nodeId }): Decision => {

@@ -7,12 +7,12 @@ import type { CollectionHolder } from "../../../model/collections/collection-hol
 import type { EffectNote, PartnerEffect } from "../../../model/collections/effects.ts";
 import type { Previewed } from "../../../operations/operation.ts";
 import { confirmedBy } from "../../curate/takedowns/content-effects.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { FeatureNeeds } from "./needs.ts";
 
 type Standing = "blocked" | "refused" | "untrusted" | "unknown";
 
 export async function peerEffects(
-  needs: FeatureOptions,
+  needs: FeatureNeeds,
   change: "block" | "remove",
   anyId: string,
   signal: AbortSignal,
@@ -60,7 +60,7 @@ function standingWithoutEntry(trust: TrustDocument | undefined): Standing {
 
 /** @returns `undefined` if its mirror goes on as before */
 async function atHolder(
-  { collectionHolders, withdrawnPages }: FeatureOptions,
+  { collectionHolders, withdrawnPages }: FeatureNeeds,
   entry: CollectionConfig,
   { nodeId, state }: CollectionHolder,
   standing: Standing,

@@ -11,17 +11,18 @@ import { type PeerRow, PeerRowSchema } from "../../../federation/settings/peer-r
 import { PeerCheckSchema } from "../../../model/peers/peer-check-result.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { type Call, operationsWith } from "../../../operations/operation.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 import { peerEffects } from "./effects.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { ChangedPeerSchema, OfPeer, PeerFieldsSchema, PeerViewSchema, SavedPeerSchema } from "./schemas.ts";
 
 /** A stopped node has these too. */
-interface Needs extends Pick<FeatureOptions, "nodeId"> {
-  readonly federation: FederationEditors & Pick<FeatureOptions["federation"], "identify">;
+interface Needs extends Pick<Services, "nodeId"> {
+  readonly federation: FederationEditors & Pick<Services["federation"], "identify">;
 }
 type Peer = Static<typeof OfPeer>;
 
-const operation = operationsWith<Needs, FeatureOptions>();
+const operation = operationsWith<Needs, FeatureNeeds>();
 
 /** Leaves out the state of the connection, which changes by itself. */
 function stored({ federation: { peers } }: Needs, { nodeId }: { readonly nodeId?: string | undefined }): unknown {
@@ -151,7 +152,7 @@ export const PEER_OPERATIONS = {
     description: "It is then trusted only if it was before.",
     http: { route: "DELETE /api/v1/peers/:nodeId/block", status: 204 },
   }),
-  "peer-check": operationsWith<FeatureOptions>().readOnly({
+  "peer-check": operationsWith<FeatureNeeds>().readOnly({
     summary: "Test the connection to a peer step by step",
     input: Type.Object({
       subject: Type.String({

@@ -11,15 +11,18 @@ import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { peerPath } from "../../../web/ui/paths.ts";
-import { call, previewCall } from "../../calls.ts";
+import { callsOf } from "../../calls.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { sendReview } from "../../curate/change-previews/send-review.ts";
-import type { Routes } from "../../feature.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { readFederationState } from "../../operate/status/read-state.ts";
-import type { FeatureOptions } from "../../options.ts";
 import { PEER_TEXTS, type Refusal } from "./forms.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { PEER_OPERATIONS } from "./operations.ts";
 import { confirmationPage, type FormState, type PeerPage, peerPage, peersPage } from "./pages.ts";
 import { refusalFor, refusalOf } from "./refusals.ts";
+
+const { call, previewCall } = callsOf(PEER_OPERATIONS);
 
 const Text = Type.String({ maxLength: 20_000 });
 const Optional = Type.Optional(Text);
@@ -49,7 +52,7 @@ const BAD_ADDRESS: Refusal = {
 
 type Refused = Pick<FormState, "typed" | "refusal">;
 
-export const peerRoutes: Routes = async (app, options) => {
+export const peerPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const change = ({ request }: FastifyReply, nodeId: string, fields: PeerFields) =>
     refusalOf(() => call(options, request, "peer-set", { nodeId, fields }));
   const finish = (reply: FastifyReply, refused: Refused) =>
@@ -57,7 +60,10 @@ export const peerRoutes: Routes = async (app, options) => {
 
   app.get(
     "/peers",
-    pageRoute({ ...ADMINISTRATION, card: { texts: PEER_TEXTS, section: "partners", related: ["/peer"] } }),
+    pageRoute({
+      ...ADMINISTRATION,
+      card: { texts: PEER_TEXTS, section: "partners", position: 20, related: ["/peer"] },
+    }),
     (_request, reply) => sendPeers(reply, options),
   );
 
@@ -125,9 +131,9 @@ export const peerRoutes: Routes = async (app, options) => {
     if (refusal === undefined) return reply.redirect(`${peerPath(nodeId)}&saved`, 303);
     return sendPeer(reply.code(400), options, nodeId, { typed, refusal });
   });
-};
+});
 
-async function readPeers(reply: FastifyReply, options: FeatureOptions) {
+async function readPeers(reply: FastifyReply, options: FeatureNeeds) {
   const { peers, settings } = options.federation;
   return {
     state: await readFederationState(options),
@@ -137,7 +143,7 @@ async function readPeers(reply: FastifyReply, options: FeatureOptions) {
   };
 }
 
-async function sendPeers(reply: FastifyReply, options: FeatureOptions, refused: Refused = {}): Promise<FastifyReply> {
+async function sendPeers(reply: FastifyReply, options: FeatureNeeds, refused: Refused = {}): Promise<FastifyReply> {
   const { address, tunnelAddress, settings, names } = options.federation;
   const own = {
     address: address(),
@@ -151,7 +157,7 @@ async function sendPeers(reply: FastifyReply, options: FeatureOptions, refused: 
 
 async function sendPeer(
   reply: FastifyReply,
-  options: FeatureOptions,
+  options: FeatureNeeds,
   nodeId: string,
   view: Refused & Partial<Pick<PeerPage, "isSaved" | "check">>,
 ): Promise<FastifyReply> {
@@ -164,7 +170,7 @@ async function sendPeer(
 /** Asks the archive at the address for its node id. It is not trusted before the administrator has confirmed that id. */
 async function sendConfirmation(
   reply: FastifyReply,
-  options: FeatureOptions,
+  options: FeatureNeeds,
   address: string,
   typed: NonNullable<FormState["typed"]>,
 ): Promise<FastifyReply> {

@@ -8,10 +8,10 @@ import type { FederationEditors } from "../../../federation/settings/editors.ts"
 import type { RelayFields, RelayState } from "../../../federation/settings/relay-editor.ts";
 import { type Call, operationsWith } from "../../../operations/operation.ts";
 import { OwnerSchema } from "../../../operations/setting-operations.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 
 /** A stopped node has no `relayedPeers`. */
-interface Needs extends Partial<Pick<FeatureOptions, "relayedPeers">> {
+interface Needs extends Partial<Pick<Services, "relayedPeers">> {
   readonly federation: FederationEditors;
 }
 

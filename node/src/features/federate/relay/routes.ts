@@ -6,17 +6,21 @@ import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { shownOwner } from "../../../web/ui/entries.ts";
-import { call } from "../../calls.ts";
-import type { Routes } from "../../feature.ts";
+import { callsOf } from "../../calls.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { refusalOf } from "../peers/refusals.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { RELAY_OPERATIONS } from "./operations.ts";
 import { type RelayPage, relayPage, TEXTS } from "./pages.ts";
+
+const { call } = callsOf(RELAY_OPERATIONS);
 
 const Form = Type.Object({
   enabled: Type.Optional(Type.String()),
   bandwidth: Type.Optional(Type.String({ maxLength: 64 })),
 });
 
-export const relayPageRoutes: Routes = async (app, options) => {
+export const relayPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const show = (reply: FastifyReply, refused?: RelayPage["refused"]) => {
     const state = options.federation.relay.state();
     const page = {
@@ -30,7 +34,7 @@ export const relayPageRoutes: Routes = async (app, options) => {
 
   app.get(
     "/relay",
-    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "partners", rank: "advanced" } }),
+    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "partners", position: 80, rank: "advanced" } }),
     async (_request, reply) => show(reply),
   );
 
@@ -43,4 +47,4 @@ export const relayPageRoutes: Routes = async (app, options) => {
     }
     return reply.redirect("/relay", 303);
   });
-};
+});

@@ -6,12 +6,12 @@ import type { FederationEditors } from "../../../federation/settings/editors.ts"
 import { POLICY_FIELDS, policyFieldsOf } from "../../../model/input/policy-fields.ts";
 import { operationsWith } from "../../../operations/operation.ts";
 import { NoResult, OwnerSchema } from "../../../operations/setting-operations.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 import { typedFields } from "../peers/schemas.ts";
 import { PolicyRowSchema, policyRows, stoppedPeerRow } from "./policy-rows.ts";
 
 /** A stopped node has no progress, and does not know the collections of its configuration file. */
-interface Needs extends Partial<Pick<FeatureOptions, "policyProgress" | "collectionList">> {
+interface Needs extends Partial<Pick<Services, "policyProgress" | "collectionList">> {
   readonly federation: FederationEditors;
 }
 

@@ -6,27 +6,30 @@ import { policyWith } from "../../../federation/settings/policy-editor.ts";
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
-import { call, previewCall } from "../../calls.ts";
+import { callsOf } from "../../calls.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { sendReview } from "../../curate/change-previews/send-review.ts";
-import type { Routes } from "../../feature.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { readFederationState } from "../../operate/status/read-state.ts";
-import type { FeatureOptions } from "../../options.ts";
 import type { Refusal } from "../peers/forms.ts";
 import { refusalOf } from "../peers/refusals.ts";
 import { POLICY_TEXTS, sentFields } from "./forms.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { POLICY_OPERATIONS } from "./operations.ts";
 import { type PoliciesPage, type PolicyPage, policiesPage, policyPage } from "./pages.ts";
+
+const { call, previewCall } = callsOf(POLICY_OPERATIONS);
 
 const Name = Type.String({ maxLength: 1_000 });
 const Named = Type.Object({ name: Name });
 const Form = Type.Record(Type.String(), Type.String({ maxLength: 10_000 }));
 
-export const policyRoutes: Routes = async (app, options) => {
+export const policyRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   app.get(
     "/policies",
     pageRoute({
       ...ADMINISTRATION,
-      card: { texts: POLICY_TEXTS, section: "partners", rank: "advanced", related: ["/policy"] },
+      card: { texts: POLICY_TEXTS, section: "partners", position: 60, rank: "advanced", related: ["/policy"] },
     }),
     (_request, reply) => sendPolicies(reply, options),
   );
@@ -61,9 +64,9 @@ export const policyRoutes: Routes = async (app, options) => {
     const refusal = await refusalOf(() => call(options, request, "policy-remove", { name }));
     return refusal === undefined ? reply.redirect("/policies", 303) : sendPolicies(reply.code(400), options, refusal);
   });
-};
+});
 
-async function readPolicies(options: FeatureOptions): Promise<PoliciesPage> {
+async function readPolicies(options: FeatureNeeds): Promise<PoliciesPage> {
   const { settings, peers, names } = options.federation;
   const approved = peers.list().filter(({ admission }) => admission === "approved");
   return {
@@ -74,7 +77,7 @@ async function readPolicies(options: FeatureOptions): Promise<PoliciesPage> {
   };
 }
 
-async function sendPolicies(reply: FastifyReply, options: FeatureOptions, refusal?: Refusal): Promise<FastifyReply> {
+async function sendPolicies(reply: FastifyReply, options: FeatureNeeds, refusal?: Refusal): Promise<FastifyReply> {
   const page = { ...(await readPolicies(options)), refusal };
   return sendPage(reply, (language) => policiesPage(page, language));
 }
@@ -82,7 +85,7 @@ async function sendPolicies(reply: FastifyReply, options: FeatureOptions, refusa
 /** @param name - `undefined` for a new policy */
 async function sendPolicy(
   reply: FastifyReply,
-  options: FeatureOptions,
+  options: FeatureNeeds,
   name: string | undefined,
   refused: Pick<PolicyPage, "typed" | "refusal"> = {},
 ): Promise<FastifyReply> {

@@ -1,8 +1,11 @@
 /** The operation that reads the audit log. */
 
 import Type from "typebox";
+import { operationsWith } from "../../../operations/operation.ts";
 import { NEXT } from "../../../web/responses/paging.ts";
-import { operation } from "../../declare.ts";
+import type { FeatureNeeds } from "./needs.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 const DEFAULT_LIMIT = 100;
 

@@ -1,22 +1,22 @@
 /** `/changes`: the audit log; `/changes.csv` for spreadsheets. */
 
 import { Readable } from "node:stream";
-import type { FastifyPluginAsync } from "fastify";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
 import { pageRoute } from "../../../web/requests/page-routes.ts";
 import { csvLine, csvStart } from "../../../web/responses/csv.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { changesPage, TEXTS } from "./pages.ts";
 
 export interface ChangePagesOptions {
   readonly changes: AuditLogService;
 }
 
-export const changePageRoutes: FastifyPluginAsync<ChangePagesOptions> = async (app, { changes }) => {
+export const changePageRoutes = onPrimary<ChangePagesOptions>(async (app, { changes }) => {
   app.get(
     "/changes",
-    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "monitoring" } }),
+    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "monitoring", position: 50 } }),
     async (_request, reply) => {
       const latest = await changes.latest();
       return sendPage(reply, (language) => changesPage(latest, language));
@@ -29,7 +29,7 @@ export const changePageRoutes: FastifyPluginAsync<ChangePagesOptions> = async (a
       .headers({ "content-disposition": 'attachment; filename="changes.csv"', "cache-control": "no-store" })
       .send(Readable.from(csvOf(changes, csvStart(request.headers)))),
   );
-};
+});
 
 async function* csvOf(changes: AuditLogService, start: string): AsyncGenerator<string, void> {
   yield start + csvLine(["time", "author", "action", "collection", "subject"]);

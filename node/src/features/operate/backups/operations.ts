@@ -14,8 +14,10 @@ import {
 import { DrillReportSchema } from "../../../contract/reports/backup-drill.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { operationsWith } from "../../../operations/operation.ts";
-import { operation } from "../../declare.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
+import type { FeatureNeeds } from "./needs.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 const CANCELLING = {
   output: Type.Object({
@@ -111,7 +113,7 @@ export const BACKUP_OPERATIONS = {
     run: async (needs) => drillsOf(needs).progress,
     http: "GET /api/v1/backups/drill",
   }),
-  "backup-write-lists": operationsWith<Pick<FeatureOptions, "writeFolderLists" | "nodeId" | "changes">>().readOnly({
+  "backup-write-lists": operationsWith<Pick<Services, "writeFolderLists" | "nodeId" | "changes">>().readOnly({
     summary: "Write a README and plain lists of all files into the data folder",
     output: Type.Object({ readme: Type.String({ description: "Its path in the data folder" }) }),
     whenStopped: "lists",
@@ -161,12 +163,12 @@ export const BACKUP_OPERATIONS = {
   }),
 };
 
-function backupsOf({ backups }: FeatureOptions): BackupsOnDemand {
+function backupsOf({ backups }: FeatureNeeds): BackupsOnDemand {
   if (backups === undefined) throw new OperationError("NO_BACKUPS", {});
   return backups;
 }
 
-function drillsOf({ drills }: FeatureOptions): NonNullable<FeatureOptions["drills"]> {
+function drillsOf({ drills }: FeatureNeeds): NonNullable<Services["drills"]> {
   if (drills === undefined) throw new OperationError("NO_BACKUPS", {});
   return drills;
 }

@@ -2,10 +2,12 @@
 
 import Type from "typebox";
 import { text } from "../../../contract/schemas/schema-fields.ts";
+import { operationsWith } from "../../../operations/operation.ts";
 import { listingOf } from "../../../web/ui/details.ts";
 import { html, type Part, plainText } from "../../../web/ui/html.ts";
-import { operation } from "../../declare.ts";
-import { readDecisions } from "./sources.ts";
+import type { FeatureNeeds } from "./needs.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 const ChoiceSchema = Type.Object({
   name: text("Such as `accept`"),
@@ -39,7 +41,7 @@ export const DECISION_OPERATIONS = {
       }),
     }),
     run: async (needs) => {
-      const { decisions, failures } = await readDecisions(needs);
+      const { decisions, failures } = await needs.readDecisions();
       return {
         decisions: decisions.map(({ id, kind, subject, path, happened, follows, details = [], note, choices }) => ({
           ...{ id, kind, subject, path, happened: textOf(happened), follows: textOf(follows) },

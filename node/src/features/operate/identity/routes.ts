@@ -1,5 +1,5 @@
 /** `/identity`: downloads the identity key, encrypted with a passphrase. */
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { authorOf } from "../../../archive/caller.ts";
@@ -7,13 +7,14 @@ import { PASSPHRASE_CHARS } from "../../../contract/identity/identity-export.ts"
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
-import type { FeatureOptions } from "../../options.ts";
+import { onPrimary } from "../../member-routes.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { IDENTITY_PATH, type IdentityPage, identityPage, TEXTS } from "./pages.ts";
 
 const Passphrase = Type.String({ default: "", maxLength: PASSPHRASE_CHARS.max });
 const Form = Type.Object({ passphrase: Passphrase, repeated: Passphrase });
 
-export const identityPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const identityPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { identityExports, changes, callerOf } = options;
   const show = async (reply: FastifyReply, refusal?: IdentityPage["refusal"]) => {
     const { formToken } = reply.request;
@@ -24,7 +25,7 @@ export const identityPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
 
   app.get(
     IDENTITY_PATH,
-    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "settings" } }),
+    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "settings", position: 50 } }),
     async (_request, reply) => show(reply),
   );
 
@@ -40,4 +41,4 @@ export const identityPageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asy
     reply.headers({ "content-disposition": disposition, "cache-control": "no-store" });
     return reply.type("application/x-pem-file").send(text);
   });
-};
+});

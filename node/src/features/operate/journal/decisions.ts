@@ -2,15 +2,16 @@
  * Asks the staff what to do about a damaged journal. The first offer is a repair from replicas and backups. If none of them
  * has an intact copy, the damaged lines are shown, so that a person can review them and accept the damage.
  */
+
 import { catalog } from "../../../web/ui/catalog.ts";
 import { urlText } from "../../../web/ui/elements.ts";
 import { html } from "../../../web/ui/html.ts";
-import type { FeatureOptions } from "../../options.ts";
 import type { Decision, DecisionSource } from "../decisions/decision.ts";
+import type { FeatureNeeds } from "./needs.ts";
 
 const TEXTS = catalog("journal");
 
-export const journalDecisions: DecisionSource<FeatureOptions> = ({ journalFixity }, { language }) => {
+export const journalDecisions: DecisionSource<FeatureNeeds> = ({ journalFixity }, { language }) => {
   const { last, repairFailures } = journalFixity;
   if (last?.damage === undefined) return [];
   const { id, lines, lineCount, differences, differenceCount, hasCatalog } = last.damage;

@@ -1,12 +1,14 @@
 /** The operations on the destinations of notifications. No result has a webhook URL or a password. */
 
 import Type from "typebox";
+import { operationsWith } from "../../../operations/operation.ts";
 import { Named, OwnerSchema, settingOperationsWith } from "../../../operations/setting-operations.ts";
-import { operation } from "../../declare.ts";
-import type { FeatureOptions } from "../../options.ts";
 import { DestinationSchema, EmailSchema, entryAndSecret } from "./destination.ts";
 import { shownEmail } from "./forms.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { DestinationStatusSchema } from "./service.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 const DestinationViewSchema = Type.Object({
   name: DestinationSchema.properties.name,
@@ -16,7 +18,7 @@ const DestinationViewSchema = Type.Object({
   ...DestinationStatusSchema.properties,
 });
 
-const { list, show, save, remove } = settingOperationsWith<FeatureOptions>()({
+const { list, show, save, remove } = settingOperationsWith<FeatureNeeds>()({
   kind: "notifications",
   noun: "destination",
   path: "/api/v1/notifications",

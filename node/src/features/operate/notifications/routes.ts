@@ -7,12 +7,16 @@ import { checkNewEntry, knownEntry, refusalOf, TypedFields } from "../../../web/
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { shownOwner } from "../../../web/ui/entries.ts";
-import { call, previewCall } from "../../calls.ts";
+import { callsOf } from "../../calls.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { sendReview } from "../../curate/change-previews/send-review.ts";
-import type { Routes } from "../../feature.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { DESTINATION_TYPES, destinationOf, valuesOf } from "./forms.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { NOTIFICATION_OPERATIONS } from "./operations.ts";
 import { destinationPage, type NotificationsPage, notificationsPage, TEXTS } from "./pages.ts";
+
+const { call, previewCall } = callsOf(NOTIFICATION_OPERATIONS);
 
 const Action = Type.Object({ key: Type.String(), do: Type.Enum(["test", "remove"]) });
 const querystring = Type.Object({
@@ -20,7 +24,7 @@ const querystring = Type.Object({
   type: Type.Enum(DESTINATION_TYPES, { default: "webhook" }),
 });
 
-export const notificationPageRoutes: Routes = async (app, options) => {
+export const notificationPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { settings, notifications } = options;
   const sendList = (reply: FastifyReply, test?: NotificationsPage["test"]) => {
     const destinations = settings.entries("notifications").map((entry) => ({
@@ -34,7 +38,10 @@ export const notificationPageRoutes: Routes = async (app, options) => {
 
   app.get(
     "/notifications",
-    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "monitoring", related: ["/notification"] } }),
+    pageRoute({
+      ...ADMINISTRATION,
+      card: { texts: TEXTS, section: "monitoring", position: 30, related: ["/notification"] },
+    }),
     async (_request, reply) => sendList(reply),
   );
 
@@ -76,4 +83,4 @@ export const notificationPageRoutes: Routes = async (app, options) => {
     const form = { type: query.type, isNew, values, formToken, refusal };
     return sendPage(reply.code(400), (language) => destinationPage(form, language));
   });
-};
+});

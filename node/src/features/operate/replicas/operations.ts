@@ -2,9 +2,13 @@
  * The operations with which an administrator lets a cut-off primary accept writes again, or a cut-off replica serve readers. With
  * automatic failover, a primary stops writing when it reaches neither the operator nor its successor, the replica that would replace it.
  */
+
 import Type from "typebox";
 import { OperationError } from "../../../operations/errors.ts";
-import { operation } from "../../declare.ts";
+import { operationsWith } from "../../../operations/operation.ts";
+import type { FeatureNeeds } from "./needs.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 export const REPLICA_OPERATIONS = {
   "primary-confirm": operation({

@@ -2,14 +2,11 @@
 
 import { inEnglish } from "../../../web/ui/language.ts";
 import { collectionSettingsPath } from "../../curate/collection-settings/pages.ts";
-import type { FeatureOptions } from "../../options.ts";
 import type { Decision, DecisionSource } from "../decisions/decision.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { RESTORE_PATH, TEXTS } from "./pages.ts";
 
-export const reopeningDecisions: DecisionSource<FeatureOptions> = async (
-  { recovery },
-  { nameOf, language, signal },
-) => {
+export const reopeningDecisions: DecisionSource<FeatureNeeds> = async ({ recovery }, { nameOf, language, signal }) => {
   const t = TEXTS[language];
   const closed = (await recovery.status(signal)).filter(({ isClosed }) => isClosed);
   return closed.map(({ collection: name, problem }): Decision => {
@@ -36,7 +33,7 @@ export const reopeningDecisions: DecisionSource<FeatureOptions> = async (
 };
 
 /** These decisions offer no choices, because only an administrator knows which rules the collections should have. */
-export const newRuleDecisions: DecisionSource<FeatureOptions> = ({ collectionList }, { nameOf, language }) => {
+export const newRuleDecisions: DecisionSource<FeatureNeeds> = ({ collectionList }, { nameOf, language }) => {
   const t = TEXTS[language];
   const closed = collectionList.own().filter(({ name }) => collectionList.needsNewRules(name));
   return closed.map(({ name }): Decision => {

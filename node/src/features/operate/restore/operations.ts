@@ -12,13 +12,13 @@ import { NoInput } from "../../../operations/setting-operations.ts";
 import { shownEffects } from "../../curate/change-previews/shown-effects.ts";
 import { TypedName } from "../../curate/collection-settings/schemas.ts";
 import { atHolders, combined, ofWithdrawnFile } from "../../curate/takedowns/content-effects.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 import { checkNotErased, type ErasedNeeds, type ReasonNeeds, recoveryEffects } from "./recovery-effects.ts";
 
-type Needs = ErasedNeeds & Pick<FeatureOptions, "access" | "recovery" | "identityExports" | "nodeId">;
+type Needs = ErasedNeeds & Pick<Services, "access" | "recovery" | "identityExports" | "nodeId">;
 type PreviewNeeds = Needs &
   ReasonNeeds &
-  Pick<FeatureOptions, "collectionHolders" | "copies" | "collectionList" | "inheritedRules" | "withdrawnPages">;
+  Pick<Services, "collectionHolders" | "copies" | "collectionList" | "inheritedRules" | "withdrawnPages">;
 const operation = operationsWith<Needs, PreviewNeeds>();
 
 const PATH = "/api/v1/collection-restores";

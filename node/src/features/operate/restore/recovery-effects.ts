@@ -8,9 +8,9 @@ import { OperationError } from "../../../operations/errors.ts";
 import type { Call, Previewed } from "../../../operations/operation.ts";
 import { shownEffects } from "../../curate/change-previews/shown-effects.ts";
 import { combined } from "../../curate/takedowns/content-effects.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 
-export type ReasonNeeds = Pick<FeatureOptions, "history" | "withdrawals">;
+export type ReasonNeeds = Pick<Services, "history" | "withdrawals">;
 
 /**
  * The notes for a preview that say why a file was withdrawn: that it was a takedown, and the reason that was given. There are
@@ -24,7 +24,7 @@ export async function reasonNotes({ history, withdrawals }: ReasonNeeds, file: F
   return { notes, canUndo: true };
 }
 
-export type ErasedNeeds = Pick<FeatureOptions, "history" | "erasureStore">;
+export type ErasedNeeds = Pick<Services, "history" | "erasureStore">;
 
 /**
  * Refuses to recover a file from which a page was erased. An erasure replaces the file with a copy that lacks the page, so
@@ -50,7 +50,7 @@ export async function checkNotErased(
 }
 
 export async function recoveryEffects(
-  needs: ReasonNeeds & ErasedNeeds & Pick<FeatureOptions, "access" | "withdrawnPages">,
+  needs: ReasonNeeds & ErasedNeeds & Pick<Services, "access" | "withdrawnPages">,
   { name: collection, files }: { readonly name: string; readonly files?: readonly string[] | undefined },
   { caller, signal }: Call,
 ): Promise<Previewed> {

@@ -1,6 +1,5 @@
 /** `/restore`: rebuilds this archive's collections from their mirrors, and undoes deletions. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type, { type Static } from "typebox";
 import { messageOf } from "../../../contract/coded-error.ts";
@@ -13,12 +12,14 @@ import { perform } from "../../../web/requests/perform.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { CollectionName, Hash } from "../../../web/responses/schemas.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
-import { call } from "../../calls.ts";
+import { callsOf } from "../../calls.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { sendReview } from "../../curate/change-previews/send-review.ts";
 import { spaceIn } from "../../federate/groups/forms.ts";
-import type { FeatureOptions } from "../../options.ts";
+import { GROUP_OPERATIONS } from "../../federate/groups/operations.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { APPROVE_PATH, approvalField, type Rejoined } from "./group-items.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { KEY_FILE_BYTES, RESTORE_OPERATIONS } from "./operations.ts";
 import {
   END_RESTORE_PATH,
@@ -30,6 +31,8 @@ import {
   restorePage,
   TEXTS,
 } from "./pages.ts";
+
+const { call } = callsOf(GROUP_OPERATIONS);
 
 const Query = Type.Object({
   started: Type.Optional(Type.String()),
@@ -49,13 +52,13 @@ const FORM_BYTES = 4 * 1024 ** 2;
 const Ticked = Type.Record(Type.String(), Type.String({ maxLength: 2048 }));
 const RecoverForm = Type.Object({ name: CollectionName, file: Type.Optional(Hash) });
 
-function rejoinedOf({ groups, collectionList }: FeatureOptions): Rejoined {
+function rejoinedOf({ groups, collectionList }: FeatureNeeds): Rejoined {
   const joined = groups.views().filter(({ state }) => state === "Member");
   const named = new Set(collectionList.own().flatMap(({ group }) => group ?? []));
   return { groups: joined, missing: [...named].filter((group) => !joined.some(({ name }) => name === group)) };
 }
 
-export const restorePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const restorePageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { recovery } = options;
   const show = async (reply: FastifyReply, view: Partial<RestorePage>) => {
     const { request } = reply;
@@ -72,7 +75,7 @@ export const restorePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asyn
 
   app.get(
     RESTORE_PATH,
-    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "settings" } }, { querystring: Query }),
+    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "settings", position: 60 } }, { querystring: Query }),
     (request, reply) => show(reply, { isStarted: request.query.started !== undefined, recovered: request.query }),
   );
 
@@ -147,4 +150,4 @@ export const restorePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = asyn
       return reply.redirect(RESTORE_PATH, 303);
     });
   }
-};
+});

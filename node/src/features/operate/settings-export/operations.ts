@@ -1,4 +1,5 @@
 /** The operation that lists the settings of users, from which `kubectl archive export` writes manifests. */
+
 import { isDeepStrictEqual } from "node:util";
 import Type from "typebox";
 import type { CrawlSettings } from "../../../collect/crawl/crawl-service.ts";
@@ -6,9 +7,11 @@ import { type UserSetting, UserSettingSchema } from "../../../contract/admin/use
 import { rulesOf } from "../../../contract/collections/collection-rules.ts";
 import { SETTING_KINDS, type SettingKind, type SettingValue } from "../../../contract/settings/kinds.ts";
 import { isForProvider } from "../../../contract/settings/roles.ts";
+import { operationsWith } from "../../../operations/operation.ts";
 import { hasQuery } from "../../collect/sources/saved-queries.ts";
-import { operation } from "../../declare.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { FeatureNeeds } from "./needs.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 export const USER_SETTING_OPERATIONS = {
   "settings-list": operation.readOnly({
@@ -25,11 +28,11 @@ export const USER_SETTING_OPERATIONS = {
 };
 
 type Shown<K extends SettingKind> = Pick<UserSetting<K>, "value" | "state">;
-type Show<K extends SettingKind> = (value: SettingValue<K>, needs: FeatureOptions) => Shown<K> | Promise<Shown<K>>;
+type Show<K extends SettingKind> = (value: SettingValue<K>, needs: FeatureNeeds) => Shown<K> | Promise<Shown<K>>;
 
 const asStored = <V>(value: V) => ({ value });
 const ineffective = () => ({ state: "ineffective" }) as const;
-const ifAllowed = <V>(value: V, { federation }: FeatureOptions) =>
+const ifAllowed = <V>(value: V, { federation }: FeatureNeeds) =>
   federation.settings.allowsUserEntries ? { value } : ineffective();
 
 /** Each kind has to say whether its entries can hold secrets. */
@@ -72,7 +75,7 @@ const SHOW: { readonly [K in SettingKind]: Show<K> } = {
   translations: asStored,
 };
 
-function entriesOf<K extends SettingKind>(needs: FeatureOptions, kind: K): readonly Promise<UserSetting>[] {
+function entriesOf<K extends SettingKind>(needs: FeatureNeeds, kind: K): readonly Promise<UserSetting>[] {
   const { settings, federation } = needs;
   const isPeer = (key: string) =>
     !federation.settings.allowsUserEntries || federation.settings.peers.some((peer) => peer.key === key);
@@ -85,13 +88,13 @@ function entriesOf<K extends SettingKind>(needs: FeatureOptions, kind: K): reado
     .map(async ({ key, value }) => ({ kind, key, ...(await SHOW[kind](value, needs)) }) as UserSetting);
 }
 
-function invalidEntries({ settings }: FeatureOptions): readonly UserSetting[] {
+function invalidEntries({ settings }: FeatureNeeds): readonly UserSetting[] {
   return settings
     .problems()
     .flatMap(({ kind, key, owner }) => (owner === "user" ? { kind, key, state: "invalid" } : []));
 }
 
-function ofCollections({ collectionList: collections }: FeatureOptions): readonly UserSetting[] {
+function ofCollections({ collectionList: collections }: FeatureNeeds): readonly UserSetting[] {
   return collections.own().flatMap(({ name: key, description: declared = {} }): readonly UserSetting[] => {
     const value = collections.descriptionOf(key);
     const { isFeatured: featured, isSilent: silent, ...texts } = value;
@@ -105,7 +108,7 @@ function ofCollections({ collectionList: collections }: FeatureOptions): readonl
   });
 }
 
-function ofPeers({ peerMarks, federation: { settings } }: FeatureOptions): readonly UserSetting[] {
+function ofPeers({ peerMarks, federation: { settings } }: FeatureNeeds): readonly UserSetting[] {
   const named = settings.peers.flatMap(({ key }): UserSetting | [] => {
     const value = peerMarks.nameOf(key);
     return value === undefined ? [] : { kind: "peerNames", key, value };

@@ -1,6 +1,6 @@
 /** `/manage`: the start page for the archive's staff. */
 
-import type { FastifyPluginAsync, FastifyRequest } from "fastify";
+import type { FastifyRequest } from "fastify";
 import { isShownInLists } from "../../../archive/access.ts";
 import { hasRole } from "../../../archive/caller.ts";
 import { DEFAULT_COLLECTION } from "../../../contract/settings/collections.ts";
@@ -12,16 +12,17 @@ import { sendPage } from "../../../web/responses/send-page.ts";
 import { visibleCampaigns } from "../../collect/campaigns/listed.ts";
 import { visibleCrawls } from "../../collect/crawls/permissions.ts";
 import { trustedPeers } from "../../curate/collection-settings/trusted-peers.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { OnAnyMember, Routes } from "../../member-routes.ts";
 import { otherProblems } from "../decisions/decision-list.ts";
-import { readDecisions } from "../decisions/sources.ts";
 import { byCause } from "../status/cause-items.ts";
 import { expiresSoon } from "../tokens/expiry.ts";
 import { firstSteps } from "./first-steps.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { managePage } from "./pages.ts";
 
-export const managePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, options) => {
-  const { logins, callerOf, isPrimary } = options;
+export const managePageRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, options) => {
+  const { logins, callerOf } = options;
+  const all = options.primary && { ...options, ...options.primary };
   // Only the primary can count what needs attention.
   const route = pageRoute({ role: "reader", in: "any-collection", runsOn: "primary-if-reachable" });
   app.get("/manage", route, async (request, reply) => {
@@ -30,11 +31,10 @@ export const managePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, 
     const token = tokenId === undefined ? undefined : logins.tokens.valid(tokenId);
     const isAdministrator = hasRole(callerOf(request), "administrator");
     // Users must be able to log out even when a part of the node fails.
-    const hasOverview = isAdministrator && isPrimary;
-    const overview = hasOverview ? await readOverview(request, options).catch(() => undefined) : undefined;
+    const overview = all && isAdministrator ? await readOverview(request, all).catch(() => undefined) : undefined;
     const pages = viewer.kind === "user" ? viewer.pages : [];
-    const hasCrawls = isPrimary && pages.some(({ path }) => path === "/crawls");
-    const activity = hasCrawls ? await readActivity(request, options).catch(() => undefined) : undefined;
+    const hasCrawls = pages.some(({ path }) => path === "/crawls");
+    const activity = all && hasCrawls ? await readActivity(request, all).catch(() => undefined) : undefined;
     return sendPage(reply, (language) => {
       const page = {
         name,
@@ -54,19 +54,19 @@ export const managePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, 
   });
 };
 
-async function readActivity(request: FastifyRequest, { callerOf, crawls, campaigns, siteRuns }: FeatureOptions) {
+async function readActivity(request: FastifyRequest, { callerOf, crawls, campaigns, siteRuns }: FeatureNeeds) {
   const caller = callerOf(request);
   const sites = siteRuns.active().filter((site) => !site.obstacle && hasRole(caller, "contributor", site.collection));
   return { sites, crawls: await visibleCrawls(crawls, caller), campaigns: visibleCampaigns(campaigns, caller) };
 }
 
-async function readOverview(request: FastifyRequest, options: FeatureOptions) {
+async function readOverview(request: FastifyRequest, options: FeatureNeeds) {
   const { collectionList, collections } = options.services;
   const language = languageOf(request);
   const [totals, problems, waiting] = await Promise.all([
     collections.totals(),
     options.problems.read(language),
-    readDecisions(options, request),
+    options.readDecisions(request),
   ]);
   const all = collectionList.all();
   const sumOf = (field: "files" | "captures" | "bytes", some = all) =>

@@ -1,11 +1,14 @@
 /** The operations on the status of the archive. */
 
 import Type from "typebox";
+import { operationsWith } from "../../../operations/operation.ts";
 import { LASTING_CODES } from "../../../platform/lifecycle/lasting-warnings.ts";
 import { html, type Part, plainText } from "../../../web/ui/html.ts";
-import { operation } from "../../declare.ts";
 import { byCause } from "./cause-items.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { StatusSchema } from "./schemas.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 const textOf = (part: Part): string => plainText(html`${part}`);
 

@@ -10,7 +10,7 @@ import { inEnglish } from "../../../web/ui/language.ts";
 import { withdrawnPagesPath } from "../../curate/takedowns/pages/pages.ts";
 import { WITHDRAWAL_REQUESTS_PATH } from "../../curate/takedowns/requests/pages.ts";
 import { TRASH_PATH } from "../../curate/trash/pages.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 import { STATE_TEXTS, type StateItem, stepAt } from "./archive-state.ts";
 import type { ProblemSource } from "./problems.ts";
 
@@ -47,7 +47,7 @@ export const settingProblems: ProblemSource<Pick<ArchiveServices, "settings">> =
 const misdatedAmong = new WeakMap<readonly WithdrawnPage[], readonly WithdrawnPage[]>();
 
 export const withdrawalProblems: ProblemSource<
-  Pick<ArchiveServices, "collectionList" | "withdrawnPages"> & Pick<FeatureOptions, "withdrawalRequests">
+  Pick<ArchiveServices, "collectionList" | "withdrawnPages"> & Pick<Services, "withdrawalRequests">
 > = ({ collectionList, withdrawnPages, withdrawalRequests }, { language }) => {
   const { misdated: t, tasks } = STATE_TEXTS[language];
   const misdated = collectionList.all().flatMap(({ name }) => {

@@ -1,6 +1,5 @@
 /** `/state`: the status of the archive, and everything that needs action. */
 
-import type { FastifyPluginAsync } from "fastify";
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
 import { languageOf } from "../../../web/requests/language.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
@@ -9,24 +8,24 @@ import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { allListed } from "../../collect/campaigns/listed.ts";
 import { readMirrors } from "../../federate/mirrors/status-items.ts";
-import type { FeatureOptions } from "../../options.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { BACKUP_OPERATIONS } from "../backups/operations.ts";
 import { otherProblems } from "../decisions/decision-list.ts";
-import { readDecisions } from "../decisions/sources.ts";
 import { STATE_TEXTS } from "./archive-state.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { BACKUP_PATH, DRILL_PATH, statePage } from "./pages.ts";
 import { readDamage, readFederationState } from "./read-state.ts";
 
-export const statePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, options) => {
+export const statePageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   app.get(
     "/state",
-    pageRoute({ ...ADMINISTRATION, card: { texts: STATE_TEXTS, section: "monitoring" } }),
+    pageRoute({ ...ADMINISTRATION, card: { texts: STATE_TEXTS, section: "monitoring", position: 10 } }),
     async (request, reply) => {
       const signal = requestSignal(request);
       const state = await readFederationState(options);
       const [all, waiting, mirrors, damage, campaigns] = await Promise.all([
         options.problems.read(languageOf(request)),
-        readDecisions(options, request),
+        options.readDecisions(request),
         readMirrors(options, signal),
         readDamage(options, state, signal),
         allListed(options.campaigns, "ofOtherPages"),
@@ -56,4 +55,4 @@ export const statePageRoutes: FastifyPluginAsync<FeatureOptions> = async (app, o
     await perform(options, request, BACKUP_OPERATIONS["backup-drill"], {});
     return reply.redirect("/state#drill", 303);
   });
-};
+});

@@ -8,12 +8,14 @@ import type { ValueOf } from "../../../contract/schemas/schema-fields.ts";
 import { text } from "../../../contract/schemas/schema-fields.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import type { Call } from "../../../operations/operation.ts";
+import { operationsWith } from "../../../operations/operation.ts";
 import { entryRemoved } from "../../../operations/preview.ts";
 import type { PersonalToken } from "../../../web/login/personal-tokens.ts";
-import { operation } from "../../declare.ts";
-import type { FeatureOptions } from "../../options.ts";
 import { daysOf } from "./expiry.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { credentialOf, issuableRoles, mayManage } from "./permissions.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 const RoleSchema = Type.Enum([...ROLES]);
 const Id = Type.Object({ id: Type.String({ minLength: 1, maxLength: 64, description: "Id of the token" }) });
@@ -142,7 +144,7 @@ export const TOKEN_OPERATIONS = {
 };
 
 async function create(
-  { logins: { tokens }, access }: FeatureOptions,
+  { logins: { tokens }, access }: FeatureNeeds,
   { name, role, collection, days }: Static<typeof NewToken>,
   { caller, author }: Call,
 ): Promise<string> {
@@ -161,12 +163,12 @@ function creation({ name, role, collection, days }: ValueOf<typeof NewToken>, cr
   return { action: "create-token", collection, subject } as const;
 }
 
-function endingWith({ logins }: FeatureOptions, issuer: string) {
+function endingWith({ logins }: FeatureNeeds, issuer: string) {
   const unexpired = logins.tokens.createdWith(issuer).filter(({ expiresAt }) => Date.parse(expiresAt) > Date.now());
   return unexpired.map(({ id, name }) => ({ id, name }));
 }
 
-function managedToken(needs: FeatureOptions, id: string, call: Call): TokenView {
+function managedToken(needs: FeatureNeeds, id: string, call: Call): TokenView {
   const token = needs.logins.tokens.all().find((one) => one.id === id);
   if (token === undefined) throw new OperationError("TOKEN_UNKNOWN", { id });
   if (!mayManage(call.caller, token)) requireRole(call.caller, "administrator");
@@ -174,7 +176,7 @@ function managedToken(needs: FeatureOptions, id: string, call: Call): TokenView 
 }
 
 /** Only a local user also gets the account and the groups of the token's author. */
-function viewOf({ logins }: FeatureOptions, token: PersonalToken, { isLocal }: Call): TokenView {
+function viewOf({ logins }: FeatureNeeds, token: PersonalToken, { isLocal }: Call): TokenView {
   const { id, name, grants, author, issuer, createdAt, expiresAt } = token;
   const isSuspended = logins.tokens.valid(id) === undefined && Date.parse(expiresAt) > Date.now();
   const shown = isLocal ? token : { id, name, grants, author, issuer, createdAt, expiresAt };

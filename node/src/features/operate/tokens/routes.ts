@@ -10,14 +10,17 @@ import { originOf } from "../../../web/links.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
-import { call, previewCall } from "../../calls.ts";
+import { callsOf } from "../../calls.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { sendReview } from "../../curate/change-previews/send-review.ts";
-import type { Routes } from "../../feature.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { expiresSoon } from "./expiry.ts";
-import { NewToken } from "./operations.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { NewToken, TOKEN_OPERATIONS } from "./operations.ts";
 import { SHARED_PATH, TEXTS, type TokensPage, tokensPage } from "./pages.ts";
 import { credentialOf, issuableRoles } from "./permissions.ts";
+
+const { call, previewCall } = callsOf(TOKEN_OPERATIONS);
 
 const USERS = { role: "reader", in: "any-collection", runsOn: "primary" } as const;
 /** An empty collection stands for the whole archive. */
@@ -25,7 +28,7 @@ const New = Type.Object({ ...NewToken.properties, collection: Type.String({ maxL
 const Revoked = Type.Object({ id: Type.String({ maxLength: 64 }) });
 const Ended = Type.Object({ name: Type.String({ maxLength: 100 }) });
 
-export const tokenPageRoutes: Routes = async (app, options) => {
+export const tokenPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { logins, access, callerOf } = options;
   const { tokens } = logins;
   const rolesIn = (request: FastifyRequest, collection: string | undefined) =>
@@ -58,8 +61,10 @@ export const tokenPageRoutes: Routes = async (app, options) => {
     return sendPage(reply, (language) => tokensPage(page, language));
   };
 
-  app.get("/tokens", pageRoute({ ...USERS, card: { texts: TEXTS, section: "settings" } }), async (request, reply) =>
-    show(request, reply),
+  app.get(
+    "/tokens",
+    pageRoute({ ...USERS, card: { texts: TEXTS, section: "settings", position: 40 } }),
+    async (request, reply) => show(request, reply),
   );
 
   app.post("/tokens", formRoute({ ...USERS, needsSession: true }, { body: New }), async (request, reply) => {
@@ -93,4 +98,4 @@ export const tokenPageRoutes: Routes = async (app, options) => {
     await call(options, request, "login-end", { name: request.body.name });
     return reply.redirect("/manage", 303);
   });
-};
+});

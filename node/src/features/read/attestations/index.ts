@@ -2,10 +2,12 @@
  * Sets up the feature of attestations. It shows readers what a capture's file claims, what this archive knows and what
  * holders attest, offers that as a signed download, and answers the requests of peers for attestations.
  */
-import type { Core, Feature, PeerRoutes } from "../../feature.ts";
+
+import { type Core, defineFeature, type PeerRoutes } from "../../feature.ts";
 import { HolderQuestions } from "./ask-holders.ts";
 import { type InquiryParts, inquire } from "./capture-inquiry.ts";
 import { foreignJournals } from "./foreign-journals.ts";
+import { NEEDS } from "./needs.ts";
 import { attestationPeerRoutes } from "./peer-api.ts";
 import type { AttestationService } from "./service.ts";
 
@@ -24,7 +26,15 @@ type Needs = Pick<
   | "records"
 >;
 
-export const ATTESTATIONS = {
+declare module "../../primary-services.ts" {
+  interface PrimaryServices {
+    readonly attestations: AttestationService;
+  }
+}
+
+export const ATTESTATIONS = defineFeature({
+  needs: NEEDS,
+  operations: { attestation: async () => (await import("./operations.ts")).ATTESTATION_OPERATIONS },
   pages: async () => [(await import("./routes.ts")).attestationRoutes],
   create({ config, logger, state, services, access, identity, nodeId, ownIds, peers, gossip, records }: Needs) {
     const { components, observedSinceMs } = foreignJournals({ ...config, edits: services.edits, ownIds, logger });
@@ -46,4 +56,4 @@ export const ATTESTATIONS = {
     };
     return { services: { attestations }, components, peerRoutes };
   },
-} satisfies Feature;
+});

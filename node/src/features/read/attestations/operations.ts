@@ -1,13 +1,17 @@
 /** The operation that tells what is known about a capture. It finds only captures that its caller may read. */
+
 import Type from "typebox";
 import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
 import { OperationError } from "../../../operations/errors.ts";
+import { operationsWith } from "../../../operations/operation.ts";
 import { ATTEST } from "../../../protocol/attestation.ts";
 import { periodIn } from "../../../web/requests/typed-date.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
-import { operation } from "../../declare.ts";
 import { REQUEST_MS } from "./limits.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { CaptureFactsSchema } from "./schemas.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 const NEWEST = "99991231235959";
 

@@ -2,6 +2,7 @@
  * `GET /_about`: the page "About this capture". `GET /_about/evidence`: a ZIP file with the capture's content and its
  * attestations. Whoever may read the capture's recorded bytes may download that file.
  */
+
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
 import { wholeSeconds } from "../../../model/whole-seconds.ts";
@@ -18,11 +19,11 @@ import { CollectionName } from "../../../web/responses/schemas.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { sendBytes, sendHeadOnly } from "../../../web/responses/stream-reply.ts";
 import { ABOUT_PATH } from "../../../web/ui/paths.ts";
-import type { Routes } from "../../feature.ts";
-import type { FeatureOptions } from "../../options.ts";
+import { onPrimary } from "../../member-routes.ts";
 import type { Unknown } from "./capture-inquiry.ts";
 import { evidenceFile, reopened } from "./evidence-file.ts";
 import { PAGE_WAIT_MS, REQUEST_MS } from "./limits.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { aboutPage, EVIDENCE_PATH, elsewherePage, unknownPage } from "./pages.ts";
 import { summaryPage } from "./summary-page.ts";
 
@@ -37,7 +38,7 @@ type Query = Static<typeof Query>;
 /** How many evidence files one partner may download at the same time. */
 const CONCURRENT_DOWNLOADS = 2;
 
-export const attestationRoutes: Routes = async (app, options) => {
+export const attestationRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { attestations, callerOf, deadlineMs } = options;
   const route = pageRoute({ role: "anyone", runsOn: "primary", ...COSTLY }, { querystring: Query });
   const slots = { peers: new Semaphore(CONCURRENT_DOWNLOADS), untrusted: options.untrusted.packages };
@@ -82,9 +83,9 @@ export const attestationRoutes: Routes = async (app, options) => {
       evidenceFile({ known, summary, signer: attestations.signer(), now, view: inquiry.view }, signal),
     );
   });
-};
+});
 
-function sendUnknown(reply: FastifyReply, query: Query, found: Unknown, { peerName }: FeatureOptions): FastifyReply {
+function sendUnknown(reply: FastifyReply, query: Query, found: Unknown, { peerName }: FeatureNeeds): FastifyReply {
   if (found.kind !== "elsewhere")
     return sendPage(reply.code(found.kind === "absent" ? 404 : 503), (language) => unknownPage(found.kind, language));
   const asked = { ...query, timestamp: query.time };

@@ -8,7 +8,7 @@ import { allCaptures } from "../../../model/captures/listed-captures.ts";
 import { reportHolders } from "../../../web/responses/holder-coverage.ts";
 import { listAddresses } from "../../../web/responses/listed-addresses.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
-import type { ConsoleRoutesOptions } from "../../options.ts";
+import type { ConsoleRoutesOptions } from "../../services.ts";
 import { sendNotArchived } from "../replay/not-archived.ts";
 import { addressesPage } from "./addresses-page.ts";
 import { type ChangeMeter, MEASURED } from "./changes.ts";

@@ -1,4 +1,9 @@
 /** Citations: references to captures, and links that find a cited capture again. */
-import type { Feature } from "../../feature.ts";
+import { defineFeature } from "../../feature.ts";
+import { NEEDS } from "./needs.ts";
 
-export const CITATIONS: Feature = { pages: async () => [(await import("./routes.ts")).citationRoutes] };
+export const CITATIONS = defineFeature({
+  needs: NEEDS,
+  operations: { citation: async () => (await import("./operations.ts")).CITATION_OPERATIONS },
+  pages: async () => [(await import("./routes.ts")).citationRoutes],
+});

@@ -6,11 +6,11 @@ import { OperationError } from "../../../operations/errors.ts";
 import { operationsWith } from "../../../operations/operation.ts";
 import { periodIn } from "../../../web/requests/typed-date.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 import { citationIn, citationPath, MAX_URL_CHARS } from "./link.ts";
 import type { Resolution } from "./resolve.ts";
 
-type Needs = Pick<FeatureOptions, "access" | "logger" | "pages" | "readerFor" | "services" | "webUrl">;
+type Needs = Pick<Services, "access" | "logger" | "pages" | "readerFor" | "services" | "webUrl">;
 const operation = operationsWith<Needs>();
 
 const text = (description: string) => Type.String({ description });

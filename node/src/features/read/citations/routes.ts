@@ -3,7 +3,6 @@
  * digest it makes that link; otherwise it is the form for the links of other archives, which are never requested.
  */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type, { type Static } from "typebox";
 import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
@@ -17,8 +16,9 @@ import { CollectionName } from "../../../web/responses/schemas.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { sendRedirect } from "../../../web/responses/send-redirect.ts";
 import { CITE_PATH } from "../../../web/ui/paths.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { OnAnyMember, Routes } from "../../member-routes.ts";
 import { citationIn, citationOf, citationPath, MAX_URL_CHARS } from "./link.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { type Asked, type CitedCollection, citationPage, pastePage, unresolvedPage } from "./pages.ts";
 import { referencesOf } from "./references.ts";
 import { type Copy, findShown, type Resolution, resolveCitation } from "./resolve.ts";
@@ -40,7 +40,7 @@ const DOWNLOADS = {
 } as const;
 const STATUS = { absent: 404, different: 409, redirect: 422, unconfirmed: 424, unreadable: 503 } as const;
 
-export const citationRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const citationRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, options) => {
   const { access, pages, logger, deadlineMs } = options;
   app.get(
     CITE_PATH,
@@ -79,7 +79,7 @@ function sendResolution(
   asked: Asked,
   found: Resolution,
   format: Query["format"],
-  { access, callerOf, peerName }: FeatureOptions,
+  { access, callerOf, peerName }: FeatureNeeds,
 ): FastifyReply {
   const caller = callerOf(reply.request);
   const collectionOf = ({ shownIn: name }: Copy): CitedCollection | undefined => {

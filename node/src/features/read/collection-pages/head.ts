@@ -1,7 +1,7 @@
 /** Gathers what all pages of a collection show above their content. */
 import type { Caller } from "../../../archive/caller.ts";
 import type { CollectionTotals } from "../../../archive/collections/collection-totals.ts";
-import type { ConsoleRoutesOptions } from "../../options.ts";
+import type { ConsoleRoutesOptions } from "../../services.ts";
 import type { CollectionHead } from "./pages.ts";
 
 export interface HeadOptions extends Pick<ConsoleRoutesOptions, "access" | "peerName"> {

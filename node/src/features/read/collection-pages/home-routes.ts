@@ -1,6 +1,5 @@
 /** `GET /`: the home page; programs get the location of the API. */
 
-import type { FastifyPluginAsync } from "fastify";
 import { isShownInLists } from "../../../archive/access.ts";
 import type { Caller } from "../../../archive/caller.ts";
 import type { Reader } from "../../../archive/reader.ts";
@@ -10,8 +9,10 @@ import { PUBLIC } from "../../../web/requests/declarations.ts";
 import { pageRoute } from "../../../web/requests/page-routes.ts";
 import { deadlineSignal } from "../../../web/requests/request-signal.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
-import type { ConsoleRoutesOptions, FeatureOptions } from "../../options.ts";
+import type { OnAnyMember, Routes } from "../../member-routes.ts";
+import type { ConsoleRoutesOptions } from "../../services.ts";
 import { type HomePage, homePage, isFeatured, type ShownCollection } from "./home-page.ts";
+import type { FeatureNeeds } from "./needs.ts";
 
 const CALLS = {
   search: "/api/v1/search?q=example",
@@ -25,7 +26,7 @@ const PREVIEW_DEADLINE_MS = 2_000;
 
 const NO_FILES = { files: 0, lostFiles: 0, captures: 0, bytes: 0, from: undefined, to: undefined };
 
-export const homeRoutes: FastifyPluginAsync<FeatureOptions> = async (app, options) => {
+export const homeRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, options) => {
   const { access, callerOf } = options;
   // A read replica does not forward it, because the primary could not tell that a reader is in a reading room.
   app.get("/", pageRoute({ ...PUBLIC, isDescription: true }), async (request, reply) => {
@@ -56,7 +57,7 @@ export const homeRoutes: FastifyPluginAsync<FeatureOptions> = async (app, option
 async function previewsOf(
   collections: readonly ShownCollection[],
   reader: Reader,
-  { logger }: FeatureOptions,
+  { logger }: FeatureNeeds,
   signal: AbortSignal,
 ): Promise<HomePage["previews"]> {
   const wanted = collections

@@ -14,7 +14,7 @@ import { CollectionName, Hash } from "../../../web/responses/schemas.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { sendRedirect } from "../../../web/responses/send-redirect.ts";
 import { calendarPath, FILES_PATH, filesPath, pagePath, searchPath } from "../../../web/ui/paths.ts";
-import type { ConsoleRoutesOptions } from "../../options.ts";
+import type { ConsoleRoutesOptions } from "../../services.ts";
 import { rowLimitOf } from "../exports/row-limit.ts";
 import { SITES_PER_PAGE } from "../site-list/site-items.ts";
 import { filesPage } from "./files-page.ts";

@@ -14,7 +14,7 @@ import { redirectOf } from "../../../replay/texts/redirects.ts";
 import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
 import { PUBLIC_VIEW } from "../../../web/requests/declarations.ts";
 import { CollectionName, ProblemReplies } from "../../../web/responses/schemas.ts";
-import type { ConsoleRoutesOptions } from "../../options.ts";
+import type { ConsoleRoutesOptions } from "../../services.ts";
 import { chosenPair, compareTexts, statusChangeIn } from "./comparison.ts";
 import { LATEST, pageCaptures } from "./page-captures.ts";
 

@@ -11,7 +11,7 @@ import { isRedirect } from "../../../model/captures/is-redirect.ts";
 import { ReplayError } from "../../../replay/errors.ts";
 import { targetOf } from "../../../replay/texts/link-targets.ts";
 import { statusChangeOf } from "../../../replay/texts/versions.ts";
-import type { ConsoleRoutesOptions } from "../../options.ts";
+import type { ConsoleRoutesOptions } from "../../services.ts";
 import { type PageCaptures, positionOf } from "./page-captures.ts";
 
 export interface Pair<T = ListedCapture> {

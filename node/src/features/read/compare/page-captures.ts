@@ -9,7 +9,7 @@ import { withScheme } from "../../../web/requests/archived-url.ts";
 import { deadlineSignal } from "../../../web/requests/request-signal.ts";
 import { requestedView } from "../../../web/requests/requested-view.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
-import type { ConsoleRoutesOptions } from "../../options.ts";
+import type { ConsoleRoutesOptions } from "../../services.ts";
 
 /** The size limit of the lists that peers send. */
 const PART = 10_000;

@@ -10,7 +10,7 @@ import { CollectionName } from "../../../web/responses/schemas.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { sendRedirect } from "../../../web/responses/send-redirect.ts";
 import { COMPARE_PATH, PHRASE_PATH, pagePath, STEP_PATH, STEPS } from "../../../web/ui/paths.ts";
-import type { ConsoleRoutesOptions } from "../../options.ts";
+import type { ConsoleRoutesOptions } from "../../services.ts";
 import { frameOf } from "../replay/framed.ts";
 import { chosenPair, compareTexts, type Pair, statusChangeIn } from "./comparison.ts";
 import { LATEST, type PageCaptures, pageCaptures } from "./page-captures.ts";

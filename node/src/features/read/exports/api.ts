@@ -1,5 +1,5 @@
 /** Exports the captures, texts or links of a collection or a search as JSON Lines. */
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { ExportContent } from "../../../archive/services/export-service.ts";
@@ -16,8 +16,9 @@ import { toProblem } from "../../../web/responses/error-mapping.ts";
 import { isStillAllowed, whilePassing } from "../../../web/responses/running-permission.ts";
 import { CollectionName, ProblemReplies, textReply } from "../../../web/responses/schemas.ts";
 import { sendBytes, sendHeadOnly } from "../../../web/responses/stream-reply.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { OnAnyMember, Routes } from "../../member-routes.ts";
 import { openExport, type WantedExport } from "./exported.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { ANONYMOUS_ROWS } from "./row-limit.ts";
 
 const JSON_LINES = "application/jsonl";
@@ -51,7 +52,7 @@ const description =
   "readers without a token cuts it off, the transfer fails too.";
 const config = { ...PUBLIC, ...COSTLY };
 
-export const exportRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const exportRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, options) => {
   const { callerOf } = options;
   const slots = { peers: new Semaphore(CONCURRENT_EXPORTS), untrusted: options.untrusted.packages };
 

@@ -8,7 +8,7 @@ import type { Reader } from "../../../archive/reader.ts";
 import type { ExportBatch, ExportContent } from "../../../archive/services/export-service.ts";
 import { searchOf } from "../../../web/requests/search-request.ts";
 import { permissionCheck } from "../../../web/responses/running-permission.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { Services } from "../../services.ts";
 import { jsonLines, type LinesOptions, type Shortfall } from "./json-lines.ts";
 import { rowLimitOf } from "./row-limit.ts";
 
@@ -51,7 +51,7 @@ type Matches = Omit<Parameters<typeof searchOf>[0], "limit" | "offset" | "scope"
 
 /** @throws {AccessError} */
 export async function openExport(
-  { access, services, readerFor }: Pick<FeatureOptions, "access" | "services" | "readerFor">,
+  { access, services, readerFor }: Pick<Services, "access" | "services" | "readerFor">,
   { of, rows, limit: requestedRows = Number.POSITIVE_INFINITY }: WantedExport,
   { caller, currentCaller, signal, describe, breakOff }: Recipient,
 ): Promise<OpenExport> {

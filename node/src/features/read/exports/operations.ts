@@ -5,9 +5,12 @@ import Type from "typebox";
 import { messageOf } from "../../../contract/coded-error.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { ownNameOf } from "../../../operations/invoke.ts";
-import { operation } from "../../declare.ts";
+import { operationsWith } from "../../../operations/operation.ts";
 import { ReportId, readReport } from "../../downloads.ts";
 import { openExport } from "./exported.ts";
+import type { FeatureNeeds } from "./needs.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 const text = (description: string) => Type.Optional(Type.String({ maxLength: 1_024, description }));
 

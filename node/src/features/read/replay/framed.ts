@@ -19,7 +19,7 @@ import { sendRedirect } from "../../../web/responses/send-redirect.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { perLanguage } from "../../../web/ui/language.ts";
 import { pagePath } from "../../../web/ui/paths.ts";
-import type { ConsoleRoutesOptions } from "../../options.ts";
+import type { ConsoleRoutesOptions } from "../../services.ts";
 import type { CalendarRequest } from "../calendar/routes.ts";
 import { sendNotArchived } from "./not-archived.ts";
 import { type Frame, type ReplayPage, replayPage, type SiteHost } from "./pages.ts";

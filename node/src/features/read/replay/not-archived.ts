@@ -10,7 +10,7 @@ import { HttpProblem } from "../../../web/responses/problem.ts";
 import { widerView } from "../../../web/responses/restricted-page.ts";
 import { sendPage, wantsPage } from "../../../web/responses/send-page.ts";
 import { excludedNotice, notArchivedPage, withdrawnNotice } from "../../../web/ui/problem-page.ts";
-import type { ConsoleRoutesOptions } from "../../options.ts";
+import type { ConsoleRoutesOptions } from "../../services.ts";
 
 export async function sendNotArchived(
   reply: FastifyReply,

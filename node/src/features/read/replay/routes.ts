@@ -12,7 +12,7 @@ import { pageRoute } from "../../../web/requests/page-routes.ts";
 import { deadlineSignal } from "../../../web/requests/request-signal.ts";
 import { requestedView } from "../../../web/requests/requested-view.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";
-import type { ConsoleRoutesOptions } from "../../options.ts";
+import type { ConsoleRoutesOptions } from "../../services.ts";
 import { ChangeMeter } from "../calendar/changes.ts";
 import { sendCaptures } from "../calendar/routes.ts";
 import { sendFramed } from "./framed.ts";

@@ -16,7 +16,7 @@ import { badQuery } from "../../../search/errors.ts";
 import { createMatchListing } from "../../../search/match-listing.ts";
 import { createApp } from "../../../web/app.ts";
 import { createHttpMetrics } from "../../../web/metrics.ts";
-import { type ResultsFilesOptions, resultsFilesRoutes } from "./download-routes.ts";
+import { type ResultsFilesOptions, searchDownloadRoutes } from "./download-routes.ts";
 
 const PAGES = 1_100;
 const page = (n: number, version = 0) => ({
@@ -63,7 +63,7 @@ async function download(query: string, { caller, hasPeer, change = (batch) => ba
     untrusted: {},
     services: { exports: { hitsOf } },
   });
-  await app.register(resultsFilesRoutes, options as unknown as ResultsFilesOptions);
+  await app.register(searchDownloadRoutes, options as unknown as ResultsFilesOptions);
   const response = await fetch(`${await app.listen({ host: "127.0.0.1", port: 0 })}/search.csv?${query}`);
   const chunks: Uint8Array[] = [];
   let isBroken = false;

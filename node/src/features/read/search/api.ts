@@ -10,7 +10,7 @@ import { PUBLIC_SEARCH } from "../../../web/requests/declarations.ts";
 import { deadlineSignal } from "../../../web/requests/request-signal.ts";
 import { SearchQuery, searchArchives, searchOf } from "../../../web/requests/search-request.ts";
 import { ProblemReplies } from "../../../web/responses/schemas.ts";
-import type { ConsoleRoutesOptions } from "../../options.ts";
+import type { ConsoleRoutesOptions } from "../../services.ts";
 import { matchingSites } from "./matching-sites.ts";
 import { withReading } from "./reading-notice.ts";
 import { SearchReply } from "./schemas.ts";

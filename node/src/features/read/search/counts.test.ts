@@ -30,8 +30,8 @@ import { PREFIX_TERMS } from "../../../search/query/term-lists.ts";
 import { createApp } from "../../../web/app.ts";
 import { createHttpMetrics } from "../../../web/metrics.ts";
 import { searchRoutes } from "./api.ts";
-import { type ResultsFilesOptions, resultsFilesRoutes } from "./download-routes.ts";
-import { resultsRoutes } from "./routes.ts";
+import { type ResultsFilesOptions, searchDownloadRoutes } from "./download-routes.ts";
+import { searchPageRoutes } from "./routes.ts";
 
 /** More words than a prefix stands for, on one page of this archive and on one of the peer alone. */
 const WORD_LISTS = new Map(
@@ -96,8 +96,8 @@ async function get(
     ...more,
   }) as unknown as ResultsFilesOptions;
   await app.register(searchRoutes, options);
-  await app.register(resultsRoutes, options);
-  await app.register(resultsFilesRoutes, options);
+  await app.register(searchPageRoutes, options);
+  await app.register(searchDownloadRoutes, options);
   return await app.inject(path);
 }
 

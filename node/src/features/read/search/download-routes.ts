@@ -25,7 +25,7 @@ import { downloadHeaders, lacksArchivesOf } from "../../../web/responses/downloa
 import { isStillAllowed, whileAllowed } from "../../../web/responses/running-permission.ts";
 import { sendBytes, sendHeadOnly, sendStream } from "../../../web/responses/stream-reply.ts";
 import { pagePath } from "../../../web/ui/paths.ts";
-import type { ConsoleRoutesOptions } from "../../options.ts";
+import type { ConsoleRoutesOptions } from "../../services.ts";
 import { rowLimitOf } from "../exports/row-limit.ts";
 import { allResults, type BestHits } from "./all-results.ts";
 
@@ -39,7 +39,7 @@ const BATCH_SIZE = 100;
 const COLUMNS = ["time", "address", "title", "collection", "type", "language", "captures", "archived page"];
 const BROKEN_OFF = "INCOMPLETE: this file lacks hits. Download it again, or narrow the search.";
 
-export const resultsFilesRoutes: FastifyPluginAsyncTypebox<ResultsFilesOptions> = async (app, options) => {
+export const searchDownloadRoutes: FastifyPluginAsyncTypebox<ResultsFilesOptions> = async (app, options) => {
   const slots = { peers: new Semaphore(1), untrusted: options.untrusted.packages };
   const schema = { ...({ hide: true } as object), querystring: Query };
 

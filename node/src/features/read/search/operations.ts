@@ -1,11 +1,14 @@
 /** The operation with which a command searches. Other clients use the public route of `api.ts`. */
 
 import Type from "typebox";
+import { operationsWith } from "../../../operations/operation.ts";
 import { SearchQuery, searchArchives, searchOf } from "../../../web/requests/search-request.ts";
-import { operation } from "../../declare.ts";
 import { matchingSites } from "./matching-sites.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { withReading } from "./reading-notice.ts";
 import { SearchResultSchema } from "./schemas.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 export const SEARCH_OPERATIONS = {
   search: operation.readOnly({

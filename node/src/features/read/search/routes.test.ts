@@ -20,7 +20,7 @@ import { createRegistry } from "../../../platform/observability/registry.ts";
 import { createApp } from "../../../web/app.ts";
 import { createHttpMetrics } from "../../../web/metrics.ts";
 import type { ConsoleRoutesOptions } from "../../options.ts";
-import { resultsRoutes } from "./routes.ts";
+import { searchPageRoutes } from "./routes.ts";
 
 async function ask(path: string, options: FederationOptions, local = localServices): Promise<string> {
   const metrics = createHttpMetrics(createRegistry());
@@ -30,7 +30,7 @@ async function ask(path: string, options: FederationOptions, local = localServic
   } as unknown as ConsoleRoutesOptions["services"];
   app.decorateRequest("readShownNames", () => (name) => (name === "web" ? "Ferns & mosses" : name));
   await app.register(
-    resultsRoutes,
+    searchPageRoutes,
     withReader({
       services,
       federated: federationOf(local, options),

@@ -19,7 +19,7 @@ import { shownNamesOf } from "../../../web/requests/shown-names.ts";
 import { toProblem } from "../../../web/responses/error-mapping.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { taggedFiles } from "../../curate/tags/tagged-files.ts";
-import type { ConsoleRoutesOptions } from "../../options.ts";
+import type { ConsoleRoutesOptions } from "../../services.ts";
 import { rowLimitOf } from "../exports/row-limit.ts";
 import { matchingSites } from "./matching-sites.ts";
 import { HITS, type SearchPage, searchPage } from "./pages.ts";
@@ -34,7 +34,7 @@ const TICKS = "1000";
 const SINGLE_TAG = /^tag:(?:"([^"]+)"|([^\s"]+))$/i;
 const LISTED_FILES = 100;
 
-export const resultsRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = async (app, options) => {
+export const searchPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = async (app, options) => {
   app.get("/search", pageRoute({ ...PUBLIC_SEARCH, ...COSTLY }, { querystring: Query }), async (request, reply) => {
     const { collection, ...asked } = request.query;
     if (asked.q.trim() === "") return reply.redirect("/");

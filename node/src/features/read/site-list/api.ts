@@ -1,6 +1,5 @@
 /** `/api/v1/collections/{collection}/sites`: lists sites for readers. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { SITE_PATH } from "../../../contract/collections/site-address.ts";
 import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
@@ -11,8 +10,9 @@ import { HttpProblem } from "../../../web/responses/problem.ts";
 import { whileAllowed } from "../../../web/responses/running-permission.ts";
 import { CollectionName, ProblemReplies, textReply } from "../../../web/responses/schemas.ts";
 import { sendStream } from "../../../web/responses/stream-reply.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { OnAnyMember, Routes } from "../../member-routes.ts";
 import { openDublinCore } from "./downloads.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { Details, LISTING_FIELDS, SITES_PATH, SiteParams, SiteQuery, Updating } from "./schemas.ts";
 
 const Listing = Type.Object({ ...LISTING_FIELDS, updating: Updating });
@@ -22,7 +22,7 @@ const Prefix = Type.Object({
   ),
 });
 
-export const siteListRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const siteListRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, options) => {
   const { access, callerOf, readerFor, deadlineMs } = options;
 
   app.get(

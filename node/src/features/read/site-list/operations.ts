@@ -5,13 +5,16 @@ import { isDarkCopy } from "../../../archive/access.ts";
 import { type SiteNote, SiteNoteSchema, siteEntryKey } from "../../../contract/settings/sites.ts";
 import { typedHost } from "../../../model/input/typed-host.ts";
 import { OperationError } from "../../../operations/errors.ts";
-import { contributorOf } from "../../../operations/operation.ts";
+import { contributorOf, operationsWith } from "../../../operations/operation.ts";
 import { entryRemoved } from "../../../operations/preview.ts";
 import { TypedName } from "../../curate/collection-settings/schemas.ts";
-import { operation } from "../../declare.ts";
-import { download } from "../../downloads.ts";
+import { downloadsWith } from "../../downloads.ts";
 import { openDublinCore } from "./downloads.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { LISTING_FIELDS, Note, SITES_PATH, SiteParams, SiteQuery, Updating } from "./schemas.ts";
+
+const download = downloadsWith<FeatureNeeds>();
+const operation = operationsWith<FeatureNeeds>();
 
 const NOTE_PATH = `${SITES_PATH}/:host/note`;
 const TypedSite = Type.Object({

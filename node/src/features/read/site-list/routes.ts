@@ -11,14 +11,15 @@ import { CollectionName } from "../../../web/responses/schemas.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { sendRedirect } from "../../../web/responses/send-redirect.ts";
 import { searchPath } from "../../../web/ui/paths.ts";
-import type { Routes } from "../../feature.ts";
+import type { OnAnyMember, Routes } from "../../member-routes.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { SITE_PATH, sitePath } from "./paths.ts";
 import { sitePage, unknownSitePage } from "./site-page.ts";
 
 const Site = { collection: CollectionName, host: Type.String({ minLength: 1, maxLength: 2048 }) };
 const SiteQuery = Type.Object({ ...Site, q: Type.Optional(Type.String({ maxLength: 700 })) });
 
-export const siteListPageRoutes: Routes = async (app, options) => {
+export const siteListPageRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, options) => {
   const { access, callerOf, readerFor, deadlineMs } = options;
 
   app.get(

@@ -9,7 +9,7 @@ import { deadlineSignal } from "../../../web/requests/request-signal.ts";
 import { searchOf } from "../../../web/requests/search-request.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
-import type { ConsoleRoutesOptions } from "../../options.ts";
+import type { ConsoleRoutesOptions } from "../../services.ts";
 import { headOf } from "../collection-pages/head.ts";
 import { type ChartsPage, chartsPage } from "./pages.ts";
 import { CHARTS_PATH } from "./paths.ts";

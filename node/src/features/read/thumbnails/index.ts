@@ -1,11 +1,20 @@
 /** Thumbnails of pages: from recorded screenshots, or rendered in a browser while no crawl waits for one. */
-import type { Core, Feature } from "../../feature.ts";
+
+import { type Core, defineFeature } from "../../feature.ts";
 import { FrontPageThumbnails } from "./front-page-thumbnails.ts";
+import { NEEDS } from "./needs.ts";
 import { Thumbnails, type ThumbnailsParts } from "./thumbnails.ts";
 
 type Needs = Pick<Core, "config" | "services" | "browsers" | "allCrawls" | "activeSites" | "registry" | "logger">;
 
-export const THUMBNAILS = {
+declare module "../../primary-services.ts" {
+  interface PrimaryServices {
+    readonly thumbnails: Pick<Thumbnails, "of">;
+  }
+}
+
+export const THUMBNAILS = defineFeature({
+  needs: NEEDS,
   pages: async () => [(await import("./routes.ts")).thumbnailRoutes],
   create(
     { config, services, browsers, allCrawls, activeSites, registry, logger }: Needs,
@@ -22,4 +31,4 @@ export const THUMBNAILS = {
     const thumbnails = new Thumbnails({ ...parts, config, registry, openReplay, isBrowserWanted });
     return { services: { thumbnails }, components: [thumbnails, new FrontPageThumbnails({ ...parts, thumbnails })] };
   },
-} satisfies Feature;
+});

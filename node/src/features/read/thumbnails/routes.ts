@@ -1,12 +1,13 @@
 /** `/_thumbnails`: serves the thumbnails of captures. */
+
 import { hash } from "node:crypto";
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { releaseShare } from "../../../web/limits/limit-untrusted.ts";
 import { pageRoute } from "../../../web/requests/page-routes.ts";
 import { deadlineSignal } from "../../../web/requests/request-signal.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { OnAnyMember, Routes } from "../../member-routes.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { THUMBNAILS_PATH } from "./pages.ts";
 
 const params = Type.Object({ collection: CollectionName, timestamp: Type.String({ pattern: "^\\d{14}$" }) });
@@ -15,8 +16,8 @@ const querystring = Type.Object({ url: Type.String() });
 /** One transparent pixel, through which the placeholder shows. */
 const NO_THUMBNAIL = Buffer.from("R0lGODlhAQABAIAAAAAAAP///yH5BAEAAAAALAAAAAABAAEAAAIBRAA7", "base64");
 
-export const thumbnailRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
-  const { access, callerOf, thumbnails, isPrimary, deadlineMs } = options;
+export const thumbnailRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, options) => {
+  const { access, callerOf, primary, deadlineMs } = options;
   // Only the primary keeps thumbnails. Without it, the pages of a read replica have placeholders.
   const route = pageRoute({ role: "anyone", runsOn: "primary-if-reachable" }, { params, querystring });
 
@@ -24,7 +25,7 @@ export const thumbnailRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async 
     const page = { ...request.params, url: request.query.url };
     access.readable(callerOf(request), page.collection);
     const signal = deadlineSignal(request, deadlineMs);
-    const image = isPrimary ? await thumbnails.of(page, signal, () => releaseShare(reply.raw)) : undefined;
+    const image = await primary?.thumbnails.of(page, signal, () => releaseShare(reply.raw));
     // Access may have changed during the wait.
     access.readable(callerOf(request), page.collection);
     if (image === undefined) return reply.header("cache-control", "no-store").type("image/gif").send(NO_THUMBNAIL);

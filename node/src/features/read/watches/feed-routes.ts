@@ -1,7 +1,6 @@
 /** `GET /_feed` is the Atom feed of a page or a search, and `GET /_watch` the page that offers it. */
 
 import { hash } from "node:crypto";
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
 import { hasRole } from "../../../archive/caller.ts";
@@ -21,9 +20,10 @@ import { periodIn } from "../../../web/requests/typed-date.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { OnAnyMember, Routes } from "../../member-routes.ts";
 import { atomFeed } from "./atom.ts";
 import { feedPage } from "./feed-page.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { FEED_PATH, type Subject, WATCH_PATH } from "./paths.ts";
 
 const { q, from, to } = SearchQuery.properties;
@@ -44,7 +44,7 @@ interface Found extends Findings {
   readonly isRestricted: boolean;
 }
 
-export const feedRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+export const feedRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, options) => {
   const route = pageRoute({ ...PUBLIC, ...COSTLY }, { querystring });
 
   app.get(FEED_PATH, route, async (request, reply) => {
@@ -79,7 +79,7 @@ async function find(
   request: FastifyRequest,
   query: Static<typeof querystring>,
   budgetMs: number,
-  options: FeatureOptions,
+  options: FeatureNeeds,
 ): Promise<Found> {
   const { url, q = "" } = query;
   if ((url === undefined) === (q === "")) throw new HttpProblem("bad-request", "give either url or q");

@@ -4,14 +4,16 @@ import { isDeepStrictEqual } from "node:util";
 import Type from "typebox";
 import { SettingsError } from "../../../archive/errors.ts";
 import { WatchSchema } from "../../../contract/settings/watches.ts";
+import { operationsWith } from "../../../operations/operation.ts";
 import { Named, OwnerSchema, settingOperationsWith } from "../../../operations/setting-operations.ts";
-import { operation } from "../../declare.ts";
-import type { FeatureOptions } from "../../options.ts";
+import type { FeatureNeeds } from "./needs.ts";
 import { WatchStatusSchema } from "./service.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 const WatchViewSchema = Type.Object({ ...WatchSchema.properties, owner: OwnerSchema, ...WatchStatusSchema.properties });
 
-const { list, show, save, remove } = settingOperationsWith<FeatureOptions>()({
+const { list, show, save, remove } = settingOperationsWith<FeatureNeeds>()({
   kind: "watches",
   noun: "watch",
   listedBy: "watch list",

@@ -8,14 +8,18 @@ import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { shownOwner } from "../../../web/ui/entries.ts";
 import { withoutUndefined } from "../../../web/ui/typed-values.ts";
-import { call, previewCall } from "../../calls.ts";
+import { callsOf } from "../../calls.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { sendReview } from "../../curate/change-previews/send-review.ts";
-import type { Routes } from "../../feature.ts";
+import { onPrimary } from "../../member-routes.ts";
 import { valuesOf, watchOf } from "./forms.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { WATCH_OPERATIONS } from "./operations.ts";
 import { type WatchForm, watchesPage, watchFormPage } from "./pages.ts";
 import { WATCH_FORM_PATH, WATCHES_PATH } from "./paths.ts";
 import { TEXTS } from "./watch-items.ts";
+
+const { call, previewCall } = callsOf(WATCH_OPERATIONS);
 
 const Action = Type.Object({ key: Type.String(), do: Type.Enum(["check", "remove"]) });
 /** The name of a watch, or what a new one begins with. */
@@ -27,7 +31,7 @@ const querystring = Type.Object({
   collection: Type.Optional(Type.Array(Type.String(), { maxItems: 64 })),
 });
 
-export const watchPageRoutes: Routes = async (app, options) => {
+export const watchPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { settings, staffWatches, access, callerOf } = options;
   const sendForm = (reply: FastifyReply, form: Omit<WatchForm, "choices" | "formToken">) => {
     const choices = {
@@ -40,7 +44,10 @@ export const watchPageRoutes: Routes = async (app, options) => {
 
   app.get(
     WATCHES_PATH,
-    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "monitoring", related: [WATCH_FORM_PATH] } }),
+    pageRoute({
+      ...ADMINISTRATION,
+      card: { texts: TEXTS, section: "monitoring", position: 40, related: [WATCH_FORM_PATH] },
+    }),
     async ({ formToken }, reply) => {
       const watches = settings.entries("watches").map((entry) => ({
         ...entry,
@@ -84,4 +91,4 @@ export const watchPageRoutes: Routes = async (app, options) => {
     if (refusal === undefined) return reply.redirect(WATCHES_PATH, 303);
     return sendForm(reply.code(400), { kind: "query" in values ? "search" : "page", isNew, values, refusal });
   });
-};
+});

@@ -1,16 +1,19 @@
 /** `/crawls/sessions`: saves logins for crawls, lists and deletes them. No response contains a cookie. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { CrawlError } from "../../../../collect/crawl/errors.ts";
 import { formRoute, pageRoute } from "../../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../../web/responses/send-page.ts";
-import { call, previewCall } from "../../../calls.ts";
+import { callsOf } from "../../../calls.ts";
 import { REVIEW } from "../../../curate/change-previews/pages.ts";
 import { sendReview } from "../../../curate/change-previews/send-review.ts";
+import { onPrimary } from "../../../member-routes.ts";
 import { type CrawlPagesOptions, crawlRefusal } from "../options.ts";
 import { LOGIN_ROLE } from "../permissions.ts";
+import { SESSION_OPERATIONS } from "./operations.ts";
 import { sessionsPage } from "./pages.ts";
+
+const { call, previewCall } = callsOf(SESSION_OPERATIONS);
 
 const PATH = "/crawls/sessions";
 const Removal = Type.Object({ remove: Type.String() });
@@ -19,7 +22,7 @@ const Wanted = Type.Union([
   Type.Object({ name: Type.String(), login: Type.String(), site: Type.Optional(Type.String({ maxLength: 2048 })) }),
 ]);
 
-export const sessionPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = async (app, options) => {
+export const sessionPageRoutes = onPrimary<CrawlPagesOptions>(async (app, options) => {
   const { sessions } = options.crawls;
 
   app.get(PATH, pageRoute({ role: LOGIN_ROLE, runsOn: "primary" }), async (request, reply) => {
@@ -54,7 +57,7 @@ export const sessionPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = a
     }
     return reply.redirect(PATH, 303);
   });
-};
+});
 
 /** The form may have been sent twice. */
 function unlessGone(error: unknown): void {

@@ -26,17 +26,19 @@ import { crawlName } from "../../../../model/crawls/crawl-requests.ts";
 import { lastFindingOf, withAcceptance } from "../../../../model/sites/site-history.ts";
 import { SiteStatusSchema, staysCrawled } from "../../../../model/sites/site-status.ts";
 import { OperationError } from "../../../../operations/errors.ts";
-import { type Call, contributorOf } from "../../../../operations/operation.ts";
+import { type Call, contributorOf, operationsWith } from "../../../../operations/operation.ts";
 import { TypedName } from "../../../curate/collection-settings/schemas.ts";
-import { operation } from "../../../declare.ts";
-import type { FeatureOptions } from "../../../options.ts";
+import type { Services } from "../../../services.ts";
 import { changeableCrawl, OF_CONTRIBUTORS } from "../../crawls/permissions.ts";
 import { CrawlId } from "../../crawls/schemas.ts";
+import type { FeatureNeeds } from "../needs.ts";
 import { adoptionRefusal, frequencyOf, sitesOfSeeds } from "./crawl-seeds.ts";
 import { evidenceOf } from "./evidence-items.ts";
 import { browserSeeds } from "./remembered-browser.ts";
 
-type Needs = Pick<FeatureOptions, "siteRecords" | "siteHistories" | "siteRuns" | "changes">;
+const operation = operationsWith<FeatureNeeds>();
+
+type Needs = Pick<Services, "siteRecords" | "siteHistories" | "siteRuns" | "changes">;
 type Records = readonly SiteRecord[];
 
 interface Selection {

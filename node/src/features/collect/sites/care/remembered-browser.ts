@@ -7,9 +7,9 @@ import type { CrawlStatus } from "../../../../collect/crawl/crawl-service.ts";
 import { siteFinder } from "../../../../contract/collections/site-address.ts";
 import { BROWSER_PROBLEMS, REQUEST_LIMITS } from "../../../../model/crawls/crawl-requests.ts";
 import type { Call } from "../../../../operations/operation.ts";
-import type { FeatureOptions } from "../../../options.ts";
+import type { Services } from "../../../services.ts";
 
-export type BrowserNeeds = Pick<FeatureOptions, "crawls" | "siteRecords"> & Pick<Curator, "changes">;
+export type BrowserNeeds = Pick<Services, "crawls" | "siteRecords"> & Pick<Curator, "changes">;
 
 /**
  * Returns two lists of seed URLs from a crawl's last run. `patched`: a retry has opened some of the seed's pages in a

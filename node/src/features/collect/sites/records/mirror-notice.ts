@@ -6,14 +6,14 @@ import { wireSites } from "../../../../protocol/record-sites.ts";
 import { html, type Part } from "../../../../web/ui/html.ts";
 import type { Language } from "../../../../web/ui/language.ts";
 import { COPY_TEXTS } from "../../../federate/copies/map-items.ts";
-import type { FeatureOptions } from "../../../options.ts";
+import type { Services } from "../../../services.ts";
 
 /**
  * Renders a notice with the number of site descriptions that mirrors do not get, or nothing if they get all. For a collection
  * that is itself a mirror, it counts those that the owner has left out. Call this only on the primary.
  */
 export function lackingDescriptions(
-  { settings, mirrors }: Pick<FeatureOptions, "settings" | "mirrors">,
+  { settings, mirrors }: Pick<Services, "settings" | "mirrors">,
   collection: string,
   language: Language,
 ): Part {

@@ -2,6 +2,7 @@
  * The operations with which the staff reads, changes and removes the records of sites. A record is one entry in a
  * collection's list of websites, with the site's description and crawl settings.
  */
+
 import Type, { type Static } from "typebox";
 import { hasRole } from "../../../../archive/caller.ts";
 import type { SiteChange } from "../../../../archive/collections/site-changes.ts";
@@ -9,12 +10,14 @@ import { SettingsError } from "../../../../archive/errors.ts";
 import { parseSite, type Site } from "../../../../contract/collections/site-address.ts";
 import { MAX_SITES, type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
 import { siteEntryKey } from "../../../../contract/settings/sites.ts";
-import { type Call, contributorOf } from "../../../../operations/operation.ts";
+import { type Call, contributorOf, operationsWith } from "../../../../operations/operation.ts";
 import { entryRemoved } from "../../../../operations/preview.ts";
 import { wireSites } from "../../../../protocol/record-sites.ts";
 import { TypedName } from "../../../curate/collection-settings/schemas.ts";
-import { operation } from "../../../declare.ts";
+import type { FeatureNeeds } from "../needs.ts";
 import { Address, ChangeCounts, RecordChange, ShownRecord } from "./schemas.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 const PATH = "/api/v1/collections/:collection/site-records";
 const MANY = { minItems: 1, maxItems: MAX_SITES };

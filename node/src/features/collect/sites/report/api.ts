@@ -1,15 +1,17 @@
 /** `/api/v1/collections/{collection}/site-report.csv`: downloads the report about a collection's sites for a period, as CSV. */
+
 import Type from "typebox";
 import { contributorIn } from "../../../../web/requests/declarations.ts";
 import { csvStart } from "../../../../web/responses/csv.ts";
 import { CollectionName, textReply } from "../../../../web/responses/schemas.ts";
 import { sendStream } from "../../../../web/responses/stream-reply.ts";
 import { openDownload, tokenRoute } from "../../../calls.ts";
-import type { Routes } from "../../../feature.ts";
+import { onPrimary } from "../../../member-routes.ts";
+import type { FeatureNeeds } from "../needs.ts";
 import { SITE_REPORT_OPERATIONS } from "./operations.ts";
 import { PERIOD } from "./schemas.ts";
 
-export const siteReportRoutes: Routes = async (app, options) => {
+export const siteReportRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const route = tokenRoute(contributorIn("params.collection"), {
     summary: "The report about the sites of a collection as CSV",
     params: Type.Object({ collection: CollectionName }),
@@ -30,4 +32,4 @@ export const siteReportRoutes: Routes = async (app, options) => {
       return sendStream(reply, parts);
     },
   );
-};
+});

@@ -1,13 +1,17 @@
 /** The operations that report which sites a collection gained and lost in a period, and how much was captured of each site. */
+
 import { dashedDay, earliestTimestamp, latestTimestamp, timestampOf } from "../../../../model/captures/timestamp.ts";
 import { OperationError } from "../../../../operations/errors.ts";
-import { contributorOf } from "../../../../operations/operation.ts";
+import { contributorOf, operationsWith } from "../../../../operations/operation.ts";
 import { periodIn } from "../../../../web/requests/typed-date.ts";
-import { operation } from "../../../declare.ts";
-import { download } from "../../../downloads.ts";
+import { downloadsWith } from "../../../downloads.ts";
+import type { FeatureNeeds } from "../needs.ts";
 import { siteFigures } from "./report.ts";
 import { siteReportCsv } from "./report-csv.ts";
 import { ReportQuery, type SiteReport, SiteReportSchema } from "./schemas.ts";
+
+const download = downloadsWith<FeatureNeeds>();
+const operation = operationsWith<FeatureNeeds>();
 
 const show = operation.readOnly({
   summary: "A report for a period: sites added and gone, captures, new bytes by site, and copies",

@@ -1,14 +1,19 @@
 /** `/_site/report`: the printable report about the sites of a collection. */
+
 import { contributorIn } from "../../../../web/requests/declarations.ts";
 import { pageRoute } from "../../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../../web/responses/send-page.ts";
-import { call } from "../../../calls.ts";
-import type { Routes } from "../../../feature.ts";
+import { callsOf } from "../../../calls.ts";
+import { onPrimary } from "../../../member-routes.ts";
 import { SITE_REPORT_PATH } from "../../../read/site-list/paths.ts";
+import type { FeatureNeeds } from "../needs.ts";
+import { SITE_REPORT_OPERATIONS } from "./operations.ts";
 import { siteReportPage } from "./pages.ts";
 import { ReportQuery } from "./schemas.ts";
 
-export const siteReportPageRoutes: Routes = async (app, options) => {
+const { call } = callsOf(SITE_REPORT_OPERATIONS);
+
+export const siteReportPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const route = pageRoute(contributorIn("query.collection"), { querystring: ReportQuery });
   app.get(SITE_REPORT_PATH, route, async (request, reply) => {
     const { collection, from = "", to = "" } = request.query;
@@ -18,4 +23,4 @@ export const siteReportPageRoutes: Routes = async (app, options) => {
     const report = await call(options, request, "site-report", { collection, ...(!isReversed && { from, to }) });
     return sendPage(reply.code(isReversed ? 400 : 200), (language) => siteReportPage(report, language, isReversed));
   });
-};
+});

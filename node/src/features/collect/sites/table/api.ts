@@ -1,14 +1,16 @@
 /** `/api/v1/collections/{collection}/site-records.csv`: downloads a collection's list of sites as CSV, one row for each site. */
+
 import Type from "typebox";
 import { contributorIn } from "../../../../web/requests/declarations.ts";
 import { csvStart } from "../../../../web/responses/csv.ts";
 import { CollectionName, textReply } from "../../../../web/responses/schemas.ts";
 import { sendStream } from "../../../../web/responses/stream-reply.ts";
 import { openDownload, tokenRoute } from "../../../calls.ts";
-import type { Routes } from "../../../feature.ts";
+import { onPrimary } from "../../../member-routes.ts";
+import type { FeatureNeeds } from "../needs.ts";
 import { SITE_TABLE_OPERATIONS } from "./operations.ts";
 
-export const siteExportRoutes: Routes = async (app, options) => {
+export const siteExportRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const route = tokenRoute(contributorIn("params.collection"), {
     summary: "The sites of a collection as CSV, with their private fields",
     params: Type.Object({ collection: CollectionName }),
@@ -28,4 +30,4 @@ export const siteExportRoutes: Routes = async (app, options) => {
       return sendStream(reply, parts);
     },
   );
-};
+});

@@ -1,4 +1,5 @@
 /** `/_site/import`: adds and changes sites from a spreadsheet, after a preview. */
+
 import type { FastifyReply } from "fastify";
 import Type, { type Static } from "typebox";
 import { hasRole } from "../../../../archive/caller.ts";
@@ -10,13 +11,17 @@ import { formRoute, pageRoute } from "../../../../web/requests/page-routes.ts";
 import { CollectionName } from "../../../../web/responses/schemas.ts";
 import { sendPage } from "../../../../web/responses/send-page.ts";
 import { perLanguage } from "../../../../web/ui/language.ts";
-import { call } from "../../../calls.ts";
+import { callsOf } from "../../../calls.ts";
 import { REVIEW } from "../../../curate/change-previews/pages.ts";
-import type { Routes } from "../../../feature.ts";
+import { onPrimary } from "../../../member-routes.ts";
+import type { FeatureNeeds } from "../needs.ts";
 import { type ImportForm, importPage, importPreviewPage } from "./import-forms.ts";
 import { MAX_IMPORT_BYTES } from "./limits.ts";
+import { SITE_TABLE_OPERATIONS } from "./operations.ts";
 import { IMPORT_PATH, tablePath } from "./paths.ts";
 import { TABLE_TEXTS } from "./state-items.ts";
+
+const { call } = callsOf(SITE_TABLE_OPERATIONS);
 
 const CHOICES = {
   collection: CollectionName,
@@ -40,7 +45,7 @@ async function base64Of({ file, cells }: Static<typeof Upload>): Promise<string>
   return Buffer.from(await list.arrayBuffer()).toString("base64");
 }
 
-export const siteImportRoutes: Routes = async (app, options) => {
+export const siteImportRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const sendForm = (reply: FastifyReply, typed: ImportForm["typed"], refusal?: string) => {
     const [caller, { formToken }] = [options.callerOf(reply.request), reply.request];
     const collections = options.access.allWritable(caller).map(({ name }) => name);
@@ -53,7 +58,7 @@ export const siteImportRoutes: Routes = async (app, options) => {
     const { title, introduction } = TABLE_TEXTS[language].import;
     return { card: { title, text: introduction } };
   });
-  const card = { texts, section: "import" } as const;
+  const card = { texts, section: "import", position: 40 } as const;
   app.get(IMPORT_PATH, pageRoute({ ...ANYWHERE, card }, { querystring: Query }), async ({ query }, reply) =>
     sendForm(reply, { collection: query.collection ?? "", frequency: "monthly", privateNetworks: false }),
   );
@@ -86,4 +91,4 @@ export const siteImportRoutes: Routes = async (app, options) => {
     const { added, changed } = await importing;
     return reply.redirect(tablePath(collection, { done: added + changed, after: "import" }), 303);
   });
-};
+});

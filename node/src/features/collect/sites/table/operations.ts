@@ -1,21 +1,24 @@
 /** The operations that show the staff's table of sites, and import and export it as a spreadsheet. */
+
 import { setImmediate } from "node:timers/promises";
 import Type, { type Static } from "typebox";
 import { SettingsError } from "../../../../archive/errors.ts";
 import { MAX_SITES, type SiteRecord } from "../../../../contract/collections/site-record.ts";
 import { siteEntryKey } from "../../../../contract/settings/sites.ts";
-import { type Call, contributorOf } from "../../../../operations/operation.ts";
+import { type Call, contributorOf, operationsWith } from "../../../../operations/operation.ts";
 import { anySignal } from "../../../../platform/lifecycle/any-signal.ts";
 import { type UrlTable, urlTablesOf } from "../../../../platform/url-lists/spreadsheets.ts";
 import { TypedName } from "../../../curate/collection-settings/schemas.ts";
-import { operation } from "../../../declare.ts";
-import { download } from "../../../downloads.ts";
-import type { FeatureOptions } from "../../../options.ts";
+import { downloadsWith } from "../../../downloads.ts";
+import type { FeatureNeeds } from "../needs.ts";
 import { csvLinesOf } from "./cells.ts";
 import { placeText, planImport } from "./import-plan.ts";
 import { IMPORT_TOO_LARGE, MAX_IMPORT_BYTES } from "./limits.ts";
 import { ImportInput, ImportReportSchema, type SiteTable, SiteTableSchema, TableViewSchema } from "./schemas.ts";
 import { type RecordRow, viewedRows } from "./table-view.ts";
+
+const download = downloadsWith<FeatureNeeds>();
+const operation = operationsWith<FeatureNeeds>();
 
 const PATH = "/api/v1/collections/:collection";
 const IMPORTING = { ...contributorOf("collection"), maxInputBytes: 1.5 * MAX_IMPORT_BYTES, timeoutMs: 60_000 };
@@ -37,7 +40,7 @@ function tablesIn(base64: string): readonly UrlTable[] {
 }
 
 function planned(
-  { siteRecords }: FeatureOptions,
+  { siteRecords }: FeatureNeeds,
   { collection, file, ...defaults }: Static<typeof ImportInput>,
   { caller }: Call,
 ) {
@@ -62,7 +65,7 @@ async function* csvParts(records: readonly SiteRecord[], start: string): AsyncGe
   yield part;
 }
 
-async function rowsOf(needs: FeatureOptions, collection: string, signal: AbortSignal): Promise<readonly RecordRow[]> {
+async function rowsOf(needs: FeatureNeeds, collection: string, signal: AbortSignal): Promise<readonly RecordRow[]> {
   const { siteRecords, siteHistories, siteRuns, unrestricted } = needs;
   const soon = anySignal([signal, AbortSignal.timeout(USAGE_MS)]);
   const usage = await unrestricted.siteList.usage(collection, undefined, soon).catch(() => undefined);

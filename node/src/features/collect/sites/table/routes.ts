@@ -1,4 +1,5 @@
 /** `/_site/notes`: the staff's table of sites and the form of one site, and the routes to which their buttons post. */
+
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
 import { hasRole } from "../../../../archive/caller.ts";
@@ -14,15 +15,19 @@ import { invalidField, refusalOf } from "../../../../web/requests/entry-forms.ts
 import { formRoute, pageRoute } from "../../../../web/requests/page-routes.ts";
 import { CollectionName } from "../../../../web/responses/schemas.ts";
 import { sendPage } from "../../../../web/responses/send-page.ts";
-import { call, previewCall } from "../../../calls.ts";
+import { callsOf } from "../../../calls.ts";
 import { REVIEW } from "../../../curate/change-previews/pages.ts";
 import { sendReview } from "../../../curate/change-previews/send-review.ts";
-import type { Routes } from "../../../feature.ts";
-import type { FeatureOptions } from "../../../options.ts";
+import { onPrimary } from "../../../member-routes.ts";
+import { SITE_OPERATIONS } from "../../../read/site-list/operations.ts";
 import { NOTES_PATH, notesPath } from "../../../read/site-list/paths.ts";
+import { SITE_CARE_OPERATIONS } from "../care/operations.ts";
+import type { FeatureNeeds } from "../needs.ts";
+import { SITE_RECORD_OPERATIONS } from "../records/operations.ts";
 import { acceptancePage } from "./acceptance-page.ts";
 import { type Cells, COLUMNS, cellsOf, patchOf, siteUrlOf } from "./cells.ts";
 import { SHOWN, SITE_TABLE_FILTERS } from "./limits.ts";
+import { SITE_TABLE_OPERATIONS } from "./operations.ts";
 import { CHANGE_PATH, FROM_CRAWL_PATH, LISTS_PATH, REMOVE_PATH, tablePath } from "./paths.ts";
 import { siteFormPage } from "./record-page.ts";
 import { type TableRow, type TableView, TableViewSchema } from "./schemas.ts";
@@ -36,6 +41,13 @@ import {
   TICKED,
   tablePage,
 } from "./table-page.ts";
+
+const { call, previewCall } = callsOf({
+  ...SITE_CARE_OPERATIONS,
+  ...SITE_OPERATIONS,
+  ...SITE_RECORD_OPERATIONS,
+  ...SITE_TABLE_OPERATIONS,
+});
 
 const Address = Type.String({ minLength: 1, maxLength: 2048 });
 const View = Type.Object({
@@ -107,10 +119,15 @@ const backTo = (form: Static<typeof View>, done?: number, action?: Static<typeof
  */
 const formValuesOf = (record: SiteRecord): Cells => ({ ...cellsOf(record), startPage: startUrlOf(record) });
 
-export const siteTableRoutes: Routes = async (app, options) => {
+export const siteTableRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { access, callerOf } = options;
 
-  const card = { texts: TABLE_TEXTS, section: "crawl", related: [NOTES_PATH, CHANGE_PATH, REMOVE_PATH] } as const;
+  const card = {
+    texts: TABLE_TEXTS,
+    section: "crawl",
+    position: 50,
+    related: [NOTES_PATH, CHANGE_PATH, REMOVE_PATH],
+  } as const;
   app.get(LISTS_PATH, pageRoute({ ...ANYWHERE, card }), async (request, reply) => {
     const lists = access.allWritable(callerOf(request)).map(({ name: collection }) => {
       const records = options.siteRecords.list(collection);
@@ -216,7 +233,7 @@ export const siteTableRoutes: Routes = async (app, options) => {
     });
     return reply.redirect(tablePath(collection, { done: sites.length }), 303);
   });
-};
+});
 
 /**
  * Looks up the record of the site whose address the user has typed.
@@ -224,13 +241,13 @@ export const siteTableRoutes: Routes = async (app, options) => {
  * @returns the stored record; a blank, unsaved one if the collection does not have the site; or an error message if the text is
  *   not a valid address
  */
-function recordAt({ siteRecords }: FeatureOptions, collection: string, typed: string): SiteRecord | string {
+function recordAt({ siteRecords }: FeatureNeeds, collection: string, typed: string): SiteRecord | string {
   const { site, url, problem } = parseSite(typed);
   if (site === undefined) return problem;
   return siteRecords.get(collection, site) ?? { ...site, collection, address: addressOfSite(site), url };
 }
 
-function replacedAmong({ siteRecords, siteHistories }: FeatureOptions, collection: string, sites: readonly string[]) {
+function replacedAmong({ siteRecords, siteHistories }: FeatureNeeds, collection: string, sites: readonly string[]) {
   const selected = new Set(sites.map((typed) => parseSite(typed).site).map((site) => site && addressOfSite(site)));
   return siteRecords
     .list(collection)
@@ -238,7 +255,7 @@ function replacedAmong({ siteRecords, siteHistories }: FeatureOptions, collectio
 }
 
 async function selectedSites(
-  options: FeatureOptions,
+  options: FeatureNeeds,
   request: FastifyRequest,
   form: Static<typeof Selection>,
 ): Promise<string[]> {
@@ -251,7 +268,7 @@ async function selectedSites(
 
 /** @returns how many sites were changed */
 async function changeSites(
-  options: FeatureOptions,
+  options: FeatureNeeds,
   request: FastifyRequest,
   action: Static<typeof Action>,
   selection: { readonly collection: string; readonly sites: readonly string[] },
@@ -272,7 +289,7 @@ async function changeSites(
 }
 
 function placeOf(
-  { access, callerOf, withdrawnPages }: FeatureOptions,
+  { access, callerOf, withdrawnPages }: FeatureNeeds,
   request: FastifyRequest,
   collection: string,
   sites: readonly Pick<TableRow, "address" | "status">[],
@@ -288,7 +305,7 @@ function placeOf(
 }
 
 async function sendTable(
-  options: FeatureOptions,
+  options: FeatureNeeds,
   reply: FastifyReply,
   asked: Static<typeof View>,
   notices: TableNotices,
@@ -309,7 +326,7 @@ async function sendTable(
 }
 
 function sendForm(
-  options: FeatureOptions,
+  options: FeatureNeeds,
   reply: FastifyReply,
   record: SiteRecord,
   typed: Cells = {},

@@ -1,9 +1,12 @@
 /** The operation that lists hollow revisits: revisits that have no content, because their original is missing or hidden. */
+
 import Type from "typebox";
-import { adminOf } from "../../../../operations/operation.ts";
+import { adminOf, operationsWith } from "../../../../operations/operation.ts";
 import { NEXT } from "../../../../web/responses/paging.ts";
 import { CollectionName, Hash } from "../../../../web/responses/schemas.ts";
-import { operation } from "../../../declare.ts";
+import type { FeatureNeeds } from "../needs.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 const Capture = Type.Object({
   url: Type.String({ description: "URL of the revisit" }),

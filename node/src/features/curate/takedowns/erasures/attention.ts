@@ -6,10 +6,10 @@ import type { ErasureStatus } from "../../../../model/takedowns/page-erasure.ts"
 import type { Language } from "../../../../web/ui/language.ts";
 import type { Decision, DecisionSource } from "../../../operate/decisions/decision.ts";
 import type { ProblemSource } from "../../../operate/status/problems.ts";
-import type { FeatureOptions } from "../../../options.ts";
+import type { Services } from "../../../services.ts";
 import { ERASURE_TEXTS, obstacleText } from "./obstacle-items.ts";
 
-type Needs = Pick<FeatureOptions, "erasures">;
+type Needs = Pick<Services, "erasures">;
 
 const MAX_NAMED = 5;
 /** The most files that one call of `collection-recover` accepts. */

@@ -1,4 +1,5 @@
 /** Works out what erasing a page from the stored files would do, without changing anything: for previews and confirmations. */
+
 import type { Attachment } from "../../../../archive/catalog/attachments.ts";
 import type { CatalogBlob } from "../../../../archive/catalog/blob-row.ts";
 import { ErasureError } from "../../../../archive/erasure/errors.ts";
@@ -6,15 +7,15 @@ import { hasLongerVersion } from "../../../../archive/erasure/file-steps.ts";
 import type { AddressInTime } from "../../../../model/takedowns/address-in-time.ts";
 import type { ErasureObstacle } from "../../../../model/takedowns/page-erasure.ts";
 import type { Previewed } from "../../../../operations/operation.ts";
-import type { FeatureOptions } from "../../../options.ts";
 import { atHolders, combined, erasedNote, ofWithdrawnFile } from "../content-effects.ts";
+import type { FeatureNeeds } from "../needs.ts";
 import { listersOf } from "./copy-waits.ts";
 import { obstacleText } from "./obstacle-items.ts";
 
 const refusal = (obstacle: ErasureObstacle) =>
   new ErasureError("NOT_REWRITABLE", { cause: obstacleText(obstacle, "en") });
 
-const erasedIn = ({ erasureStore }: FeatureOptions, collection: string) =>
+const erasedIn = ({ erasureStore }: FeatureNeeds, collection: string) =>
   erasureStore.all().filter((one) => one.collection === collection && erasureStore.isActive(one));
 
 /**
@@ -23,7 +24,7 @@ const erasedIn = ({ erasureStore }: FeatureOptions, collection: string) =>
  * counting stopped early, so there may be more.
  */
 export async function revisitsLostWith(
-  needs: FeatureOptions,
+  needs: FeatureNeeds,
   pages: readonly (AddressInTime & { readonly collection: string })[],
   signal: AbortSignal,
 ): Promise<{ readonly revisits: number; readonly areRevisitsCut: boolean }> {
@@ -41,7 +42,7 @@ export async function revisitsLostWith(
  * @throws {ErasureError} `NOT_REWRITABLE` if a file with the page cannot be rewritten, for example because it is damaged
  */
 export async function pageErasureEffects(
-  needs: FeatureOptions,
+  needs: FeatureNeeds,
   collection: string,
   page: AddressInTime,
   signal: AbortSignal,
@@ -93,7 +94,7 @@ function attachedNotes(records: readonly Attachment[]) {
 }
 
 async function filesToRewrite(
-  needs: FeatureOptions,
+  needs: FeatureNeeds,
   collection: string,
   page: AddressInTime,
   signal: AbortSignal,

@@ -7,13 +7,14 @@ import { type AddressInTime, addressProblem, hasInvalidDate } from "../../../../
 import { type ErasureStatus, ErasureStatusSchema } from "../../../../model/takedowns/page-erasure.ts";
 import { TAKEDOWN_FIELDS } from "../../../../model/takedowns/page-withdrawal.ts";
 import { OperationError } from "../../../../operations/errors.ts";
-import { adminOf, type Call } from "../../../../operations/operation.ts";
+import { adminOf, type Call, operationsWith } from "../../../../operations/operation.ts";
 import { CollectionName } from "../../../../web/responses/schemas.ts";
-import { operation } from "../../../declare.ts";
-import type { FeatureOptions } from "../../../options.ts";
+import type { FeatureNeeds } from "../needs.ts";
 import { WITHDRAWN_PAGE_OPERATIONS } from "../pages/operations.ts";
 import { collectionsFor, requestSender, withReach } from "../reach.ts";
 import { pageErasureEffects } from "./effects.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 const PATH = "/api/v1/collections/:collection/erasures";
 const withdrawPage = WITHDRAWN_PAGE_OPERATIONS["withdraw-page"];
@@ -120,7 +121,7 @@ export const ERASURE_OPERATIONS = {
  * an impossible or ambiguous date. A withdrawal can simply hide every period that such a date might mean, but an erasure
  * destroys captures, and must not guess.
  */
-function checkedPage({ collectionList }: FeatureOptions, input: AddressInTime & { readonly collection: string }) {
+function checkedPage({ collectionList }: FeatureNeeds, input: AddressInTime & { readonly collection: string }) {
   collectionList.checkOwn(input.collection);
   const page = { address: input.address, ...(input.from && { from: input.from }), ...(input.to && { to: input.to }) };
   const problem = hasInvalidDate(page)

@@ -11,11 +11,15 @@ import { HttpProblem } from "../../../../web/responses/problem.ts";
 import { CollectionName, Hash } from "../../../../web/responses/schemas.ts";
 import { sendPage } from "../../../../web/responses/send-page.ts";
 import { filesPath } from "../../../../web/ui/paths.ts";
-import { call, previewCall } from "../../../calls.ts";
-import type { Routes } from "../../../feature.ts";
+import { callsOf } from "../../../calls.ts";
+import { onPrimary } from "../../../member-routes.ts";
 import { sendOutcome } from "../../change-previews/send-review.ts";
+import { FILE_OPERATIONS } from "../../files/operations.ts";
+import type { FeatureNeeds } from "../needs.ts";
 import { withNames } from "../reach.ts";
 import { otherFilesPage, withdrawPage } from "./pages.ts";
+
+const { call, previewCall } = callsOf(FILE_OPERATIONS);
 
 const OfFile = Type.Object({ collection: CollectionName, hash: Hash });
 const Form = Type.Object({
@@ -26,7 +30,7 @@ const Form = Type.Object({
   ask: Type.Optional(Type.String()),
 });
 
-export const withdrawPageRoutes: Routes = async (app, options) => {
+export const fileWithdrawalFormRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { callerOf, services } = options;
 
   app.get("/withdraw", pageRoute(adminIn("query.collection"), { querystring: OfFile }), async (request, reply) => {
@@ -59,4 +63,4 @@ export const withdrawPageRoutes: Routes = async (app, options) => {
       otherFilesPage({ collection, files, isCut }, language, copiesRemovedBy(request)),
     );
   });
-};
+});

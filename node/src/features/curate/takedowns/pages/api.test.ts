@@ -9,7 +9,7 @@ import { createApp } from "../../../../web/app.ts";
 import { createHttpMetrics } from "../../../../web/metrics.ts";
 import { createAuthentication } from "../../../../web/requests/authenticate.ts";
 import { enforceRoles } from "../../../../web/requests/enforce-roles.ts";
-import { withdrawnPageRoutes } from "./api.ts";
+import { pageWithdrawalApiRoutes } from "./api.ts";
 
 const HOLDERS: Readonly<Record<string, Grants>> = {
   "token-of-collection": grantsOf("administrator", "web"),
@@ -38,7 +38,7 @@ test("only an administrator of the whole archive asks its peers to withdraw a pa
     }),
   };
   enforceRoles(app, guards);
-  await app.register(withdrawnPageRoutes, {
+  await app.register(pageWithdrawalApiRoutes, {
     ...guards,
     withdrawnPages: Object.assign(withdrawnPages, {
       preview: unasked,

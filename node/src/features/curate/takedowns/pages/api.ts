@@ -11,9 +11,11 @@ import type { PerformServices } from "../../../../web/requests/perform.ts";
 import { typedDate } from "../../../../web/requests/typed-date.ts";
 import { HttpProblem } from "../../../../web/responses/problem.ts";
 import { CollectionName } from "../../../../web/responses/schemas.ts";
-import { call, describedAs, tokenRoute } from "../../../calls.ts";
+import { callsOf, tokenRoute } from "../../../calls.ts";
 import { ASK_PEERS } from "../reach.ts";
 import { type PageWithdrawalNeeds, WITHDRAWN_PAGE_OPERATIONS, WITHDRAWN_PAGES_API } from "./operations.ts";
+
+const { call, describedAs } = callsOf(WITHDRAWN_PAGE_OPERATIONS);
 
 const MANAGING = adminIn("params.name");
 const { address, reason, tellReaders } = WITHDRAWN_PAGE_OPERATIONS["withdraw-page"].input.properties;
@@ -34,7 +36,7 @@ const described = (name: keyof typeof WITHDRAWN_PAGE_OPERATIONS) => ({
 
 type Needs = PageWithdrawalNeeds & PerformServices;
 
-export const withdrawnPageRoutes: FastifyPluginAsyncTypebox<Needs> = async (app, options) => {
+export const pageWithdrawalApiRoutes: FastifyPluginAsyncTypebox<Needs> = async (app, options) => {
   const preview = { ...described("withdrawn-page-preview"), querystring: Typed };
   app.get(`${WITHDRAWN_PAGES_API}/preview`, tokenRoute({ ...MANAGING, runsOn: "any" }, preview), (request) => {
     const page = { collection: request.params.name, ...withdrawnBy(request.query) };

@@ -15,17 +15,17 @@ import { OperationError } from "../../../../operations/errors.ts";
 import { adminOf, type Call, operationsWith } from "../../../../operations/operation.ts";
 import { untilAborted } from "../../../../platform/lifecycle/unless-aborted.ts";
 import { CollectionName } from "../../../../web/responses/schemas.ts";
-import type { FeatureOptions } from "../../../options.ts";
 import { shownEffects } from "../../change-previews/shown-effects.ts";
 import { combined, pageEffects } from "../content-effects.ts";
 import { LOST_REVISITS, lostRevisits } from "../lost-revisits.ts";
+import type { FeatureNeeds } from "../needs.ts";
 import { ASK_PEERS, collectionsFor, PEERS_ASKED, type ReachNeeds, requestSender, withReach } from "../reach.ts";
 
 export interface PageWithdrawalNeeds extends ReachNeeds {
   readonly withdrawnPages: PageWithdrawalService;
   readonly pageFiles: Pick<PageFiles, "attachOrphans">;
 }
-const operation = operationsWith<PageWithdrawalNeeds, FeatureOptions>();
+const operation = operationsWith<PageWithdrawalNeeds, FeatureNeeds>();
 
 /**
  * How long a withdrawal waits until the records that name its page by an id in another file are hidden too. The reading then goes
@@ -80,7 +80,7 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
       return withdrawnPages.preview(collection, page, call.signal);
     },
   }),
-  "withdrawn-page-related": operationsWith<FeatureOptions>().readOnly({
+  "withdrawn-page-related": operationsWith<FeatureNeeds>().readOnly({
     summary: "Other addresses that may belong to a page",
     description:
       "The same path with other queries or `index.html`, the same content at other addresses, redirects to the page, " +

@@ -20,17 +20,20 @@ import { formRoute, pageRoute } from "../../../../web/requests/page-routes.ts";
 import { requestSignal } from "../../../../web/requests/request-signal.ts";
 import { CollectionName } from "../../../../web/responses/schemas.ts";
 import { sendPage } from "../../../../web/responses/send-page.ts";
-import { call, previewCall } from "../../../calls.ts";
-import type { Routes } from "../../../feature.ts";
-import type { FeatureOptions } from "../../../options.ts";
+import { callsOf } from "../../../calls.ts";
+import { onPrimary } from "../../../member-routes.ts";
+import type { Services } from "../../../services.ts";
 import type { ShownEffects } from "../../change-previews/effect-items.ts";
 import { REVIEW } from "../../change-previews/pages.ts";
 import { sendReview } from "../../change-previews/send-review.ts";
 import { combined } from "../content-effects.ts";
 import { revisitsLostWith } from "../erasures/effects.ts";
+import { ERASURE_OPERATIONS } from "../erasures/operations.ts";
+import type { FeatureNeeds } from "../needs.ts";
 import { recordPath } from "../records/pages.ts";
 import { withdrawnBy } from "./api.ts";
 import { tickedIn } from "./checklist-items.ts";
+import { WITHDRAWN_PAGE_OPERATIONS } from "./operations.ts";
 import {
   ERASE_PATH,
   listPath,
@@ -42,6 +45,8 @@ import {
   withdrawnPagesPage,
   withdrawnPagesPath,
 } from "./pages.ts";
+
+const { call, previewCall } = callsOf({ ...ERASURE_OPERATIONS, ...WITHDRAWN_PAGE_OPERATIONS });
 
 const typedTime = Type.String({ default: "", maxLength: MAX_DATE_CHARS });
 const PageNumber = Type.Integer({ minimum: 1, maximum: 1_000_000, default: 1 });
@@ -68,7 +73,7 @@ const Form = Type.Object({
 });
 const Restored = Type.Object({ collection: CollectionName, page: PageNumber, id: Type.String({ maxLength: 64 }) });
 
-export const withdrawnPagesRoutes: Routes = async (app, options) => {
+export const pageWithdrawalFormRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { access, callerOf, withdrawnPages } = options;
 
   app.get(
@@ -220,11 +225,11 @@ export const withdrawnPagesRoutes: Routes = async (app, options) => {
       return reply.redirect(listPath(collection, request.body.page), 303);
     },
   );
-};
+});
 
 /** The captures of a withdrawn page, and of those in its collection that were ticked with it. */
 async function hiddenWith(
-  { withdrawnPages }: Pick<FeatureOptions, "withdrawnPages">,
+  { withdrawnPages }: Pick<Services, "withdrawnPages">,
   page: WithdrawnPage,
   signal: AbortSignal,
 ) {

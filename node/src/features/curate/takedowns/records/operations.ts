@@ -1,4 +1,5 @@
 /** The operation that compiles the record of a takedown: a report of what was hidden or erased, and where it may remain. */
+
 import Type from "typebox";
 import { hasRole } from "../../../../archive/caller.ts";
 import {
@@ -9,13 +10,14 @@ import {
   TakedownRecordSchema,
 } from "../../../../model/takedowns/takedown-record.ts";
 import { OperationError } from "../../../../operations/errors.ts";
-import { adminOf, type Call } from "../../../../operations/operation.ts";
+import { adminOf, type Call, operationsWith } from "../../../../operations/operation.ts";
 import { anySignal } from "../../../../platform/lifecycle/any-signal.ts";
 import { CollectionName } from "../../../../web/responses/schemas.ts";
-import { operation } from "../../../declare.ts";
-import type { FeatureOptions } from "../../../options.ts";
 import { ERASURE_OPERATIONS } from "../erasures/operations.ts";
+import type { FeatureNeeds } from "../needs.ts";
 import { collectionsFor } from "../reach.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 const BUCKET_SEARCH_MS = 20_000;
 
@@ -55,7 +57,7 @@ export const TAKEDOWN_RECORD_OPERATIONS = {
   }),
 };
 
-async function ofFile(needs: FeatureOptions, { collection, id: hash }: Named, call: Call): Promise<readonly Found[]> {
+async function ofFile(needs: FeatureNeeds, { collection, id: hash }: Named, call: Call): Promise<readonly Found[]> {
   const { withdrawals } = needs;
   const { withdrawal, hiddenBy } = await needs.history.state({ collection, hash }, call.signal);
   if (withdrawal === undefined || hiddenBy === undefined) return [];
@@ -75,7 +77,7 @@ async function ofFile(needs: FeatureOptions, { collection, id: hash }: Named, ca
  * Whether this archive may still have the bytes of any of the files. The object store is asked too, because a withdrawn file is
  * deleted there only after a delay, and not while the store is unreachable. If it does not answer, the result is true.
  */
-async function mayBeStored(needs: FeatureOptions, hashes: readonly string[], signal: AbortSignal): Promise<boolean> {
+async function mayBeStored(needs: FeatureNeeds, hashes: readonly string[], signal: AbortSignal): Promise<boolean> {
   if (await needs.withdrawals.isAnyStored(hashes, signal)) return true;
   const within = anySignal([signal, AbortSignal.timeout(BUCKET_SEARCH_MS)]);
   for (const hash of hashes) if (await needs.isInObjectStore(hash, within).catch(() => true)) return true;
@@ -86,7 +88,7 @@ async function mayBeStored(needs: FeatureOptions, hashes: readonly string[], sig
  * The entries of a takedown's record for the withdrawn page that `named` identifies, and for the pages that were withdrawn
  * together with it (linked by `partOf`). Of those other pages, only the ones in collections that the caller administers count.
  */
-async function ofPages(needs: FeatureOptions, named: Named, call: Call): Promise<readonly Found[]> {
+async function ofPages(needs: FeatureNeeds, named: Named, call: Call): Promise<readonly Found[]> {
   const { withdrawnPages } = needs;
   const nameOf = ({ collection, id }: Named) => `${collection}/${id}`;
   const takedown = withdrawnPages.of(named.collection).find(({ id }) => id === named.id)?.partOf ?? nameOf(named);
@@ -99,7 +101,7 @@ async function ofPages(needs: FeatureOptions, named: Named, call: Call): Promise
   return found;
 }
 
-async function ofPage(needs: FeatureOptions, { collection, id }: Named, call: Call): Promise<readonly Found[]> {
+async function ofPage(needs: FeatureNeeds, { collection, id }: Named, call: Call): Promise<readonly Found[]> {
   const { withdrawnPages } = needs;
   const erasure = (await ERASURE_OPERATIONS["erasure-list"].run(needs, { collection }, call)).find(
     (one) => one.id === id,
@@ -125,7 +127,7 @@ async function ofPage(needs: FeatureOptions, { collection, id }: Named, call: Ca
 }
 
 /** Whether a page that is still in the files has records which a holder hides only if it finds them by itself. */
-async function hasUntoldRecords({ pageFiles }: FeatureOptions, items: readonly TakedownItem[], signal: AbortSignal) {
+async function hasUntoldRecords({ pageFiles }: FeatureNeeds, items: readonly TakedownItem[], signal: AbortSignal) {
   for (const { collection, id, subject: address, from, to, state } of items) {
     if (state !== "hidden" || isFileId(id)) continue;
     if (await pageFiles.hasUntoldAttachments(collection, { address, from, to }, signal)) return true;
@@ -133,7 +135,7 @@ async function hasUntoldRecords({ pageFiles }: FeatureOptions, items: readonly T
   return false;
 }
 
-async function holdersOf(needs: FeatureOptions, collection: string, all: readonly TakedownItem[], signal: AbortSignal) {
+async function holdersOf(needs: FeatureNeeds, collection: string, all: readonly TakedownItem[], signal: AbortSignal) {
   const { collectionHolders } = needs;
   // Holders have nothing to confirm about a lifted page.
   const items = all.filter(({ state }) => state !== "lifted");
@@ -156,7 +158,7 @@ async function holdersOf(needs: FeatureOptions, collection: string, all: readonl
 }
 
 async function backupsOf(
-  { backups, logger }: FeatureOptions,
+  { backups, logger }: FeatureNeeds,
   hashes: readonly string[],
   signal: AbortSignal,
 ): Promise<TakedownRecord["backups"]> {

@@ -1,12 +1,10 @@
 /** The withdrawal requests of peers that wait for a decision. */
+
 import type { Decision, DecisionSource } from "../../../operate/decisions/decision.ts";
-import type { FeatureOptions } from "../../../options.ts";
+import type { FeatureNeeds } from "../needs.ts";
 import { peerLink, sentAt, subject, TEXTS, WITHDRAWAL_REQUESTS_PATH } from "./pages.ts";
 
-export const withdrawalDecisions: DecisionSource<FeatureOptions> = (
-  { withdrawalRequests, federation },
-  { language },
-) => {
+export const withdrawalDecisions: DecisionSource<FeatureNeeds> = ({ withdrawalRequests, federation }, { language }) => {
   const t = TEXTS[language];
   const waiting = withdrawalRequests.received.all().filter(({ state }) => state === "received");
   return waiting.map(({ request }): Decision => {

@@ -7,12 +7,14 @@ import type { ReceivedRequest, ReceivedRequests } from "../../../../federation/w
 import { collectionsReached, pageOf } from "../../../../federation/withdrawals/requested-content.ts";
 import { OperationError } from "../../../../operations/errors.ts";
 import type { Call, Previewed } from "../../../../operations/operation.ts";
+import { operationsWith } from "../../../../operations/operation.ts";
 import { SignedWithdrawalRequestSchema, WithdrawalResponseSchema } from "../../../../protocol/withdrawal-request.ts";
-import { operation } from "../../../declare.ts";
-import type { FeatureOptions } from "../../../options.ts";
 import { erasureEffects } from "../../trash/deletions.ts";
 import { type ContentNeeds, combined, fileEffects, fileRemoval, pageEffects } from "../content-effects.ts";
+import type { FeatureNeeds } from "../needs.ts";
 import { OTHER_FILES, otherFileFields, withNames, withReach } from "../reach.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 const NOTE_CHARS = 500;
 const STILL_SHOWN = "Other files may still show some of its captures.";
@@ -127,7 +129,7 @@ export const WITHDRAWAL_REQUEST_OPERATIONS = {
 
 /** The files that show captures of a requested one, and do not go with it. */
 async function stayingFiles(
-  { withdrawals, collectionList }: FeatureOptions,
+  { withdrawals, collectionList }: FeatureNeeds,
   file: string | undefined,
   signal: AbortSignal,
 ): Promise<OtherFiles> {
@@ -136,7 +138,7 @@ async function stayingFiles(
 }
 
 /** "Accepted" alone would tell the peer that the captures are gone. It learns only of collections that it may read. */
-function noteFor({ access }: FeatureOptions, nodeId: string, typed: string, { files, isCut }: OtherFiles) {
+function noteFor({ access }: FeatureNeeds, nodeId: string, typed: string, { files, isCut }: OtherFiles) {
   const readable = access.allReadable({ kind: "peer", nodeId, isTrusted: true }).map(({ name }) => name);
   if (!(isCut || files.some(({ collection }) => readable.includes(collection)))) return { note: typed, omitted: "" };
   const whole = `${STILL_SHOWN} ${typed}`.trim();

@@ -5,13 +5,17 @@ import { OperationError } from "../../../../operations/errors.ts";
 import { ADMINISTRATION } from "../../../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../../web/responses/send-page.ts";
-import { call, previewCall } from "../../../calls.ts";
-import type { Routes } from "../../../feature.ts";
+import { callsOf } from "../../../calls.ts";
+import { onPrimary } from "../../../member-routes.ts";
 import { queryOf, withId } from "../../../operate/decisions/decision-list.ts";
 import { REVIEW } from "../../change-previews/pages.ts";
 import { sendOutcome, sendReview } from "../../change-previews/send-review.ts";
+import type { FeatureNeeds } from "../needs.ts";
 import { withdrawalDecisions } from "./decisions.ts";
+import { WITHDRAWAL_REQUEST_OPERATIONS } from "./operations.ts";
 import { TEXTS, WITHDRAWAL_REQUESTS_PATH, withdrawalRequestsPage } from "./pages.ts";
+
+const { call, previewCall } = callsOf(WITHDRAWAL_REQUEST_OPERATIONS);
 
 const Decision = Type.Object({
   peer: Type.String({ maxLength: 128 }),
@@ -20,13 +24,13 @@ const Decision = Type.Object({
   decision: Type.Union([Type.Literal("accept"), Type.Literal("reject")]),
 });
 
-export const withdrawalRequestPageRoutes: Routes = async (app, options) => {
+export const withdrawalRequestPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { federation } = options;
   const { received, sent } = options.withdrawalRequests;
 
   app.get(
     WITHDRAWAL_REQUESTS_PATH,
-    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "collections" } }),
+    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "collections", position: 30 } }),
     async (request, reply) => {
       const { formToken } = request;
       const waiting = await withdrawalDecisions(options, queryOf(request));
@@ -69,4 +73,4 @@ export const withdrawalRequestPageRoutes: Routes = async (app, options) => {
     }
     return sendOutcome(reply, WITHDRAWAL_REQUESTS_PATH);
   });
-};
+});

@@ -8,12 +8,14 @@ import { noCollection } from "../../../../contract/message-phrases.ts";
 import { entryKey } from "../../../../contract/settings/accept-entries.ts";
 import { isForProvider, type RoleRule, RoleRuleSchema } from "../../../../contract/settings/roles.ts";
 import { OperationError } from "../../../../operations/errors.ts";
+import { operationsWith } from "../../../../operations/operation.ts";
 import { entryRemoved } from "../../../../operations/preview.ts";
 import { OwnerSchema } from "../../../../operations/setting-operations.ts";
 import { checkNewEntry, invalidField } from "../../../../web/requests/entry-forms.ts";
 import { withoutUndefined } from "../../../../web/ui/typed-values.ts";
-import { operation } from "../../../declare.ts";
-import type { FeatureOptions } from "../../../options.ts";
+import type { FeatureNeeds } from "../needs.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 const Id = Type.Object({ id: Type.String({ maxLength: 64, description: "Id of the rule" }) });
 const RuleSchema = Type.Object({
@@ -89,13 +91,13 @@ export function ruleId(key: string): string {
   return createHash("sha256").update(key).digest("hex").slice(0, 32);
 }
 
-function entryOf({ settings }: FeatureOptions, id: string): Entry<RoleRule> {
+function entryOf({ settings }: FeatureNeeds, id: string): Entry<RoleRule> {
   const entry = settings.entries("roles").find(({ key }) => ruleId(key) === id);
   if (entry === undefined) throw new OperationError("ENTRY_UNKNOWN", { noun: "login-role", name: id });
   return entry;
 }
 
-function viewOf({ openId }: FeatureOptions, { key, value, owner }: Entry<RoleRule>) {
+function viewOf({ openId }: FeatureNeeds, { key, value, owner }: Entry<RoleRule>) {
   const { group, role, collection } = value;
   return { id: ruleId(key), group, role, collection, owner, isInEffect: isForProvider(value, openId?.issuer) };
 }

@@ -12,12 +12,15 @@ import { formRoute, pageRoute } from "../../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../../web/responses/send-page.ts";
 import { shownOwner } from "../../../../web/ui/entries.ts";
 import { filled, withoutUndefined } from "../../../../web/ui/typed-values.ts";
-import { call, previewCall } from "../../../calls.ts";
+import { callsOf } from "../../../calls.ts";
 import { REVIEW } from "../../../curate/change-previews/pages.ts";
 import { sendReview } from "../../../curate/change-previews/send-review.ts";
-import type { Routes } from "../../../feature.ts";
-import { ruleId } from "./operations.ts";
+import { onPrimary } from "../../../member-routes.ts";
+import type { FeatureNeeds } from "../needs.ts";
+import { LOGIN_ROLE_OPERATIONS, ruleId } from "./operations.ts";
 import { type RolesPage, rolesPage, TEXTS } from "./pages.ts";
+
+const { call, previewCall } = callsOf(LOGIN_ROLE_OPERATIONS);
 
 const New = Type.Object({
   group: Type.String({ default: "" }),
@@ -32,7 +35,7 @@ const Change = Type.Object({
   role: Type.Optional(Type.Enum(ROLES)),
 });
 
-export const loginRolePageRoutes: Routes = async (app, options) => {
+export const loginRolePageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   const { settings, openId } = options;
   const collections = () => options.collectionList.all().map(({ name }) => name);
   const show = (reply: FastifyReply, refused: Pick<RolesPage, "values" | "refusal"> = {}) => {
@@ -58,7 +61,7 @@ export const loginRolePageRoutes: Routes = async (app, options) => {
 
   app.get(
     "/roles",
-    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "settings" } }),
+    pageRoute({ ...ADMINISTRATION, card: { texts: TEXTS, section: "settings", position: 30 } }),
     async (_request, reply) => show(reply),
   );
 
@@ -93,4 +96,4 @@ export const loginRolePageRoutes: Routes = async (app, options) => {
     });
     return refusal === undefined ? reply.redirect("/roles", 303) : show(reply.code(400), { refusal });
   });
-};
+});

@@ -1,10 +1,10 @@
 /** Whether to import the files that a restore has found in the bucket. */
 
-import type { FeatureOptions } from "../../../options.ts";
 import type { Decision, DecisionSource } from "../../decisions/decision.ts";
+import type { FeatureNeeds } from "../needs.ts";
 import { TEXTS, UNKNOWN_FILES_PATH } from "./pages.ts";
 
-export const unknownFileDecisions: DecisionSource<FeatureOptions> = async ({ unknownFiles }, { language, signal }) => {
+export const unknownFileDecisions: DecisionSource<FeatureNeeds> = async ({ unknownFiles }, { language, signal }) => {
   const t = TEXTS[language];
   const { length } = await unknownFiles.list(signal);
   const decision: Decision = {

@@ -1,12 +1,16 @@
 /** The operations on the files that a restore has found in the bucket, but not in the journal. */
+
 import Type from "typebox";
 import { BucketError } from "../../../../archive/bucket/errors.ts";
 import { OffloadError } from "../../../../buckets/offload/errors.ts";
 import { UnknownFileSchema } from "../../../../buckets/offload/restore/unknown-list.ts";
 import { Sha256Hex } from "../../../../contract/cryptography/sha256.ts";
 import { OperationError } from "../../../../operations/errors.ts";
+import { operationsWith } from "../../../../operations/operation.ts";
 import { CollectionName } from "../../../../web/responses/schemas.ts";
-import { operation } from "../../../declare.ts";
+import type { FeatureNeeds } from "../needs.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 export const DEFAULT_TARGET = "found-files";
 const PATH = "/api/v1/unknown-files";

@@ -1,10 +1,13 @@
 /** The operation that lists the captures whose text is not or not fully searchable. */
+
 import Type from "typebox";
 import { OMISSION_CODES, OMISSIONS } from "../../../../model/search/text-omissions.ts";
-import { adminOf } from "../../../../operations/operation.ts";
+import { adminOf, operationsWith } from "../../../../operations/operation.ts";
 import { NEXT, PAGING } from "../../../../web/responses/paging.ts";
 import { CollectionName, Hash } from "../../../../web/responses/schemas.ts";
-import { operation } from "../../../declare.ts";
+import type { FeatureNeeds } from "../needs.ts";
+
+const operation = operationsWith<FeatureNeeds>();
 
 const Capture = Type.Object({
   url: Type.String({ description: "URL of the capture" }),

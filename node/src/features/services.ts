@@ -1,4 +1,4 @@
-/** What the routes of every feature are given. A feature picks the members that it needs. */
+/** The services that features can name in their needs. A feature gets only those. */
 
 import type { ArchiveServices, CaptureServices } from "../archive/archive.ts";
 import type { ReplicaWait } from "../archive/replica/replica-wait.ts";
@@ -21,7 +21,7 @@ interface FeatureServices extends Omit<ArchiveServices, keyof CaptureServices> {
   readonly watches: Pick<WatchService, "urlkeyOf">;
 }
 
-/** What all members of an archive have. */
+/** What most pages for readers need. */
 export interface ConsoleRoutesOptions extends ViewOptions {
   readonly services: FeatureServices;
   readonly logins: Logins;
@@ -32,11 +32,10 @@ export interface ConsoleRoutesOptions extends ViewOptions {
   readonly peerName: (nodeId: string) => string;
 }
 
-export interface FeatureOptions extends ConsoleRoutesOptions, FeatureServices, PrimaryServices, MemberCheck {
+/** What all members of an archive have: the primary, and its read replicas. */
+export interface MemberServices extends ConsoleRoutesOptions, FeatureServices, MemberCheck {
   /** For management tasks that must also see what their caller may not read. */
   readonly unrestricted: CaptureServices;
-  /** Whether `PrimaryServices` can be used. They always can in a route that runs on the primary. */
-  readonly isPrimary: boolean;
   /** The partner archives that every reader may know. */
   readonly partnerNames: () => Promise<readonly string[]>;
   readonly fence: WriteFence;
@@ -49,4 +48,29 @@ export interface FeatureOptions extends ConsoleRoutesOptions, FeatureServices, P
   readonly body: BodyLimits;
   readonly slots: UploadSlots;
   readonly logger: Logger;
+}
+
+export interface Services extends MemberServices, PrimaryServices {}
+
+/** What a node has. */
+export interface NodeServices extends MemberServices {
+  /** Absent on a read replica. */
+  readonly primary?: PrimaryServices | undefined;
+}
+
+/** Running an operation takes these, so every feature gets them. */
+const ALWAYS = ["access", "callerOf", "changes", "copyRemovals", "fence"] as const;
+
+export type ServiceNames = readonly (keyof Services)[];
+export type Given<Names extends ServiceNames> = Pick<Services, Names[number] | (typeof ALWAYS)[number]>;
+
+/**
+ * The services that a feature has named. Those of the primary are also in `primary`, for routes that run on any member.
+ * `defineFeature` has checked that they are what the parts of the feature take, so the result fits each of them.
+ */
+export function givenTo({ needs }: { readonly needs: ServiceNames }, node: NodeServices): never {
+  const pick = (from: Partial<Services>) =>
+    Object.fromEntries([...ALWAYS, ...needs].filter((name) => name in from).map((name) => [name, from[name]]));
+  const primary = node.primary && pick(node.primary);
+  return { ...pick(node), ...primary, primary } as never;
 }

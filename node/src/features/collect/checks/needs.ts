@@ -1,0 +1,15 @@
+/** The services that this feature gets. */
+import type { Given } from "../../services.ts";
+
+export const NEEDS = [
+  "comparisons",
+  "deadlineMs",
+  "forbidsCaching",
+  "logins",
+  "missingFetches",
+  "peerName",
+  "readerFor",
+  "reviews",
+  "sites",
+] as const;
+export type FeatureNeeds = Given<typeof NEEDS>;

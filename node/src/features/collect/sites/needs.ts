@@ -1,0 +1,18 @@
+/** The services that this feature gets. */
+
+import { NEEDS as OF_SITE_LIST } from "../../read/site-list/needs.ts";
+import type { Given } from "../../services.ts";
+
+export const NEEDS = [
+  ...OF_SITE_LIST,
+  "copies",
+  "crawls",
+  "readers",
+  "settings",
+  "siteHistories",
+  "siteRecords",
+  "siteRuns",
+  "unrestricted",
+  "withdrawnPages",
+] as const;
+export type FeatureNeeds = Given<typeof NEEDS>;

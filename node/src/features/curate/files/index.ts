@@ -1,0 +1,18 @@
+/** The stored files of collections: listing, downloading, withdrawing and verifying them, and revisits without an original. */
+import { defineFeature } from "../../feature.ts";
+import { hollowRevisitProblems } from "./hollow-revisits/hollow-items.ts";
+import { NEEDS } from "./needs.ts";
+
+export const FILES = defineFeature({
+  needs: NEEDS,
+  operations: {
+    file: async () => (await import("./operations.ts")).FILE_OPERATIONS,
+    "hollow-revisit": async () => (await import("./hollow-revisits/operations.ts")).HOLLOW_REVISIT_OPERATIONS,
+  },
+  apis: {
+    "damaged-file": async () => (await import("./damaged-api.ts")).damagedFileRoutes,
+    warc: async () => (await import("./api.ts")).warcRoutes,
+    wasapi: async () => (await import("./wasapi-api.ts")).wasapiRoutes,
+  },
+  problems: { revisits: hollowRevisitProblems },
+});

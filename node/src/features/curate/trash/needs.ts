@@ -1,0 +1,19 @@
+/** The services that this feature gets. */
+import type { Given } from "../../services.ts";
+
+export const NEEDS = [
+  "backups",
+  "blobs",
+  "collectionHolders",
+  "collectionList",
+  "collections",
+  "copies",
+  "edits",
+  "history",
+  "recovery",
+  "tags",
+  "trash",
+  "withdrawals",
+  "withdrawnPages",
+] as const;
+export type FeatureNeeds = Given<typeof NEEDS>;

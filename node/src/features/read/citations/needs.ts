@@ -1,0 +1,15 @@
+/** The services that this feature gets. */
+import type { Given } from "../../services.ts";
+
+export const NEEDS = [
+  "deadlineMs",
+  "forbidsCaching",
+  "logger",
+  "pages",
+  "peerName",
+  "readerFor",
+  "services",
+  "sites",
+  "webUrl",
+] as const;
+export type FeatureNeeds = Given<typeof NEEDS>;

@@ -1,0 +1,17 @@
+/** The services that this feature gets. */
+import type { Given } from "../../services.ts";
+
+export const NEEDS = [
+  "deadlineMs",
+  "forbidsCaching",
+  "logger",
+  "logins",
+  "nodeId",
+  "openId",
+  "partnerNames",
+  "peerName",
+  "readerFor",
+  "services",
+  "sites",
+] as const;
+export type FeatureNeeds = Given<typeof NEEDS>;

@@ -1,0 +1,16 @@
+/** The services that this feature gets. */
+import type { Given } from "../../services.ts";
+
+export const NEEDS = [
+  "deadlineMs",
+  "forbidsCaching",
+  "logins",
+  "nodeId",
+  "openId",
+  "peerName",
+  "readerFor",
+  "services",
+  "sites",
+  "untrusted",
+] as const;
+export type FeatureNeeds = Given<typeof NEEDS>;

@@ -1,0 +1,7 @@
+/** Charts of what the archive holds. */
+import { defineFeature } from "../../feature.ts";
+
+export const STATISTICS = defineFeature({
+  needs: ["deadlineMs", "forbidsCaching", "logins", "nodeId", "openId", "peerName", "readerFor", "services", "sites"],
+  pages: async () => [(await import("./routes.ts")).chartRoutes],
+});
