@@ -1,4 +1,7 @@
 /** The rules of docs/internals/architecture.md. `test/run/planted-violations.test.ts` proves that these rules fire. */
+import { globSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+
 const node = (folders) => `^node/src/(${folders})/`;
 /** A folder imports only from those before it. */
 const NODE_LAYERS = [
@@ -19,9 +22,10 @@ const NODE_LAYERS = [
   "start",
   "cli",
 ];
-/** The features that the core can run without. */
-const OUTER_FEATURES =
-  "^node/src/features/[^/]+/(copy-from-archives|attestations|campaigns|checks|citations|coverage|exports|groups|notifications|sources|thumbnails|watches)/";
+const FEATURE_FOLDERS = globSync("node/src/features/*/*/index.ts", { cwd: import.meta.dirname }).map(dirname);
+const createsServices = (folder) =>
+  /^ {2}create\b/m.test(readFileSync(join(import.meta.dirname, folder, "index.ts"), "utf8"));
+const FEATURES_WITH_SERVICES = `^(${FEATURE_FOLDERS.filter(createsServices).join("|")})/`;
 const operator = (folders) => `^operator/src/(${folders})/`;
 const OPERATOR_LAYERS = ["config", "observability", "cluster", "model", "documents", "wiring", "controllers", "start"];
 const forbid = (name, comment, from, to) => ({ name, severity: "error", comment, from, to });
@@ -92,20 +96,20 @@ export default {
     ...layerRules("operator", OPERATOR_LAYERS, operator),
     forbid(
       "features-by-their-index",
-      "the composition knows an outer feature by its index, apart from what reads the archive on every member",
-      { path: "^node/src/(start/(?!archive/)|features/(features|outer)\\.ts$)", pathNot: TESTS },
-      { path: `${OUTER_FEATURES}(?!index\\.ts$)`, dependencyTypesNot: ["type-only"] },
+      "the composition knows a feature with services by its index, apart from what reads the archive on every member",
+      { path: "^node/src/(start/(?!archive/)|features/features\\.ts$)", pathNot: TESTS },
+      { path: `${FEATURES_WITH_SERVICES}(?!index\\.ts$)`, dependencyTypesNot: ["type-only"] },
     ),
     forbid(
       "index-for-the-composition",
       "the index of a feature loads its services, so commands and other features do not import it",
-      { path: "^node/src/(?!start/primary/|features/outer\\.ts$)", pathNot: TESTS },
-      { path: `${OUTER_FEATURES}index\\.ts$` },
+      { path: "^node/src/(?!start/primary/|features/(features|problems)\\.ts$)", pathNot: TESTS },
+      { path: "^node/src/features/[^/]+/[^/]+/index\\.ts$" },
     ),
     forbid(
       "feature-services-without-http",
-      "in an outer feature, only the routes and the files that they share know fastify",
-      { path: OUTER_FEATURES, pathNot: `(routes|api|campaigns/shown|coverage/downloads)\\.ts$|${TESTS}` },
+      "in a feature with services, only the routes and the files that they share know fastify",
+      { path: FEATURES_WITH_SERVICES, pathNot: `(routes|api|campaigns/shown|coverage/downloads)\\.ts$|${TESTS}` },
       { path: "node_modules/(@?fastify)" },
     ),
     forbid(

@@ -27,7 +27,7 @@ export function callsOf<List extends Readonly<Record<keyof List, AnyOperation>>>
     ): Promise<ResultOf<List[N]>> => {
       const operation: AnyOperation = operations[name];
       refuseIgnoredOptions(request, operation);
-      return perform(services as never, request, operation, input);
+      return (await perform(services as never, request, operation, input)) as ResultOf<List[N]>;
     },
     /** What the call would take away or make visible. */
     previewCall: <N extends keyof List>(

@@ -66,7 +66,7 @@ export function defineFeature<
     Omit<Feature<Given<Names>, OnAnyMember<Given<Names>>>, "operations" | "create">
   >,
 ) {
-  return feature as Omit<AnyFeature, "operations" | "create"> & {
+  return feature as unknown as Omit<AnyFeature, "operations" | "create"> & {
     readonly operations?: Operations;
   } & (Create extends undefined ? unknown : { readonly create: Create });
 }

@@ -14,12 +14,12 @@ export type OnAnyMember<Needs> = Omit<Needs, keyof PrimaryServices> & {
  * Gives routes the services of the primary, and refuses each of them that does not declare that it runs there. Use these
  * services in handlers only: a read replica adds the routes without them, and never calls the handlers.
  */
-export function onPrimary<Needs extends object>(routes: Routes<Needs>): Routes<OnAnyMember<Needs>> {
+export function onPrimary<Needs extends object>(routes: Routes<Needs>): Routes<Needs | OnAnyMember<Needs>> {
   return async (app, options) => {
     app.addHook("onRoute", ({ method, url, config }) => {
       if (config?.runsOn !== "primary")
         throw new TypeError(`${String(method)} ${url} has services of the primary, so it must run on the primary`);
     });
-    await routes(app, options as unknown as Needs);
+    await routes(app, options as Needs);
   };
 }

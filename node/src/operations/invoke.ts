@@ -73,8 +73,7 @@ export async function invoke<Needs, Input extends TObject, Result>(
   const input = admittedInput(operation, services, given, { caller, isLocal }) as never;
   const { audit, version } = operation;
   const isReading = audit === "read-only";
-  if (!isReading && services.changes === undefined)
-    throw new TypeError("only the primary makes changes: the route must declare that it runs on the primary");
+  checkAuditLog(operation, services);
   const timeout = AbortSignal.timeout(timeoutOf(operation));
   // A change is completed even if its caller has gone.
   const signal = isReading && left !== undefined ? anySignal([left, timeout]) : timeout;
@@ -97,6 +96,11 @@ export async function invoke<Needs, Input extends TObject, Result>(
   if (change !== undefined) await services.changes?.record(author, change);
   checkFence(operation, services, "CHANGE_UNACKNOWLEDGED");
   return result ?? (null as Result);
+}
+
+function checkAuditLog({ audit }: AnyOperation, { changes }: InvokeServices): void {
+  if (audit !== "read-only" && changes === undefined)
+    throw new TypeError("only the primary makes changes: the route must declare that it runs on the primary");
 }
 
 function checkFence(

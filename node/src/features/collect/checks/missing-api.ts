@@ -3,7 +3,6 @@
  * the primary knows what its scripts request.
  */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
 import type { MissingResourceService, PageResources } from "../../../archive/services/missing-resources.ts";
@@ -16,6 +15,7 @@ import { requestedView, type ViewOptions } from "../../../web/requests/requested
 import { periodIn, typedDate } from "../../../web/requests/typed-date.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { CollectionName, ProblemReplies } from "../../../web/responses/schemas.ts";
+import { type OnAnyMember, onPrimary, type Routes } from "../../member-routes.ts";
 import type { Comparisons } from "./comparisons.ts";
 
 export interface MissingResourcesOptions extends ViewOptions {
@@ -63,20 +63,21 @@ const CheckReply = Type.Object({ ...Reply.properties, replay_mode: Type.Optional
 
 const NEWEST = "99991231235959";
 
-export const missingResourcesRoutes: FastifyPluginAsyncTypebox<MissingResourcesOptions> = async (app, options) => {
-  const find = async (
-    request: FastifyRequest,
-    collection: string,
-    query: Static<typeof Query>,
-    finder?: MissingResourceService,
-  ) => {
-    const view = requestedView(request, collection, options);
-    const page = { url: withScheme(query.url), timestamp: periodIn("timestamp", query.timestamp)?.from ?? NEWEST };
-    const found = await view.missing(page, deadlineSignal(request, options.deadlineMs), finder);
-    if (found === undefined) throw new HttpProblem("not-found", "the page is not in this collection");
-    return resourcesMessage(found);
-  };
+async function find(
+  options: ViewOptions,
+  request: FastifyRequest,
+  collection: string,
+  query: Static<typeof Query>,
+  finder?: MissingResourceService,
+): Promise<Static<typeof Reply>> {
+  const view = requestedView(request, collection, options);
+  const page = { url: withScheme(query.url), timestamp: periodIn("timestamp", query.timestamp)?.from ?? NEWEST };
+  const found = await view.missing(page, deadlineSignal(request, options.deadlineMs), finder);
+  if (found === undefined) throw new HttpProblem("not-found", "the page is not in this collection");
+  return resourcesMessage(found);
+}
 
+export const missingResourcesRoutes: Routes<OnAnyMember<MissingResourcesOptions>> = async (app, options) => {
   app.get(
     "/api/v1/collections/:collection/missing",
     {
@@ -89,9 +90,12 @@ export const missingResourcesRoutes: FastifyPluginAsyncTypebox<MissingResourcesO
         response: { 200: Reply, ...ProblemReplies },
       },
     },
-    (request) => find(request, request.params.collection, request.query),
+    (request) => find(options, request, request.params.collection, request.query),
   );
+  await app.register(checkedResourcesRoute, options);
+};
 
+const checkedResourcesRoute = onPrimary<MissingResourcesOptions>(async (app, options) => {
   app.get(
     "/api/v1/collections/:collection/check",
     {
@@ -107,12 +111,12 @@ export const missingResourcesRoutes: FastifyPluginAsyncTypebox<MissingResourcesO
     },
     async (request) => {
       const { collection } = request.params;
-      const found = await find(request, collection, request.query, options.comparisons.missingResources);
+      const found = await find(options, request, collection, request.query, options.comparisons.missingResources);
       const mode = (await options.comparisons.of({ ...found, collection }))?.mode;
       return { ...found, ...(mode && { replay_mode: mode }) };
     },
   );
-};
+});
 
 function resourcesMessage({
   url,

@@ -11,7 +11,7 @@ import type { CampaignLists } from "../campaigns/listed.ts";
 import type { CrawlNeeds } from "./operations.ts";
 import { OF_CONTRIBUTORS } from "./permissions.ts";
 
-export interface CrawlPagesOptions extends CrawlNeeds, Omit<PerformServices, "access"> {
+export interface CrawlPagesOptions extends CrawlNeeds, Omit<PerformServices, "access" | "changes"> {
   readonly campaigns: CampaignLists;
   /** Where the configuration is changed. */
   readonly owner: CollectionOwner;

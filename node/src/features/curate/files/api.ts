@@ -33,7 +33,7 @@ import {
 import { sendBlob } from "../../../web/responses/send-blob.ts";
 import { sendHeadOnly, sendStream } from "../../../web/responses/stream-reply.ts";
 import { callsOf, tokenRoute } from "../../calls.ts";
-import type { OnAnyMember, Routes } from "../../member-routes.ts";
+import { type OnAnyMember, onPrimary, type Routes } from "../../member-routes.ts";
 import { isHandOver } from "../../operate/replicas/member-check.ts";
 import { INTO_TRASH } from "../trash/deletions.ts";
 import type { FeatureNeeds } from "./needs.ts";
@@ -129,7 +129,7 @@ export const warcRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, options
   );
 };
 
-const packageRoute: Routes<FeatureNeeds> = async (app, options) => {
+const packageRoute: Routes<OnAnyMember<FeatureNeeds>> = async (app, options) => {
   const slots = { peers: new Semaphore(CONCURRENT_EXPORTS), untrusted: options.untrusted.packages };
   app.get(
     "/api/v1/collections/:name/wacz",
@@ -169,7 +169,7 @@ const packageRoute: Routes<FeatureNeeds> = async (app, options) => {
 };
 
 /** A withdrawn file ends the export for everyone, a withdrawn page only for those who may not have whole files then. */
-function whileExportAllowed(request: FastifyRequest, name: string, options: FeatureNeeds): void {
+function whileExportAllowed(request: FastifyRequest, name: string, options: OnAnyMember<FeatureNeeds>): void {
   const { access, callerOf, withdrawals } = options;
   const withdrawnFiles = withdrawals.countsIn(name).files;
   const confirm = async (caller: Caller): Promise<boolean> => {
@@ -185,7 +185,7 @@ const Withdrawn = Type.Object({
   detail: Type.String({ description: "What is still to be done" }),
 });
 
-const withdrawRoute: Routes<FeatureNeeds> = async (app, options) => {
+const withdrawRoute = onPrimary<FeatureNeeds>(async (app, options) => {
   const config = { ...adminIn("params.name"), laterOption: { name: "trash", cameWith: "/api/v1/trash" } };
   const route = tokenRoute(config, {
     ...describedAs("withdraw"),
@@ -230,7 +230,7 @@ const withdrawRoute: Routes<FeatureNeeds> = async (app, options) => {
     const detail = "searches may find its text until the indexer has removed it: repeat the request to wait for that";
     return reply.code(202).send({ hash, withdrawnAt: withdrawn.withdrawnAt, detail });
   });
-};
+});
 
 function revisitsHeader({ revisits = 0, areRevisitsCut = false }): Record<string, string> {
   if (revisits === 0 && !areRevisitsCut) return {};
@@ -244,7 +244,7 @@ function namesOf({ files, isCut }: OtherFiles): readonly string[] {
 async function findBlob(
   request: FastifyRequest,
   params: { readonly name: string; readonly hash: string },
-  options: FeatureNeeds,
+  options: OnAnyMember<FeatureNeeds>,
 ): Promise<BlobInfo> {
   const { name } = options.access.readable(options.callerOf(request), params.name);
   const hash = params.hash.toLowerCase();
@@ -259,7 +259,7 @@ async function findBlob(
 function blobReply(
   blob: BlobInfo,
   request: FastifyRequest & { readonly params: { readonly name: string } },
-  { access, callerOf }: FeatureNeeds,
+  { access, callerOf }: OnAnyMember<FeatureNeeds>,
 ) {
   const caller = callerOf(request);
   const showsName = showsFileNames(access, caller, request.params.name);

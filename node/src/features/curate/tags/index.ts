@@ -5,5 +5,5 @@ import { NEEDS } from "./needs.ts";
 export const TAGS = defineFeature({
   needs: NEEDS,
   operations: { tag: async () => (await import("./operations.ts")).TAG_OPERATIONS },
-  pages: async () => [(await import("./routes.ts")).tagPageRoutes],
+  pages: async () => [(await import("./routes.ts")).tagPageRoutes, (await import("./routes.ts")).tagFormRoutes],
 });

@@ -10,7 +10,7 @@ import { deadlineSignal } from "../../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { callsOf } from "../../calls.ts";
-import type { OnAnyMember, Routes } from "../../member-routes.ts";
+import { type OnAnyMember, onPrimary, type Routes } from "../../member-routes.ts";
 import { headOf } from "../../read/collection-pages/head.ts";
 import { TAG_LIMITS } from "./limits.ts";
 import { tagsPage } from "./list-page.ts";
@@ -63,7 +63,9 @@ export const tagPageRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, opti
       editTagsPage({ collection, subject, tags: own, outcome, formToken }, language),
     );
   });
+};
 
+export const tagFormRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   app.post(TAGS_PATH, formRoute(contributorIn("body.collection"), { body: Form }), async (request, reply) => {
     const { collection } = request.body;
     const subject = subjectOf(request.body);
@@ -77,4 +79,4 @@ export const tagPageRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, opti
     await call(options, request, "tag-save", { collection, ...subject, tags: written });
     return reply.redirect(`${tagsPath(collection, subject)}&saved`, 303);
   });
-};
+});

@@ -79,7 +79,7 @@ function sendResolution(
   asked: Asked,
   found: Resolution,
   format: Query["format"],
-  { access, callerOf, peerName }: FeatureNeeds,
+  { access, callerOf, peerName }: OnAnyMember<FeatureNeeds>,
 ): FastifyReply {
   const caller = callerOf(reply.request);
   const collectionOf = ({ shownIn: name }: Copy): CitedCollection | undefined => {

@@ -57,7 +57,7 @@ export const homeRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, options
 async function previewsOf(
   collections: readonly ShownCollection[],
   reader: Reader,
-  { logger }: FeatureNeeds,
+  { logger }: Pick<FeatureNeeds, "logger">,
   signal: AbortSignal,
 ): Promise<HomePage["previews"]> {
   const wanted = collections

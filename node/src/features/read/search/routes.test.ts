@@ -19,7 +19,7 @@ import { createLogger } from "../../../platform/observability/logging.ts";
 import { createRegistry } from "../../../platform/observability/registry.ts";
 import { createApp } from "../../../web/app.ts";
 import { createHttpMetrics } from "../../../web/metrics.ts";
-import type { ConsoleRoutesOptions } from "../../options.ts";
+import type { ConsoleRoutesOptions } from "../../services.ts";
 import { searchPageRoutes } from "./routes.ts";
 
 async function ask(path: string, options: FederationOptions, local = localServices): Promise<string> {

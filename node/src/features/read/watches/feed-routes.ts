@@ -79,7 +79,7 @@ async function find(
   request: FastifyRequest,
   query: Static<typeof querystring>,
   budgetMs: number,
-  options: FeatureNeeds,
+  options: OnAnyMember<FeatureNeeds>,
 ): Promise<Found> {
   const { url, q = "" } = query;
   if ((url === undefined) === (q === "")) throw new HttpProblem("bad-request", "give either url or q");

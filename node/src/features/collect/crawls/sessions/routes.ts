@@ -23,11 +23,9 @@ const Wanted = Type.Union([
 ]);
 
 export const sessionPageRoutes = onPrimary<CrawlPagesOptions>(async (app, options) => {
-  const { sessions } = options.crawls;
-
   app.get(PATH, pageRoute({ role: LOGIN_ROLE, runsOn: "primary" }), async (request, reply) => {
     const { formToken } = request;
-    const page = { sessions: await sessions.list(), formToken };
+    const page = { sessions: await options.crawls.sessions.list(), formToken };
     return sendPage(reply, (language) => sessionsPage(page, language));
   });
 
@@ -52,7 +50,13 @@ export const sessionPageRoutes = onPrimary<CrawlPagesOptions>(async (app, option
       const login = { exported, site: site || undefined };
       await call(options, request, "session-save", { name, login });
     } catch (error) {
-      const page = { refusal: crawlRefusal(error, request), sessions: await sessions.list(), formToken, name, site };
+      const page = {
+        refusal: crawlRefusal(error, request),
+        sessions: await options.crawls.sessions.list(),
+        formToken,
+        name,
+        site,
+      };
       return sendPage(reply.code(400), (language) => sessionsPage(page, language));
     }
     return reply.redirect(PATH, 303);

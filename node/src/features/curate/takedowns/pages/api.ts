@@ -1,6 +1,5 @@
 /** The routes below `/api/v1/collections/{name}/withdrawn-pages` that accept dates as people type them. */
 
-import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import Value from "typebox/value";
 import { type Bounds, dateProblemText, parseBounds } from "../../../../contract/input/date-input.ts";
@@ -12,6 +11,7 @@ import { typedDate } from "../../../../web/requests/typed-date.ts";
 import { HttpProblem } from "../../../../web/responses/problem.ts";
 import { CollectionName } from "../../../../web/responses/schemas.ts";
 import { callsOf, tokenRoute } from "../../../calls.ts";
+import { type OnAnyMember, onPrimary, type Routes } from "../../../member-routes.ts";
 import { ASK_PEERS } from "../reach.ts";
 import { type PageWithdrawalNeeds, WITHDRAWN_PAGE_OPERATIONS, WITHDRAWN_PAGES_API } from "./operations.ts";
 
@@ -36,13 +36,16 @@ const described = (name: keyof typeof WITHDRAWN_PAGE_OPERATIONS) => ({
 
 type Needs = PageWithdrawalNeeds & PerformServices;
 
-export const pageWithdrawalApiRoutes: FastifyPluginAsyncTypebox<Needs> = async (app, options) => {
+export const pageWithdrawalApiRoutes: Routes<OnAnyMember<Needs>> = async (app, options) => {
   const preview = { ...described("withdrawn-page-preview"), querystring: Typed };
   app.get(`${WITHDRAWN_PAGES_API}/preview`, tokenRoute({ ...MANAGING, runsOn: "any" }, preview), (request) => {
     const page = { collection: request.params.name, ...withdrawnBy(request.query) };
     return call(options, request, "withdrawn-page-preview", page);
   });
+  await app.register(withdrawRoute, options);
+};
 
+const withdrawRoute = onPrimary<Needs>(async (app, options) => {
   const withdraw = tokenRoute(MANAGING, { ...described("withdraw-page"), querystring: AskPeers, body: Body });
   app.post(WITHDRAWN_PAGES_API, { ...withdraw, preValidation: checkBody }, (request) => {
     const { params, query, body } = request;
@@ -50,7 +53,7 @@ export const pageWithdrawalApiRoutes: FastifyPluginAsyncTypebox<Needs> = async (
     const page = { ...withdrawnBy(body), reason: body.reason, tellReaders: body.tellReaders, skipInCrawls, partOf };
     return call(options, request, "withdraw-page", { collection: params.name, ...page, askPeers: query.askPeers });
   });
-};
+});
 
 /** Runs before the standard validation, which coerces `null` to `false`. */
 async function checkBody({ body }: { readonly body: unknown }): Promise<void> {

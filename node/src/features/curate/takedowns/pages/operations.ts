@@ -70,7 +70,7 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
       runsOn: "any",
     },
   }),
-  "withdrawn-page-preview": operation.readOnly({
+  "withdrawn-page-preview": operationsWith<Pick<PageWithdrawalNeeds, "withdrawnPages">>().readOnly({
     summary: "What a withdrawal would hide",
     input: Type.Object({ collection: CollectionName, address, from, to }),
     output: HiddenPreviewSchema,

@@ -25,8 +25,7 @@ const Decision = Type.Object({
 });
 
 export const withdrawalRequestPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
-  const { federation } = options;
-  const { received, sent } = options.withdrawalRequests;
+  const { federation, withdrawalRequests } = options;
 
   app.get(
     WITHDRAWAL_REQUESTS_PATH,
@@ -36,8 +35,8 @@ export const withdrawalRequestPageRoutes = onPrimary<FeatureNeeds>(async (app, o
       const waiting = await withdrawalDecisions(options, queryOf(request));
       const page = {
         decisions: waiting.map(withId),
-        received: received.all(),
-        sent: sent.all(),
+        received: withdrawalRequests.received.all(),
+        sent: withdrawalRequests.sent.all(),
         formToken,
         peerName: federation.names.of,
       };
@@ -55,7 +54,7 @@ export const withdrawalRequestPageRoutes = onPrimary<FeatureNeeds>(async (app, o
     formRoute(ADMINISTRATION, { body: Decision }),
     async (request, reply) => {
       const { peer, id } = request.body;
-      const found = received.all().find(({ request: one }) => one.from === peer && one.id === id);
+      const found = withdrawalRequests.received.all().find(({ request: one }) => one.from === peer && one.id === id);
       if (found?.state !== "received") return reply.redirect(WITHDRAWAL_REQUESTS_PATH, 303);
       const effects = await previewCall(options, request, "withdrawal-request-decide", request.body);
       const subject = found.request.address ?? found.request.file ?? "";
