@@ -19,9 +19,9 @@ const ORDER = {
     site-table site site-record source status tag token erasure trash unknown-file user-setting watch
     withdrawal-request withdrawn-page takedown-record`,
   apis: `
-    upload damaged-file warc page-withdrawal partial-upload copy-report url-list site-report site-export site-list
-    search cdx compare wasapi campaign coverage check missing-resources archive-copy export capture memento
-    flash-player wayback-available`,
+    upload damaged-file warc withdrawal-preview page-withdrawal partial-upload copy-report url-list site-report
+    site-export site-list search cdx compare wasapi campaign coverage check missing-resources archive-copy export
+    capture memento flash-player wayback-available`,
 };
 
 type Kind = keyof typeof ORDER;

@@ -11,7 +11,10 @@ export const TAKEDOWNS = defineFeature({
     "withdrawn-page": async () => (await import("./pages/operations.ts")).WITHDRAWN_PAGE_OPERATIONS,
     "takedown-record": async () => (await import("./records/operations.ts")).TAKEDOWN_RECORD_OPERATIONS,
   },
-  apis: { "page-withdrawal": async () => (await import("./pages/api.ts")).pageWithdrawalApiRoutes },
+  apis: {
+    "withdrawal-preview": async () => (await import("./pages/api.ts")).withdrawalPreviewApiRoutes,
+    "page-withdrawal": async () => (await import("./pages/api.ts")).pageWithdrawalApiRoutes,
+  },
   pages: async () => [
     (await import("./files/routes.ts")).fileWithdrawalFormRoutes,
     (await import("./pages/routes.ts")).pageWithdrawalFormRoutes,

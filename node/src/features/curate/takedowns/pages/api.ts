@@ -36,16 +36,15 @@ const described = (name: keyof typeof WITHDRAWN_PAGE_OPERATIONS) => ({
 
 type Needs = PageWithdrawalNeeds & PerformServices;
 
-export const pageWithdrawalApiRoutes: Routes<OnAnyMember<Needs>> = async (app, options) => {
+export const withdrawalPreviewApiRoutes: Routes<OnAnyMember<Needs>> = async (app, options) => {
   const preview = { ...described("withdrawn-page-preview"), querystring: Typed };
   app.get(`${WITHDRAWN_PAGES_API}/preview`, tokenRoute({ ...MANAGING, runsOn: "any" }, preview), (request) => {
     const page = { collection: request.params.name, ...withdrawnBy(request.query) };
     return call(options, request, "withdrawn-page-preview", page);
   });
-  await app.register(withdrawRoute, options);
 };
 
-const withdrawRoute = onPrimary<Needs>(async (app, options) => {
+export const pageWithdrawalApiRoutes = onPrimary<Needs>(async (app, options) => {
   const withdraw = tokenRoute(MANAGING, { ...described("withdraw-page"), querystring: AskPeers, body: Body });
   app.post(WITHDRAWN_PAGES_API, { ...withdraw, preValidation: checkBody }, (request) => {
     const { params, query, body } = request;
