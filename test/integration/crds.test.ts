@@ -130,7 +130,8 @@ const SHOWN: Readonly<Record<KindName, { spec: object; status: object; cells: Re
     status: {
       readyReplicas: 1,
       nodeID: "cd".repeat(32),
-      effective: { version: "1.2.3", primary: "shown-0" },
+      effective: { version: "1.2.4", primary: "shown-0" },
+      version: { current: "1.2.3" },
       endpoints: [{ name: "main", url: "https://archive.example:8443" }],
       certificate: { notAfter: "2999-01-01T00:00:00Z" },
       trust: { observedSequence: 7 },

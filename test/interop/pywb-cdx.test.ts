@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { beforeAll, describe, expect, test } from "vitest";
-import { createCdxService } from "../../node/src/replay/cdx/pywb/dialect.ts";
+import { createCdxService } from "../../node/src/replay/cdx-queries/pywb/dialect.ts";
 import { cdxjCaptures, memoryCaptures } from "../testkit/components/memory-captures.ts";
 import { PYTHON_PINS, pythonEnv } from "./python-env.ts";
 

@@ -33,7 +33,7 @@ const PLANTED: Record<string, Record<string, string>> = {
   "feature-services-without-http": { "node/src/features/read/watches/planted.ts": 'import "fastify";\n' },
   "warc-by-its-index": { "node/src/replay/planted.ts": 'import "../archive/warc/members.ts";\n' },
   "peers-answer-locally": { "node/src/search/local-search.ts": 'import "../federation/search/peer-client.ts";\n' },
-  "history-encoding": { "node/src/archive/trash/planted.ts": 'import "../history/stored-names.ts";\n' },
+  "history-encoding": { "node/src/archive/trash-and-expiry/planted.ts": 'import "../history/stored-names.ts";\n' },
   "history-by-its-service": { "node/src/federation/planted.ts": 'import "../archive/history/encode.ts";\n' },
   "lifecycle-encoding": {
     "node/src/federation/planted-lifecycle.ts": 'import "../archive/lifecycle/stored-entry.ts";\n',

@@ -66,7 +66,7 @@ import type { AppearanceService } from "./settings/appearance-fields.ts";
 import type { InvitationStore } from "./settings/invitation-store.ts";
 import type { PeerMarks } from "./settings/peer-marks.ts";
 import type { Settings } from "./settings/settings.ts";
-import type { Trash } from "./trash/trash.ts";
+import type { Trash } from "./trash-and-expiry/trash.ts";
 
 export type UploadOptions = Omit<IngestRequest, "onlySound" | "sameName">;
 

@@ -2,7 +2,7 @@
 
 import type { Registry } from "prom-client";
 import type { ArchiveServices } from "../archive/archive.ts";
-import type { BackupSource } from "../archive/trash/backup-source.ts";
+import type { BackupSource } from "../archive/trash-and-expiry/backup-source.ts";
 import type { AdminStatus } from "../contract/admin/admin-api.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import type { LastingWarnings } from "../platform/lifecycle/lasting-warnings.ts";

@@ -6,7 +6,7 @@ import type { AccessScope } from "../archive/catalog/access.ts";
 import type { CaptureReader, StoredCapture } from "../archive/catalog/stored-capture.ts";
 import type { FileIntegrity } from "../archive/integrity/file-integrity.ts";
 import { digestKey } from "../archive/warc/digest.ts";
-import { joinCaptures, openScope } from "./cdx/joined-captures.ts";
+import { joinCaptures, openScope } from "./cdx-queries/joined-captures.ts";
 import { EMPTY_DIGEST, type OriginalLookUp, originalLookUp } from "./raw-capture.ts";
 import { isReadable, unlessDamaged } from "./record-copy.ts";
 

@@ -7,7 +7,7 @@ import { surt } from "../archive/captures/surt.ts";
 import { withoutNotes } from "../archive/catalog/notes.ts";
 import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
 import type { CaptureRecords, NamedCapture } from "../archive/services/raw-capture-service.ts";
-import { joinCaptures } from "./cdx/joined-captures.ts";
+import { joinCaptures } from "./cdx-queries/joined-captures.ts";
 import { type HeldCapture, lookUpOf, type OriginalParts, readableOriginal, recordKey } from "./originals.ts";
 import { copiedRecord, infoRecord, isReadable } from "./record-copy.ts";
 

@@ -13,7 +13,7 @@ import type { CollectionConfig } from "../contract/settings/collections.ts";
 import { dividedIn } from "../federation/captures/divided-view.ts";
 import type { FollowedMirrors } from "../federation/mirrors/follow/mirrors.ts";
 import { matches, planTargets } from "../federation/sync/policies/plan.ts";
-import { mergeCaptures, openScope } from "../replay/cdx/joined-captures.ts";
+import { mergeCaptures, openScope } from "../replay/cdx-queries/joined-captures.ts";
 import { cdxService } from "./archive/capture-services.ts";
 
 interface DividedParts {

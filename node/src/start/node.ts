@@ -5,7 +5,7 @@
 import { CollectionUpkeep } from "../archive/collections/collection-upkeep.ts";
 import { Absence } from "../archive/replica/absence.ts";
 import { createMemberRepair } from "../archive/replica/repair-from-member.ts";
-import { TrashExpiry } from "../archive/trash/trash-expiry.ts";
+import { TrashExpiry } from "../archive/trash-and-expiry/trash-expiry.ts";
 import { createRestore } from "../buckets/backup/backups.ts";
 import { createMissingFileCheck } from "../buckets/backup/missing-files.ts";
 import { recoveryJournal } from "../buckets/offload/readers/bucket-journal.ts";

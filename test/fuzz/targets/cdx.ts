@@ -1,9 +1,9 @@
 /** Lookup parameters in both dialects, over a few captures: rejected with a reason, or served line by line. */
 import { text } from "node:stream/consumers";
-import { CdxError } from "../../../node/src/replay/cdx/errors.ts";
-import { openScope } from "../../../node/src/replay/cdx/joined-captures.ts";
-import { type CdxResponse, createCdxService } from "../../../node/src/replay/cdx/pywb/dialect.ts";
-import { waybackResponse } from "../../../node/src/replay/cdx/wayback/dialect.ts";
+import { CdxError } from "../../../node/src/replay/cdx-queries/errors.ts";
+import { openScope } from "../../../node/src/replay/cdx-queries/joined-captures.ts";
+import { type CdxResponse, createCdxService } from "../../../node/src/replay/cdx-queries/pywb/dialect.ts";
+import { waybackResponse } from "../../../node/src/replay/cdx-queries/wayback/dialect.ts";
 import { captureOf, memoryCaptures } from "../../testkit/components/memory-captures.ts";
 import { type FuzzTarget, mustHold, plainSeeds } from "../target.ts";
 

@@ -9,7 +9,7 @@ import { WarcError } from "../../../node/src/archive/warc/errors.ts";
 import { decodeContent, openPayload } from "../../../node/src/archive/warc/payload.ts";
 import type { CaptureRow, DamagedRange, RecordPlace } from "../../../node/src/archive/warc/record.ts";
 import { readRecordAt } from "../../../node/src/archive/warc/record-reader.ts";
-import { cdxjLine } from "../../../node/src/replay/cdx/cdxj.ts";
+import { cdxjLine } from "../../../node/src/replay/cdx-queries/cdxj.ts";
 import type { FuzzTarget } from "../target.ts";
 import { seedCorpus } from "./reader-seeds.ts";
 

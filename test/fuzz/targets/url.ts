@@ -2,8 +2,8 @@
 
 import { surt } from "../../../node/src/archive/captures/surt.ts";
 import { earliestTimestamp } from "../../../node/src/model/captures/timestamp.ts";
-import { CdxError } from "../../../node/src/replay/cdx/errors.ts";
-import { keyRange, MATCH_TYPES } from "../../../node/src/replay/cdx/pywb/range.ts";
+import { CdxError } from "../../../node/src/replay/cdx-queries/errors.ts";
+import { keyRange, MATCH_TYPES } from "../../../node/src/replay/cdx-queries/pywb/range.ts";
 import { hostOf, urlDepth, urlWords } from "../../../node/src/search/text/url-words.ts";
 import { type FuzzTarget, mustHold, plainSeeds, unlessRefused } from "../target.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { HostThrottle } from "../crawl/fetch/host-throttle.ts";
-import { SiteRules } from "../crawl/fetch/robots.ts";
+import { SiteRules } from "../crawl/robots/robots.ts";
 import { BudgetClock } from "./budget-clock.ts";
 import { asksForPageOrData, PressPoliteness } from "./press-politeness.ts";
 

@@ -1,6 +1,6 @@
 /** Applies robots.txt and the crawl's delay to the pages and data that the presses on one page request. */
 import { setTimeout as delay } from "node:timers/promises";
-import type { SiteRules } from "../crawl/fetch/robots.ts";
+import type { SiteRules } from "../crawl/robots/robots.ts";
 import type { SiteRequest } from "../safety/read-requests.ts";
 import { isNavigation } from "../safety/request-rule.ts";
 import type { BudgetClock } from "./budget-clock.ts";

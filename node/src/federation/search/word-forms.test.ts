@@ -17,9 +17,9 @@ import { pageEntry } from "../../../../test/testkit/search/page-entry.ts";
 import { asReleasedIndex } from "../../../../test/testkit/search/released-index.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import type { FederatedRequest, FederatedResponse } from "../../archive/archive.ts";
+import { downloadHeaders } from "../../features/read/search/download-extent.ts";
 import { openWriter } from "../../search/index/schema.ts";
 import { matchedByStems } from "../../search/syntax/query-clauses.ts";
-import { downloadHeaders } from "../../web/responses/download-extent.ts";
 
 const SIGNAL = new AbortController().signal;
 const PAGES = {

@@ -5,8 +5,8 @@
 import { createHash } from "node:crypto";
 import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import type { NamedCapture, OriginalSources } from "../../archive/services/raw-capture-service.ts";
-import { compareLines } from "../cdx/cdxj.ts";
-import { openScope } from "../cdx/joined-captures.ts";
+import { compareLines } from "../cdx-queries/cdxj.ts";
+import { openScope } from "../cdx-queries/joined-captures.ts";
 import { EarlierContents, lookUpOf, type OriginalParts, readableOriginal, recordKey } from "../originals.ts";
 import { copiedRecord } from "../record-copy.ts";
 

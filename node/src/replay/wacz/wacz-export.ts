@@ -17,8 +17,8 @@ import { isFileFault, type StorageError } from "../../archive/storage/errors.ts"
 import { prepend } from "../../archive/warc/index.ts";
 import { fileName } from "../../contract/collections/file-name.ts";
 import { type PackageSigner, packageOwner, signPackage } from "../../protocol/package-signature.ts";
-import { asciiJson, cdxjLine } from "../cdx/cdxj.ts";
-import { mergeCaptures } from "../cdx/joined-captures.ts";
+import { asciiJson, cdxjLine } from "../cdx-queries/cdxj.ts";
+import { mergeCaptures } from "../cdx-queries/joined-captures.ts";
 import type { OriginalParts } from "../originals.ts";
 import { AddedOriginals, ORIGINALS } from "./added-originals.ts";
 import { type DigestMemory, KeptDigests } from "./kept-digests.ts";

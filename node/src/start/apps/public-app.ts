@@ -50,7 +50,7 @@ import { returnedWithdrawalRoutes } from "../../features/operate/replicas/return
 import { secretRoutes } from "../../features/operate/replicas/secrets-api.ts";
 import { type SnapshotRoutesOptions, snapshotRoutes } from "../../features/operate/replicas/snapshots-api.ts";
 import type { PrimaryServices, ReturningMembers } from "../../features/primary-services.ts";
-import { addRobotTags } from "../../features/read/robots-txt/routes.ts";
+import { addRobotTags } from "../../features/read/search-engines/routes.ts";
 import type { NodeServices } from "../../features/services.ts";
 import { shownNames } from "../../federation/names/collection-names.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";

@@ -8,7 +8,7 @@ import { collectionRoutes } from "../../features/read/collection-pages/api.ts";
 import { mementoRoutes } from "../../features/read/memento/api.ts";
 import { type CaptureRoutesOptions, captureRoutes } from "../../features/read/replay/api.ts";
 import { flashPlayerRoutes } from "../../features/read/replay/flash-routes.ts";
-import { addRobotRules } from "../../features/read/robots-txt/routes.ts";
+import { addRobotRules } from "../../features/read/search-engines/routes.ts";
 import { featureRoutes } from "../../features/routes.ts";
 import { shownNames } from "../../federation/names/collection-names.ts";
 import { CAPTURES_PATH } from "../../protocol/search-messages.ts";

@@ -10,7 +10,7 @@ import { flashPlayerRoutes } from "../../features/read/replay/flash-routes.ts";
 import { siteCallers } from "../../features/read/replay-hosts/access-routes.ts";
 import { siteProbeRoutes } from "../../features/read/replay-hosts/probe-routes.ts";
 import { type SiteRoutesOptions, siteRoutes } from "../../features/read/replay-hosts/routes.ts";
-import { asksForRobotRules, excludeRobots } from "../../features/read/robots-txt/routes.ts";
+import { asksForRobotRules, excludeRobots } from "../../features/read/search-engines/routes.ts";
 import { OPEN_PATH } from "../../model/replay/site-host.ts";
 import { type AppOptions, createApp } from "../../web/app.ts";
 import { limitUntrusted } from "../../web/limits/limit-untrusted.ts";

@@ -36,8 +36,8 @@ import type { PeerMarks } from "../../archive/settings/peer-marks.ts";
 import type { Settings } from "../../archive/settings/settings.ts";
 import type { FileEvents } from "../../archive/storage/file-events.ts";
 import type { LostObjects } from "../../archive/storage/lost-objects.ts";
-import { hadPage } from "../../archive/trash/missed-withdrawals.ts";
-import { Trash } from "../../archive/trash/trash.ts";
+import { hadPage } from "../../archive/trash-and-expiry/missed-withdrawals.ts";
+import { Trash } from "../../archive/trash-and-expiry/trash.ts";
 import { createPrefixCheck } from "../../archive/withdrawals/file-prefixes.ts";
 import { FileReasons } from "../../archive/withdrawals/file-reasons.ts";
 import {

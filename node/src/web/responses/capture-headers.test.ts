@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
+import { siteHeaders } from "../../features/read/replay-hosts/site-headers.ts";
 import { recordedResponse } from "../../federation/captures/recorded-response.ts";
 import { replayHeaders } from "./capture-headers.ts";
-import { siteHeaders } from "./site-headers.ts";
 
 function capture(headers: RawCapture["headers"], url = "http://example.org/a/b"): RawCapture {
   return {

@@ -21,7 +21,7 @@ import type { RefusalFacts } from "../../model/replicas/member-api.ts";
 import { OperationError } from "../../operations/errors.ts";
 import { HandshakeError, SignatureRefusal } from "../../platform/outgoing/errors.ts";
 import type { ThreadError } from "../../platform/threads/errors.ts";
-import type { CdxError } from "../../replay/cdx/errors.ts";
+import type { CdxError } from "../../replay/cdx-queries/errors.ts";
 import type { ReplayError } from "../../replay/errors.ts";
 import type { SearchError } from "../../search/errors.ts";
 import type { FullTextError } from "../../search/index/errors.ts";

@@ -9,7 +9,7 @@ import { decisionFor, type Removal, removalsFor } from "../../../archive/history
 import { type Outcomes, outcomesOf } from "../../../archive/history/merge-outcome.ts";
 import { standingValues } from "../../../archive/history/merge-values.ts";
 import { IngestError } from "../../../archive/ingest/errors.ts";
-import type { BackedUp, BackupCopy, BackupSource } from "../../../archive/trash/backup-source.ts";
+import type { BackedUp, BackupCopy, BackupSource } from "../../../archive/trash-and-expiry/backup-source.ts";
 import { WITHDRAWN_PAGE } from "../../../archive/withdrawals/withdrawn-pages.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
 import { fileKey, filesFolder } from "../bucket-layout.ts";

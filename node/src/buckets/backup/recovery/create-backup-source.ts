@@ -1,5 +1,5 @@
 /** Offers the backups to recoveries. The code that reads them is loaded on first use. */
-import type { BackupSource } from "../../../archive/trash/backup-source.ts";
+import type { BackupSource } from "../../../archive/trash-and-expiry/backup-source.ts";
 import type { ExpiryGuard } from "../expiry-guard.ts";
 import type { SourceParts } from "./backed-up-history.ts";
 

@@ -8,10 +8,10 @@ import { PeerError } from "../../../platform/outgoing/errors.ts";
 import { configuredSites } from "../../../platform/outgoing/web-client.ts";
 import { mayRequest, UNSAFE_REQUEST, type UrlCause } from "../../safety/request-rule.ts";
 import { decodedBody, isHtml, redirection } from "../links/page-links.ts";
+import { MAX_ROBOTS_BYTES, ROBOT_NAME, type RobotsText, SiteRules } from "../robots/robots.ts";
 import type { FetchedPage } from "./fetched-page.ts";
 import { type FetcherParts, PageFetcher } from "./page-fetcher.ts";
 import { crawlHeaders } from "./request-headers.ts";
-import { MAX_ROBOTS_BYTES, ROBOT_NAME, type RobotsText, SiteRules } from "./robots.ts";
 
 const MAX_HOSTS = 8;
 const MAX_RESOURCE_BYTES = 256 * 1024 ** 2;

@@ -5,8 +5,8 @@ import type { HeaderField } from "../../../archive/warc/index.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import type { SeedCredentials } from "../../../model/crawls/seed-credentials.ts";
 import type { SecretMasker } from "../../sessions/secret-masker.ts";
+import { ROBOT_NAME } from "../robots/robots.ts";
 import { siteOf } from "../scope/scope.ts";
-import { ROBOT_NAME } from "./robots.ts";
 
 type Settings = Pick<CrawlConfig, "userAgent" | "contact" | "headers">;
 

@@ -6,7 +6,6 @@ import { hasRole } from "../../../archive/caller.ts";
 import type { CrawlLifecycle } from "../../../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
-import { crawlReportCsv } from "../../../web/responses/crawl-report-csv.ts";
 import { csvStart } from "../../../web/responses/csv.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { sendText } from "../../../web/responses/stream-reply.ts";
@@ -24,6 +23,7 @@ import { CRAWL_OPERATIONS } from "./operations.ts";
 import { CRAWLING, type CrawlPagesOptions, crawlRefusal, linesOf, ScheduleFields } from "./options.ts";
 import { CRAWL_TEXTS, crawlPath, crawlsPage } from "./pages.ts";
 import { LOGIN_ROLE, roleFor, visibleCrawl, visibleCrawls } from "./permissions.ts";
+import { crawlReportCsv } from "./report-csv.ts";
 import { asCsvDownload, crawlResultRoutes } from "./results-routes.ts";
 
 const { call, previewCall } = callsOf(CRAWL_OPERATIONS);

@@ -18,9 +18,9 @@ import { type BodyLimits, pacedBody } from "../../../web/requests/paced-body.ts"
 import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { CollectionName, ProblemReplies } from "../../../web/responses/schemas.ts";
-import { packageReply, StoredSchema, storedReply, WaczReceiptSchema } from "../../../web/responses/upload-receipt.ts";
 import { onPrimary } from "../../member-routes.ts";
 import { handedOverOrigin, type MemberCheck } from "../../operate/replicas/member-check.ts";
+import { packageReply, StoredSchema, storedReply, WaczReceiptSchema } from "./upload-receipt.ts";
 
 /** For the API documentation only. Clients often send another type, so the format is detected from the first bytes. */
 const WARC_TYPES = ["application/warc", "application/gzip", "application/zstd", "application/octet-stream"];

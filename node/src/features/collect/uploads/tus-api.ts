@@ -19,9 +19,9 @@ import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { TUS_VERSION } from "../../../web/requests/tus-protocol.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { CollectionName, ProblemReplies } from "../../../web/responses/schemas.ts";
-import { StoredSchema, storedReply } from "../../../web/responses/upload-receipt.ts";
 import { onPrimary } from "../../member-routes.ts";
 import { UPLOADING } from "./api.ts";
+import { StoredSchema, storedReply } from "./upload-receipt.ts";
 
 export interface PartialUploadRoutesOptions {
   readonly partialUploads: PartialUploads;

@@ -7,7 +7,7 @@ import { type Caller, hasRole } from "../../../archive/caller.ts";
 import type { CollectionList } from "../../../archive/collections/collection-list.ts";
 import type { Decision } from "../../../archive/history/file-history.ts";
 import type { PageWithdrawalService, WithdrawalService } from "../../../archive/services/withdrawal-service.ts";
-import type { Trash } from "../../../archive/trash/trash.ts";
+import type { Trash } from "../../../archive/trash-and-expiry/trash.ts";
 import { hidesCaptures } from "../../../contract/collections/collection-rules.ts";
 import { PageWithdrawalSchema } from "../../../model/takedowns/page-withdrawal.ts";
 import { wholeSeconds } from "../../../model/whole-seconds.ts";

@@ -5,7 +5,7 @@ import { requireRole } from "../../../archive/access.ts";
 import type { BlobInfo } from "../../../archive/archive.ts";
 import { hasRole } from "../../../archive/caller.ts";
 import type { ChangeDetails } from "../../../archive/edits/audit-log.ts";
-import { erasureOf, trashClock } from "../../../archive/trash/trash-expiry.ts";
+import { erasureOf, trashClock } from "../../../archive/trash-and-expiry/trash-expiry.ts";
 import { wholeSeconds } from "../../../model/whole-seconds.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { type Call, operationsWith } from "../../../operations/operation.ts";

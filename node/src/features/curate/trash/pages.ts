@@ -1,6 +1,6 @@
 /** The trash, the confirmation of an erasure, and the choice between the two on other pages. Pure. */
 
-import type { TrashItem } from "../../../archive/trash/trash.ts";
+import type { TrashItem } from "../../../archive/trash-and-expiry/trash.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { formTokenField, joined, successNotice, urlText } from "../../../web/ui/elements.ts";
 import { entryList, type ListedEntry } from "../../../web/ui/entries.ts";

@@ -9,9 +9,9 @@ import type { Logins } from "../../../web/login/logins.ts";
 import { HEADER_BYTES, isFromOtherWebsite } from "../../../web/login/logout-hints.ts";
 import type { OpenIdLogin } from "../../../web/login/openid-login.ts";
 import type { PendingLogin } from "../../../web/login/person.ts";
-import { describeFailure } from "../../../web/login/provider-failure.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { continueLogoutPage, stillLoggedInPage } from "./pages.ts";
+import { describeFailure } from "./provider-failure.ts";
 
 export class AccountLogout {
   readonly #logins: Logins;

@@ -12,7 +12,6 @@ import { originOf } from "../../../web/links.ts";
 import type { Logins } from "../../../web/login/logins.ts";
 import type { Account, OpenIdLogin } from "../../../web/login/openid-login.ts";
 import type { Person } from "../../../web/login/person.ts";
-import { describeFailure } from "../../../web/login/provider-failure.ts";
 import { deletionCookies, isConfidential } from "../../../web/login/session-cookie.ts";
 import { PUBLIC } from "../../../web/requests/declarations.ts";
 import { checkFormOrigin } from "../../../web/requests/forms.ts";
@@ -22,6 +21,7 @@ import { sendPage } from "../../../web/responses/send-page.ts";
 import { SHARED_PATH } from "../tokens/pages.ts";
 import { AccountLogout } from "./account-logout.ts";
 import { ACCOUNT_LOGOUT_PATH, type LoginError, loggedOutPage, loginPage } from "./pages.ts";
+import { describeFailure } from "./provider-failure.ts";
 
 const CALLBACK_PATH = "/login/callback";
 /** Attempts from one address. */

@@ -1,6 +1,5 @@
 /** The page that lists a collection's URLs with a given prefix. Pure. */
 
-import type { ListedAddress } from "../../../web/responses/listed-addresses.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { table, urlText } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
@@ -9,6 +8,7 @@ import type { Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
 import { calendarPath, pagePath, viewLink } from "../../../web/ui/paths.ts";
 import { holdersNotice } from "../../../web/ui/problem-page.ts";
+import type { ListedAddress } from "./listed-addresses.ts";
 
 const TEXTS = catalog("addresses");
 

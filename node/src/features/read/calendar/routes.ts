@@ -6,12 +6,12 @@ import type { CaptureSearch } from "../../../archive/services/raw-capture-servic
 import type { ListedCapture } from "../../../model/captures/listed-captures.ts";
 import { allCaptures } from "../../../model/captures/listed-captures.ts";
 import { reportHolders } from "../../../web/responses/holder-coverage.ts";
-import { listAddresses } from "../../../web/responses/listed-addresses.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import type { ConsoleRoutesOptions } from "../../services.ts";
 import { sendNotArchived } from "../replay/not-archived.ts";
 import { addressesPage } from "./addresses-page.ts";
 import { type ChangeMeter, MEASURED } from "./changes.ts";
+import { listAddresses } from "./listed-addresses.ts";
 import { calendarPage, type OtherArchivesPart } from "./pages.ts";
 import { CaptureTimes } from "./times.ts";
 

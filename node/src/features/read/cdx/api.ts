@@ -1,6 +1,6 @@
 /**
  * Looks captures up as the CDX servers of pywb (`/{collection}/cdx`) and of the Wayback Machine (`/cdx/search/cdx`) do.
- * The parameters are read in `node/src/replay/cdx/`.
+ * The parameters are read in `node/src/replay/cdx-queries/`.
  */
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";

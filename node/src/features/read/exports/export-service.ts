@@ -10,7 +10,7 @@ import type { ExportBatch, ExportContent, ExportRow, ExportService } from "../..
 import type { OriginalSources } from "../../../archive/services/raw-capture-service.ts";
 import { digestKey } from "../../../archive/warc/digest.ts";
 import { timestampText } from "../../../model/captures/timestamp.ts";
-import { openScope } from "../../../replay/cdx/joined-captures.ts";
+import { openScope } from "../../../replay/cdx-queries/joined-captures.ts";
 import { ReplayError } from "../../../replay/errors.ts";
 import { EarlierContents, type HeldCapture, lookUpOf, readableOriginal } from "../../../replay/originals.ts";
 import { openCapture } from "../../../replay/raw-capture.ts";

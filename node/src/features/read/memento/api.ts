@@ -25,7 +25,7 @@ import { HttpProblem } from "../../../web/responses/problem.ts";
 import { allowCaching, describeChoice } from "../../../web/responses/replay-caching.ts";
 import { CollectionName, ProblemReplies, textReply } from "../../../web/responses/schemas.ts";
 import { sendText } from "../../../web/responses/stream-reply.ts";
-import { TIME_MAP_TYPES, type TimeMapFormat, timeMapPath, writeTimeMap } from "../../../web/responses/time-map.ts";
+import { TIME_MAP_TYPES, type TimeMapFormat, timeMapPath, writeTimeMap } from "./time-map.ts";
 
 /** Maximum captures per list. Some clients fail on longer ones. */
 const LIST_ROWS = 10_000;

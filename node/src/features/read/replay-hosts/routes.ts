@@ -37,7 +37,6 @@ import { HttpProblem } from "../../../web/responses/problem.ts";
 import { describeChoice, sendNotModified, validate, varyByCoding } from "../../../web/responses/replay-caching.ts";
 import { widerView } from "../../../web/responses/restricted-page.ts";
 import { requireStillShown, sendCaptureBody, whileCaptureAllowed } from "../../../web/responses/send-capture.ts";
-import { siteHeaders, sitePolicy, siteTarget } from "../../../web/responses/site-headers.ts";
 import { wholeCapture } from "../../../web/responses/whole-capture.ts";
 import { checkPath } from "../../../web/ui/paths.ts";
 import { replayTexts } from "../../../web/ui/replay-texts.ts";
@@ -51,6 +50,7 @@ import {
   siteAccessRoutes,
 } from "./access-routes.ts";
 import { SITE_START_POLICY, siteResumePage, siteStartPage, siteWorkerScript } from "./pages.ts";
+import { siteHeaders, sitePolicy, siteTarget } from "./site-headers.ts";
 import { siteToolbar } from "./toolbar.ts";
 
 const CaptureQuery = Type.Object({

@@ -21,13 +21,13 @@ import { withoutIdleLimit, withSlowChunks } from "../../../web/requests/idle-lim
 import { deadlineSignal, isClientGone, requestSignal } from "../../../web/requests/request-signal.ts";
 import { SearchQuery, searchArchives, searchOf } from "../../../web/requests/search-request.ts";
 import { csvLine, csvStart, isNavigation } from "../../../web/responses/csv.ts";
-import { downloadHeaders, lacksArchivesOf } from "../../../web/responses/download-extent.ts";
 import { isStillAllowed, whileAllowed } from "../../../web/responses/running-permission.ts";
 import { sendBytes, sendHeadOnly, sendStream } from "../../../web/responses/stream-reply.ts";
 import { pagePath } from "../../../web/ui/paths.ts";
 import type { ConsoleRoutesOptions } from "../../services.ts";
 import { rowLimitOf } from "../exports/row-limit.ts";
 import { allResults, type BestHits } from "./all-results.ts";
+import { downloadHeaders, lacksArchivesOf } from "./download-extent.ts";
 
 export interface ResultsFilesOptions extends ConsoleRoutesOptions {
   readonly untrusted: Pick<UntrustedLimits, "packages">;

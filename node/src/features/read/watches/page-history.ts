@@ -3,7 +3,7 @@
 import { withoutNotes } from "../../../archive/catalog/notes.ts";
 import { isRedirect } from "../../../model/captures/is-redirect.ts";
 import { epochSecondsOf } from "../../../model/captures/timestamp.ts";
-import { joinCaptures } from "../../../replay/cdx/joined-captures.ts";
+import { joinCaptures } from "../../../replay/cdx-queries/joined-captures.ts";
 import { isMove } from "../../../replay/texts/redirects.ts";
 import { withSibling } from "../../../replay/texts/versions.ts";
 import type { HeldCapture, WatchParts } from "./parts.ts";

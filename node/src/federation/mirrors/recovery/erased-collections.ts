@@ -4,7 +4,7 @@ import { placementEdit } from "../../../archive/collections/collection-overrides
 import type { ChangeDetails } from "../../../archive/edits/audit-log.ts";
 import type { KnownFile } from "../../../archive/history/file-history.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
-import type { BackedUp } from "../../../archive/trash/backup-source.ts";
+import type { BackedUp } from "../../../archive/trash-and-expiry/backup-source.ts";
 import { noteVersions } from "../../../archive/withdrawals/known-versions.ts";
 import { COLLECTIONS } from "../../../contract/settings/collections.ts";
 import type { Recovered } from "../../../model/collections/restore-status.ts";

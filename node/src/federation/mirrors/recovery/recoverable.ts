@@ -1,7 +1,7 @@
 /** Lists what was deleted from this archive's collections, and whether the trash, backups or holders have it. */
 
-import type { BackedUp, BackedUpFile } from "../../../archive/trash/backup-source.ts";
-import type { TrashItem } from "../../../archive/trash/trash.ts";
+import type { BackedUp, BackedUpFile } from "../../../archive/trash-and-expiry/backup-source.ts";
+import type { TrashItem } from "../../../archive/trash-and-expiry/trash.ts";
 import type { Recoverable } from "../../../model/collections/restore-status.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { FeedState } from "../records/feed-state.ts";

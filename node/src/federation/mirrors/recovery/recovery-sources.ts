@@ -1,7 +1,7 @@
 /** Asks the backups and the holders what they keep of deleted content. */
 
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import type { BackedUp, BackupSource } from "../../../archive/trash/backup-source.ts";
+import type { BackedUp, BackupSource } from "../../../archive/trash-and-expiry/backup-source.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import type { Recovered } from "../../../model/collections/restore-status.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";

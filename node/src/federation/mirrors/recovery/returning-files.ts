@@ -6,7 +6,7 @@ import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { CachedEdits, Edit, NewEdit } from "../../../archive/edits/edits.ts";
 import type { KnownFile } from "../../../archive/history/file-history.ts";
 import { type Cause, readCause } from "../../../archive/history/withdrawal-cause.ts";
-import type { BackupSource } from "../../../archive/trash/backup-source.ts";
+import type { BackupSource } from "../../../archive/trash-and-expiry/backup-source.ts";
 import { latestVersions } from "../../../archive/withdrawals/replacements.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import { isAmong, type PresentId, type PresentNodeId } from "../../../contract/identity/present-id.ts";

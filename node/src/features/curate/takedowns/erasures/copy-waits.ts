@@ -5,7 +5,7 @@
 import type { ArchiveServices } from "../../../../archive/archive.ts";
 import type { CopyQuery } from "../../../../archive/erasure/file-steps.ts";
 import { isNameUnknown, type ReplicaSource } from "../../../../archive/replica/primary-recovery.ts";
-import type { BackupSource } from "../../../../archive/trash/backup-source.ts";
+import type { BackupSource } from "../../../../archive/trash-and-expiry/backup-source.ts";
 import type { BackupsOnDemand } from "../../../../buckets/backup/backups.ts";
 import type { FileCopies } from "../../../../contract/reports/copy-map.ts";
 import type { CopyMapService } from "../../../../federation/copy-map/copy-map-service.ts";

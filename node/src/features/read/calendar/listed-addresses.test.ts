@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { ViewReader } from "../../archive/reader.ts";
+import type { ViewReader } from "../../../archive/reader.ts";
 import { listAddresses } from "./listed-addresses.ts";
 
 /** Has captures of one URL, and applies the limit of the request as the CDX service does. */

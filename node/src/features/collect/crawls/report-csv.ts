@@ -1,9 +1,9 @@
 /** The report of a crawl as CSV: one line for each URL of its last run, each of their omissions, and each trap and limit. */
 
-import type { CrawledUrl, UrlListing, UrlQuery } from "../../collect/crawl/frontier/frontier-urls.ts";
-import type { CrawlReport } from "../../collect/crawl/report/crawl-report.ts";
-import { omissionDetail } from "../../model/crawls/omission-detail.ts";
-import { csvLine } from "./csv.ts";
+import type { CrawledUrl, UrlListing, UrlQuery } from "../../../collect/crawl/frontier/frontier-urls.ts";
+import type { CrawlReport } from "../../../collect/crawl/report/crawl-report.ts";
+import { omissionDetail } from "../../../model/crawls/omission-detail.ts";
+import { csvLine } from "../../../web/responses/csv.ts";
 
 const COLUMNS = ["url", "type", "result", "status", "bytes", "date", "depth", "problem", "detail"] as const;
 const BATCH_SIZE = 2_000;

@@ -2,10 +2,10 @@
  * Builds the headers of a capture for the service worker of an archived site. They are sent with a prefix, which the
  * worker removes. Without it they would apply to the worker's request instead of the page. Pure.
  */
-import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
-import { type ArchivedSite, policySource, type SiteSpace, siteAddress } from "../../model/replay/site-host.ts";
-import { bodyHeaders, otherFields, PREFIX } from "./capture-headers.ts";
-import { type Header, needed, withinBudget } from "./header-budget.ts";
+import type { RawCapture } from "../../../archive/services/raw-capture-service.ts";
+import { type ArchivedSite, policySource, type SiteSpace, siteAddress } from "../../../model/replay/site-host.ts";
+import { bodyHeaders, otherFields, PREFIX } from "../../../web/responses/capture-headers.ts";
+import { type Header, needed, withinBudget } from "../../../web/responses/header-budget.ts";
 
 /**
  * These headers would be wrong for the worker's response, load from the live web, or report to it. The page's own

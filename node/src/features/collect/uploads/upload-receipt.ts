@@ -1,9 +1,9 @@
 /** The response to an accepted upload, in one request or resumable. Pure. */
 import Type from "typebox";
-import type { WaczReceipt } from "../../archive/archive.ts";
-import type { IngestReceipt } from "../../archive/ingest/ingest-service.ts";
-import { warningsOf } from "../../model/files/upload-warnings.ts";
-import { UploadReceiptSchema } from "./schemas.ts";
+import type { WaczReceipt } from "../../../archive/archive.ts";
+import type { IngestReceipt } from "../../../archive/ingest/ingest-service.ts";
+import { warningsOf } from "../../../model/files/upload-warnings.ts";
+import { UploadReceiptSchema } from "../../../web/responses/schemas.ts";
 
 const SIGNATURE = {
   isValid: Type.Boolean({ description: "The signature is correct, and the package has exactly the signed files" }),

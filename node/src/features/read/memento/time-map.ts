@@ -2,9 +2,9 @@
  * Writes the list of a URL's captures (Memento TimeMap) as links (RFC 7089, 5), as JSON, or as lines, in the forms of
  * MemGator. Pure.
  */
-import type { ListedCapture } from "../../archive/services/raw-capture-service.ts";
-import { replayPath } from "../../contract/collections/replay-path.ts";
-import { mementoDate } from "./capture-headers.ts";
+import type { ListedCapture } from "../../../archive/services/raw-capture-service.ts";
+import { replayPath } from "../../../contract/collections/replay-path.ts";
+import { mementoDate } from "../../../web/responses/capture-headers.ts";
 
 export const TIME_MAP_TYPES = {
   link: "application/link-format",

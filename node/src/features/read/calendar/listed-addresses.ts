@@ -1,6 +1,6 @@
 /** Lists the URLs of a collection that share a prefix, with the number of captures of each. */
-import type { ViewReader } from "../../archive/reader.ts";
-import { capturesOf, type ListedCapture } from "../../model/captures/listed-captures.ts";
+import type { ViewReader } from "../../../archive/reader.ts";
+import { capturesOf, type ListedCapture } from "../../../model/captures/listed-captures.ts";
 
 export interface ListedAddress {
   readonly url: string;

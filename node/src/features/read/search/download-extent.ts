@@ -1,5 +1,5 @@
 /** How a download of search results says that it lacks hits. Pure. */
-import type { FederatedResponse } from "../../archive/archive.ts";
+import type { FederatedResponse } from "../../../archive/archive.ts";
 
 const COMPLETE_STATUSES: ReadonlySet<string> = new Set(["ok", "not_needed", "covered"]);
 
