@@ -1,6 +1,6 @@
 /** Turns what other programs import from this repository into JavaScript with type declarations. */
-import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
 import ts from "typescript";
 import { buildOnce, ROOT } from "./build-once.mjs";
 import { rolldown } from "./bundler.mjs";
@@ -29,11 +29,14 @@ async function build({ entry, folder, format, external }) {
   await bundle.close();
   writeFileSync(join(folder, NOTICES), noticesOf(output.flatMap((chunk) => chunk.moduleIds ?? [])));
   const { sources, declarations } = declarationsOf(join(ROOT, entry), extension);
-  for (const [file, text] of declarations) writeFileSync(join(folder, file), text);
+  for (const [file, text] of declarations) {
+    mkdirSync(dirname(join(folder, file)), { recursive: true });
+    writeFileSync(join(folder, file), text);
+  }
   return { inputs: sources, files: readdirSync(folder) };
 }
 
-/** Declarations of an entry and of the files beside it, by name; `sources` are the paths of all files that were read. */
+/** Declarations of an entry and of the files in and below its folder, by relative path; `sources` are the paths of all files that were read. */
 function declarationsOf(entry, extension) {
   const { config } = ts.readConfigFile(join(ROOT, "tsconfig.json"), (path) => readFileSync(path, "utf8"));
   const { options } = ts.convertCompilerOptionsFromJson(config.compilerOptions, ROOT);
@@ -47,16 +50,18 @@ function declarationsOf(entry, extension) {
   });
   const files = new Map();
   const write = (path, text) => {
-    const name = basename(path).replace(/\.ts$/, `.${extension === "cjs" ? "cts" : "ts"}`);
+    const name = relative(dirname(entry), path).replace(/\.ts$/, `.${extension === "cjs" ? "cts" : "ts"}`);
     files.set(
       name,
       text
-        .replaceAll(/(?<=from "\.\/[^"]+)\.ts(?=")/g, `.${extension}`)
+        .replaceAll(/(?<=(?:from |import\()"\.\.?\/[^"]+)\.ts(?=")/g, `.${extension}`)
         .replaceAll(`"${CRDS}"`, `"./crds.${extension}"`),
     );
   };
   for (const source of program.getSourceFiles()) {
-    if (dirname(source.fileName) === dirname(entry)) program.emit(source, write);
+    if (!source.fileName.startsWith(`${dirname(entry)}/`)) continue;
+    const [problem] = program.emit(source, write).diagnostics;
+    if (problem) throw new Error(`${source.fileName}: ${ts.flattenDiagnosticMessageText(problem.messageText, " ")}`);
   }
   const text = [...files.values()].join("\n");
   if (text.includes(`"./crds.${extension}"`))

@@ -33,7 +33,7 @@ interface ErrorOf<C, Details> extends CodedError {
 /** A union with one error type per code. `D` maps each code to its details. */
 export type CodedErrorOf<D, C extends keyof D = keyof D> = { readonly [K in C]: ErrorOf<K, D[K]> }[C];
 
-interface ErrorKind<D> {
+export interface ErrorKind<D> {
   new <C extends keyof D>(code: C, details: D[C], options?: ErrorOptions): CodedErrorOf<D, C>;
   /** What `instanceof` narrows to. */
   readonly prototype: CodedErrorOf<D>;
