@@ -1,6 +1,6 @@
 /** Two real nodes that are peers and have the keys A and B of the vectors. B holds one small file. */
 import { createPublicKey, type KeyObject } from "node:crypto";
-import { mkdir, writeFile } from "node:fs/promises";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { signDelegation } from "../../node/src/contract/identity/delegation.ts";
 import { nodeIdOf } from "../../node/src/contract/identity/node-id.ts";
@@ -73,6 +73,9 @@ export async function startVectorNodes(ports: { readonly a: number; readonly b: 
   await run("policy", "add", "copies", "--peer", A.nodeId, "--collection", "default", "--data", b.dataDir);
   const client = started.use(nodeClient(b.url, { ca: b.caPem }));
   await store(b, client);
+  // A node signs a new record when it next needs one.
+  const hasName = async () => (await readFile(join(a.dataDir, "peer-record.json"), "utf8")).includes("Archive A");
+  await waitUntil("the record of A to have its name", hasName, SEARCHABLE);
   const all = started.move();
   return { a, b, client, [Symbol.asyncDispose]: () => all.disposeAsync() };
 }
