@@ -1,6 +1,6 @@
 /** The rules of docs/internals/architecture.md. `test/run/planted-violations.test.ts` proves that these rules fire. */
-import { globSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { globSync } from "node:fs";
+import { dirname } from "node:path";
 
 const node = (folders) => `^node/src/(${folders})/`;
 /** A folder imports only from those before it. */
@@ -22,10 +22,8 @@ const NODE_LAYERS = [
   "start",
   "cli",
 ];
-const FEATURE_FOLDERS = globSync("node/src/features/*/*/index.ts", { cwd: import.meta.dirname }).map(dirname);
-const createsServices = (folder) =>
-  /^ {2}create\b/m.test(readFileSync(join(import.meta.dirname, folder, "index.ts"), "utf8"));
-const FEATURES_WITH_SERVICES = `^(${FEATURE_FOLDERS.filter(createsServices).join("|")})/`;
+const CREATE_FILES = globSync("node/src/features/*/*/create.ts", { cwd: import.meta.dirname });
+const FEATURES_WITH_SERVICES = `^(${CREATE_FILES.map(dirname).join("|")})/`;
 const operator = (folders) => `^operator/src/(${folders})/`;
 const OPERATOR_LAYERS = ["config", "observability", "cluster", "model", "documents", "wiring", "controllers", "start"];
 const forbid = (name, comment, from, to) => ({ name, severity: "error", comment, from, to });
@@ -96,15 +94,21 @@ export default {
     ...layerRules("operator", OPERATOR_LAYERS, operator),
     forbid(
       "features-by-their-index",
-      "the composition knows a feature with services by its index, apart from what reads the archive on every member",
+      "the composition knows a feature with services by its index and its create.ts, apart from what reads the archive on every member",
       { path: "^node/src/(start/(?!archive/)|features/features\\.ts$)", pathNot: TESTS },
-      { path: `${FEATURES_WITH_SERVICES}(?!index\\.ts$)`, dependencyTypesNot: ["type-only"] },
+      { path: `${FEATURES_WITH_SERVICES}(?!(index|create)\\.ts$)`, dependencyTypesNot: ["type-only"] },
     ),
     forbid(
       "index-for-the-composition",
-      "the index of a feature loads its services, so commands and other features do not import it",
-      { path: "^node/src/(?!start/primary/|features/(features|problems)\\.ts$)", pathNot: TESTS },
+      "commands and other features know the declaration of a feature through the list of features",
+      { path: "^node/src/(?!features/(features|problems)\\.ts$)", pathNot: TESTS },
       { path: "^node/src/features/[^/]+/[^/]+/index\\.ts$" },
+    ),
+    forbid(
+      "create-for-the-primary",
+      "the create.ts of a feature loads its services, which only the start of a primary needs",
+      { path: "^node/src/(?!start/primary/features\\.ts$)", pathNot: TESTS },
+      { path: "^node/src/features/[^/]+/[^/]+/create\\.ts$" },
     ),
     forbid(
       "feature-services-without-http",

@@ -30,6 +30,7 @@ const PLANTED: Record<string, Record<string, string>> = {
   "fastify-in-web": { "node/src/archive/warc/planted-web.ts": 'import "fastify";\n' },
   "features-by-their-index": { "node/src/start/planted.ts": 'import "../features/read/watches/atom.ts";\n' },
   "index-for-the-composition": { "node/src/cli/planted.ts": 'import "../features/read/citations/index.ts";\n' },
+  "create-for-the-primary": { "node/src/cli/planted-create.ts": 'import "../features/read/watches/create.ts";\n' },
   "feature-services-without-http": { "node/src/features/read/watches/planted.ts": 'import "fastify";\n' },
   "warc-by-its-index": { "node/src/replay/planted.ts": 'import "../archive/warc/members.ts";\n' },
   "peers-answer-locally": { "node/src/search/local-search.ts": 'import "../federation/search/peer-client.ts";\n' },

@@ -50,8 +50,6 @@ interface Feature<Needs, RouteNeeds extends object> {
   readonly problems?: Named<ProblemSource<Needs>>;
   /** The same holds for the list of decisions. */
   readonly decisions?: Named<Lazy<DecisionSource<Needs>>>;
-  /** Runs on the primary only. It starts nothing: `start/node.ts` starts the components that it returns. */
-  readonly create?: (...needs: never[]) => { readonly peerRoutes?: PeerRoutes } & Record<string, unknown>;
 }
 
 export type AnyFeature = Feature<never, never>;
@@ -60,18 +58,15 @@ export type AnyFeature = Feature<never, never>;
 export function defineFeature<
   const Names extends ServiceNames,
   Operations extends Named<Lazy<Named<AnyOperation<Given<Names>>>>> = Record<never, never>,
-  Create extends AnyFeature["create"] = undefined,
 >(
-  feature: { readonly needs: Names; readonly operations?: Operations; readonly create?: Create } & NoInfer<
-    Omit<Feature<Given<Names>, OnAnyMember<Given<Names>>>, "operations" | "create">
+  feature: { readonly needs: Names; readonly operations?: Operations } & NoInfer<
+    Omit<Feature<Given<Names>, OnAnyMember<Given<Names>>>, "operations">
   >,
 ) {
-  return feature as unknown as Omit<AnyFeature, "operations" | "create"> & {
-    readonly operations?: Operations;
-  } & (Create extends undefined ? unknown : { readonly create: Create });
+  return feature as unknown as Omit<AnyFeature, "operations"> & { readonly operations?: Operations };
 }
 
-/** What the core of a primary offers to `create`. */
+/** What the core of a primary offers to the `create.ts` of a feature. */
 export interface Core {
   readonly config: NodeConfig;
   readonly logger: Logger;
@@ -100,7 +95,7 @@ export interface Core {
   readonly search: SearchComponents;
 
   readonly browsers: BrowserLimit;
-  /** Not for `create` itself, because the crawler is created after the features that it calls. */
+  /** Not to be called during creation, because the crawler is created after the features that it calls. */
   readonly allCrawls: CrawlLifecycle["all"];
   readonly activeSites: SiteRuns["active"];
 }

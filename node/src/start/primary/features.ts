@@ -4,23 +4,23 @@ import { createCrawls } from "../../collect/crawl/crawls.ts";
 import type { CrawlLifecycle } from "../../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import { createCrawlMetrics } from "../../collect/crawl/lifecycle/metrics.ts";
 import { SharedCrawls } from "../../collect/crawl/sharing/shared-crawls.ts";
-import { CAMPAIGNS } from "../../features/collect/campaigns/index.ts";
-import { CHECKS } from "../../features/collect/checks/index.ts";
-import { ARCHIVE_COPIES } from "../../features/collect/copy-from-archives/index.ts";
-import { COVERAGE } from "../../features/collect/coverage/index.ts";
+import { createCampaigns } from "../../features/collect/campaigns/create.ts";
+import { createChecks } from "../../features/collect/checks/create.ts";
+import { createArchiveCopies } from "../../features/collect/copy-from-archives/create.ts";
+import { createCoverage } from "../../features/collect/coverage/create.ts";
 import { siteNotices } from "../../features/collect/sites/care/attention.ts";
-import { SOURCES } from "../../features/collect/sources/index.ts";
+import { createSourceServices } from "../../features/collect/sources/create.ts";
 import type { Core } from "../../features/feature.ts";
 import { createCopyReporting } from "../../features/federate/copies/create-copy-reporting.ts";
 import { LocalFactsReader } from "../../features/federate/copies/local-facts.ts";
-import { GROUPS } from "../../features/federate/groups/index.ts";
-import { NOTIFICATIONS } from "../../features/operate/notifications/index.ts";
+import { createGroupServices } from "../../features/federate/groups/create.ts";
+import { createNotifications } from "../../features/operate/notifications/create.ts";
 import { createProblemMetrics } from "../../features/operate/status/metrics.ts";
 import { ProblemList } from "../../features/operate/status/problem-list.ts";
 import { problemSources } from "../../features/problems.ts";
-import { ATTESTATIONS } from "../../features/read/attestations/index.ts";
-import { THUMBNAILS } from "../../features/read/thumbnails/index.ts";
-import { WATCHES } from "../../features/read/watches/index.ts";
+import { createAttestations } from "../../features/read/attestations/create.ts";
+import { createThumbnails } from "../../features/read/thumbnails/create.ts";
+import { createWatches } from "../../features/read/watches/create.ts";
 import { nodeServices, type PublicAppOptions } from "../apps/public-app.ts";
 import { openOwnReplaySource, openReplaySource } from "../apps/replay-source.ts";
 import { createBrowsers } from "../create-browsers.ts";
@@ -51,9 +51,9 @@ export function addFeatures(node: WithCopies, routes: () => Omit<PublicAppOption
     activeSites,
   };
 
-  const campaigns = CAMPAIGNS.create(core, () => (delivered?.missingSeedLists.length ?? 0) === 0);
+  const campaigns = createCampaigns(core, () => (delivered?.missingSeedLists.length ?? 0) === 0);
   const openReplay = () => openReplaySource(routes(), (isPublic) => modeOfReaders(loaded, isPublic));
-  const checks = CHECKS.create(core, openReplay, campaigns.views);
+  const checks = createChecks(core, openReplay, campaigns.views);
   const sharing = new SharedCrawls({
     crawls: () => settings.list("crawls"),
     nodeId,
@@ -70,14 +70,14 @@ export function addFeatures(node: WithCopies, routes: () => Omit<PublicAppOption
   });
   const ofCopies = { ...node, copyMap: node.copyMap.service, holders: node.publishing.holders };
   const localFacts = new LocalFactsReader({ ...ofCopies, nameOf: peers.names.of });
-  const groups = GROUPS.create(core, node.groups, localFacts.all, node.buckets.isUnconfirmed);
+  const groups = createGroupServices(core, node.groups, localFacts.all, node.buckets.isUnconfirmed);
   const copies = createCopyReporting({ ...ofCopies, localFacts, groups: groups.services.groups.views });
   const problems = new ProblemList({
     ...{ state, logger, monotonicMs: () => performance.now() },
     sources: (language, signal) => problemSources(nodeServices(routes()), language, signal),
   });
   createProblemMetrics(registry, problems);
-  const notifications = NOTIFICATIONS.create(core, async () => ({
+  const notifications = createNotifications(core, async () => ({
     problems: await problems.read("en"),
     // The problems include this failure.
     crawls: await allCrawls().catch(() => []),
@@ -89,13 +89,13 @@ export function addFeatures(node: WithCopies, routes: () => Omit<PublicAppOption
     campaigns,
     checks,
     notifications,
-    archiveCopies: ARCHIVE_COPIES.create(core),
-    attestations: ATTESTATIONS.create(core),
-    coverage: COVERAGE.create(core),
+    archiveCopies: createArchiveCopies(core),
+    attestations: createAttestations(core),
+    coverage: createCoverage(core),
     groups,
-    sources: SOURCES.create(core),
-    thumbnails: THUMBNAILS.create(core, () => openOwnReplaySource(routes(), services)),
-    watches: WATCHES.create(core, notifications.channels),
+    sources: createSourceServices(core),
+    thumbnails: createThumbnails(core, () => openOwnReplaySource(routes(), services)),
+    watches: createWatches(core, notifications.channels),
   };
   const erasures = createErasures(node, campaigns.isNeededByCrawler);
   return { ...node, admitted, browsers, sharing, crawls, features, problems, copies, erasures };

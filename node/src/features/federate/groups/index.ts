@@ -1,14 +1,8 @@
 /** Groups as users see them. `federation/groups` makes their decisions. */
 
-import { titleOf } from "../../../federation/names/collection-names.ts";
-import { type Core, defineFeature } from "../../feature.ts";
-import type { LocalFacts } from "../copies/local-facts.ts";
-import { createGroupMetrics } from "./metrics.ts";
+import { defineFeature } from "../../feature.ts";
 import { NEEDS } from "./needs.ts";
 import type { GroupService } from "./service.ts";
-import { groupService, type LoadedGroups } from "./service.ts";
-
-type Needs = Pick<Core, "nodeId" | "ownIds" | "peers" | "registry" | "services">;
 
 declare module "../../primary-services.ts" {
   interface PrimaryServices {
@@ -28,20 +22,5 @@ export const GROUPS = defineFeature({
       const { groupProblems } = await import("./task-items.ts");
       return views.flatMap((view) => groupProblems(view, language));
     },
-  },
-  create(
-    { nodeId, ownIds, peers, registry, services }: Needs,
-    loaded: LoadedGroups,
-    localFacts: () => ReadonlyMap<string, LocalFacts>,
-    isUnconfirmed: () => boolean,
-  ) {
-    const presentId = (id: string): string => (ownIds().includes(id) ? nodeId() : peers.successions.current(id));
-    const groups = groupService(
-      loaded,
-      { nodeId, presentId, localFacts, isUnconfirmed, nameOf: peers.names.of },
-      (name) => titleOf(services, { name }),
-    );
-    createGroupMetrics(registry, groups.views);
-    return { services: { groups } };
   },
 });
