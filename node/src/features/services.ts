@@ -58,8 +58,11 @@ export interface NodeServices extends MemberServices {
   readonly primary?: PrimaryServices | undefined;
 }
 
-/** Running an operation takes these, so every feature gets them. */
-const ALWAYS = ["access", "callerOf", "changes", "copyRemovals", "fence"] as const;
+/**
+ * Every feature gets these. Running an operation takes the first five. The others are optional, so the type checker would
+ * not notice a feature that forgot them, although access checks depend on them.
+ */
+const ALWAYS = ["access", "callerOf", "changes", "copyRemovals", "fence", "isMemberProof", "sites"] as const;
 
 export type ServiceNames = readonly (keyof Services)[];
 export type Given<Names extends ServiceNames> = Pick<Services, Names[number] | (typeof ALWAYS)[number]>;

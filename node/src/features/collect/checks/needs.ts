@@ -10,6 +10,5 @@ export const NEEDS = [
   "peerName",
   "readerFor",
   "reviews",
-  "sites",
 ] as const;
 export type FeatureNeeds = Given<typeof NEEDS>;

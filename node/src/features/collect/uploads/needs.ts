@@ -1,5 +1,5 @@
 /** The services that this feature gets. */
 import type { Given } from "../../services.ts";
 
-export const NEEDS = ["body", "isDraining", "isMemberProof", "partialUploads", "slots", "uploads"] as const;
+export const NEEDS = ["body", "isDraining", "partialUploads", "slots", "uploads"] as const;
 export type FeatureNeeds = Given<typeof NEEDS>;

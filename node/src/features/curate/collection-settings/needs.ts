@@ -23,7 +23,6 @@ export const NEEDS = [
   "recovery",
   "services",
   "settings",
-  "sites",
   "tags",
   "trash",
   "withdrawnPages",

@@ -14,7 +14,6 @@ export const NEEDS = [
   "history",
   "hollowRevisits",
   "isDraining",
-  "isMemberProof",
   "packages",
   "services",
   "stored",

@@ -8,7 +8,6 @@ export const NEEDS = [
   "nodeId",
   "peerName",
   "readerFor",
-  "sites",
   "untrusted",
 ] as const;
 export type FeatureNeeds = Given<typeof NEEDS>;

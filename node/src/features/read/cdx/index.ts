@@ -2,6 +2,6 @@
 import { defineFeature } from "../../feature.ts";
 
 export const CDX = defineFeature({
-  needs: ["deadlineMs", "forbidsCaching", "readerFor", "sites"],
+  needs: ["deadlineMs", "forbidsCaching", "readerFor"],
   apis: { cdx: async () => (await import("./api.ts")).cdxRoutes },
 });

@@ -9,7 +9,6 @@ export const NEEDS = [
   "peerName",
   "readerFor",
   "services",
-  "sites",
   "webUrl",
 ] as const;
 export type FeatureNeeds = Given<typeof NEEDS>;

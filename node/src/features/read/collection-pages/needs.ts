@@ -12,6 +12,5 @@ export const NEEDS = [
   "peerName",
   "readerFor",
   "services",
-  "sites",
 ] as const;
 export type FeatureNeeds = Given<typeof NEEDS>;

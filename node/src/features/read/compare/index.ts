@@ -2,7 +2,7 @@
 import { defineFeature } from "../../feature.ts";
 
 export const COMPARE = defineFeature({
-  needs: ["deadlineMs", "forbidsCaching", "logins", "nodeId", "openId", "peerName", "readerFor", "services", "sites"],
+  needs: ["deadlineMs", "forbidsCaching", "logins", "nodeId", "openId", "peerName", "readerFor", "services"],
   apis: { compare: async () => (await import("./api.ts")).compareRoutes },
   pages: async () => [(await import("./routes.ts")).comparePageRoutes],
 });

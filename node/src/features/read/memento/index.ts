@@ -2,7 +2,7 @@
 import { defineFeature } from "../../feature.ts";
 
 export const MEMENTO = defineFeature({
-  needs: ["deadlineMs", "forbidsCaching", "readerFor", "sites"],
+  needs: ["deadlineMs", "forbidsCaching", "readerFor"],
   apis: {
     memento: async () => (await import("./api.ts")).mementoRoutes,
     "wayback-available": async () => (await import("./wayback-api.ts")).waybackAvailableRoutes,

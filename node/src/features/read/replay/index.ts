@@ -12,7 +12,6 @@ export const REPLAY = defineFeature({
     "peerName",
     "readerFor",
     "services",
-    "sites",
     "untrusted",
   ],
   apis: {

@@ -10,7 +10,6 @@ export const NEEDS = [
   "peerName",
   "readerFor",
   "services",
-  "sites",
   "untrusted",
 ] as const;
 export type FeatureNeeds = Given<typeof NEEDS>;

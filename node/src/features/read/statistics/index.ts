@@ -2,6 +2,6 @@
 import { defineFeature } from "../../feature.ts";
 
 export const STATISTICS = defineFeature({
-  needs: ["deadlineMs", "forbidsCaching", "logins", "nodeId", "openId", "peerName", "readerFor", "services", "sites"],
+  needs: ["deadlineMs", "forbidsCaching", "logins", "nodeId", "openId", "peerName", "readerFor", "services"],
   pages: async () => [(await import("./routes.ts")).chartRoutes],
 });

@@ -8,7 +8,6 @@ export const NEEDS = [
   "readerFor",
   "services",
   "settings",
-  "sites",
   "staffWatches",
 ] as const;
 export type FeatureNeeds = Given<typeof NEEDS>;
