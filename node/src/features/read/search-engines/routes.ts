@@ -28,7 +28,12 @@ export function addRobotRules(app: FastifyInstance, access: Pick<AccessPolicy, "
   app.get(ROBOTS_PATH, ROUTE, async (request, reply) => {
     const { searchEngines: mode } = appearanceOf(request);
     const collections = access.allListed(ANONYMOUS).flatMap(({ name, publicNames = [] }) => [name, ...publicNames]);
-    const text = robotsText({ mode, pathPrefix: request.pathPrefix, descriptions: [...descriptions], collections });
+    const text = robotsText({
+      mode,
+      pathPrefix: request.pathPrefix,
+      descriptions: [...descriptions].sort(),
+      collections,
+    });
     return sendRules(reply, text);
   });
 }
