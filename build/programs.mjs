@@ -37,6 +37,13 @@ const PROGRAMS = {
       peers: /src\/start\/primary\/peers\.ts$/,
       copies: /src\/start\/primary\/copies\.ts$/,
       serve: /src\/cli\/serve\.ts$/,
+      // An archive that shows no pages loads these too, so they must not end up among the operations and routes.
+      "feature-problems":
+        /src\/features\/.+\/(?:.*problems|status-items|restriction-items|hollow-items|attention)\.ts$/,
+      "group-tasks": /src\/(?:federation\/groups\/errors|features\/federate\/groups\/task-items)\.ts$/,
+      "evidence-format": /src\/protocol\/evidence\.ts$/,
+      "feature-operations": /src\/features\/.+\/operations\.ts$/,
+      "feature-routes": /src\/features\/.+(?:routes|api)\.ts$/,
     },
     onDemand: [
       "undici",

@@ -47,7 +47,7 @@ interface Feature<Needs, RouteNeeds extends object> {
   /** Routes for browsers, whose bodies are forms. */
   readonly pages?: Lazy<readonly Routes<RouteNeeds>[]>;
   /** A failure of a source appears in the list of problems under its name. */
-  readonly problems?: Named<ProblemSource<Needs>>;
+  readonly problems?: Named<Lazy<ProblemSource<Needs>>>;
   /** The same holds for the list of decisions. */
   readonly decisions?: Named<Lazy<DecisionSource<Needs>>>;
 }

@@ -12,6 +12,7 @@ export function problemSources(node: NodeServices, language: Language, signal: A
   let read: FederationState | undefined;
   const state = () => (read ??= readState(givenTo(STATUS, node)));
   return partsOf("problems").map(
-    ({ name, part, feature }) => [name, () => part(givenTo(feature, node), { language, signal, state })] as const,
+    ({ name, part, feature }) =>
+      [name, async () => (await part())(givenTo(feature, node), { language, signal, state })] as const,
   );
 }

@@ -3,7 +3,6 @@
 import { defineFeature } from "../../feature.ts";
 import type { CampaignConsole } from "./console/campaign-console.ts";
 import { NEEDS } from "./needs.ts";
-import { campaignProblems } from "./problems.ts";
 
 declare module "../../primary-services.ts" {
   interface PrimaryServices {
@@ -17,5 +16,5 @@ export const CAMPAIGNS = defineFeature({
   apis: { campaign: async () => (await import("./api.ts")).campaignApiRoutes },
   pages: async () => [(await import("./routes.ts")).campaignPageRoutes],
   decisions: { campaigns: async () => (await import("./decisions.ts")).campaignDecisions },
-  problems: { campaigns: campaignProblems },
+  problems: { campaigns: async () => (await import("./problems.ts")).campaignProblems },
 });

@@ -3,7 +3,6 @@
 import { defineFeature } from "../../feature.ts";
 import type { ArchiveCopies } from "./archive-copies.ts";
 import { NEEDS } from "./needs.ts";
-import { archiveCopyProblems } from "./problems.ts";
 
 declare module "../../primary-services.ts" {
   interface PrimaryServices {
@@ -16,5 +15,5 @@ export const ARCHIVE_COPIES = defineFeature({
   operations: { "archive-copy": async () => (await import("./operations.ts")).ARCHIVE_COPY_OPERATIONS },
   apis: { "archive-copy": async () => (await import("./api.ts")).archiveCopyRoutes },
   pages: async () => [(await import("./routes.ts")).archiveCopyPageRoutes],
-  problems: { "archive-copies": archiveCopyProblems },
+  problems: { "archive-copies": async () => (await import("./problems.ts")).archiveCopyProblems },
 });

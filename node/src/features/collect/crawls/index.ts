@@ -1,6 +1,5 @@
 /** Crawls: starting, watching and changing them, and the saved logins (sessions) that they use. */
 import { defineFeature } from "../../feature.ts";
-import { crawlProblems } from "./problems.ts";
 
 export const CRAWLS = defineFeature({
   needs: ["campaigns", "crawls", "owner", "settings", "siteRecords", "webUrl"],
@@ -13,5 +12,5 @@ export const CRAWLS = defineFeature({
     (await import("./routes.ts")).crawlPageRoutes,
     (await import("./sessions/routes.ts")).sessionPageRoutes,
   ],
-  problems: { crawls: crawlProblems },
+  problems: { crawls: async () => (await import("./problems.ts")).crawlProblems },
 });

@@ -1,6 +1,5 @@
 /** The stored files of collections: listing, downloading, withdrawing and verifying them, and revisits without an original. */
 import { defineFeature } from "../../feature.ts";
-import { hollowRevisitProblems } from "./hollow-revisits/hollow-items.ts";
 import { NEEDS } from "./needs.ts";
 
 export const FILES = defineFeature({
@@ -14,5 +13,5 @@ export const FILES = defineFeature({
     warc: async () => (await import("./api.ts")).warcRoutes,
     wasapi: async () => (await import("./wasapi-api.ts")).wasapiRoutes,
   },
-  problems: { revisits: hollowRevisitProblems },
+  problems: { revisits: async () => (await import("./hollow-revisits/hollow-items.ts")).hollowRevisitProblems },
 });

@@ -1,7 +1,6 @@
 /** The languages of pages: the reader's choice, and the archive's own translations. */
 import { defineFeature } from "../../feature.ts";
 import { NEEDS } from "./needs.ts";
-import { translationProblems } from "./problems.ts";
 
 export const LANGUAGES = defineFeature({
   needs: NEEDS,
@@ -10,5 +9,5 @@ export const LANGUAGES = defineFeature({
     (await import("./routes.ts")).translationRoutes,
     (await import("./switch-routes.ts")).languageSwitchRoutes,
   ],
-  problems: { translations: translationProblems },
+  problems: { translations: async () => (await import("./problems.ts")).translationProblems },
 });

@@ -1,6 +1,5 @@
 /** Takedowns: withdrawing files and pages, erasing them, asking peers to follow, and the record of what was done. */
 import { defineFeature } from "../../feature.ts";
-import { erasureProblems } from "./erasures/attention.ts";
 import { NEEDS } from "./needs.ts";
 
 export const TAKEDOWNS = defineFeature({
@@ -21,7 +20,7 @@ export const TAKEDOWNS = defineFeature({
     (await import("./records/routes.ts")).takedownRecordRoutes,
     (await import("./requests/routes.ts")).withdrawalRequestPageRoutes,
   ],
-  problems: { erasures: erasureProblems },
+  problems: { erasures: async () => (await import("./erasures/attention.ts")).erasureProblems },
   decisions: {
     "withdrawal-requests": async () => (await import("./requests/decisions.ts")).withdrawalDecisions,
     erasures: async () => (await import("./erasures/attention.ts")).erasureDecisions,

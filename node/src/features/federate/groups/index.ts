@@ -16,11 +16,13 @@ export const GROUPS = defineFeature({
   pages: async () => [(await import("./routes.ts")).groupRoutes],
   decisions: { groups: async () => (await import("./decisions.ts")).decisionsOfGroups },
   problems: {
-    groups: async ({ groups }, { language }) => {
-      const views = groups.views();
-      if (views.length === 0) return [];
-      const { groupProblems } = await import("./task-items.ts");
-      return views.flatMap((view) => groupProblems(view, language));
-    },
+    groups:
+      async () =>
+      async ({ groups }, { language }) => {
+        const views = groups.views();
+        if (views.length === 0) return [];
+        const { groupProblems } = await import("./task-items.ts");
+        return views.flatMap((view) => groupProblems(view, language));
+      },
   },
 });

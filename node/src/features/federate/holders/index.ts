@@ -1,11 +1,10 @@
 /** Holders: the archives that mirror a collection of this one. */
 import { defineFeature } from "../../feature.ts";
 import { NEEDS } from "./needs.ts";
-import { holderProblems } from "./problems.ts";
 
 export const HOLDERS = defineFeature({
   needs: NEEDS,
   operations: { holder: async () => (await import("./operations.ts")).HOLDER_OPERATIONS },
   pages: async () => [(await import("./routes.ts")).holderPageRoutes],
-  problems: { holders: holderProblems },
+  problems: { holders: async () => (await import("./problems.ts")).holderProblems },
 });

@@ -1,7 +1,6 @@
 /** Mirrors: the collections of other archives that this one keeps, and the offers of them. */
 import { defineFeature } from "../../feature.ts";
 import { NEEDS } from "./needs.ts";
-import { mirrorProblems } from "./status-items.ts";
 
 export const MIRRORS = defineFeature({
   needs: NEEDS,
@@ -10,6 +9,6 @@ export const MIRRORS = defineFeature({
     (await import("./routes.ts")).mirrorPageRoutes,
     (await import("./offer-routes.ts")).mirrorOfferRoutes,
   ],
-  problems: { mirrors: mirrorProblems },
+  problems: { mirrors: async () => (await import("./status-items.ts")).mirrorProblems },
   decisions: { mirrors: async () => (await import("./decisions.ts")).mirrorDecisions },
 });

@@ -1,11 +1,10 @@
 /** Personal access tokens. */
 import { defineFeature } from "../../feature.ts";
 import { NEEDS } from "./needs.ts";
-import { tokenProblems } from "./problems.ts";
 
 export const TOKENS = defineFeature({
   needs: NEEDS,
   operations: { token: async () => (await import("./operations.ts")).TOKEN_OPERATIONS },
   pages: async () => [(await import("./routes.ts")).tokenPageRoutes],
-  problems: { tokens: tokenProblems },
+  problems: { tokens: async () => (await import("./problems.ts")).tokenProblems },
 });

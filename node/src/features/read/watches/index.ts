@@ -2,7 +2,6 @@
 
 import { defineFeature } from "../../feature.ts";
 import { NEEDS } from "./needs.ts";
-import { watchProblems } from "./problems.ts";
 import type { Watches } from "./service.ts";
 
 declare module "../../primary-services.ts" {
@@ -15,5 +14,5 @@ export const WATCHES = defineFeature({
   needs: NEEDS,
   operations: { watch: async () => (await import("./operations.ts")).WATCH_OPERATIONS },
   pages: async () => [(await import("./routes.ts")).watchPageRoutes, (await import("./feed-routes.ts")).feedRoutes],
-  problems: { watches: watchProblems },
+  problems: { watches: async () => (await import("./problems.ts")).watchProblems },
 });
