@@ -24,7 +24,7 @@ const ON_DEMAND = {
 const PARSERS = ["/htmlparser2/", "/entities/dist/decode", "/iconv-lite/"];
 /** Routes for users and programs, and operations. */
 const FOR_USERS =
-  /\/src\/features\/(?:features|operations|(?!read\/search-engines\/)[\w/-]+\/(?:operations|[\w-]*routes))\.ts$/gm;
+  /\/src\/features\/(?:routes|operations|(?!read\/search-engines\/)[\w/-]+\/(?:operations|[\w-]*routes))\.ts$/gm;
 /** See `parts` in `build/programs.mjs`. */
 const MAX_FILE_BYTES = 1_500_000;
 
