@@ -28,6 +28,8 @@ export const PYTHON_PINS = {
   clients: ["waybackpy==3.0.6", "wayback==0.5.1", "cdx-toolkit==0.9.39", "py-wasapi-client==1.1.0"],
   /** Checks WACZ files. */
   wacz: ["wacz==0.6.0"],
+  /** Runs the queries of the guide to exports. */
+  duckdb: ["duckdb==2.0.1"],
   /** Sends requests that it makes from an OpenAPI description. */
   schemathesis: ["schemathesis==4.32.5"],
 } as const;

@@ -21,7 +21,7 @@ import { missingStreams } from "./captures/missing-streams.ts";
 import { AccessError } from "./errors.ts";
 import { type CurrentCaller, originalSources } from "./original-sources.ts";
 import type { WantedText } from "./services/capture-text-service.ts";
-import type { ExportBatch, ExportContent, HitBatch } from "./services/export-service.ts";
+import type { ExportBatch, ExportContent, ExportSelection, HitBatch } from "./services/export-service.ts";
 import type { HeldCapture } from "./services/held-captures.ts";
 import type { MissingResourceService } from "./services/missing-resources.ts";
 import type {
@@ -143,9 +143,15 @@ export class Reader {
     };
   }
 
-  export(collection: string, content: ExportContent, signal: AbortSignal, currentCaller?: CurrentCaller) {
+  export(
+    collection: string,
+    content: ExportContent,
+    signal: AbortSignal,
+    currentCaller?: CurrentCaller,
+    selection: ExportSelection = {},
+  ) {
     const { exports } = this.#sources.services;
-    return exports.ofCollection(this.#readable(collection), content, this.#originals(currentCaller), signal);
+    return exports.ofCollection(this.#readable(collection), selection, content, this.#originals(currentCaller), signal);
   }
 
   sites(collection: string, query: SiteQuery, signal: AbortSignal) {

@@ -153,7 +153,7 @@ function valuesOf(field: string | undefined, written: string): readonly string[]
 }
 
 /** The host of a URL. An international name has two spellings, and crawlers record either. */
-function hostsOf(written: string): readonly string[] {
+export function hostsOf(written: string): readonly string[] {
   const [, authority = ""] = /^<?(?:[a-z][a-z0-9+.-]*:\/\/|\/\/)?([^/?#>]*)/i.exec(written.trim()) ?? [];
   const host = authority
     .slice(authority.lastIndexOf("@") + 1)

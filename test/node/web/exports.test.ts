@@ -117,6 +117,9 @@ test("a logged-in reader gets all captures of a collection", async () => {
     redirect: null,
     file: sha256Of(SMALL),
     offset: 0,
+    host: "a.example",
+    length: SMALL.indexOf("\r\n\r\nWARC/"),
+    cursor: expect.any(String) as unknown,
   });
 });
 

@@ -66,7 +66,8 @@ test("an export that cannot begin prints no rows", async () => {
     ["--collection", "none"],
     ["--query", '""'],
     ["--rows", "all"],
-    ["--from", "2020"],
+    ["--from", "never"],
+    ["--query", "fern", "--site", "a.example"],
     ["--sort", "oldest"],
     ["--query", "fern", "--sort", "best"],
   ]) {

@@ -1,4 +1,5 @@
 /** The interface to exports of captures, texts and links as rows. Types only. `docs/reference/exports.md` describes them. */
+import type { KeyRange } from "../catalog/key-ranges.ts";
 import type { NamedCapture, OriginalSources } from "./raw-capture-service.ts";
 import type { SearchHit, SearchRequest } from "./search-services.ts";
 
@@ -7,6 +8,8 @@ export type ExportContent = "captures" | "texts" | "links";
 interface StoredRecord extends NamedCapture {
   readonly file: string;
   readonly offset: number;
+  /** `null` if the record shares its compressed member with others. */
+  readonly length: number | null;
 }
 
 interface CaptureRow extends StoredRecord {
@@ -20,6 +23,7 @@ interface CaptureRow extends StoredRecord {
   readonly redirect: string | null;
   /** Only of a revisit: the record with its content; `null` if the caller can read none. */
   readonly original?: StoredRecord | null;
+  readonly host: string | null;
 }
 
 interface TextRow extends NamedCapture {
@@ -37,6 +41,7 @@ interface LinkRow extends NamedCapture {
   readonly kind: "link";
   readonly relation: "page" | "resource" | "redirect";
   readonly target: string;
+  readonly text: string | null;
 }
 
 export type GapReason = "truncated" | "too-large" | "original-missing" | "index-only" | "damaged" | "unreadable";
@@ -47,7 +52,27 @@ interface GapRow extends NamedCapture {
   readonly reason: GapReason;
 }
 
-export type ExportRow = CaptureRow | TextRow | LinkRow | GapRow;
+/** Only the rows of a collection have a cursor. */
+export type ExportRow = (CaptureRow | TextRow | LinkRow | GapRow) & { readonly cursor?: string };
+
+/** The position of a row in the export of a collection. */
+export interface ExportCursor {
+  readonly urlkey: string;
+  readonly timestamp: string;
+  /** Tells apart the captures of one key and second. */
+  readonly record: string;
+  /** Among the rows of its capture, from 1. */
+  readonly row: number;
+}
+
+/** A part of a collection. What is absent sets no bound. */
+export interface ExportSelection {
+  readonly keys?: readonly KeyRange[] | undefined;
+  /** Inclusive, 14 digits. */
+  readonly timeFrom?: string | undefined;
+  readonly timeTo?: string | undefined;
+  readonly after?: ExportCursor | undefined;
+}
 
 export type ExportedSearch = Pick<SearchRequest, "q" | "collections" | "from" | "to" | "sort">;
 
@@ -70,6 +95,7 @@ export interface ExportService {
   /** In the order of the index. */
   ofCollection(
     collection: string,
+    selection: ExportSelection,
     content: ExportContent,
     sources: OriginalSources,
     signal: AbortSignal,

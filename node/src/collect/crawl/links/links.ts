@@ -48,6 +48,14 @@ export interface HtmlPage extends PageLinks {
   readonly policies: ReadonlyMap<string, ReferrerPolicy>;
 }
 
+/** Follows the reading of a page, for the texts of its links. `link` is called between `open` and `close` of its element. */
+export interface LinkObserver {
+  open(element: string, alt: string | undefined): void;
+  link(kind: keyof PageLinks, url: string, element: string, alt: string | undefined): void;
+  text(text: string): void;
+  close(element: string): void;
+}
+
 /** Maximum nesting depth. The parser scans all open elements for each end tag; real pages do not nest this deep. */
 const MAX_DEPTH = 2_000;
 const PARSE_CHUNK_CHARS = 32 * 1024;
@@ -119,8 +127,8 @@ const MAX_INNER = 2;
  * @param url - of the page; links are relative to it unless the page names another base
  * @param charset - of the page
  */
-export function readHtml(html: string, url: string, charset = "utf-8"): HtmlPage {
-  return new HtmlReader({ url, charset, inner: 0, syntax: "html" }, url).read(html);
+export function readHtml(html: string, url: string, charset = "utf-8", observer?: LinkObserver): HtmlPage {
+  return new HtmlReader({ url, charset, inner: 0, syntax: "html", observer }, url).read(html);
 }
 
 /** @param resultBase - for an XSLT sheet: URL of the document that it transforms, to which its output is relative */
@@ -140,6 +148,7 @@ interface DocumentContext {
   /** Nesting depth of this document. */
   readonly inner: number;
   readonly syntax: "html" | "xml" | "xslt";
+  readonly observer?: LinkObserver | undefined;
 }
 
 class HtmlReader {
@@ -177,6 +186,7 @@ class HtmlReader {
         ontext: (text) => {
           this.#text += text;
           this.#content.text(text);
+          this.#place.observer?.text(text);
         },
         onclosetag: (name) => this.#close(name),
         onprocessinginstruction: (_name, instruction) => this.#instruction(instruction),
@@ -224,6 +234,7 @@ class HtmlReader {
   #open(name: string, attributes: Attributes): void {
     this.#depth += 1;
     this.#readSettings(name, attributes);
+    this.#place.observer?.open(name, attributes["alt"]);
     this.#addLinks(name, attributes);
     if (name === "iframe" && attributes["srcdoc"] !== undefined) this.#readInner(attributes["srcdoc"]);
     const refresh = promptRefreshLink(refreshValue(name, attributes));
@@ -246,7 +257,14 @@ class HtmlReader {
 
   #addLinks(name: string, attributes: Attributes): void {
     const add = (links: LinkSet, link: string) => {
-      const url = links.add(encodeLikeBrowsers(link, this.#place.charset), this.#base);
+      const { charset, observer } = this.#place;
+      const encoded = encodeLikeBrowsers(link, charset);
+      const url = links.add(encoded, this.#base);
+      if (observer !== undefined && !links.isFull && !link.startsWith("#")) {
+        const target = url ?? crawlableUrl(encoded.trim(), this.#base);
+        if (target !== undefined)
+          observer.link(links === this.#pages ? "pages" : "embedded", target, name, attributes["alt"]);
+      }
       const policy = url === undefined ? undefined : policyOf(attributes);
       if (url !== undefined && policy !== undefined) this.#policies.set(url, policy);
     };
@@ -264,6 +282,7 @@ class HtmlReader {
     if (name === "script") this.#readScript(this.#text);
     this.#text = "";
     this.#content.close(name);
+    this.#place.observer?.close(name);
   }
 
   #readScript(code: string): void {

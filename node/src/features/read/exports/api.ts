@@ -18,8 +18,10 @@ import { CollectionName, ProblemReplies, textReply } from "../../../web/response
 import { sendBytes, sendHeadOnly } from "../../../web/responses/stream-reply.ts";
 import type { OnAnyMember, Routes } from "../../member-routes.ts";
 import { openExport, type WantedExport } from "./exported.ts";
+import { gzipped } from "./gzipped.ts";
 import type { FeatureNeeds } from "./needs.ts";
 import { ANONYMOUS_ROWS } from "./row-limit.ts";
+import { SELECTION_TEXTS } from "./selection.ts";
 
 const JSON_LINES = "application/jsonl";
 /** For each trusted peer. */
@@ -35,6 +37,13 @@ const Rows = {
   limit: Type.Optional(
     Type.Integer({ minimum: 1, description: `Number of rows. Absent: all, or ${ANONYMOUS_ROWS} without a token` }),
   ),
+  compression: Type.Optional(
+    Type.Unsafe<"gzip">({
+      type: "string",
+      enum: ["gzip"],
+      description: "Sends a `.jsonl.gz` file, as `application/gzip`",
+    }),
+  ),
 };
 const { q, collection, from, to } = SearchQuery.properties;
 const sort = Type.Optional(
@@ -44,7 +53,10 @@ const sort = Type.Optional(
     description: "Orders the rows by date, as in a search. Absent: no particular order",
   }),
 );
-const CollectionQuery = Type.Object(Rows, { additionalProperties: false });
+const selecting = (name: keyof typeof SELECTION_TEXTS) =>
+  Type.Optional(Type.String({ maxLength: 16_384, description: SELECTION_TEXTS[name] }));
+const Selection = { site: selecting("site"), prefix: selecting("prefix"), from, to, after: selecting("after") };
+const CollectionQuery = Type.Object({ ...Rows, ...Selection }, { additionalProperties: false });
 const MatchesQuery = Type.Object({ q, collection, from, to, sort, ...Rows }, { additionalProperties: false });
 const response = { 200: textReply("One JSON object per line, streamed", JSON_LINES), ...ProblemReplies };
 const description =
@@ -56,7 +68,7 @@ export const exportRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, optio
   const { callerOf } = options;
   const slots = { peers: new Semaphore(CONCURRENT_EXPORTS), untrusted: options.untrusted.packages };
 
-  const send = async (reply: FastifyReply, wanted: WantedExport): Promise<FastifyReply> => {
+  const send = async (reply: FastifyReply, wanted: WantedExport, compression?: "gzip"): Promise<FastifyReply> => {
     const { request } = reply;
     const caller = callerOf(request);
     const { fileName, lines, isAllowed } = await openExport(options, wanted, {
@@ -72,11 +84,12 @@ export const exportRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, optio
     whilePassing(request, isAllowed);
     takeSlot(request, reply, caller, slots);
     reply.headers({
-      "content-type": JSON_LINES,
-      "content-disposition": `attachment; filename="${fileName}"`,
+      "content-type": compression ? "application/gzip" : JSON_LINES,
+      "content-disposition": `attachment; filename="${fileName}${compression ? ".gz" : ""}"`,
       "cache-control": "private, no-store",
     });
-    return request.method === "HEAD" ? sendHeadOnly(reply) : sendBytes(reply, guarded(request, reply, lines));
+    if (request.method === "HEAD") return sendHeadOnly(reply);
+    return sendBytes(reply, guarded(request, reply, compression ? gzipped(lines) : lines));
   };
 
   app.get(
@@ -91,7 +104,8 @@ export const exportRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, optio
         response,
       },
     },
-    async ({ params, query }, reply) => send(reply, { ...query, of: params.name }),
+    async ({ params: { name }, query: { rows, limit, compression, ...selection } }, reply) =>
+      send(reply, { of: { ...selection, name }, rows, limit }, compression),
   );
 
   app.get(
@@ -105,7 +119,7 @@ export const exportRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, optio
         response,
       },
     },
-    async ({ query: { rows, limit, ...of } }, reply) => send(reply, { of, rows, limit }),
+    async ({ query: { rows, limit, compression, ...of } }, reply) => send(reply, { of, rows, limit }, compression),
   );
 };
 

@@ -3,6 +3,11 @@ import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { ThreadPool } from "../../../platform/threads/thread-pool.ts";
 import type { ExtractionInput } from "../../../search/text/text-extractor.ts";
 
+export interface Link {
+  readonly target: string;
+  readonly text: string | null;
+}
+
 export type ContentCalls = {
   readonly text: (input: ExtractionInput) => Promise<{
     readonly language: string | undefined;
@@ -12,8 +17,8 @@ export type ContentCalls = {
     readonly isCut: boolean;
   }>;
   readonly links: (input: ExtractionInput) => {
-    readonly pages: readonly string[];
-    readonly embedded: readonly string[];
+    readonly pages: readonly Link[];
+    readonly embedded: readonly Link[];
     readonly isCut: boolean;
   };
 };

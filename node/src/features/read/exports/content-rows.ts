@@ -1,5 +1,6 @@
 /** Reads one capture for the rows of its text or its links. What cannot be read becomes a row that says so. */
 import { isDocument } from "../../../archive/captures/document-formats.ts";
+import { isNote } from "../../../archive/captures/record-class.ts";
 import type { StoredCapture } from "../../../archive/catalog/stored-capture.ts";
 import type { ExportRow, GapReason } from "../../../archive/services/export-service.ts";
 import type { RawCapture } from "../../../archive/services/raw-capture-service.ts";
@@ -12,7 +13,7 @@ import { type TextBody, textBodyOf } from "../../../replay/texts/text-body.ts";
 import { DocumentError } from "../../../search/documents/errors.ts";
 import { isSearchable, PAGE_URL, RENDERED_TEXT_URL } from "../../../search/index/capture-body.ts";
 import { hasReadableBody } from "../../../search/text/text-extractor.ts";
-import type { ContentReader } from "./content-reader.ts";
+import type { ContentReader, Link } from "./content-reader.ts";
 
 export interface ContentSource {
   readonly collection: string;
@@ -44,10 +45,10 @@ export async function linkRows(source: ContentSource): Promise<readonly ExportRo
   const { collection, capture, reader, signal } = source;
   const { url, timestamp, redirect } = capture;
   const origin = { collection, url, timestamp };
-  const links = (relation: "page" | "resource" | "redirect", targets: readonly string[]): readonly ExportRow[] =>
-    targets.map((target) => ({ kind: "link", ...origin, relation, target }));
+  const links = (relation: "page" | "resource" | "redirect", found: readonly Link[]): readonly ExportRow[] =>
+    found.map((link) => ({ kind: "link", ...origin, relation, ...link }));
   const moved = redirect === undefined ? undefined : URL.parse(redirect, url)?.href;
-  if (moved !== undefined) return links("redirect", [moved]);
+  if (moved !== undefined) return links("redirect", [{ target: moved, text: null }]);
   return rowsOfBody(source, origin, async ({ input, isLong, isRecordedInPart }) => {
     if (!isHtmlType(input.mime)) return [];
     const { pages, embedded, isCut } = await reader.extract("links", input, signal);
@@ -65,7 +66,8 @@ async function rowsOfBody(
 ): Promise<readonly ExportRow[]> {
   const { capture, reader, signal } = source;
   const mime = capture.mime === "-" ? "" : capture.mime.toLowerCase();
-  if (!PAGE_URL.test(origin.url) || !isSearchable({ mime, revisit: capture.type === "revisit" })) return [];
+  const traits = { mime, revisit: capture.type === "revisit", isNote: isNote(capture) };
+  if (!PAGE_URL.test(origin.url) || !isSearchable(traits)) return [];
   using _admitted = await reader.admit(signal);
   try {
     const body = await bodyOf(source, origin.url);

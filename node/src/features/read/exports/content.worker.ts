@@ -17,6 +17,7 @@ import {
   pageOfDocument,
 } from "../../../search/text/text-extractor.ts";
 import type { ContentCalls } from "./content-reader.ts";
+import { LinkTexts } from "./link-texts.ts";
 
 /** The size of a body already limits its text. */
 const PAGE_CAPS = { ...DEFAULT_CAPS, bodyChars: Number.MAX_SAFE_INTEGER };
@@ -43,8 +44,11 @@ export const main = await threadMain(() => {
     },
     links: ({ url, contentType, body }) => {
       const { text, charset } = decodeText(body, contentType, true);
-      const { pages, embedded, omissions } = readHtml(text, url, charset);
-      return { pages, embedded, isCut: omissions.length > 0 };
+      const texts = new LinkTexts();
+      const page = readHtml(text, url, charset, texts);
+      const links = (kind: "pages" | "embedded") =>
+        page[kind].map((target) => ({ target, text: texts[kind].get(target) ?? null }));
+      return { pages: links("pages"), embedded: links("embedded"), isCut: page.omissions.length > 0 };
     },
   };
 

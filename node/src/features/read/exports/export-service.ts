@@ -1,5 +1,6 @@
 /** Selects the visible captures of a collection or a search, and turns them into rows as these are requested. */
 import type { SearchService } from "../../../archive/archive.ts";
+import { wrappedPage } from "../../../archive/captures/record-address.ts";
 import { surt } from "../../../archive/captures/surt.ts";
 import { type AccessScope, isVisible } from "../../../archive/catalog/access.ts";
 import type { CaptureReader, StoredCapture } from "../../../archive/catalog/stored-capture.ts";
@@ -18,6 +19,8 @@ import { allHits } from "../../../search/all-hits.ts";
 import type { MatchListing } from "../../../search/match-listing.ts";
 import type { ListedMatch } from "../../../search/query/index-query.ts";
 import type { ContentReader } from "./content-reader.ts";
+import { cursorText } from "./cursor.ts";
+import { type SelectedCapture, selectedCaptures } from "./selected-captures.ts";
 
 export interface ExportParts {
   readonly index: CaptureReader;
@@ -34,18 +37,18 @@ interface Run extends ExportParts {
   readonly signal: AbortSignal;
 }
 
-const EVERYTHING = { keyFrom: "", keyTo: "\u{10ffff}", timeFrom: undefined, timeTo: undefined, descending: false };
-
 export function createExportService(parts: ExportParts): ExportService {
   const runOf = (content: ExportContent, sources: OriginalSources, signal: AbortSignal): Run => {
     const index = preferringIntact(parts.index, parts.integrity.damaged);
     return { ...parts, index, content, sources, signal };
   };
   return {
-    async *ofCollection(collection, content, sources, signal) {
+    async *ofCollection(collection, selection, content, sources, signal) {
       const run = runOf(content, sources, signal);
-      for await (const batch of run.index.scan(collection, EVERYTHING, signal))
-        yield* batchesOf(run, collection, batch);
+      // One for all batches, so that the original of a revisit does not depend on where an export began.
+      const contents = new EarlierContents();
+      for await (const batch of selectedCaptures(run.index, collection, selection, signal))
+        yield* batchesOf(run, collection, batch, contents);
     },
     async *ofSearch(search, content, sources, signal) {
       const run = runOf(content, sources, signal);
@@ -71,7 +74,8 @@ async function* batchesOfMatches(run: Run, matches: readonly ListedMatch[]): Asy
     const found = await Promise.all((end < 0 ? next : next.slice(0, end)).map((match) => captureOf(run, match)));
     const captures = found.filter((capture) => capture !== undefined);
     if (captures.length < found.length) yield { rows: [], lacksMatches: true };
-    yield* batchesOf(run, collection, captures);
+    const selected = captures.map((capture) => ({ capture, skippedRows: 0 }));
+    yield* batchesOf(run, collection, selected, new EarlierContents());
     at += found.length;
   }
 }
@@ -80,21 +84,24 @@ async function* batchesOfMatches(run: Run, matches: readonly ListedMatch[]): Asy
 async function* batchesOf(
   run: Run,
   collection: string,
-  captures: readonly StoredCapture[],
+  captures: readonly SelectedCapture[],
+  contents: EarlierContents,
 ): AsyncGenerator<ExportBatch, void> {
   const { index, integrity, scopeOf, reader, content, signal } = run;
   const scope = scopeOf(collection);
   if (scope === undefined) throw new AccessError("COLLECTION_UNKNOWN", { collection });
-  const visible = captures.filter((capture) => isVisible(scope, capture));
+  const visible = captures.filter(({ capture }) => isVisible(scope, capture));
   if (content === "captures") {
-    yield { rows: await captureRows(run, collection, visible) };
+    yield { rows: await captureRows(run, collection, visible, contents) };
     return;
   }
   // Loaded on demand, with the parsers that it needs.
   const { textRows, linkRows } = await import("./content-rows.ts");
   const rowsOf = content === "texts" ? textRows : linkRows;
   const files = { captures: index, open: (hash: string) => integrity.open(hash) };
-  for (const capture of visible) {
+  for (const selected of visible) {
+    const { capture, skippedRows } = selected;
+    if (skippedRows === Number.POSITIVE_INFINITY) continue;
     let confirm = (): void => {};
     const open = () =>
       openCapture(files, scope, capture, signal).catch(async (error: unknown) => {
@@ -107,8 +114,15 @@ async function* batchesOf(
       });
     const rows = await rowsOf({ collection, capture, open, reader, signal });
     confirm();
-    yield { rows };
+    yield { rows: withCursors(selected, rows) };
   }
+}
+
+function withCursors({ capture, record, skippedRows }: SelectedCapture, rows: readonly ExportRow[]) {
+  if (record === undefined) return rows;
+  const { urlkey, timestamp } = capture;
+  const cursorAt = (at: number) => cursorText({ urlkey, timestamp, record, row: skippedRows + at + 1 });
+  return rows.slice(skippedRows).map((row, at) => ({ ...row, cursor: cursorAt(at) }));
 }
 
 const only = (capture: StoredCapture): CaptureReader => ({
@@ -121,28 +135,35 @@ async function originalOf(run: Run, collection: string, revisit: StoredCapture, 
   return readableOriginal(run, await lookUpOf(run, revisit, run.signal), { collection, readable }, run.signal);
 }
 
-async function captureRows(run: Run, collection: string, captures: readonly StoredCapture[]): Promise<ExportRow[]> {
+async function captureRows(
+  run: Run,
+  collection: string,
+  captures: readonly SelectedCapture[],
+  contents: EarlierContents,
+): Promise<ExportRow[]> {
   const { collections: readable, confirm } = run.sources();
-  const contents = new EarlierContents();
   const rows: ExportRow[] = [];
   const named = new Set<string>();
-  for (const capture of captures) {
-    const [row, earlier] = [captureRow(collection, capture), contents.pass(capture)];
-    if (capture.type !== "revisit") {
-      rows.push(row);
-      continue;
-    }
-    const original = earlier ? { ...earlier, collection } : await originalOf(run, collection, capture, readable);
+  for (const selected of captures) {
+    const { capture, skippedRows } = selected;
+    const earlier = contents.pass(capture);
+    if (skippedRows > 0) continue;
+    let original: HeldCapture | undefined;
+    if (capture.type === "revisit")
+      original = earlier ? { ...earlier, collection } : await originalOf(run, collection, capture, readable);
     if (original !== undefined) named.add(original.collection);
-    rows.push({ ...row, original: original === undefined ? null : placeOf(original) });
+    rows.push(...withCursors(selected, [captureRow(collection, capture, original)]));
   }
   for (const name of named) confirm(name);
   return rows;
 }
 
 function placeOf({ collection, url, timestamp, hash, place }: HeldCapture) {
-  return { collection, url, timestamp, file: hash, offset: place.offset };
+  return { collection, url, timestamp, file: hash, offset: place.offset, length: lengthOf(place) };
 }
+
+const lengthOf = ({ length, skip }: StoredCapture["place"]): number | null =>
+  length > 0 && skip === 0 ? length : null;
 
 /** The record that has the text of a match: the page itself, or what a browser showed of it. */
 async function captureOf({ index, signal }: Run, match: ListedMatch): Promise<StoredCapture | undefined> {
@@ -163,7 +184,8 @@ async function captureOf({ index, signal }: Run, match: ListedMatch): Promise<St
 
 const known = (value: string): string | null => (value === "-" || value === "" ? null : value);
 
-function captureRow(collection: string, capture: StoredCapture): Extract<ExportRow, { kind: "capture" }> {
+/** New fields go last, because some programs read columns by position. */
+function captureRow(collection: string, capture: StoredCapture, original: HeldCapture | undefined): ExportRow {
   const { url, timestamp, urlkey, type, method = "GET", status = null, redirect = null, hash, place } = capture;
   return {
     kind: "capture",
@@ -179,5 +201,8 @@ function captureRow(collection: string, capture: StoredCapture): Extract<ExportR
     redirect,
     file: hash,
     offset: place.offset,
+    ...(type === "revisit" && { original: original === undefined ? null : placeOf(original) }),
+    host: URL.parse(wrappedPage(url) ?? url)?.hostname || null,
+    length: lengthOf(place),
   };
 }

@@ -10,11 +10,13 @@ import { searchOf } from "../../../web/requests/search-request.ts";
 import { permissionCheck } from "../../../web/responses/running-permission.ts";
 import type { Services } from "../../services.ts";
 import { jsonLines, type LinesOptions, type Shortfall } from "./json-lines.ts";
+import { omittedArchives } from "./omitted-archives.ts";
 import { rowLimitOf } from "./row-limit.ts";
+import { selectionOf, type TypedSelection } from "./selection.ts";
 
 export interface WantedExport {
-  /** The stored name of a collection, or a search. */
-  readonly of: string | Matches;
+  /** A collection by its stored name, or a search. */
+  readonly of: Part | Matches;
   readonly rows: ExportContent;
   readonly limit?: number | undefined;
 }
@@ -35,11 +37,12 @@ interface OpenExport {
 interface ExportSource {
   readonly services: Pick<ArchiveServices, "pendingText" | "lacksFiles">;
   readonly reader: Reader;
+  readonly peerName: Services["peerName"];
   readonly signal: AbortSignal;
   readonly currentCaller: CurrentCaller;
 }
 
-interface Exported {
+interface Exported extends Pick<LinesOptions, "omitted"> {
   /** The start of the file name. */
   readonly name: string;
   readonly collections: readonly string[];
@@ -47,28 +50,30 @@ interface Exported {
   readonly shortfalls: readonly Shortfall[];
 }
 
+type Part = TypedSelection & { readonly name: string };
 type Matches = Omit<Parameters<typeof searchOf>[0], "limit" | "offset" | "scope" | "collapse">;
 
 /** @throws {AccessError} */
 export async function openExport(
-  { access, services, readerFor }: Pick<Services, "access" | "services" | "readerFor">,
+  { access, services, readerFor, peerName }: Pick<Services, "access" | "peerName" | "services" | "readerFor">,
   { of, rows, limit: requestedRows = Number.POSITIVE_INFINITY }: WantedExport,
   { caller, currentCaller, signal, describe, breakOff }: Recipient,
 ): Promise<OpenExport> {
-  const source = { services, reader: readerFor(caller), signal, currentCaller };
-  const { name, collections, batches, shortfalls } =
-    typeof of === "string" ? await exportedCollection(source, of, rows) : await exportedSearch(source, of, rows);
+  const source = { services, peerName, reader: readerFor(caller), signal, currentCaller };
+  const { name, collections, batches, shortfalls, omitted } =
+    "name" in of ? await exportedCollection(source, of, rows) : await exportedSearch(source, of, rows);
   const allowedRows = rowLimitOf(caller) ?? Number.POSITIVE_INFINITY;
   const maxRows = Math.min(requestedRows, allowedRows);
   return {
     fileName: `${name}-${rows}${Number.isFinite(maxRows) ? `-at-most-${maxRows}` : ""}.jsonl`,
-    lines: jsonLines(batches, { requestedRows, allowedRows, shortfalls, describe, breakOff }),
+    lines: jsonLines(batches, { requestedRows, allowedRows, shortfalls, omitted, describe, breakOff }),
     isAllowed: permissionCheck({ access, collections }, caller, currentCaller),
   };
 }
 
-async function exportedCollection(source: ExportSource, name: string, rows: ExportContent): Promise<Exported> {
-  const batches = source.reader.export(name, rows, source.signal, source.currentCaller);
+async function exportedCollection(source: ExportSource, part: Part, rows: ExportContent): Promise<Exported> {
+  const { name } = part;
+  const batches = source.reader.export(name, rows, source.signal, source.currentCaller, selectionOf(part));
   return { name, collections: [name], batches, shortfalls: await dividedOf(source, [name]) };
 }
 
@@ -83,7 +88,16 @@ async function exportedSearch(source: ExportSource, matches: Matches, rows: Expo
     ...shortfall("indexing", "text is still being indexed in", await services.pendingText(collections, signal)),
     ...(await dividedOf(source, collections)),
   ];
-  return { name: "search", collections, batches: search.export(rows, signal, source.currentCaller), shortfalls };
+  const batches = search.export(rows, signal, source.currentCaller);
+  return { name: "search", collections, batches, shortfalls, omitted: () => omittedBy(source, matches) };
+}
+
+/** Asks the peers as the search itself does. The rows are valid even if that fails. */
+async function omittedBy({ reader, peerName, signal }: ExportSource, matches: Matches) {
+  const search = searchOf({ ...matches, limit: 1, offset: 0, scope: "federation", collapse: "none" }, reader);
+  const response = await search.run(signal).catch(() => undefined);
+  const omitted = response === undefined ? null : omittedArchives(response, peerName);
+  return omitted?.length === 0 ? {} : { omittedArchives: omitted };
 }
 
 async function dividedOf({ services }: ExportSource, collections: readonly string[]): Promise<readonly Shortfall[]> {

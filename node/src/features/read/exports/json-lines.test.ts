@@ -3,7 +3,15 @@ import { expect, test } from "vitest";
 import type { ExportBatch } from "../../../archive/services/export-service.ts";
 import { jsonLines } from "./json-lines.ts";
 
-const ROW = { kind: "link", collection: "web", url: "a", timestamp: "1", relation: "page", target: "b" } as const;
+const ROW = {
+  kind: "link",
+  collection: "web",
+  url: "a",
+  timestamp: "1",
+  relation: "page",
+  target: "b",
+  text: null,
+} as const;
 
 function written(batches: AsyncIterable<ExportBatch>) {
   const state = { isBroken: false };

@@ -1,10 +1,29 @@
 /** Writes the rows of an export as JSON Lines. The last line says whether they are complete. */
 import type { ExportBatch } from "../../../archive/services/export-service.ts";
+import type { OmittedArchive } from "./omitted-archives.ts";
 
 /** Why an export lacks rows. The codes are part of the API. */
 export interface Shortfall {
-  readonly code: "limit" | "failed" | "gaps" | "search-cut" | "indexing" | "without-full-text" | "divided";
+  readonly code:
+    | "limit"
+    | "failed"
+    | "gaps"
+    | "search-cut"
+    | "indexing"
+    | "without-full-text"
+    | "divided"
+    | "withdrawn";
   readonly detail: string;
+}
+
+export interface EndRow {
+  readonly kind: "end";
+  /** Whether the export has all rows of this archive. */
+  readonly complete: boolean;
+  readonly rows: number;
+  readonly problems: readonly Shortfall[];
+  /** Only of a search. Absent if there are none; `null` if that is unknown. */
+  readonly omittedArchives?: readonly OmittedArchive[] | null;
 }
 
 export interface LinesOptions {
@@ -14,13 +33,18 @@ export interface LinesOptions {
   readonly allowedRows: number;
   /** What is known to be missing before the export begins. */
   readonly shortfalls: readonly Shortfall[];
+  /** Asked after the last row. */
+  readonly omitted?: (() => Promise<Pick<EndRow, "omittedArchives">>) | undefined;
   /** Reports an error, and returns what the client may learn of it. */
   readonly describe: (error: unknown) => string;
   /** Called after the last line was taken, if the export was cut off in a way that the caller did not ask for. */
   readonly breakOff: () => void;
 }
 
-const GAPS: Shortfall = { code: "gaps", detail: "some captures were not read in full: see the rows of kind gap" };
+export const GAPS: Shortfall = {
+  code: "gaps",
+  detail: "some captures were not read in full: see the rows of kind gap",
+};
 const SEARCH_CUT: Shortfall = { code: "search-cut", detail: "not all matches were found: repeat or narrow the search" };
 const INEXACT: Shortfall = {
   code: "indexing",
@@ -50,7 +74,8 @@ export async function* jsonLines(
     progress.isBroken = true;
   }
   const { rows, shortfalls, isBroken } = progress;
-  yield Buffer.from(lineOf({ kind: "end", complete: shortfalls.size === 0, rows, problems: [...shortfalls] }));
+  const end: EndRow = { kind: "end", complete: shortfalls.size === 0, rows, problems: [...shortfalls] };
+  yield Buffer.from(lineOf({ ...end, ...(await options.omitted?.()) }));
   if (isBroken) options.breakOff();
 }
 
@@ -97,7 +122,7 @@ function* chunksOf(rows: readonly object[]): Generator<Uint8Array, void> {
 /** JSON allows these in strings, but some programs split lines at them, such as Python's `splitlines`. */
 const LINE_BREAKS = /[\u0085\u2028\u2029]/g;
 
-function lineOf(row: object): string {
+export function lineOf(row: object): string {
   const escaped = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`;
   return `${JSON.stringify(row).replace(LINE_BREAKS, escaped)}\n`;
 }

@@ -5,14 +5,17 @@ import Type from "typebox";
 import { messageOf } from "../../../contract/coded-error.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { ownNameOf } from "../../../operations/invoke.ts";
-import { operationsWith } from "../../../operations/operation.ts";
+import { type Call, operationsWith } from "../../../operations/operation.ts";
 import { ReportId, readReport } from "../../downloads.ts";
-import { openExport } from "./exported.ts";
+import { openExport, type WantedExport } from "./exported.ts";
 import type { FeatureNeeds } from "./needs.ts";
+import { SELECTION_TEXTS } from "./selection.ts";
 
 const operation = operationsWith<FeatureNeeds>();
 
 const text = (description: string) => Type.Optional(Type.String({ maxLength: 1_024, description }));
+
+const Rows = Type.Enum(["captures", "texts", "links"], { description: "What each line describes" });
 
 const PART_CHARS = 512 * 1024;
 /** Well below the time limit of an operation. Many captures in a row may have no rows. */
@@ -23,7 +26,7 @@ export const EXPORT_OPERATIONS = {
     summary: "Start an export of a collection, or of what a search finds, as JSON Lines",
     description: "`export-read` returns its parts, which are whole lines.",
     input: Type.Object({
-      rows: Type.Enum(["captures", "texts", "links"], { description: "What each line describes" }),
+      rows: Rows,
       collections: Type.Array(Type.String(), { maxItems: 64, description: "Without `q`, only the first is exported" }),
       q: text("A search query of at most 1,000 characters"),
       from: text("With `q`: only captures from this time on"),
@@ -33,23 +36,50 @@ export const EXPORT_OPERATIONS = {
     output: ReportId,
     role: "reader",
     in: "any-collection",
-    run: async (needs, { rows, collections: typed, q, ...search }, { caller, isLocal }) => {
-      const { access, readers, draining: signal } = needs;
-      const named = typed.map((name) => ownNameOf(needs, name, (own) => access.isReadable(caller, own)));
+    run: (needs, { rows, collections, q, ...search }, call) => {
+      const named = collections.map((name) => storedName(needs, name, call));
       const of =
-        q === undefined ? (named[0] ?? "default") : { q, ...search, ...(named.length > 0 && { collection: named }) };
-      const { toProblem } = await import("../../../web/responses/error-mapping.ts");
-      const describe = (error: unknown) => messageOf(isLocal ? error : toProblem(error));
-      let current = caller;
-      const recipient = { caller, currentCaller: () => current, signal, describe, breakOff: () => {} };
-      const { lines, isAllowed } = await openExport(needs, { of, rows }, recipient);
-      return readers.open(caller, partsOf(lines, isAllowed), (reading) => {
-        current = reading;
-      });
+        q === undefined
+          ? { name: named[0] ?? "default" }
+          : { q, ...search, ...(named.length > 0 && { collection: named }) };
+      return openReport(needs, { of, rows }, call);
     },
+  }),
+  "export-range": operation.readOnly({
+    summary: "Start an export of a part of a collection as JSON Lines, or continue one",
+    description: "`export-read` returns its parts, which are whole lines.",
+    input: Type.Object({
+      collection: Type.String({ description: "The collection" }),
+      rows: Rows,
+      site: text(SELECTION_TEXTS.site),
+      prefix: text(SELECTION_TEXTS.prefix),
+      from: text("Only captures from this time on"),
+      to: text("Only captures up to this time, inclusive"),
+      after: Type.Optional(Type.String({ description: SELECTION_TEXTS.after })),
+    }),
+    output: ReportId,
+    role: "reader",
+    in: "any-collection",
+    run: (needs, { collection, rows, ...selection }, call) =>
+      openReport(needs, { of: { ...selection, name: storedName(needs, collection, call) }, rows }, call),
   }),
   "export-read": readReport,
 };
+
+function storedName(needs: FeatureNeeds, name: string, { caller }: Call): string {
+  return ownNameOf(needs, name, (own) => needs.access.isReadable(caller, own));
+}
+
+async function openReport(needs: FeatureNeeds, wanted: WantedExport, { caller, isLocal }: Call): Promise<string> {
+  const { toProblem } = await import("../../../web/responses/error-mapping.ts");
+  const describe = (error: unknown) => messageOf(isLocal ? error : toProblem(error));
+  let current = caller;
+  const recipient = { caller, currentCaller: () => current, signal: needs.draining, describe, breakOff: () => {} };
+  const { lines, isAllowed } = await openExport(needs, wanted, recipient);
+  return needs.readers.open(caller, partsOf(lines, isAllowed), (reading) => {
+    current = reading;
+  });
+}
 
 async function* partsOf(
   lines: AsyncIterator<Uint8Array, void>,

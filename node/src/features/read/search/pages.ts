@@ -19,6 +19,7 @@ import { pageOf } from "../../../web/ui/layout.ts";
 import { calendarPath, pagePath, type SearchLink, searchPath } from "../../../web/ui/paths.ts";
 import { fileLink, type TaggedFile } from "../../curate/tags/pages.ts";
 import { searchExports } from "../exports/export-items.ts";
+import { omittedArchives } from "../exports/omitted-archives.ts";
 import { missingSitesNotice, siteMatches } from "../site-list/match-items.ts";
 import { feedOf, watchLink } from "../watches/watch-items.ts";
 import {
@@ -349,10 +350,11 @@ function readable(url: string): string {
 const SORTED_EXPORT_PAGES = 5_000;
 
 function downloads(
-  { link, exportRows }: SearchPage,
-  { hits, total, totalEstimate = total }: FederatedResponse,
+  { link, exportRows, peerName }: SearchPage,
+  response: FederatedResponse,
   language: Language,
 ): Html | undefined {
+  const { hits, total, totalEstimate = total } = response;
   if (hits.length === 0) return undefined;
   const t = TEXTS[language];
   const { number } = FORMATS[language];
@@ -361,7 +363,7 @@ function downloads(
   const path = (suffix: string, of = link): string => firstPagePath(of).replace("/search?", `/search.${suffix}?`);
   return html`<div class="results-downloads"><p class="facts">${t.downloads(path("csv", hasAll ? exported : link), path("warc.gz"))}</p>
 ${totalEstimate > MAX_PAGED_HITS ? html`<p class="facts">${t[hasAll ? "limitOfExporters" : "limit"](number(MAX_PAGED_HITS))}</p>` : undefined}
-${searchExports(exported, exportRows, language)}</div>`;
+${searchExports(exported, exportRows, omittedArchives(response, peerName), language)}</div>`;
 }
 
 function paging({ link }: SearchPage, response: FederatedResponse, language: Language): Html | undefined {

@@ -1985,6 +1985,18 @@ export interface Texts {
     };
     readonly ofCollection: (captures: Part, texts: Part, links: Part) => Html;
     readonly ofSearch: (captures: Part, texts: Part, links: Part) => Html;
+    readonly omitted: (archives: string) => string;
+    readonly part: {
+      readonly title: string;
+      readonly site: string;
+      readonly prefix: string;
+      readonly from: string;
+      readonly to: string;
+      readonly rows: string;
+      readonly after: string;
+      readonly compress: string;
+      readonly submit: string;
+    };
     readonly limit: (rows: string) => string;
   };
   readonly formats: {
