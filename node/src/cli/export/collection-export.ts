@@ -5,9 +5,8 @@
 import type { ExportRow } from "../../archive/services/export-service.ts";
 import { cursorText, parseCursor } from "../../features/read/exports/cursor.ts";
 import { type EndRow, GAPS, lineOf, type Shortfall } from "../../features/read/exports/json-lines.ts";
-import { OperationError } from "../../operations/errors.ts";
 import type { ArchiveIo } from "../archive-command.ts";
-import { failureOf, partsUntilEnd, type Range, Retries, resumedRows } from "./resumed-rows.ts";
+import { partsUntilEnd, type Range, Retries, refuseFailed, resumedRows } from "./resumed-rows.ts";
 import { type Review, WrittenRows } from "./written-rows.ts";
 
 const WITHDRAWN: Shortfall = {
@@ -44,13 +43,11 @@ export class CollectionExport {
   async *lines(id: string): AsyncGenerator<string, void> {
     const retries = new Retries(this.#io.signal);
     const written = new WrittenRows();
-    const parts = resumedRows(this.#io, id, this.#range, retries);
-    let next = await parts.next();
-    for (; next.done !== true; next = await parts.next()) {
-      for (const row of next.value.rows) written.add(this.#counted(row));
-      yield next.value.text;
+    for await (const { text, rows, end } of resumedRows(this.#io, id, this.#range, retries)) {
+      for (const row of rows) written.add(this.#counted(row));
+      this.#problems = end?.problems.filter(({ code }) => code !== GAPS.code) ?? [];
+      if (text !== "") yield text;
     }
-    this.#problems = next.value.problems.filter(({ code }) => code !== GAPS.code);
     const review = retries.hasRetried && this.#rows > 0 ? await this.#reviewOf(written) : undefined;
     if (review?.isAllConfirmed === false) this.#review = review;
     yield lineOf(this.end);
@@ -79,6 +76,13 @@ export class CollectionExport {
     return row;
   }
 
+  async #confirmAll(review: Review, id: string): Promise<void> {
+    for await (const { rows, end } of partsUntilEnd(this.#io, id)) {
+      for (const row of rows) review.confirm(row);
+      refuseFailed(end);
+    }
+  }
+
   /** An interruption of the list may hide another withdrawal, so the review then begins again. */
   async #reviewOf(written: WrittenRows): Promise<Review> {
     const { after, rows, ...selection } = this.#range;
@@ -90,12 +94,8 @@ export class CollectionExport {
       try {
         const review = written.review(rows === "captures");
         const id = await retries.open(this.#io, { ...selection, ...start, rows: "captures" });
-        const parts = partsUntilEnd(this.#io, id);
-        let next = await parts.next();
-        for (; next.done !== true; next = await parts.next()) for (const row of next.value.rows) review.confirm(row);
-        const failure = failureOf(next.value);
-        if (failure === undefined) return review;
-        throw new OperationError("REFUSED", { message: failure.detail });
+        await this.#confirmAll(review, id);
+        return review;
       } catch (error) {
         if (!(await retries.mayRetry(error))) throw error;
       }

@@ -17,6 +17,8 @@ export type Range = OperationInput<"export-range">;
 export interface Part {
   readonly text: string;
   readonly rows: readonly ExportRow[];
+  /** The last line, which `text` and `rows` leave out. */
+  readonly end: EndRow | undefined;
 }
 
 const PAUSE_MS = 500;
@@ -36,26 +38,26 @@ async function callNode<N extends OperationName>(
   return response.result;
 }
 
-/** The rows of an open export. @returns its last line */
-export async function* partsUntilEnd(io: ArchiveIo, id: string): AsyncGenerator<Part, EndRow> {
-  let end: EndRow | undefined;
-  for (let text = await callNode(io, "export-read", { id }); text !== null; ) {
+/** The rows of an open export, and at last its `end`. */
+export async function* partsUntilEnd(io: ArchiveIo, id: string): AsyncGenerator<Part, void> {
+  for (;;) {
+    const text = await callNode(io, "export-read", { id });
+    if (text === null) throw new OperationError("REFUSED", { message: "the export has no last line" });
     const lines = text.split("\n").slice(0, -1);
-    const rows = lines.map((line) => JSON.parse(line) as ExportRow | EndRow);
-    if (rows.at(-1)?.kind === "end") {
-      end = rows.pop() as EndRow;
-      text = text.slice(0, -`${lines.at(-1)}\n`.length);
-    }
-    if (rows.length > 0) yield { text, rows: rows as ExportRow[] };
-    // This last call only closes the report.
-    text = await callNode(io, "export-read", { id }).catch((error) => (end ? null : Promise.reject(error)));
+    const parsed = lines.map((line) => JSON.parse(line) as ExportRow | EndRow);
+    const [rows, end] = [parsed.filter((row) => row.kind !== "end"), parsed.find((row) => row.kind === "end")];
+    yield { text: end === undefined ? text : text.slice(0, -`${lines.at(-1)}\n`.length), rows, end };
+    if (end !== undefined) break;
   }
-  if (end === undefined) throw new OperationError("REFUSED", { message: "the export has no last line" });
-  return end;
+  // This only closes the report.
+  await callNode(io, "export-read", { id }).catch(() => undefined);
 }
 
-/** A node that is stopping reports this too. */
-export const failureOf = ({ problems }: EndRow) => problems.find(({ code }) => code === "failed");
+/** A node that is stopping reports a failure too. @throws {OperationError} */
+export function refuseFailed(end: EndRow | undefined): void {
+  const failure = end?.problems.find(({ code }) => code === "failed");
+  if (failure !== undefined) throw new OperationError("REFUSED", { message: failure.detail });
+}
 
 /** Decides whether to try again after an interruption, and waits. */
 export class Retries {
@@ -70,7 +72,8 @@ export class Retries {
     this.#signal = signal;
   }
 
-  noteProgress(): void {
+  noteRows(count: number): void {
+    if (count === 0) return;
     this.#failures = 0;
     this.#hasWarned = false;
   }
@@ -100,31 +103,40 @@ function isAbsence(error: unknown): boolean {
   return error instanceof OperationError && (error.code === "NEEDS_NODE" || error.code === "NOT_ANSWERING");
 }
 
-/** @param firstId - of the export that is open @returns the last line of the last attempt */
+/**
+ * @param firstId - of the export that is open
+ * @returns parts, of which the last has an `end`. That reports a failure if the node could not get past it
+ */
 export async function* resumedRows(
   io: ArchiveIo,
   firstId: string,
   range: Range,
   retries: Retries,
-): AsyncGenerator<Part, EndRow> {
-  let rest = range;
-  // The rows of earlier releases have no cursor.
-  let canResume = true;
+): AsyncGenerator<Part, void> {
+  let last: ExportRow | undefined;
   for (let id: string | undefined = firstId; ; id = undefined) {
+    let end: EndRow | undefined;
     try {
-      const parts = partsUntilEnd(io, id ?? (await retries.open(io, rest)));
-      let next = await parts.next();
-      for (; next.done !== true; next = await parts.next()) {
-        const after = next.value.rows.at(-1)?.cursor;
-        if (after === undefined) canResume = false;
-        else rest = { ...range, after };
-        retries.noteProgress();
-        yield next.value;
+      id ??= await retries.open(io, restOf(range, last));
+      for await (const part of partsUntilEnd(io, id)) {
+        last = part.rows.at(-1) ?? last;
+        ({ end } = part);
+        retries.noteRows(part.rows.length);
+        yield part;
       }
-      const failure = failureOf(next.value);
-      if (!(failure && canResume && (await retries.mayRetry(failure.detail)))) return next.value;
+      refuseFailed(end);
     } catch (error) {
-      if (!(canResume && (await retries.mayRetry(error)))) throw error;
+      if (await mayResume(last, retries, error)) continue;
+      if (end === undefined) throw error;
     }
+    return;
   }
+}
+
+const restOf = (range: Range, last: ExportRow | undefined): Range =>
+  last?.cursor === undefined ? range : { ...range, after: last.cursor };
+
+/** The rows of earlier releases have no cursor. */
+async function mayResume(last: ExportRow | undefined, retries: Retries, cause: unknown): Promise<boolean> {
+  return (last === undefined || last.cursor !== undefined) && retries.mayRetry(cause);
 }

@@ -257,14 +257,9 @@ class HtmlReader {
 
   #addLinks(name: string, attributes: Attributes): void {
     const add = (links: LinkSet, link: string) => {
-      const { charset, observer } = this.#place;
-      const encoded = encodeLikeBrowsers(link, charset);
+      const encoded = encodeLikeBrowsers(link, this.#place.charset);
       const url = links.add(encoded, this.#base);
-      if (observer !== undefined && !links.isFull && !link.startsWith("#")) {
-        const target = url ?? crawlableUrl(encoded.trim(), this.#base);
-        if (target !== undefined)
-          observer.link(links === this.#pages ? "pages" : "embedded", target, name, attributes["alt"]);
-      }
+      this.#observe(links, encoded, name, attributes);
       const policy = url === undefined ? undefined : policyOf(attributes);
       if (url !== undefined && policy !== undefined) this.#policies.set(url, policy);
     };
@@ -274,6 +269,14 @@ class HtmlReader {
     for (const attribute in attributes) {
       if (STYLE_ATTRIBUTE.test(attribute)) this.#embed(styleUrls(attributes[attribute] ?? ""));
     }
+  }
+
+  /** Also reports a repeated link, which may be the first with a text. */
+  #observe(links: LinkSet, link: string, name: string, attributes: Attributes): void {
+    const { observer } = this.#place;
+    if (observer === undefined || links.isFull || link.startsWith("#")) return;
+    const url = crawlableUrl(link.trim(), this.#base);
+    if (url !== undefined) observer.link(links === this.#pages ? "pages" : "embedded", url, name, attributes["alt"]);
   }
 
   #close(name: string): void {

@@ -51,7 +51,8 @@ function* disjoint(ranges: readonly KeyRange[], firstKey: string): Generator<Key
   let next = firstKey;
   for (const { keyFrom, keyTo } of ranges.toSorted((one, other) => (one.keyFrom < other.keyFrom ? -1 : 1))) {
     if (keyTo <= next) continue;
-    yield { keyFrom: keyFrom > next ? keyFrom : next, keyTo };
+    if (keyFrom > next) next = keyFrom;
+    yield { keyFrom: next, keyTo };
     next = keyTo;
   }
 }
