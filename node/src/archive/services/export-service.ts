@@ -8,7 +8,7 @@ export type ExportContent = "captures" | "texts" | "links";
 interface StoredRecord extends NamedCapture {
   readonly file: string;
   readonly offset: number;
-  /** `null` if the record shares its compressed member with others. */
+  /** Of records that share a compressed member, at most the first has one. */
   readonly length: number | null;
 }
 
