@@ -1,3 +1,4 @@
+import { Readable } from "node:stream";
 import { expect, test } from "vitest";
 import type { CaptureRange, CaptureReader } from "../../../archive/catalog/stored-capture.ts";
 import { selectedCaptures } from "./selected-captures.ts";
@@ -11,7 +12,7 @@ async function rangesRead(typed: TypedSelection): Promise<readonly string[]> {
       yield [];
     },
   };
-  await Array.fromAsync(selectedCaptures(index, "web", selectionOf(typed), new AbortController().signal));
+  await Readable.from(selectedCaptures(index, "web", selectionOf(typed), new AbortController().signal)).toArray();
   return ranges.flatMap(({ keyFrom, keyTo }) => (keyTo === undefined ? [] : `${keyFrom}..${keyTo.slice(0, -1)}`));
 }
 
