@@ -1,12 +1,12 @@
 /** The links to exports, for the pages of a collection and of search results. Pure. */
 
 import type { ExportContent } from "../../../archive/services/export-service.ts";
+import type { OmittedArchive } from "../../../model/search/omitted-archives.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { type SearchLink, searchPath } from "../../../web/ui/paths.ts";
-import type { OmittedArchive } from "./omitted-archives.ts";
 
 const TEXTS = catalog("exports");
 

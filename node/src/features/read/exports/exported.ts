@@ -6,11 +6,11 @@ import { AccessError } from "../../../archive/errors.ts";
 import type { CurrentCaller } from "../../../archive/original-sources.ts";
 import type { Reader } from "../../../archive/reader.ts";
 import type { ExportBatch, ExportContent } from "../../../archive/services/export-service.ts";
+import { omittedArchives } from "../../../model/search/omitted-archives.ts";
 import { searchOf } from "../../../web/requests/search-request.ts";
 import { permissionCheck } from "../../../web/responses/running-permission.ts";
 import type { Services } from "../../services.ts";
 import { jsonLines, type LinesOptions, type Shortfall } from "./json-lines.ts";
-import { omittedArchives } from "./omitted-archives.ts";
 import { rowLimitOf } from "./row-limit.ts";
 import { selectionOf, type TypedSelection } from "./selection.ts";
 

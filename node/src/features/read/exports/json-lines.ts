@@ -1,6 +1,6 @@
 /** Writes the rows of an export as JSON Lines. The last line says whether they are complete. */
 import type { ExportBatch } from "../../../archive/services/export-service.ts";
-import type { OmittedArchive } from "./omitted-archives.ts";
+import type { OmittedArchive } from "../../../model/search/omitted-archives.ts";
 
 /** Why an export lacks rows. The codes are part of the API. */
 export interface Shortfall {

@@ -1,6 +1,6 @@
 /** How a download of search results says that it lacks hits. Pure. */
 import type { FederatedResponse } from "../../../archive/archive.ts";
-import { COMPLETE_STATUSES } from "../exports/omitted-archives.ts";
+import { COMPLETE_STATUSES } from "../../../model/search/omitted-archives.ts";
 
 /** Whether an archive contributed less completely to a later batch of hits than to the first. */
 export function lacksArchivesOf(first: FederatedResponse, later: FederatedResponse): boolean {

@@ -9,6 +9,7 @@ import type {
 } from "../../../archive/services/search-services.ts";
 import type { MatchingSite } from "../../../archive/services/site-list.ts";
 import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
+import { omittedArchives } from "../../../model/search/omitted-archives.ts";
 import { MAX_PAGED_HITS } from "../../../model/search/search-results.ts";
 import type { UnderstoodQuery } from "../../../search/syntax/understood-query.ts";
 import { errorNotice, joined } from "../../../web/ui/elements.ts";
@@ -19,7 +20,6 @@ import { pageOf } from "../../../web/ui/layout.ts";
 import { calendarPath, pagePath, type SearchLink, searchPath } from "../../../web/ui/paths.ts";
 import { fileLink, type TaggedFile } from "../../curate/tags/pages.ts";
 import { searchExports } from "../exports/export-items.ts";
-import { omittedArchives } from "../exports/omitted-archives.ts";
 import { missingSitesNotice, siteMatches } from "../site-list/match-items.ts";
 import { feedOf, watchLink } from "../watches/watch-items.ts";
 import {
