@@ -4,6 +4,7 @@
  * aborts.
  */
 
+import type { Site } from "../contract/collections/site-address.ts";
 import type { PageCapture } from "./captures/attached-records.ts";
 import type { OriginService } from "./captures/captured-origins.ts";
 import type { CatalogBlob } from "./catalog/blob-row.ts";
@@ -266,6 +267,15 @@ export interface BlobContents {
   ): Promise<AsyncIterable<Uint8Array> | undefined>;
 }
 
+export interface PackageSelection {
+  readonly collection: string;
+  /** Absent: all sites. */
+  readonly site: Site | undefined;
+  /** Inclusive, 14 digits. */
+  readonly from: string | undefined;
+  readonly to: string | undefined;
+}
+
 export interface PackageService {
   /**
    * The whole collection as a streamed WACZ file (`wacz-export.ts`).
@@ -278,6 +288,16 @@ export interface PackageService {
     signal: AbortSignal,
     check?: (hash: string) => Promise<void>,
   ): AsyncIterable<Uint8Array>;
+  /**
+   * The visible captures of a site or a period, and what they need, as a streamed WACZ file (`site-package.ts`).
+   *
+   * @throws {ReplayError} `NOTHING_SELECTED`, `SELECTION_TOO_LARGE`
+   */
+  ofSelection(
+    selection: PackageSelection,
+    sources: OriginalSources,
+    signal: AbortSignal,
+  ): Promise<AsyncGenerator<Uint8Array, void>>;
 }
 
 /** They read any collection that they are told to. Requests reach them through a `Reader` (`reader.ts`). */

@@ -138,7 +138,7 @@ export function unlessRoleTooLow(error: unknown): undefined {
 /** Reads a report that another operation has opened. */
 export async function* partsOf(
   { call, signal }: ArchiveIo,
-  name: "campaign-seeds-read" | "copies-report-read" | "export-read",
+  name: "campaign-seeds-read" | "copies-report-read" | "export-read" | "wacz-read",
   id: string,
 ) {
   for (;;) {

@@ -36,6 +36,7 @@ const GROUPS: Readonly<Record<string, () => Promise<{ readonly COMMANDS: Command
   cite: () => import("./commands/cite.ts"),
   evidence: () => import("./commands/evidence.ts"),
   export: () => import("./commands/export.ts"),
+  "export-wacz": () => import("./commands/export-wacz.ts"),
   token: () => import("./commands/token.ts"),
   "withdraw withdraw-page free freed verify": () => import("./commands/files.ts"),
   "withdrawn request": () => import("./commands/withdrawals.ts"),

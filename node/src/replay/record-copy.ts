@@ -5,13 +5,7 @@ import { createGzip, gzipSync } from "node:zlib";
 import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
 import { isFileFault } from "../archive/storage/errors.ts";
 import { WarcError } from "../archive/warc/errors.ts";
-import {
-  type ArchiveRecord,
-  endingWith,
-  type FileSource,
-  type HeaderField,
-  readRecordAt,
-} from "../archive/warc/index.ts";
+import { endingWith, type FileSource, type HeaderField, readRecordAt } from "../archive/warc/index.ts";
 
 type OpenFile = (hash: string) => Promise<FileSource>;
 
@@ -44,25 +38,37 @@ export async function* copiedRecord(
 ): AsyncGenerator<Uint8Array, void> {
   await using source = await open(capture.hash);
   await using opened = await readRecordAt(endingWith(source, capture.place), capture.place, signal);
-  const packed = pipeline(Readable.from(bytesOf(opened.record, capture)), createGzip(), () => {});
-  for await (const chunk of packed as AsyncIterable<Buffer>) {
+  const { format, version, headers, block } = opened.record;
+  const isWarc = format === "warc";
+  const fields = isWarc ? headers : fieldsOfArc(capture);
+  const record = { version: (isWarc && version) || "1.0", fields, block, offset: capture.place.offset };
+  for await (const chunk of packedRecord(record)) {
     confirm();
     yield chunk;
   }
 }
 
-async function* bytesOf(record: ArchiveRecord, capture: StoredCapture): AsyncGenerator<Uint8Array, void> {
-  const { format, version, headers, block } = record;
-  const isWarc = format === "warc";
-  yield headOf((isWarc && version) || "1.0", isWarc ? headers : fieldsOfArc(capture), block.length);
+interface WrittenRecord {
+  readonly version: string;
+  readonly fields: readonly HeaderField[];
+  readonly block: { readonly length: number; chunks(): AsyncIterable<Uint8Array> | Iterable<Uint8Array> };
+  /** Where the block is stored, for the error if it ends early. */
+  readonly offset: number;
+}
+
+export function packedRecord(record: WrittenRecord): AsyncIterable<Buffer> {
+  return pipeline(Readable.from(bytesOf(record)), createGzip(), () => {});
+}
+
+async function* bytesOf({ version, fields, block, offset }: WrittenRecord): AsyncGenerator<Uint8Array, void> {
+  yield headOf(version, fields, block.length);
   let bytes = 0;
   for await (const chunk of block.chunks()) {
     bytes += chunk.length;
     // The reader may reuse its memory while the chunk waits to be compressed.
     yield Buffer.from(chunk);
   }
-  if (bytes !== block.length)
-    throw new WarcError("BLOCK_DAMAGED", { offset: capture.place.offset, reason: "the block ends early" });
+  if (bytes !== block.length) throw new WarcError("BLOCK_DAMAGED", { offset, reason: "the block ends early" });
   yield END_MARK;
 }
 

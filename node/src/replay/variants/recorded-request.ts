@@ -20,6 +20,7 @@ const STARTS = new RegExp(["WARC/[01]\\.", "\x1f\x8b\x08", "\\(\xb5/\xfd"].join(
 const MAX_STARTS = 3;
 
 interface Neighbour extends Pick<ArchiveRecord, "headers" | "targetUri"> {
+  readonly offset: number;
   /** Set for a request. */
   readonly request: readonly HeaderField[] | undefined;
 }
@@ -30,14 +31,23 @@ export async function recordedRequest(
   place: RecordPlace,
   signal: AbortSignal,
 ): Promise<readonly HeaderField[] | undefined> {
+  return (await requestRecord(file, place, signal))?.request;
+}
+
+/** The same with the position of the request's record. */
+export async function requestRecord(
+  file: ByteSource,
+  place: RecordPlace,
+  signal: AbortSignal,
+): Promise<Neighbour | undefined> {
   if (place.length === 0 || place.skip > 0) return undefined;
   const response = await recordAt(file, place, signal);
   if (response === undefined) return undefined;
   const after = await recordAfter(file, place, signal);
-  if (pairing(response, after) === "linked") return after?.request;
+  if (pairing(response, after) === "linked") return after;
   const before = await recordBefore(file, place, signal);
-  if (pairing(response, before) === "linked") return before?.request;
-  return [after, before].find((other) => pairing(response, other) === "adjacent")?.request;
+  if (pairing(response, before) === "linked") return before;
+  return [after, before].find((other) => pairing(response, other) === "adjacent");
 }
 
 function pairing(response: Neighbour, other: Neighbour | undefined): "linked" | "adjacent" | undefined {
@@ -77,7 +87,7 @@ async function recordAt(file: ByteSource, place: RecordPlace, signal: AbortSigna
     await using opened = await readRecordAt(endingWith(file, place), { offset: place.offset, skip: 0 }, signal);
     const { type, headers, targetUri } = opened.record;
     const request = type === "request" ? (await openPayload(opened.record)).http?.headers : undefined;
-    return { headers, targetUri, request };
+    return { headers, targetUri, request, offset: place.offset };
   } catch (error) {
     if (error instanceof WarcError) return undefined;
     throw error;

@@ -12,7 +12,7 @@ interface Missing {
   readonly error: StorageError;
 }
 
-interface About {
+export interface About {
   readonly title: string;
   readonly created: Date;
   readonly signer?: PackageOwner;
@@ -20,12 +20,16 @@ interface About {
   readonly revisits: { readonly count: number; readonly first: readonly object[] };
   /** Other archives hold content of the collection that this one does not. */
   readonly isPart: boolean;
+  /** Set if the package has a site or a period, and not the whole collection. */
+  readonly selection?: object;
 }
 
 export class Description {
   readonly missing: Missing[] = [];
   unindexedCaptures = 0;
   unplayableCaptures = 0;
+  unreadableCaptures = 0;
+  partlyReadCaptures = 0;
   readonly #resources = new PackedBytes();
 
   /** @param about - `title`: the original name of an archive file */
@@ -47,11 +51,11 @@ export class Description {
 
   /** @param digest - gets all bytes */
   *json(
-    { title, created, signer, revisits, isPart }: About,
+    { title, created, signer, revisits, isPart, selection }: About,
     digest: { readonly update: (bytes: Buffer) => unknown },
   ): Generator<Buffer, void> {
     const missing = this.missing.map(({ error: _error, ...file }) => file);
-    const { unindexedCaptures, unplayableCaptures } = this;
+    const { unindexedCaptures, unplayableCaptures, unreadableCaptures, partlyReadCaptures } = this;
     const lacks = [
       missing.length > 0 &&
         `Files of the collection that are missing here, because the archive has lost them or cannot read them: ${missing.length}`,
@@ -61,6 +65,10 @@ export class Description {
         `Captures that are in the files but not in the index, because they are compressed together with others: ${unindexedCaptures}`,
       unplayableCaptures > 0 &&
         `Captures that players cannot open, because they are in ARC or Zstandard files: ${unplayableCaptures}`,
+      unreadableCaptures > 0 &&
+        `Captures that are missing here, because the archive cannot read them: ${unreadableCaptures}`,
+      partlyReadCaptures > 0 &&
+        `Captures whose resources may be missing here, because they are too long to be searched in full: ${partlyReadCaptures}`,
       isPart && "The collection is a mirror, and other archives hold content of it that is not here",
     ].filter((lack) => lack !== false);
     const head = {
@@ -69,12 +77,15 @@ export class Description {
       software: SOFTWARE,
       title,
       created: created.toISOString(),
+      ...(selection && { selection }),
       complete: lacks.length === 0,
       ...(lacks.length > 0 && { description: lacks.join(". ") }),
       ...(missing.length > 0 && { missing }),
       ...(revisits.count > 0 && { revisitsWithoutOriginal: revisits }),
       ...(unindexedCaptures > 0 && { unindexedCaptures }),
       ...(unplayableCaptures > 0 && { unplayableCaptures }),
+      ...(unreadableCaptures > 0 && { unreadableCaptures }),
+      ...(partlyReadCaptures > 0 && { partlyReadCaptures }),
       ...(signer === undefined ? {} : { signer }),
     };
     const serialize = function* (resources: Iterable<Buffer>) {

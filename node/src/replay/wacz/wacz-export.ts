@@ -23,10 +23,10 @@ import type { OriginalParts } from "../originals.ts";
 import { AddedOriginals, ORIGINALS } from "./added-originals.ts";
 import { type DigestMemory, KeptDigests } from "./kept-digests.ts";
 import { type DigestSources, type OpenFile, recordDigests } from "./record-digests.ts";
-import { Description, SOFTWARE } from "./wacz-description.ts";
+import { type About, Description, SOFTWARE } from "./wacz-description.ts";
 import { type Bytes, ZipWriter } from "./zip-writer.ts";
 
-interface PackageParts extends OriginalParts {
+export interface PackageParts extends OriginalParts {
   readonly index: CaptureIndex;
   readonly stored: Pick<StoredFiles, "read" | "sizeOf">;
   readonly open: OpenFile;
@@ -51,7 +51,7 @@ const DESCRIPTION = "datapackage.json";
 /** Enough for the digests of 750,000 records. */
 const DIGEST_MEMORY_BYTES = 32 * 1024 ** 2;
 
-export function createPackageService(parts: PackageParts): PackageService {
+export function createPackageService(parts: PackageParts): Pick<PackageService, "wacz"> {
   const memory = { leftBytes: DIGEST_MEMORY_BYTES };
   return {
     wacz: (collection, sources, signal, check) => packageOf(collection, sources, { ...parts, memory, check }, signal),
@@ -96,30 +96,40 @@ async function* packageOf(
   // A package without titles is better than none while the index is busy or being rebuilt.
   const titlesOf: TitlesOf = (urlkeys) => titles(collection, urlkeys, signal).catch(() => new Map());
   const scan = () => held(index.scan(collection, ALL, signal), extensions);
-  const parts: string[] = ['!meta 0 {"format": "cdxj-gzip-1.0", "filename": "index.cdx.gz"}\n'];
-  const add = (path: string, content: Bytes, options: typeof STORED | typeof PACKED) =>
-    zip.entry(path, described.noted({ path }, content), options);
   const serves = (capture: StoredCapture, revisit: StoredCapture): boolean =>
     isPlayable(revisit, extensions) ? isPlayable(capture, extensions) : extensions.has(capture.hash);
   const originals = new AddedOriginals(given, { collection, sources, serves, signal });
   const added = originals.file(scan());
   const first = await added.next();
-  if (first.done !== true) yield* add(`archive/${ORIGINALS}.warc.gz`, prepend(first.value, added), STORED);
+  const path = `archive/${ORIGINALS}.warc.gz`;
+  if (first.done !== true) yield* zip.entry(path, described.noted({ path }, prepend(first.value, added)), STORED);
   const digestOf = (one: Pick<StoredCapture, "hash" | "place">) =>
     one.hash === ORIGINALS ? originals.digestAt(one.place.offset) : kept.of(one);
   const indexed = mergeCaptures([addressable(scan(), extensions, described), batchOf(originals.captures())], ALL);
   const lines = indexLines(indexed, extensions, { kept: { of: digestOf }, open }, signal);
+  const pages = pageLines(playable(scan(), extensions), originals.pageKeys, titlesOf);
+  const about = { title: collection, created, revisits: originals.lacking, isPart };
+  yield* packageEnd({ zip, described, signer }, { lines, pages, about });
+}
+
+/** What follows the archive files: the index, the list of pages, and the signed description. */
+export async function* packageEnd(
+  { zip, described, signer }: { zip: ZipWriter; described: Description; signer?: PackageParts["signer"] },
+  { lines, pages, about }: { lines: AsyncIterable<readonly string[]>; pages: Bytes; about: Omit<About, "signer"> },
+): AsyncGenerator<Uint8Array, void> {
+  const add = (path: string, content: Bytes, options: typeof STORED | typeof PACKED) =>
+    zip.entry(path, described.noted({ path }, content), options);
+  const parts: string[] = ['!meta 0 {"format": "cdxj-gzip-1.0", "filename": "index.cdx.gz"}\n'];
   yield* add("indexes/index.cdx.gz", indexParts(lines, parts), STORED);
   yield* add("indexes/index.idx", [Buffer.from(parts.join(""))], PACKED);
-  yield* add("pages/pages.jsonl", pageLines(playable(scan(), extensions), originals.pageKeys, titlesOf), PACKED);
+  yield* add("pages/pages.jsonl", pages, PACKED);
   // The digest of the description, which makes a change to any file detectable.
   const digest = createHash("sha256");
   const keys = signer?.();
-  const about = { title: collection, created, ...(keys === undefined ? {} : { signer: packageOwner(keys) }) };
-  const lacks = { revisits: originals.lacking, isPart };
-  yield* zip.entry(DESCRIPTION, described.json({ ...about, ...lacks }, digest), PACKED);
+  const signed = { ...about, ...(keys === undefined ? {} : { signer: packageOwner(keys) }) };
+  yield* zip.entry(DESCRIPTION, described.json(signed, digest), PACKED);
   const hash = `sha256:${digest.digest("hex")}`;
-  const signedData = keys && signPackage({ hash, created, software: SOFTWARE }, keys);
+  const signedData = keys && signPackage({ hash, created: about.created, software: SOFTWARE }, keys);
   const proof = { path: DESCRIPTION, hash, signedData };
   yield* zip.entry("datapackage-digest.json", [Buffer.from(JSON.stringify(proof, undefined, 2))], PACKED);
   yield* zip.end();
@@ -243,7 +253,7 @@ async function* indexParts(
 }
 
 /** The pages that a player offers first: each HTML page by its first capture, with its title as far as it is indexed. */
-async function* pageLines(
+export async function* pageLines(
   batches: Batches,
   revisited: ReadonlySet<string>,
   titlesOf: TitlesOf,

@@ -139,6 +139,17 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
       ((await index.read("blob", { collection, hash }, signal)) ?? (await trash.file({ collection, hash }))) !==
         undefined || (await versionsOf(versionsIn(withHistory, collection), hash)).length > 0,
   });
+  const packageParts = {
+    index,
+    stored,
+    scopeOf,
+    integrity: engines.integrity,
+    holdsPart: async (collection: string) =>
+      engines.mirrorStates.all.get(collection)?.isIndexOnly === true || (await lacksFiles(collection)),
+    open: engines.integrity.openToCopy,
+    titles: fullText.titles,
+    signer: engines.signer,
+  };
   return {
     ...createUploads(engines),
     withdrawals: withdrawalService(withHistory, others),
@@ -178,17 +189,14 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     siteRecords: new SiteRecords(engines.settings, () => new Date()),
     contents: blobContents(engines),
     checksums: engines.checksums,
-    packages: createPackageService({
-      index,
-      stored,
-      scopeOf,
-      integrity: engines.integrity,
-      holdsPart: async (collection) =>
-        engines.mirrorStates.all.get(collection)?.isIndexOnly === true || (await lacksFiles(collection)),
-      open: engines.integrity.openToCopy,
-      titles: fullText.titles,
-      signer: engines.signer,
-    }),
+    packages: {
+      ...createPackageService(packageParts),
+      ofSelection: async (...wanted) => {
+        // Loaded on demand, with the parsers that it needs.
+        const { sitePackage } = await import("../../collect/site-package/site-package.ts");
+        return sitePackage({ ...packageParts, replay: ofCaptures }, ...wanted);
+      },
+    },
     stored,
     inPlace: engines.blobs.locations.inPlace,
     offloads: offloadService(engines),

@@ -197,7 +197,12 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     PEER_BLOCKED: "operation-refused",
     POLICY_EXISTS: "operation-refused",
   },
-  ReplayError: { ORIGINAL_MISSING: "capture-unknown", HELD_ELSEWHERE: "holder-unavailable" },
+  ReplayError: {
+    ORIGINAL_MISSING: "capture-unknown",
+    HELD_ELSEWHERE: "holder-unavailable",
+    NOTHING_SELECTED: "capture-unknown",
+    SELECTION_TOO_LARGE: "operation-refused",
+  },
   SearchError: { BAD_QUERY: "bad-query", DEADLINE_EXCEEDED: "deadline-exceeded", OVERLOADED: "overloaded" },
   SignatureRefusal: { BAD_SIGNATURE: "bad-signature", CLOCK_SKEW: "clock-skew", CANNOT_TELL: "overloaded" },
   StorageError: {

@@ -29,6 +29,8 @@ export interface ClientRedirect {
 }
 
 export interface HtmlPage extends PageLinks {
+  /** Those of `embedded` that are shown as documents of their own. */
+  readonly frames: readonly string[];
   /** `undefined` if the page does not redirect. */
   readonly forward: ClientRedirect | undefined;
   /** A `meta` element loads the same URL again soon. */
@@ -101,6 +103,7 @@ const EMBEDDING: Readonly<Record<string, readonly string[]>> = {
   th: ["background"],
   ...Object.fromEntries(SVG_REFERRERS.map((name) => [name, ["href", "xlink:href"]])),
 };
+const FRAMING: ReadonlySet<string> = new Set(["iframe", "frame", "object", "embed"]);
 /** Attributes with CSS values: `style`, and the presentation attributes of SVG. */
 const STYLE_ATTRIBUTE = /^(?:style|fill|stroke|filter|mask|clip-path|cursor|marker-(?:start|mid|end))$/;
 const CANDIDATE_LISTS: Readonly<Record<string, string>> = { img: "srcset", source: "srcset", link: "imagesrcset" };
@@ -156,6 +159,7 @@ class HtmlReader {
   readonly #url: string;
   readonly #pages = new LinkSet();
   readonly #embedded = new LinkSet();
+  readonly #frames = new LinkSet();
   readonly #content = new ContentReader();
   readonly #policies = new Map<string, ReferrerPolicy>();
   #base: string;
@@ -202,6 +206,7 @@ class HtmlReader {
     return {
       pages,
       embedded: this.#embedded.list,
+      frames: this.#frames.list,
       forward: this.#forward(content),
       reloads: this.#reloads,
       content,
@@ -265,7 +270,10 @@ class HtmlReader {
     };
     for (const link of pageLinks(name, attributes)) add(this.#pages, link);
     for (const link of scriptedLinks(name, attributes, this.#url)) add(this.#pages, link);
-    for (const link of embeddedLinks(name, attributes)) add(this.#embedded, link);
+    for (const link of embeddedLinks(name, attributes)) {
+      add(this.#embedded, link);
+      if (FRAMING.has(name)) add(this.#frames, link);
+    }
     for (const attribute in attributes) {
       if (STYLE_ATTRIBUTE.test(attribute)) this.#embed(styleUrls(attributes[attribute] ?? ""));
     }

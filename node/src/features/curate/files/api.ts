@@ -38,6 +38,7 @@ import { isHandOver } from "../../operate/replicas/member-check.ts";
 import { INTO_TRASH } from "../trash/deletions.ts";
 import type { FeatureNeeds } from "./needs.ts";
 import { FILE_OPERATIONS, showsFileNames } from "./operations.ts";
+import { openSelection, packageName, SELECTION, selectionOf } from "./selected-package.ts";
 
 const { call, describedAs } = callsOf(FILE_OPERATIONS);
 
@@ -136,14 +137,16 @@ const packageRoute: Routes<OnAnyMember<FeatureNeeds>> = async (app, options) => 
     {
       config: { ...PUBLIC, ...COSTLY },
       schema: {
-        summary: "The whole collection as a WACZ file",
+        summary: "The collection, or one of its sites or periods, as a WACZ file",
         description:
           "Its files as they were received, with an index, a list of pages, and the originals of its revisits from " +
           "other collections that the caller may read. `datapackage.json` says whether it is `complete`, and lists " +
           "what is lacking, such as files that the volume has lost. Needs the token if the collection has an embargo, " +
           "exclusions or files with withdrawn pages. At most two exports at a time per trusted peer; for readers without " +
-          "the token, two per network and eight in total.",
+          "the token, two per network and eight in total. With `site`, `from` or `to`, it has single records instead " +
+          "of whole files: the selected captures that are not hidden, and the resources and originals that they need.",
         params: Params,
+        querystring: Type.Object(SELECTION),
         response: {
           200: textReply("Streamed, so its length is not known in advance", WACZ_TYPE),
           ...ProblemReplies,
@@ -154,6 +157,17 @@ const packageRoute: Routes<OnAnyMember<FeatureNeeds>> = async (app, options) => 
       const caller = options.callerOf(request);
       const { name } = options.access.downloadable(caller, request.params.name);
       const signal = requestSignal(request);
+      const selection = selectionOf(name, request.query);
+      if (selection !== undefined) {
+        takeSlot(request, reply, caller, slots);
+        const bytes = await openSelection(options, selection, () => currentCaller(request, options.callerOf), signal);
+        reply.headers({
+          "content-type": WACZ_TYPE,
+          "content-disposition": `attachment; filename="${packageName(selection)}"`,
+          "cache-control": "private, no-store",
+        });
+        return request.method === "HEAD" ? sendHeadOnly(reply) : sendStream(reply, withSlowChunks(request, bytes));
+      }
       whileExportAllowed(request, name, options);
       takeSlot(request, reply, caller, slots);
       await checkWholeCollection(caller, name, options, signal);

@@ -6,6 +6,7 @@ export const FILES = defineFeature({
   needs: NEEDS,
   operations: {
     file: async () => (await import("./operations.ts")).FILE_OPERATIONS,
+    wacz: async () => (await import("./package-operations.ts")).PACKAGE_OPERATIONS,
     "hollow-revisit": async () => (await import("./hollow-revisits/operations.ts")).HOLLOW_REVISIT_OPERATIONS,
   },
   apis: {

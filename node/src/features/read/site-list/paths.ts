@@ -18,6 +18,8 @@ export function sitePath(collection: string, address: string): string {
 
 export const siteReportPath = (collection: string): string => `${SITE_REPORT_PATH}?collection=${collection}`;
 
+export const packagePath = (collection: string): string => `/api/v1/collections/${collection}/wacz`;
+
 export const dublinCorePath = (collection: string): string => `/api/v1/collections/${collection}/sites.xml`;
 
 /** @param host - the form for this site; absent: the table of all sites */

@@ -40,7 +40,11 @@ export const siteListPageRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app,
         return sendRedirect(reply, sitePath(name, host));
       if (site === undefined)
         return sendPage(reply.code(404), (language) => unknownSitePage({ collection: name }, isUpdating, language));
-      const page = { collection: name, site, isWritable: access.isWritable(caller, name) };
+      const rights = {
+        isWritable: access.isWritable(caller, name),
+        isDownloadable: access.isDownloadable(caller, name),
+      };
+      const page = { collection: name, site, ...rights };
       return sendPage(reply, (language) => sitePage(page, language));
     },
   );

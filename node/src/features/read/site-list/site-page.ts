@@ -10,7 +10,7 @@ import { pageOf } from "../../../web/ui/layout.ts";
 import { calendarPath, collectionPath, pagePath } from "../../../web/ui/paths.ts";
 import { shownName } from "../../../web/ui/slots.ts";
 import { thumbnail } from "../thumbnails/pages.ts";
-import { notesPath, SITE_PATH, sitePath, sitesPath } from "./paths.ts";
+import { notesPath, packagePath, SITE_PATH, sitePath, sitesPath } from "./paths.ts";
 import { decodedPath, SITE_TEXTS, shownAddress, shownHost, sitePicture, siteTitle } from "./site-items.ts";
 import { shortTitles } from "./title-items.ts";
 
@@ -21,6 +21,7 @@ export interface SitePlace {
 export interface ShownSite extends SitePlace {
   readonly site: ListedSite & SiteDetails;
   readonly isWritable: boolean;
+  readonly isDownloadable: boolean;
 }
 
 const CHART_YEARS = 40;
@@ -47,7 +48,7 @@ ${catalogueFields(page, language)}${frontState && html`<p class="notice">${t.may
 <input id="in-site" name="q" type="search" required maxlength="700"><button class="minor">${t.search}</button></form></div>
 <a class="site-window" href="${latest}" tabindex="-1" aria-hidden="true">${sitePicture(collection, site)}</a></div>
 ${timeline(page, language)}
-<div class="site-columns">${mainPages(page, language)}${yearChart(page, language)}</div>`;
+<div class="site-columns">${mainPages(page, language)}${yearChart(page, language)}</div>${page.isDownloadable ? download(page, language) : undefined}`;
   return pageOf({ language, title: siteTitle(site), main, query: "", collections: [collection] });
 }
 
@@ -117,4 +118,15 @@ function yearChart({ site }: ShownSite, language: Language): Html {
   const t = SITE_TEXTS[language].site;
   const limit = years.length < site.years.length ? html`<p class="hint">${t.latestYears(years.length)}</p>` : undefined;
   return html`<section aria-labelledby="years"><div class="site-section"><h2 id="years">${t.years}</h2></div><dl class="site-years">${rows}</dl>${limit}</section>`;
+}
+
+function download({ collection, site }: ShownSite, language: Language): Html {
+  const t = SITE_TEXTS[language].site;
+  const dayOf = (timestamp: string) => timestamp.replace(/(....)(..)(..).*/, "$1-$2-$3");
+  const day = (name: string, label: string) =>
+    html`<label>${label}<input type="date" name="${name}" min="${dayOf(site.first)}" max="${dayOf(site.last)}"></label>`;
+  return html`<section aria-labelledby="download"><div class="site-section"><h2 id="download">${t.download}</h2></div>
+<p class="hint">${t.downloadHint}</p>
+<form class="site-download" action="${packagePath(collection)}"><input type="hidden" name="site" value="${addressOfSite(site)}">
+${day("from", t.downloadFrom)}${day("to", t.downloadTo)}<button class="minor">${t.downloadFile}</button></form></section>`;
 }

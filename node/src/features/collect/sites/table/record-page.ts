@@ -15,7 +15,7 @@ import type { Language } from "../../../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../../../web/ui/layout.ts";
 import { calendarPath, pagePath } from "../../../../web/ui/paths.ts";
 import { REVIEW } from "../../../curate/change-previews/pages.ts";
-import { NOTES_PATH, notesPath } from "../../../read/site-list/paths.ts";
+import { NOTES_PATH, notesPath, packagePath } from "../../../read/site-list/paths.ts";
 import { SITE_TEXTS, shownAddress } from "../../../read/site-list/site-items.ts";
 import { exclusionsField, foldedFields } from "../../crawls/forms.ts";
 import { CRAWL_TEXTS } from "../../crawls/pages.ts";
@@ -75,12 +75,13 @@ function stateSection(page: SiteForm, status: SiteStatus, language: Language): H
   const url = startUrlOf(record);
   const capture = (text: string, ms: number | undefined) =>
     ms && html`<a href="${pagePath(collection, timestampOf(new Date(ms)), url)}">${text}: ${dayOf(ms, language)}</a>`;
+  const copy = `${packagePath(collection)}?${new URLSearchParams({ site: record.address }).toString()}`;
   const isInDoubt = status.state === "replaced" || status.state === "incomplete";
   const buttons = html`${remediesFor(site, page).map((remedy) => remedyButton(remedy, site, page, language))}
 <button class="minor" name="do" value="crawl">${t.crawlNow}</button><button class="minor danger" formaction="${REMOVE_PATH}${REVIEW}">${t.remove}</button>`;
   return html`<section aria-label="${t.columns.state}">${stateWithEvidence(site, page, language)}
 <p class="actions">${capture(t.columns["last-good"], status.lastGoodMs)}${capture(t.form.lastCapture, isInDoubt ? status.lastRun?.begunMs : undefined)}
-${status.lastRun && html`<a href="${calendarPath(collection, url)}">${t.form.allDates}</a>`}<a href="${url}" rel="noreferrer">${t.form.live}</a>${targetLink(status, language)}</p>
+${status.lastRun && html`<a href="${calendarPath(collection, url)}">${t.form.allDates}</a>`}<a href="${url}" rel="noreferrer">${t.form.live}</a>${targetLink(status, language)}${status.lastGoodMs ? html`<a href="${copy}">${SITE_TEXTS[language].site.downloadFile}</a>` : undefined}</p>
 ${siteActions(record.address, page, buttons)}</section>`;
 }
 

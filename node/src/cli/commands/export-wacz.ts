@@ -1,0 +1,39 @@
+/** `archive-node export-wacz`: saves a site or a period of a collection as a WACZ file. */
+
+import { randomUUID } from "node:crypto";
+import { open, rename, rm } from "node:fs/promises";
+import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
+import { badUsage } from "../../platform/config/errors.ts";
+import { archiveCommand, partsOf } from "../archive-command.ts";
+import type { Commands } from "../declaration.ts";
+
+export const COMMANDS: Commands = {
+  "export-wacz": archiveCommand({
+    description:
+      "Saves a site or a period as a WACZ file, with the resources that its pages need. The file gets its name only when it is whole. Needs a running node.",
+    options: {
+      "--output FILE": "The file to write. Required.",
+      "--collection NAME": "The collection. Default: `default`.",
+      "--site ADDRESS": "Only this host and its subdomains, or only a folder or page, such as `example.org/club/`.",
+      "--from TIME": "Only captures from this time on.",
+      "--to TIME": "Only captures up to this time.",
+    },
+    isInterruptible: true,
+    run: async ({ output, collection = "default", site, from, to }, io) => {
+      if (!output) throw badUsage("name the file with --output");
+      if (!site && !from && !to) throw badUsage("give --site, --from or --to");
+      const selection = { ...(site !== undefined && { site }), ...(from && { from }), ...(to && { to }) };
+      const id = await io.call("wacz-start", { collection, ...selection });
+      const partial = `${output}.${randomUUID().slice(0, 8)}.partial`;
+      try {
+        await using file = await open(partial, "wx");
+        for await (const part of partsOf(io, "wacz-read", id)) await file.appendFile(Buffer.from(part, "base64"));
+        await file.sync();
+        await rename(partial, output);
+      } finally {
+        await rm(partial, { force: true });
+      }
+      return EXIT_CODES.ok;
+    },
+  }),
+};

@@ -1,0 +1,319 @@
+/**
+ * Finds the captures that the selected ones need. A resource is needed if a capture names it, if a browser listed it as
+ * loaded by a page, or if its recorded request names a page as `Referer`. Its address is looked up as replay does, at the
+ * time of the page. A page is needed only if it is shown inside another one, so that links lead to no other site.
+ */
+import type { CaptureServices } from "../../archive/archive.ts";
+import { isDocument } from "../../archive/captures/document-formats.ts";
+import { classOf, isHtml } from "../../archive/captures/record-class.ts";
+import { surt } from "../../archive/captures/surt.ts";
+import { type AccessScope, isVisible, requestedKeysOf } from "../../archive/catalog/access.ts";
+import { withoutNotes } from "../../archive/catalog/notes.ts";
+import type { CaptureReader, StoredCapture } from "../../archive/catalog/stored-capture.ts";
+import { localView } from "../../archive/services/view.ts";
+import type { HeaderField } from "../../archive/warc/index.ts";
+import { fieldOf } from "../../model/captures/header-field.ts";
+import { isTruncated } from "../../model/captures/truncation.ts";
+import { joinCaptures, openScope } from "../../replay/cdx-queries/joined-captures.ts";
+import { ReplayError } from "../../replay/errors.ts";
+import { urlsToTry } from "../../replay/lookup/url-lookup.ts";
+import { alternativesTo, bestCapture, isWorking, nearest, secondsBetween } from "../../replay/nearest.ts";
+import { recordKey } from "../../replay/originals.ts";
+import { openCapture } from "../../replay/raw-capture.ts";
+import { unlessDamaged } from "../../replay/record-copy.ts";
+import { recordedRequest } from "../../replay/variants/recorded-request.ts";
+import type { PackageParts } from "../../replay/wacz/wacz-export.ts";
+import type { LinkSource } from "../crawl/frontier/targets.ts";
+import { followingCaptures } from "./following-captures.ts";
+import { loadedResources, type NamedResources, namedResources } from "./named-resources.ts";
+import { rememberingKeys } from "./remembered-keys.ts";
+import type { SiteScope } from "./site-scope.ts";
+
+export interface SiteParts extends Omit<PackageParts, "stored" | "open" | "titles"> {
+  readonly replay: Pick<CaptureServices, "cdx" | "captures">;
+}
+
+export interface Search {
+  readonly scope: AccessScope;
+  readonly site: SiteScope;
+  /** Collections that may have the originals of revisits. */
+  readonly readable: readonly string[];
+  readonly signal: AbortSignal;
+}
+
+interface Content extends NamedResources {
+  readonly mime: string;
+  readonly status: number;
+  readonly isTruncated: boolean;
+}
+
+interface Reference {
+  readonly url: string;
+  /** `frame`: it may be a page. `loaded`: it may be one, unless its request shows that the browser went there. */
+  readonly kind: "resource" | "frame" | "loaded";
+  readonly source?: LinkSource | undefined;
+  /** Set if the capture is known. */
+  readonly capture?: StoredCapture;
+}
+
+/** Captures of one URL within this time belong to one visit: they are ranges of a file, or answers to other headers. */
+const VISIT_SECONDS = 60;
+/** The references of a resource are followed once for all pages of ten minutes, which share these digits. */
+const PERIOD_DIGITS = 11;
+const MAX_REMEMBERED_URLS = 200_000;
+const MAX_REDIRECTS = 20;
+const MAX_SUBSTITUTES = 12;
+
+export class NeededCaptures {
+  /** The titles of the selected pages that were captured with status 200, by record. */
+  readonly pages = new Map<string, string>();
+  /** The records that may name further resources. */
+  readonly partlyRead = new Set<string>();
+  readonly #parts: SiteParts;
+  readonly #search: Search;
+  readonly #captures: CaptureReader;
+  /** The period for which the references of a record were last followed. */
+  readonly #followed = new Map<string, string>();
+  /** The keys of the selected pages and their frames. */
+  readonly #documents = new Set<string>();
+  readonly #contents = new Map<string, Content | undefined>();
+  #rememberedUrls = 0;
+
+  constructor(parts: SiteParts, search: Search) {
+    this.#parts = parts;
+    this.#search = search;
+    this.#captures = rememberingKeys(withoutNotes(parts.index));
+  }
+
+  /** The selected captures, and those that they need. Some are repeated. @param selected - oldest first */
+  async *of(selected: readonly StoredCapture[]): AsyncGenerator<StoredCapture, void> {
+    const pages: StoredCapture[] = [];
+    for (const capture of selected) {
+      yield capture;
+      const content = await this.#contentOf(capture, undefined);
+      const isPage = content !== undefined && isHtml(content.mime) && capture.redirect === undefined;
+      if (isPage) {
+        pages.push(capture);
+        this.#documents.add(capture.urlkey);
+        if (content.status === 200) this.pages.set(recordKey(capture), content.title ?? "");
+      }
+      // A redirect is followed only on the way to a resource.
+      const named = content === undefined || capture.redirect !== undefined ? [] : referencesIn(content);
+      const loaded = isPage || capture.redirect !== undefined ? await this.#loadedBy(capture) : [];
+      yield* this.#follow([...named, ...loaded], capture.timestamp);
+    }
+    for (const [hash, ofFile] of Map.groupBy(pages, (page) => page.hash)) yield* this.#requestedIn(hash, ofFile);
+  }
+
+  async *#follow(references: Reference[], at: string): AsyncGenerator<StoredCapture, void> {
+    const seen = new Set<string>();
+    for (let next = references.pop(); next !== undefined; next = references.pop()) {
+      this.#search.signal.throwIfAborted();
+      const name = `${next.kind} ${next.url}`;
+      if (seen.has(name)) continue;
+      seen.add(name);
+      for (const capture of next.capture ? [next.capture] : await this.#shownFor(next, at)) {
+        const further = await this.#take(capture, next, at);
+        if (further === undefined) continue;
+        yield capture;
+        for (const reference of further) references.push(reference);
+      }
+    }
+  }
+
+  /** @returns the references to follow from the capture; `undefined` if it is not needed */
+  async #take(capture: StoredCapture, reference: Reference, at: string): Promise<readonly Reference[] | undefined> {
+    const target = targetOf(capture);
+    if (target !== undefined) {
+      const isLeaving = reference.kind === "loaded" && isNavigation(await this.#requestOf(capture));
+      return isLeaving ? undefined : [{ url: target, kind: reference.kind, source: reference.source }];
+    }
+    const period = at.slice(0, PERIOD_DIGITS);
+    if (this.#followed.get(recordKey(capture)) === period) return [];
+    const content = await this.#contentOf(capture, reference.source);
+    const { mime, status = 200 } = content ?? capture;
+    if (status < 300 && (isHtml(mime) || isDocument(mime))) {
+      if (reference.kind === "resource") return undefined;
+      if (reference.kind === "loaded" && isNavigation(await this.#requestOf(capture))) return undefined;
+      this.#documents.add(capture.urlkey);
+    }
+    this.#followed.set(recordKey(capture), period);
+    // Browsers do not render the error page of an image or a script.
+    if (content === undefined || (status >= 400 && reference.kind !== "frame")) return [];
+    const forward = content.forward === undefined ? [] : [{ url: content.forward, kind: reference.kind }];
+    return [...referencesIn(content), ...forward];
+  }
+
+  /** The captures from which replay chooses for this address. */
+  async #shownFor(reference: Reference, timestamp: string): Promise<readonly StoredCapture[]> {
+    const { replay } = this.#parts;
+    const { signal } = this.#search;
+    const wanted = { url: reference.url, timestamp, use: reference.kind === "frame" ? "page" : "resource" } as const;
+    const view = { ...localView(this.#search.scope.name), requestedUrl: wanted.url };
+    const lookUp = {
+      cdx: replay.cdx.query.bind(replay.cdx, view),
+      nearest: replay.captures.nearest.bind(replay.captures, view),
+    };
+    for await (const url of urlsToTry(lookUp, wanted, signal)) {
+      const scope =
+        url === wanted.url ? this.#search.scope : { ...this.#search.scope, requestedKeys: requestedKeysOf(wanted.url) };
+      const best = await bestCapture(this.#captures, scope, { ...wanted, url }, signal);
+      if (best === undefined || best.type === "conversion") continue;
+      const isSettled = this.#followed.get(recordKey(best)) === timestamp.slice(0, PERIOD_DIGITS);
+      if (isSettled) return [];
+      return [
+        best,
+        ...(await this.#ofSameVisit(best, scope)),
+        ...(await this.#substitutes(best, scope, reference, timestamp)),
+      ];
+    }
+    return [];
+  }
+
+  async #ofSameVisit(best: StoredCapture, scope: AccessScope): Promise<readonly StoredCapture[]> {
+    const found: StoredCapture[] = [];
+    for (const descending of [false, true]) {
+      const times = descending
+        ? { timeFrom: undefined, timeTo: best.timestamp }
+        : { timeFrom: best.timestamp, timeTo: undefined };
+      const range = { keyFrom: best.urlkey, keyTo: undefined, descending, ...times };
+      for await (const batch of this.#captures.scan(scope.name, range, this.#search.signal)) {
+        const near = batch.filter((other) => secondsBetween(other, best) <= VISIT_SECONDS);
+        found.push(...near.filter((other) => other.url === best.url && other.digest !== best.digest));
+        if (near.length < batch.length) break;
+      }
+    }
+    return found.filter((other) => other.type !== "conversion" && isVisible(scope, other));
+  }
+
+  /** What replay shows in place of a capture that is unreadable or truncated. */
+  async #substitutes(best: StoredCapture, scope: AccessScope, { source }: Reference, at: string) {
+    const { signal } = this.#search;
+    const found: StoredCapture[] = [];
+    const content = best.redirect === undefined ? await this.#contentOf(best, source) : { isTruncated: false };
+    if (content?.isTruncated) {
+      const wanted = { url: best.url, timestamp: at, use: "resource", truncated: best } as const;
+      for await (const other of alternativesTo(this.#captures, scope, wanted, signal))
+        if ((await this.#contentOf(other, source))?.isTruncated === false) return [other];
+    }
+    const fits = (other: StoredCapture) =>
+      isWorking(other) && [best, ...found].every((one) => recordKey(one) !== recordKey(other));
+    while (content === undefined && found.length < MAX_SUBSTITUTES) {
+      const other = await nearest(this.#captures, scope, { urlkey: best.urlkey, at, fits }, signal);
+      if (other === undefined) break;
+      if ((await this.#contentOf(other, source)) !== undefined) return [other];
+      found.push(other);
+    }
+    return [];
+  }
+
+  /** What browsers loaded for a page, in the visit that is nearest to this capture. Each route of a page has a list. */
+  async #loadedBy(page: StoredCapture): Promise<readonly Reference[]> {
+    const { scope, signal } = this.#search;
+    const wanted = { urlkey: surt(`urn:pageinfo:${page.url}`), at: page.timestamp };
+    const references: Reference[] = [];
+    const routes = new Set<string>();
+    for (;;) {
+      const list = await nearest(this.#captures, scope, { ...wanted, fits: ({ url }) => !routes.has(url) }, signal);
+      if (list === undefined) return references;
+      routes.add(list.url);
+      if (!(await this.#staysInSite(page.url, list.timestamp))) continue;
+      for (const url of (await this.#contentOf(list, undefined))?.urls ?? [])
+        if (surt(url) !== page.urlkey) references.push({ url, kind: "loaded" });
+    }
+  }
+
+  /** Crawlers file the list under the address that they opened, also if that led to another site or to a hidden page. */
+  async #staysInSite(start: string, timestamp: string): Promise<boolean> {
+    const { scope, site, signal } = this.#search;
+    let url = start;
+    for (let hop = 0; hop < MAX_REDIRECTS && site.has(url); hop++) {
+      const capture = await bestCapture(this.#captures, scope, { url, timestamp }, signal);
+      if (capture === undefined) return false;
+      const next = targetOf(capture) ?? (await this.#contentOf(capture, undefined))?.forward;
+      if (next === undefined || surt(next) === capture.urlkey) return true;
+      url = next;
+    }
+    return false;
+  }
+
+  /** Finds what no list names: requests with a body, and all requests of crawlers that write no lists. */
+  async *#requestedIn(hash: string, pages: readonly StoredCapture[]): AsyncGenerator<StoredCapture, void> {
+    const { scope, site, signal } = this.#search;
+    const offsets = pages.map(({ place }) => place.offset);
+    for await (const capture of followingCaptures(
+      this.#parts.index,
+      { collection: scope.name, hash },
+      offsets,
+      signal,
+    )) {
+      const isCandidate = /^(?:response|revisit)$/.test(capture.type) && !this.#followed.has(recordKey(capture));
+      if (!isCandidate || site.has(capture.url) || !isVisible(scope, capture)) continue;
+      const request = (await this.#requestOf(capture)) ?? [];
+      const referer = fieldOf(request, "referer") ?? fieldOf(request, "origin") ?? "";
+      // Browsers tell other hosts only the origin of a page.
+      const isOrigin = URL.parse(referer)?.pathname === "/" && !referer.includes("?");
+      if (!(isOrigin ? site.has(referer) : this.#documents.has(surt(referer))) || isNavigation(request)) continue;
+      // Without this header, the request may be that of a crawler which followed a link.
+      const isInPage = fieldOf(request, "sec-fetch-dest") !== undefined || capture.method !== undefined;
+      if (!isInPage && (capture.redirect !== undefined || classOf(capture) !== "resource")) continue;
+      yield* this.#follow([{ url: capture.url, kind: isInPage ? "frame" : "resource", capture }], capture.timestamp);
+    }
+  }
+
+  #requestOf({ hash, place }: StoredCapture): Promise<readonly HeaderField[] | undefined> {
+    const read = async () => {
+      await using file = await this.#parts.integrity.open(hash);
+      return await recordedRequest(file, place, this.#search.signal);
+    };
+    return unlessDamaged(read());
+  }
+
+  /** @returns `undefined` if it cannot be read */
+  async #contentOf(capture: StoredCapture, source: LinkSource | undefined): Promise<Content | undefined> {
+    // What a script names depends on the page that loads it.
+    const name = `${recordKey(capture)} ${/script|revisit|mpegurl|xsl/i.test(capture.mime) ? originOf(source) : ""}`;
+    if (this.#contents.has(name)) return this.#contents.get(name);
+    const content = await unlessDamaged(this.#read(capture, source)).catch((error: unknown) => {
+      if (error instanceof ReplayError) return undefined;
+      throw error;
+    });
+    if (content?.isCut) this.partlyRead.add(recordKey(capture));
+    if (this.#rememberedUrls > MAX_REMEMBERED_URLS) {
+      this.#contents.clear();
+      this.#rememberedUrls = 0;
+    }
+    this.#rememberedUrls += 4 + (content?.urls.length ?? 0);
+    this.#contents.set(name, content);
+    return content;
+  }
+
+  async #read(capture: StoredCapture, source: LinkSource | undefined): Promise<Content> {
+    const { index, integrity, scopeOf } = this.#parts;
+    const { readable, signal } = this.#search;
+    const scopes = capture.type === "revisit" ? readable.flatMap((name) => scopeOf(name) ?? []) : [];
+    const deps = { captures: joinCaptures(index, scopes), open: integrity.open };
+    await using opened = await openCapture(deps, openScope(""), capture, signal);
+    const named = await (capture.url.startsWith("urn:") ? loadedResources(opened) : namedResources(opened, source));
+    const mime = fieldOf(opened.headers, "content-type")?.split(";")[0]?.trim().toLowerCase() ?? "";
+    // A page without a type is recognised by its content.
+    const isMarkup = named.frames !== undefined;
+    return { ...named, mime: isMarkup ? "text/html" : mime, status: opened.status, isTruncated: isTruncated(opened) };
+  }
+}
+
+const originOf = (source: LinkSource | undefined): string => URL.parse(source?.base ?? "")?.origin ?? "";
+
+const targetOf = ({ redirect, url }: StoredCapture): string | undefined =>
+  redirect === undefined ? undefined : URL.parse(redirect, url)?.href;
+
+function referencesIn({ urls, frames, source }: NamedResources): Reference[] {
+  return urls.map((url) => ({ url, kind: frames?.has(url) ? "frame" : "resource", source }));
+}
+
+/** Whether a browser opened the address as a page of its own, or prepared to. */
+function isNavigation(request: readonly HeaderField[] = []): boolean {
+  const purpose = fieldOf(request, "sec-purpose") ?? fieldOf(request, "purpose") ?? "";
+  const isPrefetchedPage = /prefetch/.test(purpose) && /text\/html/.test(fieldOf(request, "accept") ?? "");
+  return fieldOf(request, "sec-fetch-dest") === "document" || isPrefetchedPage;
+}
