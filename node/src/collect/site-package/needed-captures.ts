@@ -17,7 +17,7 @@ import { isTruncated } from "../../model/captures/truncation.ts";
 import { joinCaptures, openScope } from "../../replay/cdx-queries/joined-captures.ts";
 import { ReplayError } from "../../replay/errors.ts";
 import { urlsToTry } from "../../replay/lookup/url-lookup.ts";
-import { alternativesTo, bestCapture, isWorking, nearest, secondsBetween } from "../../replay/nearest.ts";
+import { alternativesTo, bestCapture, nearest, secondsBetween } from "../../replay/nearest.ts";
 import { recordKey } from "../../replay/originals.ts";
 import { openCapture } from "../../replay/raw-capture.ts";
 import { unlessDamaged } from "../../replay/record-copy.ts";
@@ -62,7 +62,6 @@ const VISIT_SECONDS = 60;
 const PERIOD_DIGITS = 11;
 const MAX_REMEMBERED_URLS = 200_000;
 const MAX_REDIRECTS = 20;
-const MAX_SUBSTITUTES = 12;
 
 export class NeededCaptures {
   /** The titles of the selected pages that were captured with status 200, by record. */
@@ -90,58 +89,61 @@ export class NeededCaptures {
     const pages: StoredCapture[] = [];
     for (const capture of selected) {
       yield capture;
-      const content = await this.#contentOf(capture, undefined);
-      const isPage = content !== undefined && isHtml(content.mime) && capture.redirect === undefined;
-      if (isPage) {
-        pages.push(capture);
-        this.#documents.add(capture.urlkey);
-        if (content.status === 200) this.pages.set(recordKey(capture), content.title ?? "");
-      }
       // A redirect is followed only on the way to a resource.
-      const named = content === undefined || capture.redirect !== undefined ? [] : referencesIn(content);
-      const loaded = isPage || capture.redirect !== undefined ? await this.#loadedBy(capture) : [];
-      yield* this.#follow([...named, ...loaded], capture.timestamp);
+      const isRedirect = capture.redirect !== undefined;
+      const content = isRedirect ? undefined : await this.#contentOf(capture, undefined);
+      const isPage = this.#notePage(capture, content);
+      if (isPage) pages.push(capture);
+      const loaded = isPage || isRedirect ? await this.#loadedBy(capture) : [];
+      yield* this.#follow([...referencesIn(content), ...loaded], capture.timestamp);
     }
     for (const [hash, ofFile] of Map.groupBy(pages, (page) => page.hash)) yield* this.#requestedIn(hash, ofFile);
   }
 
-  async *#follow(references: Reference[], at: string): AsyncGenerator<StoredCapture, void> {
-    const seen = new Set<string>();
-    for (let next = references.pop(); next !== undefined; next = references.pop()) {
+  /** @returns whether the capture is a page */
+  #notePage(capture: StoredCapture, content: Content | undefined): boolean {
+    if (content === undefined || !isHtml(content.mime)) return false;
+    this.#documents.add(capture.urlkey);
+    if (content.status === 200) this.pages.set(recordKey(capture), content.title ?? "");
+    return true;
+  }
+
+  async *#follow(first: readonly Reference[], at: string): AsyncGenerator<StoredCapture, void> {
+    // The loop also visits the entries that are added, and each only once.
+    const references = new Map<string, Reference>();
+    const add = (more: readonly Reference[]) => {
+      for (const one of more) references.set(`${one.kind} ${one.url}`, one);
+    };
+    add(first);
+    for (const reference of references.values()) {
       this.#search.signal.throwIfAborted();
-      const name = `${next.kind} ${next.url}`;
-      if (seen.has(name)) continue;
-      seen.add(name);
-      for (const capture of next.capture ? [next.capture] : await this.#shownFor(next, at)) {
-        const further = await this.#take(capture, next, at);
-        if (further === undefined) continue;
+      for (const capture of reference.capture ? [reference.capture] : await this.#shownFor(reference, at)) {
+        if (!(await this.#isEmbedded(capture, reference))) continue;
         yield capture;
-        for (const reference of further) references.push(reference);
+        add(await this.#referencesFrom(capture, reference, at));
       }
     }
   }
 
-  /** @returns the references to follow from the capture; `undefined` if it is not needed */
-  async #take(capture: StoredCapture, reference: Reference, at: string): Promise<readonly Reference[] | undefined> {
-    const target = targetOf(capture);
-    if (target !== undefined) {
-      const isLeaving = reference.kind === "loaded" && isNavigation(await this.#requestOf(capture));
-      return isLeaving ? undefined : [{ url: target, kind: reference.kind, source: reference.source }];
-    }
-    const period = at.slice(0, PERIOD_DIGITS);
-    if (this.#followed.get(recordKey(capture)) === period) return [];
-    const content = await this.#contentOf(capture, reference.source);
+  /** False for a page that the reference only leads to. */
+  async #isEmbedded(capture: StoredCapture, { kind, source }: Reference): Promise<boolean> {
+    const isRedirect = capture.redirect !== undefined;
+    const content = isRedirect ? undefined : await this.#contentOf(capture, source);
     const { mime, status = 200 } = content ?? capture;
-    if (status < 300 && (isHtml(mime) || isDocument(mime))) {
-      if (reference.kind === "resource") return undefined;
-      if (reference.kind === "loaded" && isNavigation(await this.#requestOf(capture))) return undefined;
-      this.#documents.add(capture.urlkey);
-    }
-    this.#followed.set(recordKey(capture), period);
+    const isPage = status < 300 && (isHtml(mime) || isDocument(mime));
+    if (kind === "loaded" && (isPage || isRedirect)) return !isNavigation(await this.#requestOf(capture));
+    return kind === "frame" || !isPage;
+  }
+
+  async #referencesFrom(capture: StoredCapture, { kind, source }: Reference, at: string): Promise<readonly Reference[]> {
+    const target = targetOf(capture);
+    if (target !== undefined) return [{ url: target, kind, source }];
+    this.#followed.set(recordKey(capture), at.slice(0, PERIOD_DIGITS));
+    const content = await this.#contentOf(capture, source);
     // Browsers do not render the error page of an image or a script.
-    if (content === undefined || (status >= 400 && reference.kind !== "frame")) return [];
-    const forward = content.forward === undefined ? [] : [{ url: content.forward, kind: reference.kind }];
-    return [...referencesIn(content), ...forward];
+    if (content === undefined || (content.status >= 400 && kind !== "frame")) return [];
+    if (isHtml(content.mime)) this.#documents.add(capture.urlkey);
+    return [...referencesIn(content), ...(content.forward === undefined ? [] : [{ url: content.forward, kind }])];
   }
 
   /** The captures from which replay chooses for this address. */
@@ -189,21 +191,11 @@ export class NeededCaptures {
   /** What replay shows in place of a capture that is unreadable or truncated. */
   async #substitutes(best: StoredCapture, scope: AccessScope, { source }: Reference, at: string) {
     const { signal } = this.#search;
-    const found: StoredCapture[] = [];
-    const content = best.redirect === undefined ? await this.#contentOf(best, source) : { isTruncated: false };
-    if (content?.isTruncated) {
-      const wanted = { url: best.url, timestamp: at, use: "resource", truncated: best } as const;
-      for await (const other of alternativesTo(this.#captures, scope, wanted, signal))
-        if ((await this.#contentOf(other, source))?.isTruncated === false) return [other];
-    }
-    const fits = (other: StoredCapture) =>
-      isWorking(other) && [best, ...found].every((one) => recordKey(one) !== recordKey(other));
-    while (content === undefined && found.length < MAX_SUBSTITUTES) {
-      const other = await nearest(this.#captures, scope, { urlkey: best.urlkey, at, fits }, signal);
-      if (other === undefined) break;
-      if ((await this.#contentOf(other, source)) !== undefined) return [other];
-      found.push(other);
-    }
+    const isWhole = async (one: StoredCapture) => (await this.#contentOf(one, source))?.isTruncated === false;
+    if (best.redirect !== undefined || (await isWhole(best))) return [];
+    const wanted = { url: best.url, timestamp: at, use: "resource", truncated: best } as const;
+    for await (const other of alternativesTo(this.#captures, scope, wanted, signal))
+      if (await isWhole(other)) return [other];
     return [];
   }
 
@@ -249,16 +241,21 @@ export class NeededCaptures {
     )) {
       const isCandidate = /^(?:response|revisit)$/.test(capture.type) && !this.#followed.has(recordKey(capture));
       if (!isCandidate || site.has(capture.url) || !isVisible(scope, capture)) continue;
-      const request = (await this.#requestOf(capture)) ?? [];
-      const referer = fieldOf(request, "referer") ?? fieldOf(request, "origin") ?? "";
-      // Browsers tell other hosts only the origin of a page.
-      const isOrigin = URL.parse(referer)?.pathname === "/" && !referer.includes("?");
-      if (!(isOrigin ? site.has(referer) : this.#documents.has(surt(referer))) || isNavigation(request)) continue;
-      // Without this header, the request may be that of a crawler which followed a link.
-      const isInPage = fieldOf(request, "sec-fetch-dest") !== undefined || capture.method !== undefined;
-      if (!isInPage && (capture.redirect !== undefined || classOf(capture) !== "resource")) continue;
-      yield* this.#follow([{ url: capture.url, kind: isInPage ? "frame" : "resource", capture }], capture.timestamp);
+      const kind = this.#kindOfRequest(capture, (await this.#requestOf(capture)) ?? []);
+      if (kind !== undefined) yield* this.#follow([{ url: capture.url, kind, capture }], capture.timestamp);
     }
+  }
+
+  /** @returns `undefined` unless a selected page made the request for a part of itself */
+  #kindOfRequest(capture: StoredCapture, request: readonly HeaderField[]): Reference["kind"] | undefined {
+    const referer = fieldOf(request, "referer") ?? fieldOf(request, "origin") ?? "";
+    // Browsers tell other hosts only the origin of a page.
+    const isOrigin = URL.parse(referer)?.pathname === "/" && !referer.includes("?");
+    const isOfPage = isOrigin ? this.#search.site.has(referer) : this.#documents.has(surt(referer));
+    if (!isOfPage || isNavigation(request)) return undefined;
+    if (fieldOf(request, "sec-fetch-dest") !== undefined) return "frame";
+    // The request may be that of a crawler which followed a link.
+    return classOf(capture) === "resource" ? "resource" : undefined;
   }
 
   #requestOf({ hash, place }: StoredCapture): Promise<readonly HeaderField[] | undefined> {
@@ -307,7 +304,7 @@ const originOf = (source: LinkSource | undefined): string => URL.parse(source?.b
 const targetOf = ({ redirect, url }: StoredCapture): string | undefined =>
   redirect === undefined ? undefined : URL.parse(redirect, url)?.href;
 
-function referencesIn({ urls, frames, source }: NamedResources): Reference[] {
+function referencesIn({ urls, frames, source }: NamedResources = { urls: [] }): readonly Reference[] {
   return urls.map((url) => ({ url, kind: frames?.has(url) ? "frame" : "resource", source }));
 }
 

@@ -24,6 +24,20 @@ export interface About {
   readonly selection?: object;
 }
 
+/** The fields that count what a player will not find, each with its explanation. */
+const COUNTED = [
+  [
+    "unindexedCaptures",
+    "Captures that are in the files but not in the index, because they are compressed together with others",
+  ],
+  ["unplayableCaptures", "Captures that players cannot open, because they are in ARC or Zstandard files"],
+  ["unreadableCaptures", "Captures that are missing here, because the archive cannot read them"],
+  [
+    "partlyReadCaptures",
+    "Captures whose resources may be missing here, because they are too long to be searched in full",
+  ],
+] as const;
+
 export class Description {
   readonly missing: Missing[] = [];
   unindexedCaptures = 0;
@@ -55,20 +69,13 @@ export class Description {
     digest: { readonly update: (bytes: Buffer) => unknown },
   ): Generator<Buffer, void> {
     const missing = this.missing.map(({ error: _error, ...file }) => file);
-    const { unindexedCaptures, unplayableCaptures, unreadableCaptures, partlyReadCaptures } = this;
+    const counts = COUNTED.filter(([name]) => this[name] > 0);
     const lacks = [
       missing.length > 0 &&
         `Files of the collection that are missing here, because the archive has lost them or cannot read them: ${missing.length}`,
       revisits.count > 0 &&
         `Revisits that have no content here, because their original could not be included: ${revisits.count}`,
-      unindexedCaptures > 0 &&
-        `Captures that are in the files but not in the index, because they are compressed together with others: ${unindexedCaptures}`,
-      unplayableCaptures > 0 &&
-        `Captures that players cannot open, because they are in ARC or Zstandard files: ${unplayableCaptures}`,
-      unreadableCaptures > 0 &&
-        `Captures that are missing here, because the archive cannot read them: ${unreadableCaptures}`,
-      partlyReadCaptures > 0 &&
-        `Captures whose resources may be missing here, because they are too long to be searched in full: ${partlyReadCaptures}`,
+      ...counts.map(([name, text]) => `${text}: ${this[name]}`),
       isPart && "The collection is a mirror, and other archives hold content of it that is not here",
     ].filter((lack) => lack !== false);
     const head = {
@@ -82,10 +89,7 @@ export class Description {
       ...(lacks.length > 0 && { description: lacks.join(". ") }),
       ...(missing.length > 0 && { missing }),
       ...(revisits.count > 0 && { revisitsWithoutOriginal: revisits }),
-      ...(unindexedCaptures > 0 && { unindexedCaptures }),
-      ...(unplayableCaptures > 0 && { unplayableCaptures }),
-      ...(unreadableCaptures > 0 && { unreadableCaptures }),
-      ...(partlyReadCaptures > 0 && { partlyReadCaptures }),
+      ...Object.fromEntries(counts.map(([name]) => [name, this[name]])),
       ...(signer === undefined ? {} : { signer }),
     };
     const serialize = function* (resources: Iterable<Buffer>) {

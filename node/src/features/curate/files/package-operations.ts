@@ -38,30 +38,39 @@ export const PACKAGE_OPERATIONS = {
   "wacz-read": readReport,
 };
 
+const refusal = (cause: string) => new OperationError("REFUSED", { message: `${cause}; start it again` });
+
+function explained(error: unknown): never {
+  throw error instanceof AccessError ? refusal("a withdrawal or a stricter rule has ended the export") : error;
+}
+
 async function* partsOf(chunks: AsyncGenerator<Uint8Array, void>): AsyncGenerator<string, void> {
-  const refusal = (cause: string) => new OperationError("REFUSED", { message: `${cause}; start it again` });
   let pending: ReturnType<typeof chunks.next> | undefined;
   for (let isDone = false; !isDone; ) {
     const part: Uint8Array[] = [];
     const timeUp = delay(PART_MS, undefined, { ref: false });
     for (let bytes = 0; bytes < PART_BYTES && !isDone; ) {
       pending ??= chunks.next();
-      const next = await Promise.race([pending, timeUp]).catch((error: unknown) => {
-        throw error instanceof AccessError ? refusal("a withdrawal or a stricter rule has ended the export") : error;
-      });
+      const next = await Promise.race([pending, timeUp]).catch(explained);
       if (next === undefined) break;
       pending = undefined;
       isDone = next.done === true;
-      if (next.done !== true) part.push(next.value);
-      bytes += next.value?.length ?? 0;
+      const chunk = next.value ?? new Uint8Array();
+      part.push(chunk);
+      bytes += chunk.length;
     }
-    const idle = { hasEnded: false };
-    const timer = setTimeout(() => {
-      idle.hasEnded = true;
-      chunks.return().catch(() => undefined);
-    }, IDLE_MS).unref();
-    yield Buffer.concat(part).toString("base64");
-    clearTimeout(timer);
-    if (idle.hasEnded) throw refusal("the export was not read for two minutes");
+    yield* unlessAbandoned(Buffer.concat(part).toString("base64"), chunks);
   }
+}
+
+/** Closes the export if nobody asks for the part after this one. */
+function* unlessAbandoned(part: string, chunks: AsyncGenerator<Uint8Array, void>): Generator<string, void> {
+  const idle = { hasEnded: false };
+  const timer = setTimeout(() => {
+    idle.hasEnded = true;
+    chunks.return().catch(() => undefined);
+  }, IDLE_MS).unref();
+  yield part;
+  clearTimeout(timer);
+  if (idle.hasEnded) throw refusal("the export was not read for two minutes");
 }

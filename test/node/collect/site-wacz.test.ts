@@ -1,0 +1,244 @@
+/**
+ * The WACZ file of a site has what its pages need, and nothing of other sites or of hidden captures.
+ *
+ * @module-tag system
+ */
+import { execFile } from "node:child_process";
+import { createHash, randomBytes } from "node:crypto";
+import { readdir, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { NodeArchive } from "../../testkit/clients/uploads.ts";
+import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import type { TestNode } from "../../testkit/nodes/test-node.ts";
+import { exchangeRecords, gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
+
+const [OLD, NOW] = ["2019-03-01T10:00:00Z", "2024-05-01T10:00:00Z"];
+const READ = `import sys, zipfile, gzip, json
+file = zipfile.ZipFile(sys.argv[1])
+read = lambda name: (gzip.decompress(file.read(name)) if name.endswith(".gz") else file.read(name)).decode("latin1")
+print(json.dumps({name: read(name) for name in file.namelist()}))`;
+
+const digestOf = (body: string) => `sha256:${createHash("sha256").update(body).digest("hex")}`;
+const response = (uri: string, type: string, body: string, date = NOW) =>
+  warcRecord({
+    uri,
+    date,
+    block: httpResponse({ headers: { "Content-Type": type }, body }),
+    fields: { "WARC-Payload-Digest": digestOf(body) },
+  });
+const page = (uri: string, body: string, date = NOW) => response(uri, "text/html", body, date);
+const image = (uri: string, date = NOW) => response(uri, "image/png", `picture ${uri} ${date}`, date);
+const redirect = (uri: string, to: string) =>
+  warcRecord({ uri, date: NOW, block: httpResponse({ status: 302, headers: { Location: to }, body: "" }) });
+const revisit = (uri: string, original: string, body: string) =>
+  warcRecord({
+    type: "revisit",
+    uri,
+    date: NOW,
+    contentType: "application/http; msgtype=response",
+    block: httpResponse({ body: "" }),
+    fields: {
+      "WARC-Payload-Digest": digestOf(body),
+      "WARC-Refers-To-Target-URI": original,
+      "WARC-Refers-To-Date": OLD,
+    },
+  });
+const list = (url: string, loaded: readonly string[]) =>
+  warcRecord({
+    type: "resource",
+    uri: `urn:pageinfo:${url}`,
+    date: NOW,
+    contentType: "application/json",
+    block: JSON.stringify({ url, urls: Object.fromEntries(loaded.map((one) => [one, { status: 200 }])) }),
+  });
+const requested = (uri: string, headers: Record<string, string>, type = "image/png") =>
+  exchangeRecords({ uri, date: NOW, headers: { "Content-Type": type }, body: `requested ${uri}` }, headers);
+const posted = (uri: string, body: string) => [
+  warcRecord({
+    uri,
+    date: NOW,
+    block: httpResponse({ headers: { "Content-Type": "application/json" }, body: "[1]" }),
+    fields: { "WARC-Record-ID": "<urn:x:post>" },
+  }),
+  warcRecord({
+    type: "request",
+    uri,
+    date: NOW,
+    block: `POST /api HTTP/1.1\r\nOrigin: https://club.example\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: ${body.length}\r\n\r\n${body}`,
+    fields: { "WARC-Concurrent-To": "<urn:x:post>" },
+  }),
+];
+
+/** Everything that must stay out has "secret" in its address or its content. */
+const RECORDS = [
+  page("https://secret.example/same", "<title>Twin</title>the same text", OLD),
+  page("https://club.example/secret-withdrawn", "secret text", OLD),
+  page("https://club.example/old", "<title>Old</title>", OLD),
+  page(
+    "https://club.example/",
+    `<title>Club</title><link rel="stylesheet" href="//cdn.example/a.css?_=1714557600000"><img src="//cdn.example/moved">
+    <video src="//cdn.example/film.m3u8"></video><iframe src="//maps.example/embed"></iframe>
+    <img src="//cdn.example/withdrawn.png"><img src="//other.example/page"><img src="//cdn.example/shared.png">`,
+  ),
+  list("https://club.example/", ["https://cdn.example/listed.png"]),
+  ...requested("https://cdn.example/referred.png", { Referer: "https://club.example/" }),
+  ...requested("https://cdn.example/shared.png", { Referer: "https://secret.example/", Cookie: "secret" }),
+  ...requested("https://cdn.example/secret.png", { Referer: "https://secret.example/" }),
+  ...requested("https://secret.example/linked", { Referer: "https://club.example/" }, "text/html"),
+  ...posted("https://cdn.example/api", "id=7"),
+  response("https://cdn.example/a.css", "text/css", "@import 'b.css';", OLD),
+  response("https://cdn.example/b.css", "text/css", "p { background: url(bg.png) }"),
+  image("https://cdn.example/bg.png"),
+  response("https://cdn.example/bg.png", "image/png", "secret of another time", OLD),
+  redirect("https://cdn.example/moved", "/target.png"),
+  image("https://cdn.example/target.png"),
+  response(
+    "https://cdn.example/film.m3u8",
+    "application/x-mpegurl",
+    "#EXTM3U\n#EXT-X-TARGETDURATION:2\n#EXTINF:2,\n1.ts\n#EXT-X-ENDLIST\n",
+  ),
+  response("https://cdn.example/1.ts", "video/mp2t", "segment"),
+  page("https://maps.example/embed", `<img src="tile.png">`),
+  image("https://maps.example/tile.png"),
+  image("https://cdn.example/listed.png"),
+  response("https://cdn.example/withdrawn.png", "image/png", "secret picture"),
+  page("https://other.example/page", "secret page"),
+  page("https://secretclub.example/", "secret page with a similar name"),
+  redirect("https://club.example/out", "https://other.example/page"),
+  list("https://club.example/out", ["https://other.example/page", "https://cdn.example/secret.png"]),
+  revisit("https://club.example/twin", "https://secret.example/same", "<title>Twin</title>the same text"),
+  revisit("https://club.example/twin2", "https://secret.example/same", "<title>Twin</title>the same text"),
+  revisit("https://club.example/hollow", "https://club.example/secret-withdrawn", "secret text"),
+  revisit("https://club.example/old", "https://club.example/old", "<title>Old</title>"),
+  page("https://youth.club.example/team/a", "<title>Team</title>"),
+  page("https://youth.club.example/team2", "<title>Second team</title>"),
+];
+
+let node: TestNode;
+let archive: NodeArchive;
+const run = (...args: string[]) => runCommandInProcess(...args, "--data", node.dataDir);
+const download = (query: string, collection = "default") =>
+  fetch(`${node.webUrl}/api/v1/collections/${collection}/wacz?${query}`);
+
+beforeAll(async () => {
+  node = await startTestNode({ web: true });
+  archive = new NodeArchive(node);
+  await archive.upload(gzipEach(RECORDS));
+  for (const url of ["https://club.example/secret-withdrawn", "https://cdn.example/withdrawn.png"])
+    expect(await run("withdraw-page", url, "--collection", "default", "--reason", "test", "--yes")).toMatchObject({
+      exitCode: 0,
+    });
+});
+afterAll(async () => {
+  await archive[Symbol.asyncDispose]();
+  await node.stop();
+});
+
+async function packageOf(query: string) {
+  const answer = await download(query);
+  expect(answer.status).toBe(200);
+  const bytes = Buffer.from(await answer.arrayBuffer());
+  await using folder = await tempDir("site-wacz");
+  await writeFile(join(folder.path, "a.wacz"), bytes);
+  const { stdout } = await promisify(execFile)("python3", ["-c", READ, join(folder.path, "a.wacz")]);
+  const files = JSON.parse(stdout) as Record<string, string>;
+  const keys = files["indexes/index.cdx.gz"]?.match(/^\S+ \d{4}/gm);
+  return { bytes, files, keys, description: JSON.parse(files["datapackage.json"] ?? "") as unknown };
+}
+
+test("a site comes with its resources and originals, and without other or hidden content", async () => {
+  const { bytes, files, keys, description } = await packageOf("site=www.club.example&from=1+May+2024");
+  expect(keys).toEqual([
+    "example,cdn)/1.ts 2024",
+    "example,cdn)/a.css 2019",
+    "example,cdn)/api?__wb_method=post&id=7 2024",
+    ...["b.css", "bg.png", "film.m3u8", "listed.png", "moved", "referred.png", "shared.png", "target.png"].map(
+      (name) => `example,cdn)/${name} 2024`,
+    ),
+    "example,club)/ 2024",
+    "example,club)/old 2019",
+    ...["old", "out", "twin", "twin2"].map((name) => `example,club)/${name} 2024`),
+    "example,club,youth)/team/a 2024",
+    "example,club,youth)/team2 2024",
+    "example,maps)/embed 2024",
+    "example,maps)/tile.png 2024",
+  ]);
+  expect(Object.values(files).join()).not.toContain("secret");
+  expect(files["pages/pages.jsonl"]).toContain('"title": "Twin"');
+  expect(files["pages/pages.jsonl"]).not.toContain("maps.example");
+  expect(description).toMatchObject({
+    selection: { site: "club.example", from: "20240501000000" },
+    complete: false,
+    revisitsWithoutOriginal: { count: 1, first: [{ url: "https://club.example/hollow" }] },
+  });
+
+  await run("collection", "add", "copy");
+  await archive.uploadWacz(bytes, "copy");
+  for (const name of ["twin", "twin2"])
+    expect((await archive.get(`/copy/2024id_/https://club.example/${name}`)).text).toBe(
+      "<title>Twin</title>the same text",
+    );
+  expect(await archive.cdx("https://cdn.example/api?__wb_method=post&id=7", "copy")).toHaveLength(1);
+});
+
+test.each([
+  ["site=youth.club.example/team/", ["example,club,youth)/team/a 2024"]],
+  ["site=club.example&to=2019", ["example,club)/old 2019"]],
+  [
+    "to=2019",
+    [
+      "example,cdn)/a.css 2019",
+      "example,cdn)/b.css 2024",
+      "example,cdn)/bg.png 2019",
+      "example,club)/old 2019",
+      "example,secret)/same 2019",
+    ],
+  ],
+])("%s selects its captures", async (query, expected) => {
+  expect(await packageOf(query)).toMatchObject({ keys: expected, description: { complete: true } });
+});
+
+test.each([
+  ["site=", 400],
+  ["site=a+b", 400],
+  ["site=club.example&from=yesterday", 400],
+  ["from=2024&to=2019", 400],
+  ["site=unknown.example", 404],
+  ["site=club.example/secret-withdrawn", 404],
+])("%s is refused", async (query, status) => {
+  expect((await download(query)).status).toBe(status);
+});
+
+test("the site's page offers the file", async () => {
+  await expect
+    .poll(async () => (await fetch(`${node.webUrl}/_site?collection=default&host=club.example`)).text(), {
+      timeout: 30_000,
+    })
+    .toContain('action="/api/v1/collections/default/wacz"');
+});
+
+test("a refused command leaves no file", async () => {
+  await using folder = await tempDir("site-wacz");
+  const result = await run("export-wacz", "--site", "unknown.example", "--output", join(folder.path, "a.wacz"));
+  expect(result.stderr).toContain("shows no capture of this site");
+  expect(result.exitCode).not.toBe(0);
+  expect(await readdir(folder.path)).toEqual([]);
+});
+
+test("a withdrawal aborts a running download", async () => {
+  await run("collection", "add", "large");
+  const film = (at: number) =>
+    warcRecord({
+      uri: `https://large.example/${at}`,
+      block: httpResponse({ headers: { "Content-Type": "video/mp4" }, body: randomBytes(8 * 1024 ** 2) }),
+    });
+  await archive.upload(Buffer.concat([0, 1, 2, 3].map(film)), "large");
+  const answer = await download("site=large.example", "large");
+  expect(answer.status).toBe(200);
+  await run("withdraw-page", "https://large.example/3", "--collection", "large", "--reason", "test", "--yes");
+  await expect(answer.arrayBuffer()).rejects.toThrow("terminated");
+});
