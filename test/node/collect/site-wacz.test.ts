@@ -129,7 +129,7 @@ beforeAll(async () => {
   archive = new NodeArchive(node);
   await archive.upload(gzipEach(RECORDS));
   for (const url of ["https://club.example/secret-withdrawn", "https://cdn.example/withdrawn.png"])
-    expect(await run("withdraw-page", url, "--collection", "default", "--reason", "test", "--yes")).toMatchObject({
+    expect(await run("withdraw-page", url, "--collection", "default", "--reason", "test")).toMatchObject({
       exitCode: 0,
     });
 });
@@ -239,6 +239,6 @@ test("a withdrawal aborts a running download", async () => {
   await archive.upload(Buffer.concat([0, 1, 2, 3].map(film)), "large");
   const answer = await download("site=large.example", "large");
   expect(answer.status).toBe(200);
-  await run("withdraw-page", "https://large.example/3", "--collection", "large", "--reason", "test", "--yes");
+  await run("withdraw-page", "https://large.example/3", "--collection", "large", "--reason", "test");
   await expect(answer.arrayBuffer()).rejects.toThrow("terminated");
 });

@@ -1,15 +1,19 @@
 /** Lists the captures that a crawler wrote shortly after some pages of a file, without reading the rest of a large file. */
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
+import { epochSecondsOf } from "../../model/captures/timestamp.ts";
 
 /** Captures after each page. Several tabs write into one file, and few pages make more than 200 requests. */
 const FOLLOWING = 1_000;
 
-/** @param offsets - of the pages in the file */
+/** Browsers have long left a page by then. Files that were merged have captures of different years side by side. */
+const FOLLOWING_SECONDS = 3_600;
+
+/** @param pages - of this file */
 export async function* followingCaptures(
   index: Pick<CaptureIndex, "read">,
   file: { readonly collection: string; readonly hash: string },
-  offsets: readonly number[],
+  pages: readonly StoredCapture[],
   signal: AbortSignal,
 ): AsyncGenerator<StoredCapture, void> {
   const blob = await index.read("blob", file, signal);
@@ -19,7 +23,9 @@ export async function* followingCaptures(
   /** The rows before this one have been listed. */
   let done = 0;
   let low = 0;
-  for (const offset of offsets.toSorted((a, b) => a - b)) {
+  const hourOf = ({ timestamp }: StoredCapture) => Math.floor(epochSecondsOf(timestamp) / FOLLOWING_SECONDS);
+  const hours = new Set(pages.flatMap((page) => [hourOf(page), hourOf(page) + 1]));
+  for (const offset of pages.map(({ place }) => place.offset).sort((a, b) => a - b)) {
     for (let high = blob.captures; low < high && done < blob.captures; ) {
       const middle = Math.floor((low + high) / 2);
       const [row] = await read(middle, 1);
@@ -28,6 +34,7 @@ export async function* followingCaptures(
     }
     const start = Math.max(done, low);
     done = low + FOLLOWING;
-    if (start < Math.min(done, blob.captures)) yield* await read(start, done - start);
+    if (start < Math.min(done, blob.captures))
+      yield* (await read(start, done - start)).filter((one) => hours.has(hourOf(one)));
   }
 }

@@ -135,7 +135,11 @@ export class NeededCaptures {
     return kind === "frame" || !isPage;
   }
 
-  async #referencesFrom(capture: StoredCapture, { kind, source }: Reference, at: string): Promise<readonly Reference[]> {
+  async #referencesFrom(
+    capture: StoredCapture,
+    { kind, source }: Reference,
+    at: string,
+  ): Promise<readonly Reference[]> {
     const target = targetOf(capture);
     if (target !== undefined) return [{ url: target, kind, source }];
     this.#followed.set(recordKey(capture), at.slice(0, PERIOD_DIGITS));
@@ -232,13 +236,8 @@ export class NeededCaptures {
   /** Finds what no list names: requests with a body, and all requests of crawlers that write no lists. */
   async *#requestedIn(hash: string, pages: readonly StoredCapture[]): AsyncGenerator<StoredCapture, void> {
     const { scope, site, signal } = this.#search;
-    const offsets = pages.map(({ place }) => place.offset);
-    for await (const capture of followingCaptures(
-      this.#parts.index,
-      { collection: scope.name, hash },
-      offsets,
-      signal,
-    )) {
+    const file = { collection: scope.name, hash };
+    for await (const capture of followingCaptures(this.#parts.index, file, pages, signal)) {
       const isCandidate = /^(?:response|revisit)$/.test(capture.type) && !this.#followed.has(recordKey(capture));
       if (!isCandidate || site.has(capture.url) || !isVisible(scope, capture)) continue;
       const kind = this.#kindOfRequest(capture, (await this.#requestOf(capture)) ?? []);
