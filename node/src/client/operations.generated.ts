@@ -482,6 +482,10 @@ export type Operations = {
   "unknown-files-dismiss": { input: Record<string, never>; result: { dismissed: number } };
   /** Import the unknown files into a private collection. */
   "unknown-files-import": { input: { collection?: string }; result: { collection: string; imported: number; failed: ReadonlyArray<string> } };
+  /** The next part of a report, export or list of seeds that the caller has opened. */
+  "wacz-read": { input: { id: string }; result: string | null };
+  /** Start an export of a site or a period as a WACZ file. */
+  "wacz-start": { input: { collection: string; site?: string; from?: string; to?: string }; result: string };
   /** End a warning that lasts until an administrator has dealt with it. */
   "warning-dismiss": { input: { code: "restore-in-doubt" | "identity-replaced" }; result: { isDismissed: boolean } };
   /** Create a watch, and check it for the first time. */

@@ -3804,6 +3804,11 @@ export interface Texts {
       readonly openOf: (day: string) => string;
       readonly mayDiffer: string;
       readonly permalink: string;
+      readonly download: string;
+      readonly downloadHint: string;
+      readonly downloadFrom: string;
+      readonly downloadTo: string;
+      readonly downloadFile: string;
       readonly creator: string;
       readonly subjects: string;
       readonly language: string;
