@@ -32,13 +32,13 @@ const redirect =
   (_request, response) =>
     response.writeHead(302, { location }).end();
 
-/** The status of each archived address that the page loads. */
+/** The status of each path that the page loads. */
 async function loadedAt(browser: Browser, address: string): Promise<Record<string, number>> {
   await using context = await browser.newContext();
   const loaded: Record<string, number> = {};
   context.on("response", (response) => {
-    const url = /\/(http:\/\/127\.0\.0\.[234].*)/.exec(response.url())?.[1];
-    if (url !== undefined && !url.endsWith("favicon.ico")) loaded[url] = response.status();
+    const { pathname } = new URL(response.url());
+    if (!/^\/(?:\.archivestream|default|favicon)/.test(pathname)) loaded[pathname] = response.status();
   });
   await (await context.newPage()).goto(address, { waitUntil: "networkidle" });
   return loaded;
@@ -118,12 +118,8 @@ test.skipIf(tools === undefined || !hasBrowser())("a site replays alone", { time
   const browser = open.use(await openBrowser());
   const shown = await loadedAt(browser, `${here.webUrl}/default/${second}/${site.url}/`);
   for (const name of ["more.css", "f.woff2", "bg.svg", "target.svg", "small.svg", "framed.svg", "data", "scripted.svg"])
-    expect(shown[`${cdn.url}/${name}`], name).toBe(200);
+    expect(shown[`/${name}`], name).toBe(200);
   const copied = await loadedAt(browser, `${there.webUrl}/default/${second}/${site.url}/`);
   // The prefetched page is that of another site.
-  const withoutOther = (all: object) =>
-    Object.entries(all)
-      .filter(([url]) => !url.startsWith(other.url))
-      .sort();
-  expect(withoutOther(copied)).toEqual(withoutOther(shown));
+  expect({ ...copied, "/linked": 0 }).toEqual({ ...shown, "/linked": 0 });
 });

@@ -12,6 +12,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { NodeArchive } from "../../testkit/clients/uploads.ts";
 import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
+import { PUBLIC_PLACES, revisitText, revisitUrl, startRevisitArchive } from "../../testkit/nodes/revisit-archive.ts";
 import type { TestNode } from "../../testkit/nodes/test-node.ts";
 import { exchangeRecords, gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
@@ -118,28 +119,38 @@ const RECORDS = [
   page("https://youth.club.example/team2", "<title>Second team</title>"),
 ];
 
+const kept = new AsyncDisposableStack();
 let node: TestNode;
 let archive: NodeArchive;
 const run = (...args: string[]) => runCommandInProcess(...args, "--data", node.dataDir);
-const download = (query: string, collection = "default") =>
-  fetch(`${node.webUrl}/api/v1/collections/${collection}/wacz?${query}`);
+const download = (query: string, collection = "default", headers: Record<string, string> = {}) =>
+  fetch(`${node.webUrl}/api/v1/collections/${collection}/wacz?${query}`, { headers });
 
 beforeAll(async () => {
-  node = await startTestNode({ web: true });
-  archive = new NodeArchive(node);
+  const config = join(kept.use(await tempDir("site-wacz")).path, "config.json");
+  const ruled = {
+    name: "ruled",
+    access: "Public",
+    embargoSeconds: 86_400,
+    exclude: ["https://cdn.example/hidden.png"],
+  };
+  await writeFile(
+    config,
+    JSON.stringify({ collections: [{ ...ruled, name: "default", embargoSeconds: 0, exclude: [] }, ruled] }),
+  );
+  node = kept.use(await startTestNode({ web: true, args: ["--config", config] }));
+  archive = kept.use(new NodeArchive(node));
   await archive.upload(gzipEach(RECORDS));
   for (const url of ["https://club.example/secret-withdrawn", "https://cdn.example/withdrawn.png"])
     expect(await run("withdraw-page", url, "--collection", "default", "--reason", "test")).toMatchObject({
       exitCode: 0,
     });
 });
-afterAll(async () => {
-  await archive[Symbol.asyncDispose]();
-  await node.stop();
-});
+afterAll(() => kept.disposeAsync());
 
-async function packageOf(query: string) {
-  const answer = await download(query);
+const packageOf = async (...wanted: Parameters<typeof download>) => unpacked(await download(...wanted));
+
+async function unpacked(answer: Response) {
   expect(answer.status).toBe(200);
   const bytes = Buffer.from(await answer.arrayBuffer());
   await using folder = await tempDir("site-wacz");
@@ -241,4 +252,30 @@ test("a withdrawal aborts a running download", async () => {
   expect(answer.status).toBe(200);
   await run("withdraw-page", "https://large.example/3", "--collection", "large", "--reason", "test");
   await expect(answer.arrayBuffer()).rejects.toThrow("terminated");
+});
+
+test("excluded and embargoed captures stay out, and such a collection needs the token", async () => {
+  const today = new Date().toISOString().replace(/\.\d+/, "");
+  const records = [
+    page("https://club.example/", `<img src="//cdn.example/hidden.png"><img src="//cdn.example/new.png">`),
+    page("https://club.example/news", "news", today),
+    image("https://cdn.example/hidden.png"),
+    image("https://cdn.example/new.png", today),
+  ];
+  await archive.upload(gzipEach(records), "ruled");
+  expect((await download("site=club.example", "ruled")).status).toBe(401);
+  const headers = { authorization: `Bearer ${node.token}` };
+  const { keys } = await packageOf("site=club.example", "ruled", headers);
+  expect(keys).toEqual(["example,club)/ 2024"]);
+});
+
+test("originals come from files of any format, and from the collections that the caller may read", async () => {
+  await using open = new AsyncDisposableStack();
+  const { webUrl } = await startRevisitArchive(open);
+  const { files, description } = await unpacked(await fetch(`${webUrl}/api/v1/collections/default/wacz?from=202606`));
+  for (const place of PUBLIC_PLACES) expect(files["archive/site.warc.gz"]).toContain(revisitText(place));
+  const lacking = ["excluded", "nowhere", "private"] as const;
+  for (const place of lacking) expect(files["archive/site.warc.gz"]).not.toContain(revisitText(place));
+  const first = lacking.map((place) => ({ url: revisitUrl(place) }));
+  expect(description).toMatchObject({ revisitsWithoutOriginal: { first } });
 });

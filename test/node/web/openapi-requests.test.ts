@@ -61,6 +61,7 @@ async function settings(node: ArchiveNodeProcess): Promise<string> {
     "GET /api/v1/search",
     "GET /api/v1/search/export",
     // No schema can describe a valid URL, or a time range that does not end before it begins.
+    "GET /api/v1/collections/{name}/wacz",
     "POST /api/v1/collections/{name}/withdrawn-pages",
     "GET /api/v1/collections/{name}/withdrawn-pages/preview",
     "POST /api/v1/federation/withdrawals",
