@@ -121,9 +121,10 @@ export class SiteWarc {
     await using opened = await this.#open(original);
     const { block, headers, contentType = "application/octet-stream" } = opened.record;
     const ofOriginal = stored.http?.headers ?? [["Content-Type", contentType] as const];
-    const isOwn = own.http !== undefined && own.http.status === revisit.status;
-    const head = headBytes(isOwn ? own.http.startLine : (stored.http?.startLine ?? "HTTP/1.1 200 OK"), [
-      ...(isOwn ? without(own.http.headers, OF_CODING) : only(ofOriginal, /^content-type$/i)),
+    // A revisit with status 304 has no head that fits the content.
+    const http = own.http?.status === revisit.status ? own.http : undefined;
+    const head = headBytes((http ?? stored.http)?.startLine ?? "HTTP/1.1 200 OK", [
+      ...(http ? without(http.headers, OF_CODING) : only(ofOriginal, /^content-type$/i)),
       ...only(ofOriginal, OF_CODING),
     ]);
     const fields: readonly HeaderField[] = [
