@@ -5,7 +5,7 @@
  * @module-tag system
  */
 import { execFile } from "node:child_process";
-import { readFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
@@ -14,10 +14,12 @@ import type { Browser } from "playwright-core";
 import { expect, test } from "vitest";
 import { hasBrowser, openBrowser } from "../testkit/clients/browser.ts";
 import { runCommandInProcess } from "../testkit/clients/node-command.ts";
+import { sendNodeCommand } from "../testkit/clients/running-node.ts";
 import { NodeArchive } from "../testkit/clients/uploads.ts";
 import { startArchiveNode } from "../testkit/nodes/archive-node-process.ts";
 import { type SiteHandler, startWebsite } from "../testkit/servers/website.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
+import { waitUntil } from "../testkit/wait-until.ts";
 import { PYTHON_PINS, pythonEnv } from "./python-env.ts";
 
 const tools = await pythonEnv(PYTHON_PINS.wacz).catch(() => undefined);
@@ -66,7 +68,7 @@ test.skipIf(tools === undefined || !hasBrowser())("a site replays alone", { time
   const other = open.use(
     await startWebsite(
       {
-        "/neighbourpage": `<title>neighbourword</title><link rel="stylesheet" href="${cdn.url}/main.css"><h1>neighbourword</h1><img src="${cdn.url}/neighbourpicture.svg"><script>0</script>`,
+        "/neighbourpage": `<title>neighbourword</title><link rel="stylesheet" href="${cdn.url}/main.css"><h1>neighbourword</h1><img src="${cdn.url}/neighbourpicture.svg"><a href="/linked">More</a>`,
         "/linked": "<h1>neighbourword, linked</h1>",
       },
       "127.0.0.4",
@@ -95,13 +97,21 @@ test.skipIf(tools === undefined || !hasBrowser())("a site replays alone", { time
     const { exitCode, stderr } = await runCommandInProcess(...args, "--data", here.dataDir);
     expect(exitCode, stderr).toBe(0);
   };
-  await run("crawl", `${other.url}/neighbourpage`, `${other.url}/linked`, "--delay", "0", "--browser");
-  await run("crawl", `${site.url}/`, "--delay", "0", "--browser");
+  const { path: cwd } = open.use(await tempDir("site-wacz"));
+  // One file gets both sites. A crawl reaches only the private addresses of its seeds, so the third host is one too.
+  await writeFile(join(cwd, "seeds.txt"), `${site.url}/\n${other.url}/neighbourpage\n${cdn.url}/neighbour.svg\n`);
+  await run("crawl", "--list", join(cwd, "seeds.txt"), "--delay", "0", "--browser", "--scope", "host");
   await delay(1_100);
   const second = new Date().toISOString().replace(/\D/g, "").slice(0, 14);
-  await run("crawl", `${site.url}/`, "--delay", "0", "--browser");
+  const { id = "" } = (await sendNodeCommand(here.dataDir, "crawl-list", {}))[0] ?? {};
+  const repeatedMs = Date.now();
+  await run("crawl", "repeat", id, "--only-changes");
+  const hasEnded = async () => {
+    const { begunMs = 0, isOver } = await sendNodeCommand(here.dataDir, "crawl-status", { id });
+    return begunMs >= repeatedMs && isOver;
+  };
+  await waitUntil("the second run to end", hasEnded, { deadlineMs: 180_000 });
 
-  const { path: cwd } = open.use(await tempDir("site-wacz"));
   await run("export-wacz", "--site", "127.0.0.2", "--from", second, "--output", join(cwd, "site.wacz"));
   const tool = async (name: string, ...args: string[]) =>
     (await promisify(execFile)(join(tools?.bin ?? "", name), args, { cwd })).stdout;

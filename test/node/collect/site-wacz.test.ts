@@ -85,7 +85,7 @@ const RECORDS = [
     <video src="//cdn.example/film.m3u8"></video><iframe src="//maps.example/embed"></iframe>
     <img src="//cdn.example/withdrawn.png"><img src="//other.example/page"><img src="//cdn.example/shared.png">`,
   ),
-  list("https://club.example/", ["https://cdn.example/listed.png"]),
+  list("https://club.example/", ["https://cdn.example/listed.png", "https://other.example/page"]),
   ...requested("https://cdn.example/referred.png", { Referer: "https://club.example/" }),
   ...requested("https://cdn.example/shared.png", { Referer: "https://secret.example/", Cookie: "secret" }),
   ...requested("https://cdn.example/secret.png", { Referer: "https://secret.example/" }),

@@ -49,7 +49,7 @@ interface Content extends NamedResources {
 
 interface Reference {
   readonly url: string;
-  /** `frame`: it may be a page. `loaded`: it may be one, unless its request shows that the browser went there. */
+  /** `frame`: it may be a page. `loaded`: it may be one if its request came from inside a page. */
   readonly kind: "resource" | "frame" | "loaded";
   readonly source?: LinkSource | undefined;
   /** Set if the capture is known. */
@@ -127,12 +127,14 @@ export class NeededCaptures {
 
   /** False for a page that the reference only leads to. */
   async #isEmbedded(capture: StoredCapture, { kind, source }: Reference): Promise<boolean> {
-    const isRedirect = capture.redirect !== undefined;
-    const content = isRedirect ? undefined : await this.#contentOf(capture, source);
+    if (capture.redirect !== undefined) return true;
+    const content = await this.#contentOf(capture, source);
     const { mime, status = 200 } = content ?? capture;
     const isPage = status < 300 && (isHtml(mime) || isDocument(mime));
-    if (kind === "loaded" && (isPage || isRedirect)) return !isNavigation(await this.#requestOf(capture));
-    return kind === "frame" || !isPage;
+    if (!isPage || kind !== "loaded") return !isPage || kind === "frame";
+    // A list also has the pages that the browser prefetched or went to.
+    const request = (await this.#requestOf(capture)) ?? [];
+    return (fieldOf(request, "sec-fetch-dest") ?? fieldOf(request, "referer")) !== undefined && !isNavigation(request);
   }
 
   async #referencesFrom(
@@ -308,7 +310,7 @@ function referencesIn({ urls, frames, source }: NamedResources = { urls: [] }): 
 }
 
 /** Whether a browser opened the address as a page of its own, or prepared to. */
-function isNavigation(request: readonly HeaderField[] = []): boolean {
+function isNavigation(request: readonly HeaderField[]): boolean {
   const purpose = fieldOf(request, "sec-purpose") ?? fieldOf(request, "purpose") ?? "";
   const isPrefetchedPage = /prefetch/.test(purpose) && /text\/html/.test(fieldOf(request, "accept") ?? "");
   return fieldOf(request, "sec-fetch-dest") === "document" || isPrefetchedPage;
