@@ -133,8 +133,7 @@ export class NeededCaptures {
     const isPage = status < 300 && (isHtml(mime) || isDocument(mime));
     if (!isPage || kind !== "loaded") return !isPage || kind === "frame";
     // A list also has the pages that the browser prefetched or went to.
-    const request = (await this.#requestOf(capture)) ?? [];
-    return (fieldOf(request, "sec-fetch-dest") ?? fieldOf(request, "referer")) !== undefined && !isNavigation(request);
+    return isFromInsidePage((await this.#requestOf(capture)) ?? []);
   }
 
   async #referencesFrom(
@@ -314,4 +313,13 @@ function isNavigation(request: readonly HeaderField[]): boolean {
   const purpose = fieldOf(request, "sec-purpose") ?? fieldOf(request, "purpose") ?? "";
   const isPrefetchedPage = /prefetch/.test(purpose) && /text\/html/.test(fieldOf(request, "accept") ?? "");
   return fieldOf(request, "sec-fetch-dest") === "document" || isPrefetchedPage;
+}
+
+/**
+ * Browsers send `Sec-Fetch-Dest` only to secure origins. A crawler that follows a link sends a `Referer` too, but unlike a
+ * browser it asks for no language.
+ */
+function isFromInsidePage(request: readonly HeaderField[]): boolean {
+  const has = (name: string): boolean => fieldOf(request, name) !== undefined;
+  return (has("sec-fetch-dest") || (has("referer") && has("accept-language"))) && !isNavigation(request);
 }

@@ -28,7 +28,10 @@ export function rememberingKeys(index: CaptureReader): CaptureReader {
   return {
     async *scan(collection, range, signal) {
       const all = range.keyTo === undefined ? await rowsOf(collection, range, signal) : undefined;
-      if (all === undefined || all.length > MAX_ROWS_OF_KEY) return yield* index.scan(collection, range, signal);
+      if (all === undefined || all.length > MAX_ROWS_OF_KEY) {
+        yield* index.scan(collection, range, signal);
+        return;
+      }
       const { timeFrom = "", timeTo = ":" } = range;
       const found = all.filter(({ timestamp }) => timestamp >= timeFrom && timestamp <= timeTo);
       if (found.length > 0) yield range.descending ? found.reverse() : found;
