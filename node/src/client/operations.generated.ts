@@ -197,7 +197,7 @@ export type Operations = {
   /** The next part of a report, export or list of seeds that the caller has opened. */
   "export-read": { input: { id: string }; result: string | null };
   /** Start an export of a collection, or of what a search finds, as JSON Lines. */
-  "export-start": { input: { rows: "captures" | "texts" | "links"; collections: ReadonlyArray<string>; q?: string; from?: string; to?: string; sort?: "newest" | "oldest" }; result: string };
+  "export-start": { input: { rows: "captures" | "texts" | "links"; collections: ReadonlyArray<string>; q?: string; from?: string; to?: string; sort?: "newest" | "oldest"; scope?: "federation" | "local" }; result: string };
   /** The files of a collection, newest first. */
   "file-list": { input: { collection: string; limit?: number; after?: string }; result: { files: ReadonlyArray<{ hash: string; filename?: string; size: number; state: "captured" | "searchable" | "failed"; captures: number; receivedAt: string }>; next?: string } };
   /** Write the marker into the configured folder of backups or files. */

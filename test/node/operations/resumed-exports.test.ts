@@ -5,7 +5,7 @@
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readdir, readFile, stat } from "node:fs/promises";
+import { readdir, readFile, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { gunzipSync } from "node:zlib";
@@ -145,6 +145,54 @@ test.each([
   const lines = await text(child.stdout);
   expect([await exitCode, lines.includes(`"url":"${page}"`)]).toEqual([code, isPrinted]);
   expect(lines.slice(lines.lastIndexOf('{"kind":"end"')).includes('"code":"withdrawn"')).toBe(isPrinted);
+});
+
+/** Withdraws a file of a new node while the command waits, after its first rows, for a reader of its output. */
+async function withdrawnMeanwhile(files: readonly (readonly [string, Buffer])[], withdrawn: readonly [string, Buffer]) {
+  await using temporary = await tempDir("withdrawn-meanwhile");
+  const config = join(temporary.path, "config.json");
+  const collections = ["default", "other"].map((name) => ({ name, access: "Public", embargoSeconds: 0, exclude: [] }));
+  await writeFile(config, JSON.stringify({ collections }));
+  await using own = await startArchiveNode({ args: ["--config", config] });
+  await using archive = new NodeArchive(own);
+  for (const [collection, bytes] of [...files, withdrawn])
+    expect((await archive.upload(bytes, collection)).status).toBe(201);
+  const { child, exitCode } = start(...onFolder(own));
+  await once(child.stdout, "readable");
+  expect((await archive.withdraw(sha256Of(withdrawn[1]), withdrawn[0])).status).toBe(204);
+  const lines = (await text(child.stdout)).trimEnd().split("\n");
+  expect([await exitCode, lines.at(-1)]).toEqual([1, expect.stringContaining('"code":"withdrawn"')]);
+  return lines;
+}
+
+const LONG_PAGE = `<html>${LINKS.map((link) => link.replace("x", "x".repeat(1_500))).join("")}`;
+const LATER = Buffer.concat([0, 1, 2, 3].map((at) => pageRecord(`http://b.example/${at}`, LONG_PAGE)));
+
+test("the withdrawal of an original in another collection is noticed", SLOW, async () => {
+  const lines = await withdrawnMeanwhile([["default", Buffer.concat([REVISIT, LATER])]], ["other", ORIGINAL]);
+  expect(lines[0]).toContain("Secret");
+});
+
+test("so is that of an original whose place an older capture takes", SLOW, async () => {
+  const older = warcRecord({ uri, date: "2019-01-01T00:00:00Z", block: httpResponse({ body: "<html>No links" }) });
+  const notModified = warcRecord({
+    type: "revisit",
+    uri,
+    date: "2021-01-01T00:00:00Z",
+    contentType: "application/http; msgtype=response",
+    block: httpResponse({ status: 304, body: "" }),
+  });
+  const files = [
+    ["other", older],
+    ["default", Buffer.concat([notModified, LATER])],
+  ] as const;
+  expect((await withdrawnMeanwhile(files, ["other", ORIGINAL]))[0]).toContain("Secret");
+});
+
+test("no row is repeated if the record of the cursor is withdrawn", SLOW, async () => {
+  const long = pageRecord(`${uri}#${"x".repeat(1_900)}`, `${LONG_PAGE}${LONG_PAGE.replaceAll("xx", "yy")}`);
+  const lines = await withdrawnMeanwhile([["default", pageRecord(uri, BODY)]], ["default", long]);
+  expect(lines.filter((line) => line.includes("Secret"))).toHaveLength(1);
 });
 
 test.each(["39c6209b", LAST_RELEASE])("the node of %s exports everything, and refuses a part", SLOW, async (commit) => {

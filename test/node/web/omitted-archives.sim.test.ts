@@ -30,6 +30,10 @@ test("a peer with hits is named in the last line, on the page and by the command
 
   expect(await endOf("moss")).toEqual({ kind: "end", complete: true, rows: 1, problems: [] });
   expect(await page("moss")).not.toContain("leave out the results");
+  expect(await endOf("fern&scope=local")).toEqual({ kind: "end", complete: true, rows: 0, problems: [] });
+  expect(await page("moss&scope=local")).toContain("/api/v1/search/export?q=moss&amp;scope=local");
+  const local = await runCommandInProcess("export", "--query", "fern", "--local", "--data", here.node.dataDir);
+  expect([local.exitCode, local.stderr]).toEqual([0, ""]);
   await peer.node.stop();
   expect(await endOf("fern")).toMatchObject({ complete: true, omittedArchives: [{ hasMatches: null }] });
 });

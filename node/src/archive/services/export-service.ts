@@ -22,11 +22,16 @@ interface CaptureRow extends StoredRecord {
   readonly digest: string | null;
   readonly redirect: string | null;
   /** Only of a revisit: the record with its content; `null` if the caller can read none. */
-  readonly original?: StoredRecord | null;
+  readonly original?: (StoredRecord & { readonly digest: string | null }) | null;
   readonly host: string | null;
 }
 
-interface TextRow extends NamedCapture {
+interface ContentRow extends NamedCapture {
+  /** Only of a revisit: the digest of the record that supplied the content. */
+  readonly originalDigest?: string | null;
+}
+
+interface TextRow extends ContentRow {
   readonly kind: "text";
   readonly status: number;
   readonly mime: string;
@@ -37,7 +42,7 @@ interface TextRow extends NamedCapture {
   readonly hiddenText: string;
 }
 
-interface LinkRow extends NamedCapture {
+interface LinkRow extends ContentRow {
   readonly kind: "link";
   readonly relation: "page" | "resource" | "redirect";
   readonly target: string;
@@ -78,6 +83,8 @@ export type ExportedSearch = Pick<SearchRequest, "q" | "collections" | "from" | 
 
 export interface ExportBatch {
   readonly rows: readonly ExportRow[];
+  /** The collections whose originals the rows use, each with the `confirm` of `ReadableCollections`. */
+  readonly originalsIn?: ReadonlyMap<string, () => void>;
   /** The search did not find all of its matches. */
   readonly lacksMatches?: boolean;
   /** Set if quoted words or prefixes were matched by their stems in some pages. */

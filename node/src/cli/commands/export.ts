@@ -26,6 +26,7 @@ const EXPORT = {
     "--to TIME": "Only captures up to this time.",
     "--after CURSOR": "Without `--query`: continue after the row with this `cursor`.",
     "--sort ORDER": "With `--query`: `newest` or `oldest`. Default: no particular order.",
+    "--local": "With `--query`: do not ask peers whether they have hits.",
     "--rows KIND": "`captures`, `texts` or `links`. Default: `captures`.",
     "--output FILE": "Write this file, compressed if its name ends in `.gz`. Default: standard output.",
   },
@@ -70,7 +71,7 @@ async function exportSearch(q: string, input: Given, io: ArchiveIo): Promise<End
   if ((input.site ?? input.prefix ?? input.after) !== undefined)
     throw badUsage("--site, --prefix and --after are for a collection; in --query, write site:HOST");
   const search = { q, collections: [...input.collection], ...periodOf(input), ...orderOf(input.sort) };
-  const id = await io.call("export-start", { rows: rowsOf(input), ...search });
+  const id = await io.call("export-start", { rows: rowsOf(input), ...search, ...(input.local && { scope: "local" }) });
   let last = "";
   const parts = async function* () {
     for await (const part of partsOf(io, "export-read", id)) {

@@ -6,6 +6,7 @@ import type { ExportRow } from "../../archive/services/export-service.ts";
 import { cursorText, parseCursor } from "../../features/read/exports/cursor.ts";
 import { type EndRow, GAPS, lineOf, type Shortfall } from "../../features/read/exports/json-lines.ts";
 import type { ArchiveIo } from "../archive-command.ts";
+import { RepeatedRows } from "./repeated-rows.ts";
 import { partsUntilEnd, type Range, Retries, refuseFailed, resumedRows } from "./resumed-rows.ts";
 import { type Review, WrittenRows } from "./written-rows.ts";
 
@@ -43,10 +44,12 @@ export class CollectionExport {
   async *lines(id: string): AsyncGenerator<string, void> {
     const retries = new Retries(this.#io.signal);
     const written = new WrittenRows();
+    const repeated = new RepeatedRows();
     for await (const { text, rows, end } of resumedRows(this.#io, id, this.#range, retries)) {
-      for (const row of rows) written.add(this.#counted(row));
+      const added = rows.filter((row) => repeated.isNew(row));
+      for (const row of added) written.add(this.#counted(row));
       this.#problems = end?.problems.filter(({ code }) => code !== GAPS.code) ?? [];
-      if (text !== "") yield text;
+      if (added.length > 0) yield added.length === rows.length ? text : added.map(lineOf).join("");
     }
     const review = retries.hasRetried && this.#rows > 0 ? await this.#reviewOf(written) : undefined;
     if (review?.isAllConfirmed === false) this.#review = review;

@@ -4,19 +4,22 @@
  */
 import { hash } from "node:crypto";
 import type { ExportRow } from "../../archive/services/export-service.ts";
+import { digestKey } from "../../archive/warc/digest.ts";
 import { captureOfCursor, parseCursor } from "../../features/read/exports/cursor.ts";
 
 const captureOf = (row: ExportRow): string => captureOfCursor(row.cursor ?? "");
 
-/** The content of a revisit is that of its original, which can be withdrawn alone. */
+/** The content of a revisit is that of its original, which can be withdrawn alone, and another may then take its place. */
 function contentClaim(row: ExportRow): string | undefined {
   if (row.kind === "capture") return JSON.stringify(row);
+  if (row.kind === "gap") return undefined;
   const hasLink = row.kind === "link" && row.relation !== "redirect";
   const hasText = row.kind === "text" && `${row.title}${row.text}${row.hiddenText}` !== "";
-  return hasLink || hasText ? bodyClaim(row) : undefined;
+  return hasLink || hasText ? bodyClaim(row, row.originalDigest) : undefined;
 }
 
-const bodyClaim = (row: ExportRow): string => `body ${captureOf(row)}`;
+const bodyClaim = (row: ExportRow, originalDigest: string | null | undefined): string =>
+  `body ${captureOf(row)} ${digestKey(originalDigest ?? "-")}`;
 
 /** Claims are kept as 52 bits of their hashes, because an export can have a hundred million captures. */
 const numberOf = (claim: string): number => Number.parseInt(hash("sha256", claim).slice(0, 13), 16);
@@ -62,7 +65,7 @@ export class Review {
   confirm(present: ExportRow): void {
     if (present.kind !== "capture" || !this.#confirm(captureOf(present))) return;
     if (!this.#isOfCaptures) {
-      if (present.original !== null) this.#confirm(bodyClaim(present));
+      if (present.original !== null) this.#confirm(bodyClaim(present, present.original?.digest));
     } else if (!this.#confirm(JSON.stringify(present))) this.#changed.set(captureOf(present), present);
   }
 

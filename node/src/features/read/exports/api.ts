@@ -53,11 +53,18 @@ const sort = Type.Optional(
     description: "Orders the rows by date, as in a search. Absent: no particular order",
   }),
 );
+const scope = Type.Optional(
+  Type.Unsafe<"federation" | "local">({
+    type: "string",
+    enum: ["federation", "local"],
+    description: "`local` keeps the query from the peers, so that the last line names no omitted archives",
+  }),
+);
 const selecting = (name: keyof typeof SELECTION_TEXTS) =>
   Type.Optional(Type.String({ maxLength: 16_384, description: SELECTION_TEXTS[name] }));
 const Selection = { site: selecting("site"), prefix: selecting("prefix"), from, to, after: selecting("after") };
 const CollectionQuery = Type.Object({ ...Rows, ...Selection }, { additionalProperties: false });
-const MatchesQuery = Type.Object({ q, collection, from, to, sort, ...Rows }, { additionalProperties: false });
+const MatchesQuery = Type.Object({ q, collection, from, to, sort, scope, ...Rows }, { additionalProperties: false });
 const response = { 200: textReply("One JSON object per line, streamed", JSON_LINES), ...ProblemReplies };
 const description =
   "The last line has the `kind` `end`, and says whether the export is `complete`. If a failure or the limit for " +

@@ -38,8 +38,8 @@ export function searchExports(
   omitted: readonly OmittedArchive[],
   language: Language,
 ): Html {
-  const { q, collection, from, to, sort } = link;
-  const path = searchPath({ q, collection, from, to, sort }).replace("/search?", "/api/v1/search/export?");
+  const { q, collection, from, to, sort, scope } = link;
+  const path = searchPath({ q, collection, from, to, sort, scope }).replace("/search?", "/api/v1/search/export?");
   const names = FORMATS[language].list(omitted.map(({ name }) => name));
   const note = omitted.length === 0 ? undefined : html`<p class="facts">${TEXTS[language].omitted(names)}</p>`;
   return html`${offer("ofSearch", `${path}&`, maxRows, language)}${note}`;

@@ -92,31 +92,43 @@ async function* batchesOf(
   if (scope === undefined) throw new AccessError("COLLECTION_UNKNOWN", { collection });
   const visible = captures.filter(({ capture }) => isVisible(scope, capture));
   if (content === "captures") {
-    yield { rows: await captureRows(run, collection, visible, contents) };
+    yield confirmed(await captureBatch(run, collection, visible, contents));
     return;
   }
   // Loaded on demand, with the parsers that it needs.
   const { textRows, linkRows } = await import("./content-rows.ts");
   const rowsOf = content === "texts" ? textRows : linkRows;
-  const files = { captures: index, open: (hash: string) => integrity.open(hash) };
   for (const selected of visible) {
     const { capture, skippedRows } = selected;
     if (skippedRows === Number.POSITIVE_INFINITY) continue;
-    let confirm = (): void => {};
+    const originalsIn = new Map<string, () => void>();
+    let supplier = capture;
+    const onRecord = (opened: StoredCapture): void => {
+      supplier = opened;
+    };
+    const files = { captures: index, open: (hash: string) => integrity.open(hash), onRecord };
     const open = () =>
       openCapture(files, scope, capture, signal).catch(async (error: unknown) => {
         if (!(error instanceof ReplayError && error.code === "ORIGINAL_MISSING")) throw error;
         const readable = run.sources();
         const original = await originalOf(run, collection, capture, readable.collections);
         if (original === undefined) throw error;
-        confirm = () => readable.confirm(original.collection);
+        originalsIn.set(original.collection, () => readable.confirm(original.collection));
         return openCapture({ ...files, captures: only(original) }, openScope(collection), capture, signal);
       });
     const rows = await rowsOf({ collection, capture, open, reader, signal });
-    confirm();
-    yield { rows: withCursors(selected, rows) };
+    const marked = supplier === capture ? rows : withOriginal(supplier, rows);
+    yield confirmed({ rows: withCursors(selected, marked), originalsIn });
   }
 }
+
+function confirmed(batch: ExportBatch): ExportBatch {
+  for (const confirm of batch.originalsIn?.values() ?? []) confirm();
+  return batch;
+}
+
+const withOriginal = ({ digest }: StoredCapture, rows: readonly ExportRow[]): readonly ExportRow[] =>
+  rows.map((row) => (row.kind === "gap" ? row : { ...row, originalDigest: known(digest) }));
 
 function withCursors({ capture, record, skippedRows }: SelectedCapture, rows: readonly ExportRow[]) {
   if (record === undefined) return rows;
@@ -135,15 +147,15 @@ async function originalOf(run: Run, collection: string, revisit: StoredCapture, 
   return readableOriginal(run, await lookUpOf(run, revisit, run.signal), { collection, readable }, run.signal);
 }
 
-async function captureRows(
+async function captureBatch(
   run: Run,
   collection: string,
   captures: readonly SelectedCapture[],
   contents: EarlierContents,
-): Promise<ExportRow[]> {
+): Promise<ExportBatch> {
   const { collections: readable, confirm } = run.sources();
   const rows: ExportRow[] = [];
-  const named = new Set<string>();
+  const originalsIn = new Map<string, () => void>();
   for (const selected of captures) {
     const { capture, skippedRows } = selected;
     const earlier = contents.pass(capture);
@@ -151,15 +163,23 @@ async function captureRows(
     let original: HeldCapture | undefined;
     if (capture.type === "revisit")
       original = earlier ? { ...earlier, collection } : await originalOf(run, collection, capture, readable);
-    if (original !== undefined) named.add(original.collection);
+    const holder = original?.collection;
+    if (holder !== undefined) originalsIn.set(holder, () => confirm(holder));
     rows.push(...withCursors(selected, [captureRow(collection, capture, original)]));
   }
-  for (const name of named) confirm(name);
-  return rows;
+  return { rows, originalsIn };
 }
 
-function placeOf({ collection, url, timestamp, hash, place }: HeldCapture) {
-  return { collection, url, timestamp, file: hash, offset: place.offset, length: lengthOf(place) };
+function placeOf({ collection, url, timestamp, hash, place, digest }: HeldCapture) {
+  return {
+    collection,
+    url,
+    timestamp,
+    file: hash,
+    offset: place.offset,
+    length: lengthOf(place),
+    digest: known(digest),
+  };
 }
 
 const lengthOf = ({ length, skip }: StoredCapture["place"]): number | null =>

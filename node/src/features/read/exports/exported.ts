@@ -13,6 +13,7 @@ import type { Services } from "../../services.ts";
 import { jsonLines, type LinesOptions, type Shortfall } from "./json-lines.ts";
 import { rowLimitOf } from "./row-limit.ts";
 import { selectionOf, type TypedSelection } from "./selection.ts";
+import { UsedOriginals } from "./used-originals.ts";
 
 export interface WantedExport {
   /** A collection by its stored name, or a search. */
@@ -51,7 +52,9 @@ interface Exported extends Pick<LinesOptions, "omitted"> {
 }
 
 type Part = TypedSelection & { readonly name: string };
-type Matches = Omit<Parameters<typeof searchOf>[0], "limit" | "offset" | "scope" | "collapse">;
+type Matches = Omit<Parameters<typeof searchOf>[0], "limit" | "offset" | "scope" | "collapse"> & {
+  readonly scope?: "federation" | "local";
+};
 
 /** @throws {AccessError} */
 export async function openExport(
@@ -64,10 +67,19 @@ export async function openExport(
     "name" in of ? await exportedCollection(source, of, rows) : await exportedSearch(source, of, rows);
   const allowedRows = rowLimitOf(caller) ?? Number.POSITIVE_INFINITY;
   const maxRows = Math.min(requestedRows, allowedRows);
+  const mayRead = permissionCheck({ access, collections }, caller, currentCaller);
+  const originals = new UsedOriginals();
   return {
     fileName: `${name}-${rows}${Number.isFinite(maxRows) ? `-at-most-${maxRows}` : ""}.jsonl`,
-    lines: jsonLines(batches, { requestedRows, allowedRows, shortfalls, omitted, describe, breakOff }),
-    isAllowed: permissionCheck({ access, collections }, caller, currentCaller),
+    lines: jsonLines(originals.noting(batches), {
+      requestedRows,
+      allowedRows,
+      shortfalls,
+      omitted,
+      describe,
+      breakOff,
+    }),
+    isAllowed: async () => (await mayRead()) && originals.areAllowed(),
   };
 }
 
@@ -94,6 +106,7 @@ async function exportedSearch(source: ExportSource, matches: Matches, rows: Expo
 
 /** Asks the peers as the search itself does. The rows are valid even if that fails. */
 async function omittedBy({ reader, peerName, signal }: ExportSource, matches: Matches) {
+  if (matches.scope === "local") return {};
   const search = searchOf({ ...matches, limit: 1, offset: 0, scope: "federation", collapse: "none" }, reader);
   const response = await search.run(signal).catch(() => undefined);
   const omitted = response === undefined ? null : omittedArchives(response, peerName);

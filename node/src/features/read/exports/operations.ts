@@ -32,6 +32,9 @@ export const EXPORT_OPERATIONS = {
       from: text("With `q`: only captures from this time on"),
       to: text("With `q`: only captures up to this time, inclusive"),
       sort: Type.Optional(Type.Enum(["newest", "oldest"], { description: "With `q`: the order of the pages" })),
+      scope: Type.Optional(
+        Type.Enum(["federation", "local"], { description: "With `q`: `local` keeps the query from the peers" }),
+      ),
     }),
     output: ReportId,
     role: "reader",
