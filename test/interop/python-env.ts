@@ -24,8 +24,14 @@ export const PYTHON_PINS = {
   readers: ["warcio==1.8.1", "cdxj-indexer==1.5.0", "fastwarc==2.0.1"],
   /** A CDX server. */
   pywb: ["pywb==2.10.0"],
-  /** Clients of the Wayback Machine's CDX server, and one of WASAPI services. */
-  clients: ["waybackpy==3.0.6", "wayback==0.5.1", "cdx-toolkit==0.9.39", "py-wasapi-client==1.1.0"],
+  /** Clients of the Wayback Machine and of Memento, and one of WASAPI services. */
+  clients: [
+    "waybackpy==3.0.6",
+    "wayback==0.5.1",
+    "cdx-toolkit==0.9.39",
+    "memento-client==0.6.1",
+    "py-wasapi-client==1.1.0",
+  ],
   /** Checks WACZ files. */
   wacz: ["wacz==0.6.0"],
   /** Runs the queries of the guide to exports. */

@@ -40,6 +40,8 @@ export interface SiteToolbar {
   /** It is known that there is no earlier capture. */
   readonly isFirst: boolean;
   readonly isLast: boolean;
+  /** Time of the last working capture, if this one is an error. */
+  readonly workedAt?: string | undefined;
 }
 
 export type Compression = "br" | "gzip";

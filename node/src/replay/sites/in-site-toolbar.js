@@ -23,6 +23,7 @@ const STYLE = `
   .menu { display: none; border-top: 1px solid #8884; }
   .open .menu { display: flex; }
   p { max-height: 66px; margin: 0; padding: 4px 10px; overflow: auto; overflow-wrap: anywhere; border-top: 1px solid #8884; font-size: 13px; }
+  p a { padding: 0; text-decoration: underline; white-space: normal; }
   .framed { display: flex; align-items: center; }
   .framed p { border: 0; }
   .menu .wide { display: none; }
@@ -83,6 +84,7 @@ const toolbarTargets = () => {
     calendar: `${archive}/${collection}/*/${url}`,
     next: step("next", toolbar?.isLast),
     change: step("change", toolbar?.isLast),
+    working: toolbar?.workedAt && `${archive}/${collection}/${toolbar.workedAt}/${page.url}`,
     compare: tool("/_compare", isLoaded ? { after: time } : {}),
     cite: tool("/_cite", { time, url: page.url }),
     about: tool("/_about", { time, url: page.url }),
@@ -221,6 +223,7 @@ const showToolbar = () => {
   });
   toggle.onclick = () => toggle.setAttribute("aria-expanded", String(bar.classList.toggle("open")));
   for (const textContent of toolbarNotes(texts)) addPart(bar, "p", { textContent });
+  if (page.toolbar?.workedAt) link(addPart(bar, "p", {}), "working", { textContent: texts.lastWorking });
   const lead = () => {
     const targets = toolbarTargets();
     Object.assign(address, { textContent: targets.url, title: targets.url });

@@ -2,6 +2,7 @@
 
 import { timestampOf } from "../../model/captures/timestamp.ts";
 import { firstMoment } from "../../model/takedowns/address-in-time.ts";
+import { decodedUrl } from "./archived-url.ts";
 
 /** `2014mp_/`, `id_/` or `20140126200624123/`. `$br:chrome` chooses a remote browser, and is ignored. */
 const REPLAY = /^(\d*)(?:([a-z]+_)|\$[a-z0-9:.-]+)?\/+(.+)$/s;
@@ -14,7 +15,6 @@ const FORM = /^\*\/?\?(.*)$/s;
 const SERVICE = /^(?:cdx(?:\?|$)|timemap\/(?:link|json|cdxj)\/|timegate\/)/;
 const WITH_SCHEME = /^https?:\//i;
 const WITHOUT_SCHEME = /^(?:[a-z0-9-]+\.)+[a-z][a-z0-9-]+(?::\d+)?(?:[/?]|$)/i;
-const ENCODED = /^https?%3A(?:%2F|\/)/i;
 /** Modifiers that only pywb has, by the one that has the same effect here. */
 const MODIFIERS: Readonly<Record<string, string>> = {
   esm_: "js_",
@@ -42,7 +42,7 @@ export function ownPathOf(rest: string, time: LinkTime): string | undefined {
   const form = FORM.exec(rest)?.[1];
   if (form !== undefined) return listOfForm(new URLSearchParams(form));
   const [, from, to, listed] = LIST.exec(rest) ?? [];
-  if (listed !== undefined) return `${to === "" ? from?.slice(0, 14) : ""}*/${decoded(listed)}`;
+  if (listed !== undefined) return `${to === "" ? from?.slice(0, 14) : ""}*/${decodedUrl(listed)}`;
   return replayOf(rest, time);
 }
 
@@ -53,8 +53,10 @@ function serviceOf(rest: string): string {
 
 function replayOf(rest: string, time: LinkTime): string | undefined {
   const [, digits = "", modifier = "", url = rest] = REPLAY.exec(rest) ?? [];
-  if (digits + modifier === "") return latestOf(decoded(url));
-  return `${stampOf(digits, time)}${MODIFIERS[modifier] ?? modifier}/${decoded(url)}`;
+  if (digits + modifier === "") return latestOf(decodedUrl(url));
+  // Programs that fetch recorded bytes follow no redirect. A page needs one, or its relative links would be wrong.
+  const target = modifier === "id_" ? url : decodedUrl(url);
+  return `${stampOf(digits, time)}${MODIFIERS[modifier] ?? modifier}/${target}`;
 }
 
 function stampOf(digits: string, { meansEnd, wanted }: LinkTime): string {
@@ -82,11 +84,6 @@ function listOfForm(fields: URLSearchParams): string | undefined {
   if (url === "") return undefined;
   const isPrefix = (fields.get("matchType") ?? "exact") !== "exact" && !url.endsWith("*");
   return `*/${escaped(url)}${isPrefix ? "*" : ""}`;
-}
-
-/** Some programs encode the whole URL. */
-function decoded(url: string): string {
-  return ENCODED.test(url) ? url.replace(/%(?:3A|2F|3F|3D|26)/gi, decodeURIComponent) : url;
 }
 
 const escaped = (url: string): string => url.replace(/[^!-~]+/g, encodeURIComponent);

@@ -51,6 +51,15 @@ export interface ShownAs {
   readonly pathPrefix?: string;
   /** The page may load nothing from other collections and views. */
   readonly isConfined?: boolean;
+  /** How the request spelled its path, if recorded redirects must keep that. */
+  readonly redirectsBelow?: PathForm | undefined;
+}
+
+/** The parts of a capture's path that are neither its time nor its URL. */
+export interface PathForm {
+  readonly collection: string;
+  /** Such as `id_`, or empty. */
+  readonly modifier: string;
 }
 
 type Place = Omit<ShownAs, "purpose">;
@@ -83,12 +92,20 @@ function needOf([name]: Header, isRedirect: boolean): WantedHeader["need"] {
   return name.startsWith(PREFIX) ? "optional" : "important";
 }
 
-/** The headers of a TimeGate's redirect to a capture. */
-export function timeGateHeaders(place: Place, capture: Pick<RawCapture, "url" | "timestamp">): readonly Header[] {
+/** The headers of a TimeGate's redirect to a capture. @param links - to other captures, as far as there is room */
+export function timeGateHeaders(
+  place: Place,
+  capture: Pick<RawCapture, "url" | "timestamp">,
+  links: readonly string[] = [],
+): readonly Header[] {
   const { collection, pathPrefix = "" } = place;
   const location: Header = ["Location", pathPrefix + replayPath(collection, capture.timestamp, capture.url)];
+  const others = needed(
+    "optional",
+    links.map((link): Header => ["Link", link]),
+  );
   return withOneLink(
-    withinBudget([...mementoLinks(place, capture, dateOf(capture)), ...needed("required", [location])]),
+    withinBudget([...mementoLinks(place, capture, dateOf(capture)), ...others, ...needed("required", [location])]),
   );
 }
 
@@ -153,7 +170,8 @@ function recordedHeader(capture: RawCapture, shown: ShownAs, [name, value]: Head
 function archivedTarget({ url, timestamp }: RawCapture, shown: ShownAs, location: string): string | undefined {
   const target = URL.parse(location, url);
   if (target?.protocol !== "http:" && target?.protocol !== "https:") return undefined;
-  return (shown.pathPrefix ?? "") + archivedPath(shown.collection, `${timestamp}${shown.purpose}_`, target.href);
+  const { collection, modifier } = shown.redirectsBelow ?? { ...shown, modifier: `${shown.purpose}_` };
+  return (shown.pathPrefix ?? "") + archivedPath(collection, timestamp + modifier, target.href);
 }
 
 export function replayPolicy(shown: ShownAs): string {

@@ -25,6 +25,7 @@ import { HttpProblem } from "../../../web/responses/problem.ts";
 import { allowCaching, describeChoice } from "../../../web/responses/replay-caching.ts";
 import { CollectionName, ProblemReplies, textReply } from "../../../web/responses/schemas.ts";
 import { sendText } from "../../../web/responses/stream-reply.ts";
+import { navigationLinks } from "./navigation-links.ts";
 import { TIME_MAP_TYPES, type TimeMapFormat, timeMapPath, writeTimeMap } from "./time-map.ts";
 
 /** Maximum captures per list. Some clients fail on longer ones. */
@@ -113,21 +114,27 @@ interface MementoRequest {
 export async function redirectToNearest(
   request: FastifyRequest,
   reply: FastifyReply,
-  { view, slashes }: MementoRequest,
+  { view, slashes, vary = [] }: MementoRequest & { readonly vary?: readonly string[] },
   options: ViewOptions,
 ): Promise<FastifyReply> {
   const url = archivedUrl(request.originalUrl, slashes);
-  reply.header("Vary", "accept-datetime");
-  const wanted = wantedTime(request.headers["accept-datetime"]);
-  const found = await view.nearest(wanted, url, deadlineSignal(request, options.deadlineMs));
+  const varied = ["accept-datetime", ...vary];
+  reply.header("Vary", varied.join(", "));
+  const asked = request.headers["accept-datetime"];
+  const signal = deadlineSignal(request, options.deadlineMs);
+  const found = await view.nearest(wantedTime(asked), url, signal);
   const isIncomplete = reportHolders(reply, view);
   if (found === undefined) throw notHeld(view, isIncomplete);
   await found[Symbol.asyncDispose]();
+  // Only Memento clients use these links, which may cost a request to each peer.
+  const links = asked === undefined ? [] : await navigationLinks(view, found, originOf(request), signal);
   keepLocation(reply);
   const place = { collection: view.name, pathPrefix: request.pathPrefix };
-  for (const [name, value] of timeGateHeaders(place, found)) reply.header(name, value);
+  for (const [name, value] of timeGateHeaders(place, found, links)) reply.header(name, value);
+  // Without a public address, the links are built from the headers of the request.
+  const isForBrowserOnly = links.length > 0 && request.publicUrl === undefined;
   // Peers may take seconds, and what was withdrawn meanwhile must not get a new lifetime.
-  const choice = { view, status: 302, vary: ["accept-datetime"], isPage: true };
+  const choice = { view, status: 302, vary: varied, isPage: true, isForBrowserOnly };
   if (!view.hasNewRestriction()) describeChoice(reply, found, choice, options);
   return reply.code(302).send(null);
 }

@@ -6,6 +6,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { ALL_ARCHIVES, archivedPath } from "../../../contract/collections/replay-path.ts";
+import { lastWorking } from "../../../replay/lookup/last-working.ts";
 import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
 import { AVAILABILITY_PATH, originOf } from "../../../web/links.ts";
 import { withScheme } from "../../../web/requests/archived-url.ts";
@@ -58,9 +59,14 @@ export const waybackAvailableRoutes: FastifyPluginAsyncTypebox<ViewOptions> = as
       if (url === "") return { ...echoed, archived_snapshots: {} };
       const view = requestedView(request, ALL_ARCHIVES, options);
       const wanted = /^\d{1,14}$/.test(timestamp) ? timestamp : LATEST;
-      const found = await view.nearest(wanted, withScheme(url), deadlineSignal(request, deadlineMs));
-      if (found === undefined) return { ...echoed, archived_snapshots: {} };
-      await found[Symbol.asyncDispose]();
+      const signal = deadlineSignal(request, deadlineMs);
+      const nearest = await view.nearest(wanted, withScheme(url), signal);
+      if (nearest === undefined) return { ...echoed, archived_snapshots: {} };
+      await nearest[Symbol.asyncDispose]();
+      // Programs replace dead links with the answer, so any working capture is better than an error.
+      const earlier = await lastWorking(view, nearest, signal);
+      const found =
+        earlier ?? (wanted === LATEST ? undefined : await lastWorking(view, nearest, signal, LATEST)) ?? nearest;
       const path = archivedPath(access.waybackName, found.timestamp, found.url);
       return {
         ...echoed,

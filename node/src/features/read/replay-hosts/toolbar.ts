@@ -4,6 +4,7 @@ import type { FastifyRequest } from "fastify";
 import type { ViewReader } from "../../../archive/reader.ts";
 import type { SiteToolbar } from "../../../archive/services/page-service.ts";
 import type { RawCapture } from "../../../archive/services/raw-capture-service.ts";
+import { lastWorking } from "../../../replay/lookup/last-working.ts";
 import { appearanceOf } from "../../../web/requests/appearance.ts";
 import { neighboursOf } from "../../../web/responses/neighbour-captures.ts";
 import { byTag } from "../../../web/ui/replay-texts.ts";
@@ -18,11 +19,13 @@ export async function siteToolbar(
   // The page must not wait for the other holders of a divided collection.
   const isSkipped = isFramed || view.holderOutcomes().length > 0;
   const beside = isSkipped ? undefined : await neighboursOf(view, capture, signal).catch(() => undefined);
+  const working = isFramed ? undefined : await lastWorking(view, capture, signal).catch(() => undefined);
   return {
     name: byTag(appearance, appearance.name),
     color: appearance.color,
     holder: view.otherArchives().find(({ id }) => id === capture.heldBy)?.name,
     isFirst: beside !== undefined && beside.previous === undefined,
     isLast: beside !== undefined && beside.next === undefined,
+    workedAt: working?.timestamp,
   };
 }

@@ -14,8 +14,9 @@ import { ANONYMOUS, type Caller, grantsOf } from "../../../archive/caller.ts";
 import type { ViewReader } from "../../../archive/reader.ts";
 import type { PageService } from "../../../archive/services/page-service.ts";
 import type { RawCapture } from "../../../archive/services/raw-capture-service.ts";
-import { archivedPath, PEER_ARCHIVES, type Purpose } from "../../../contract/collections/replay-path.ts";
+import { archivedPath, PEER_ARCHIVES, type Purpose, WAYBACK } from "../../../contract/collections/replay-path.ts";
 import { fieldOf } from "../../../model/captures/header-field.ts";
+import { timestampOf } from "../../../model/captures/timestamp.ts";
 import { SUBSTITUTE_HEADER } from "../../../model/replay/substitution.ts";
 import {
   CAPTURE_PUBLIC_HEADER,
@@ -41,7 +42,7 @@ import { PUBLIC, PUBLIC_VIEW } from "../../../web/requests/declarations.ts";
 import { deadlineSignal, requestSignal } from "../../../web/requests/request-signal.ts";
 import { requestedView, type ViewOptions } from "../../../web/requests/requested-view.ts";
 import { PRIVATE } from "../../../web/responses/cache-control.ts";
-import { replayHeaders, replayPolicy, type ShownAs } from "../../../web/responses/capture-headers.ts";
+import { type PathForm, replayHeaders, replayPolicy, type ShownAs } from "../../../web/responses/capture-headers.ts";
 import { fitsHeader } from "../../../web/responses/header-budget.ts";
 import { reportHolders } from "../../../web/responses/holder-coverage.ts";
 import { sendMissingPage } from "../../../web/responses/missing-page.ts";
@@ -58,6 +59,7 @@ import { replayTexts } from "../../../web/ui/replay-texts.ts";
 import type { Lookup } from "../../collect/checks/failed-requests.ts";
 import { redirectToNearest } from "../memento/api.ts";
 import { memoryDatabaseRoutes } from "./memory-database.ts";
+import { isWaybackClient } from "./wayback-client.ts";
 
 export interface CaptureRoutesOptions extends ViewOptions {
   readonly pages: Pick<PageService, "browsable" | "build" | "requestUrl">;
@@ -109,15 +111,16 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
     if (purpose === undefined && !isBareUrl) return refuseStamp(reply, stamp);
     const isForPublic = request.headers[CAPTURE_PUBLIC_HEADER] !== undefined;
     const view = requestedView(request, collection, isForPublic ? { ...options, callerOf: () => ANONYMOUS } : options);
-    if (purpose === undefined) return redirectToNearest(request, reply, { view, slashes: slashes + 1 }, options);
+    if (purpose === undefined) return sendLatest(reply, { view, slashes: slashes + 1 }, options);
     // A top-level navigation is redirected to the reader's view of the page. Programs and frames get the page itself.
     if (purpose === "mp" && request.body === undefined && options.sites?.areFor(request) === true) {
       return sendRedirect(reply, pagePath(collection, timestamp, archivedUrl(request.originalUrl, slashes + 2)));
     }
+    const waybackForm = collection === WAYBACK ? { collection, modifier: `${purpose}_` } : undefined;
     return sendCapture(
       request,
       reply,
-      { view, collection: view.name, timestamp, purpose, slashes: slashes + 2 },
+      { view, collection: view.name, timestamp, purpose, slashes: slashes + 2, waybackForm },
       options,
     );
   };
@@ -153,7 +156,7 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
           "rewritten for replay in a browser, and its resources use `cs_`, `js_`, `im_`, `if_`, `oe_` or `wkr_`. " +
           "Requests of its scripts use `xhr_`. With `mp_`, `if_` and `xhr_`, a request with another method gets the " +
           "response that was recorded for the same method and body. " +
-          "A URL without a stamp redirects to the capture nearest to `Accept-Datetime`.",
+          "A URL without a stamp redirects to the capture nearest to `Accept-Datetime`, and a browser to its replay.",
         params: Type.Object({ collection: CollectionName, stamp: Type.String(), "*": Type.String() }),
         response: { "2xx": textReply("As recorded", "*/*"), "3xx": textReply("As recorded", "*/*"), ...ProblemReplies },
       },
@@ -209,6 +212,25 @@ function refuseStamp(reply: FastifyReply, stamp: string): FastifyReply {
   throw new HttpProblem("not-found", "expected /{collection}/{timestamp}mp_/{url}, or id_ for the page as recorded");
 }
 
+/** A link without a time leads a reader to the replay of the latest capture. For programs, it is a TimeGate. */
+function sendLatest(
+  reply: FastifyReply,
+  { view, slashes }: Pick<CaptureRequest, "view" | "slashes">,
+  options: CaptureRoutesOptions,
+): FastifyReply | Promise<FastifyReply> {
+  const { request } = reply;
+  const { headers } = request;
+  // Some libraries accept HTML too. Over plain HTTP, browsers send only the second header.
+  const destination = headers["sec-fetch-dest"] ?? (headers["upgrade-insecure-requests"] === "1" ? "document" : "");
+  const vary = ["Sec-Fetch-Dest", "Upgrade-Insecure-Requests"];
+  const isReader = headers["accept-datetime"] === undefined && /^(?:document|i?frame)$/.test(destination);
+  if (!isReader) return redirectToNearest(request, reply, { view, slashes, vary }, options);
+  // The page with the toolbar cannot be shown in a frame.
+  const place = timestampOf(new Date()) + (destination === "document" ? "" : "mp_");
+  reply.header("vary", ["accept-datetime", ...vary].join(", "));
+  return sendRedirect(reply, archivedPath(view.name, place, archivedUrl(request.originalUrl, slashes)));
+}
+
 interface CaptureRequest {
   readonly view: ViewReader;
   /** The collection name that is shown to users. */
@@ -217,12 +239,14 @@ interface CaptureRequest {
   readonly purpose: Purpose | "id";
   /** Number of slashes in the path before the URL. */
   readonly slashes: number;
+  /** Set for a path below `/web/`. Redirects stay there, as at the Wayback Machine. */
+  readonly waybackForm?: PathForm | undefined;
 }
 
-async function sendCapture(
+export async function sendCapture(
   request: FastifyRequest,
   reply: FastifyReply,
-  { view, collection, timestamp, purpose, slashes }: CaptureRequest,
+  { view, collection, timestamp, purpose, slashes, waybackForm }: CaptureRequest,
   options: CaptureRoutesOptions,
 ): Promise<FastifyReply> {
   const { pages, deadlineMs, pathPrefix = request.pathPrefix } = options;
@@ -260,11 +284,26 @@ async function sendCapture(
     const path = archivedPath(PEER_ARCHIVES, `${timestamp}${purpose}_`, url);
     return reply.header("cache-control", "no-store").redirect(path, SAME_REQUEST);
   }
+  const isExact = found.timestamp === timestamp;
+  const dependsOnClient = waybackForm !== undefined && !isExact;
+  if (dependsOnClient && isWaybackClient(request, waybackForm.collection)) {
+    await found[Symbol.asyncDispose]();
+    reply.headers({ "cache-control": "no-store", vary: "User-Agent" });
+    return reply.redirect(archivedPath(waybackForm.collection, found.timestamp + waybackForm.modifier, url));
+  }
   countPageView(request, { collection, status: found.status, isPage: purpose === "mp" }, options);
   whileCaptureAllowed(request, found, open);
-  const shownAs = { collection: view.name, purpose, pathPrefix, isConfined: isConfined(view) };
-  const vary = purpose === "mp" ? ["Sec-Fetch-Dest"] : [];
-  describeChoice(reply, found, { view, vary, isPage: use === "page", isExact: found.timestamp === timestamp }, options);
+  const shownAs = {
+    collection: view.name,
+    purpose,
+    pathPrefix,
+    isConfined: isConfined(view),
+    redirectsBelow: waybackForm,
+  };
+  const vary = [...(purpose === "mp" ? ["Sec-Fetch-Dest"] : []), ...(dependsOnClient ? ["User-Agent"] : [])];
+  // A collection may be named `web`, and the resources of its pages must stay in shared caches.
+  const isForBrowserOnly = dependsOnClient && purpose === "id";
+  describeChoice(reply, found, { view, vary, isPage: use === "page", isExact, isForBrowserOnly }, options);
   const coding = chooseCoding(found, purpose, request);
   if (coding !== undefined) varyByCoding(reply);
   if (validate(reply, found, [pages.build, texts.digest, shownAs, replayPolicy(shownAs), coding]))

@@ -10,6 +10,7 @@ import { isTruncated } from "../../../model/captures/truncation.ts";
 import { policySource } from "../../../model/replay/site-host.ts";
 import { DOCUMENT_SUFFIXES } from "../../../protocol/file-suffixes.ts";
 import { findInView } from "../../../replay/lookup/find-requested-capture.ts";
+import { lastWorking } from "../../../replay/lookup/last-working.ts";
 import { isOtherUrl, substituteNotes } from "../../../replay/notice/notices.ts";
 import { reportHolders } from "../../../web/responses/holder-coverage.ts";
 import { neighboursOf } from "../../../web/responses/neighbour-captures.ts";
@@ -37,14 +38,14 @@ export async function sendFramed(
   await capture[Symbol.asyncDispose]();
   const view = await viewOfPage(requested, capture, options, signal);
   const { timestamp, heldBy } = capture;
-  // The index ignores the order and case of parameters, but the page's scripts may not.
-  const address = url.includes("?") ? capture.url.replace(/\?.*/s, "") + url.slice(url.indexOf("?")) : capture.url;
+  const address = addressOf(url, capture.url);
   const collection = view.name;
   // Redirect, so that the browser's URL always identifies the capture shown, for example when it is bookmarked.
   // A substitute keeps the time of the capture that it stands in for, so that the toolbar can say so.
   const askedAt = capture.insteadOf?.timestamp ?? timestamp;
   if (askedAt !== asked) return sendRedirect(reply, pagePath(collection, askedAt, address));
   const neighbours = await neighboursOf(view, capture, signal);
+  const working = await lastWorking(view, capture, signal);
   const holder = heldBy === undefined ? undefined : options.peerName(heldBy);
   const isIncomplete = reportHolders(reply, view);
   const isToolbarOnly = reply.request.headers["archive-part"] === "toolbar";
@@ -62,6 +63,7 @@ export async function sendFramed(
     isIncomplete,
     isTruncated: isTruncated(capture),
     neighbours,
+    workedAt: working?.timestamp,
   };
   // The page checks that the browser can reach the site's host.
   const siteHosts = options.sites?.policySources;
@@ -83,6 +85,19 @@ export async function sendFramed(
   const replayHost = options.sites?.shared;
   const frameSources = replayHost && [policySource(replayHost)];
   return sendPage(reply, (language) => replayPage({ ...shown, site, replayHost }, language), siteHosts, frameSources);
+}
+
+/**
+ * The captured URL with the requested query, whose order and case the index ignores, but the page's scripts may not. It
+ * also keeps a path that was requested in another case, so that the toolbar can say that the page may be another one.
+ */
+function addressOf(requested: string, captured: string): string {
+  const partsOf = (url: string) => /^([^/?]*\/\/[^/?]*)?([^?]*)(.*)$/s.exec(url) ?? [];
+  const [, origin = "", path = "", query = ""] = partsOf(captured);
+  const [, , askedPath = "", askedQuery = ""] = partsOf(requested);
+  const differs = (one: string, other: string) => isOtherUrl(origin + one, origin + other);
+  const isOtherCase = differs(askedPath, path) && !differs(askedPath.toLowerCase(), path.toLowerCase());
+  return origin + (isOtherCase ? askedPath : path) + (askedQuery || query);
 }
 
 /** `document`: browsers show no PDF or office file in a sandboxed frame. */

@@ -21,6 +21,7 @@ import {
 import { watchPath } from "../watches/paths.ts";
 
 export const REPLAY_TEXTS = catalog("replay");
+const TOOLBAR_TEXTS = catalog("toolbar");
 const BAR_SCRIPT = pageScript(new URL("./replay-bar.js", import.meta.url));
 /** Runs before the toolbar's script, and redirects to the page's own host if that is on this machine. */
 const SITE_SCRIPT = pageScript(new URL("./replay-site.js", import.meta.url));
@@ -43,7 +44,7 @@ export interface ReplayPage {
   /** The page is not public, so its scripts may not open windows: their URLs could leak its content. */
   readonly isRestricted?: boolean;
   readonly url: string;
-  /** The same with the query that the reader asked for. */
+  /** The same with the query, and the case of the path, that the reader asked for. */
   readonly address: string;
   readonly timestamp: string;
   /** The time of the capture that this one stands in for. Absent: its own. */
@@ -56,8 +57,10 @@ export interface ReplayPage {
   readonly isIncomplete?: boolean;
   /** Only the start of the body was captured. */
   readonly isTruncated?: boolean;
-  /** It was captured with another query than that of `address`. */
+  /** It was captured with another query than that of `address`, or with its path in another case. */
   readonly isOtherUrl?: boolean;
+  /** Time of the last working capture, if this one is an error. */
+  readonly workedAt?: string | undefined;
   /** Absent: the page is shown here only. */
   readonly site: SiteHost | undefined;
   /** Shows the page in the frame. Only for public pages. */
@@ -142,10 +145,17 @@ ${steps(page, language)}
 <button name="tool" value="clock" class="to-capture">${t.captureClock}</button></p></details></div>
 <span class="on-paper">${url}</span><small class="on-paper">${t.printHint}</small>
 ${holder === undefined ? undefined : html`<span class="facts">${t.heldBy} <bdi>${holder}</bdi></span>`}
-${page.isOtherUrl ? html`<span role="status">${url.includes("?") ? t.otherQuery : t.withoutQuery}</span>` : undefined}
+${page.isOtherUrl ? html`<span role="status">${otherUrlNote(page, language)}</span>` : undefined}
+${page.workedAt && html`<span role="status"><a href="${pagePath(collection, page.workedAt, url)}">${TOOLBAR_TEXTS[language].lastWorking}</a></span>`}
 ${page.isTruncated ? html`<span role="status">${t.truncated}</span>` : undefined}
 ${page.notes?.[language].map((note) => html`<span role="status">${note}</span>`)}
 ${isIncomplete ? html`<span role="status">${t.incomplete}</span>` : undefined}</header>`;
+}
+
+function otherUrlNote({ url, address }: ReplayPage, language: Language): string {
+  if (url.split("?", 1)[0] !== address.split("?", 1)[0])
+    return TOOLBAR_TEXTS[language].otherUrl.split("{url}").join(url);
+  return REPLAY_TEXTS[language][url.includes("?") ? "otherQuery" : "withoutQuery"];
 }
 
 function steps({ collection, url, timestamp, neighbours }: ReplayPage, language: Language): Html {

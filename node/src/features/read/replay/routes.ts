@@ -15,11 +15,16 @@ import { CollectionName } from "../../../web/responses/schemas.ts";
 import type { ConsoleRoutesOptions } from "../../services.ts";
 import { ChangeMeter } from "../calendar/changes.ts";
 import { sendCaptures } from "../calendar/routes.ts";
+import { type CaptureRoutesOptions, sendCapture } from "./api.ts";
 import { sendFramed } from "./framed.ts";
+import { isWaybackClient } from "./wayback-client.ts";
 
 const Params = Type.Object({ collection: CollectionName, time: Type.String(), "*": Type.String() });
 
-export const capturePageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = async (app, options) => {
+export const capturePageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions & CaptureRoutesOptions> = async (
+  app,
+  options,
+) => {
   const calendarOptions = { ...options, meter: new ChangeMeter() };
   app.get(
     "/:collection/:time(^\\d{1,14}[*]?|[*]$)/*",
@@ -29,7 +34,13 @@ export const capturePageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> 
     ),
     async (request, reply) => {
       const view = requestedView(request, request.params.collection, options);
-      const { time } = request.params;
+      const { collection, time } = request.params;
+      if (!isList(request.params) && isWaybackClient(request, collection)) {
+        const wanted = { view, collection: view.name, timestamp: time, purpose: "mp", slashes: 3 } as const;
+        // A cache must not give readers the page without its toolbar.
+        reply.headers({ "cache-control": "no-store", vary: "User-Agent" });
+        return sendCapture(request, reply, { ...wanted, waybackForm: { collection, modifier: "" } }, options);
+      }
       const requested = { view, url: archivedUrl(request.originalUrl, 3), asked: time.replace("*", "") };
       const signal = deadlineSignal(request, options.deadlineMs);
       return isList(request.params)

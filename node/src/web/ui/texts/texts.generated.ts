@@ -4557,6 +4557,7 @@ export interface Texts {
     readonly more: string;
     readonly heldBy: string;
     readonly otherUrl: string;
+    readonly lastWorking: string;
     readonly truncated: string;
     readonly unreadable: string;
     readonly variant: string;
