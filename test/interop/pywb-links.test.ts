@@ -15,7 +15,17 @@ import { startPywb } from "./pywb-server.ts";
 
 const PAGE = "http://town.example/hall?room=1";
 const AT = "20190102030405";
+const SOURCES = {
+  js_: { name: "bell.js", type: "text/javascript", body: "var bell = 1;" },
+  cs_: { name: "hall.css", type: "text/css", body: "h1 { color: teal }" },
+};
 const WARC = gzipEach([
+  ...Object.values(SOURCES).map(({ name, type, body }) =>
+    warcRecord({
+      uri: `http://town.example/${name}`,
+      block: httpResponse({ headers: { "Content-Type": type }, body }),
+    }),
+  ),
   ...[2015, 2019, 2023].map((year) =>
     warcRecord({
       uri: PAGE,
@@ -85,13 +95,23 @@ describe.skipIf(!hasBrowser())("addresses of pywb", () => {
     [`${AT}mp_/${PAGE}`, "2019 with picture"],
     [`${AT}if_/${PAGE}`, "2019 with picture"],
     [`${AT}fr_/${PAGE}`, "2019 with picture"],
-    [`${AT}id_/${PAGE}`, "2019"],
-    [`id_/${PAGE}`, "2023"],
   ])("%s shows the capture of %s", async (path, shown) => {
     expect(await atBoth(path, captureIn)).toEqual([shown, shown]);
   });
 
-  test.each(["js_", "cs_", "im_", "oe_"])("%s sends a resource", async (modifier) => {
+  test.each([
+    [`${AT}id_/${PAGE}`, "2019"],
+    [`id_/${PAGE}`, "2023"],
+  ])("%s shows the capture of %s, whose picture only pywb finds", async (path, shown) => {
+    expect(await atBoth(path, captureIn)).toEqual([`${shown} with picture`, shown]);
+  });
+
+  test.each(Object.entries(SOURCES))("%s sends a script or style", async (modifier, { name, body }) => {
+    const hasBody = async (page: Page) => (await page.locator("pre").textContent())?.includes(body);
+    expect(await atBoth(`${AT}${modifier}/http://town.example/${name}`, hasBody)).toEqual([true, true]);
+  });
+
+  test.each(["im_", "oe_"])("%s sends a resource", async (modifier) => {
     const width = async (page: Page) => await page.locator("svg").getAttribute("width");
     expect(await atBoth(`${AT}${modifier}/http://town.example/crest.svg`, width)).toEqual(["7", "7"]);
   });
@@ -99,6 +119,7 @@ describe.skipIf(!hasBrowser())("addresses of pywb", () => {
   test.each([
     `*/${PAGE}`,
     `2019*/${PAGE}`,
+    `2015-2019/${PAGE}`,
     `2015-2019*/${PAGE}`,
     "*/http://town.example/*",
     `*?url=${encodeURIComponent(PAGE)}`,

@@ -150,9 +150,14 @@ export const FeaturesSchema = Type.Object({
 });
 export type FeaturesMessage = Static<typeof FeaturesSchema>;
 
+export const MAX_SPELLING = 2 ** 20 - 1;
+/** Set for a second page with the same key, whose URL differs in case. It is the same for that URL in every archive. */
+const Spelling = Type.Integer({ minimum: 1, maximum: MAX_SPELLING });
+
 export const SearchResultSchema = Type.Object({
   url: Type.String({ minLength: 1, maxLength: 8192 }),
   urlkey: Key,
+  spelling: Type.Optional(Spelling),
   /** Newest capture that matches; the oldest if the hits are sorted by `oldest`. */
   timestamp: Timestamp,
   digest: Digest,
@@ -187,6 +192,7 @@ export type SearchResultMessage = Static<typeof SearchResultSchema>;
 /** A further hit, without title and text. It only helps to put the hits of several archives in one order. */
 export const OtherHitSchema = Type.Object({
   urlkey: Key,
+  spelling: Type.Optional(Spelling),
   digest: Digest,
   host: Host,
   features: FeaturesSchema,

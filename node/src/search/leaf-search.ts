@@ -201,6 +201,7 @@ function toOther(candidate: Candidate): OtherHitMessage {
   const { urlkey, digest, host, facets, timestamp, newest } = candidate;
   const other: OtherHitMessage = { urlkey, digest, host, features: featuresOf(candidate) };
   if (facets !== undefined && facets.type.length <= SEARCH_LIMITS.valueChars) other.facets = facets;
+  if (candidate.spelling !== undefined) other.spelling = candidate.spelling;
   if (timestamp !== undefined) other.timestamp = timestampText(timestamp);
   if (newest !== undefined) other.newest = timestampText(newest);
   return Object.assign(other, yearsOf(candidate));
@@ -209,7 +210,7 @@ function toOther(candidate: Candidate): OtherHitMessage {
 const sentTitle = (title: string): string => title.slice(0, TITLE_CHARS).toWellFormed();
 
 function toResult(candidate: Candidate, document: PresentedDocument, features: boolean): SearchResultMessage {
-  const { urlkey, digest, score } = candidate;
+  const { urlkey, spelling, digest, score } = candidate;
   const { url, snippet, host, language, collection, file, captures, omission } = document;
   const title = sentTitle(document.title);
   // Those who rank by features also check them, together with the title.
@@ -218,6 +219,7 @@ function toResult(candidate: Candidate, document: PresentedDocument, features: b
   return {
     url,
     urlkey,
+    ...(spelling === undefined ? {} : { spelling }),
     timestamp: timestampText(document.timestamp),
     digest,
     ...(indexedTitle === undefined ? { title } : { title: sentTitle(indexedTitle), shown_title: title }),

@@ -1,7 +1,7 @@
 /** Links and clients for the Wayback Machine work when only the host name is changed. */
 import { expect, test } from "vitest";
 import { openFolder } from "../../testkit/components/archive-in-process.ts";
-import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
+import { gzipEach, type HttpSpec, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
 const URL = "https://club.example/page.html";
@@ -43,4 +43,86 @@ test("collections with these names keep their paths", async () => {
   }
   const { text } = await archive.get(`/wayback/available?url=${URL}`);
   expect(text).toContain(`/memento/${TIME}/${URL}`);
+});
+
+const BROWSER = { accept: "text/html", "sec-fetch-dest": "document" };
+const CLIENT = { "user-agent": "wayback/0.5.1 (+https://github.com/edgi-govdata-archiving/wayback)" };
+const captureOf = (uri: string, year: number, response: HttpSpec) =>
+  warcRecord({ uri, date: `${year}-05-06T07:08:09Z`, block: httpResponse(response) });
+
+test("a link without a time leads a browser to the replay, and a program to the recorded capture", async () => {
+  await using dir = await tempDir("wayback");
+  await using archive = await openFolder(dir.path);
+  await archive.upload(FILE);
+  const get = async (headers: Record<string, string>) => (await archive.get(`/default/${URL}`, { headers })).headers;
+  for (const browser of [BROWSER, { "upgrade-insecure-requests": "1" }]) {
+    expect((await get(browser))["location"]).toMatch(/^\/default\/\d{14}\/https:/);
+  }
+  expect((await get({ "sec-fetch-dest": "iframe" }))["location"]).toMatch(/^\/default\/\d{14}mp_\/https:/);
+  expect(await get({ accept: "text/html" })).toMatchObject({
+    location: `/default/${TIME}id_/${URL}`,
+    vary: "accept-datetime, Sec-Fetch-Dest, Upgrade-Insecure-Requests",
+  });
+});
+
+test("only the client wayback is redirected to the time of a capture, and caches know it", async () => {
+  await using dir = await tempDir("wayback");
+  await using archive = await openFolder(dir.path);
+  await archive.upload(FILE);
+  expect(await archive.get(`/web/2015id_/${URL}`, { headers: CLIENT })).toMatchObject({
+    status: 302,
+    headers: { location: `/web/${TIME}id_/${URL}`, "cache-control": "no-store" },
+  });
+  const other = await archive.get(`/web/2015id_/${URL}`);
+  expect([other.status, other.headers["vary"]]).toEqual([200, expect.stringContaining("User-Agent")]);
+  expect((await archive.get(`/web/${TIME}id_/${URL}`)).headers["vary"]).not.toContain("User-Agent");
+});
+
+test("an error page leads to the last working capture that is not withdrawn", async () => {
+  await using dir = await tempDir("wayback");
+  await using archive = await openFolder(dir.path);
+  const gone = [2021, 2022, 2023].map((year) => captureOf(URL, year, { status: 404, body: "gone" }));
+  const working = [2018, 2019].map((year) => captureOf(URL, year, { body: `page of ${year}` }));
+  await archive.upload(gzipEach([captureOf(URL, 2010, { status: 500 }), ...working, ...gone]));
+  const offered = async () => {
+    const { text } = await archive.get(`/default/20230506070809/${URL}`, { headers: BROWSER });
+    const available = await Promise.all(
+      ["", "2022", "2010"].map(
+        async (time) => (await archive.get(`/wayback/available?url=${URL}&timestamp=${time}`)).text,
+      ),
+    );
+    const linked = /<a href="\/default\/(\d{4})[^>]*>This capture is an error page/.exec(text)?.[1];
+    return [linked, ...available.map((json) => /\/web\/(\d{4})/.exec(json)?.[1])];
+  };
+  expect(await offered()).toEqual(["2019", "2019", "2019", "2019"]);
+  await withdraw("20190101000000", "20200101000000");
+  expect(await offered()).toEqual(["2018", "2018", "2018", "2018"]);
+  await withdraw("20180101000000", "20190101000000");
+  expect(await offered()).toEqual([undefined, "2023", "2022", "2010"]);
+});
+
+test("addresses that differ in case are two hits, and a third spelling gets a notice", async () => {
+  await using dir = await tempDir("wayback");
+  await using archive = await openFolder(dir.path);
+  const [one, other, third] = ["aB", "Ab", "AB"].map((id) => `https://club.example/v/${id}`) as [
+    string,
+    string,
+    string,
+  ];
+  const otters = captureOf(one, 2020, { body: "<title>Otters</title>A film of otters in the mill pond" });
+  await archive.upload(
+    gzipEach([otters, captureOf(other, 2021, { body: "<title>Bees</title>Another film, on hives" })]),
+  );
+  for (const sort of ["relevance", "newest"]) {
+    const search = async () =>
+      (await archive.get(`/api/v1/search?q=film&sort=${sort}`)).json as { hits: { url: string }[] };
+    await expect
+      .poll(async () => (await search()).hits.map(({ url }) => url).sort(), { timeout: 30_000 })
+      .toEqual([other, one]);
+    expect(await search()).toMatchObject({ total: 2 });
+  }
+  const page = (time: string, url: string) => archive.get(`/default/${time}/${url}`, { headers: BROWSER });
+  expect((await page("2020", third)).headers["location"]).toBe(`/default/20200506070809/${third}`);
+  expect((await page("20200506070809", third)).text).toContain(`Captured as ${one}`);
+  expect((await page("20200506070809", one)).text).not.toContain("Captured as");
 });

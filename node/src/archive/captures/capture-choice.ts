@@ -66,6 +66,11 @@ export function spelledLike(url: string): (other: { readonly url: string }) => b
   };
 }
 
+/** The part of a URL's spelling in which case can matter: its path and query. */
+export function pathSpellingOf(url: string): string {
+  return spellingOf(url).replace(/^[^/?]*/, "");
+}
+
 function spellingOf(url: string): string {
   const parsed = URL.parse(url);
   if (parsed === null) return url;

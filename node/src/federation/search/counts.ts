@@ -3,6 +3,7 @@
  * pages and send only their best hits, so the total is exact only if all matches were sent as hits or as hashes, or no
  * two archives have matches of the same site. Otherwise there is a lower bound and an estimate. Pure.
  */
+
 import type { Facet, SearchResult } from "../../archive/archive.ts";
 import type { FacetName, FoundCollection } from "../../archive/services/search-services.ts";
 import { countOf, joinSamples, unpackSample } from "../../protocol/document-samples.ts";
@@ -13,6 +14,7 @@ import type { Level } from "../../search/query/index-query.ts";
 import { MIN_MATCHES } from "../../search/query/relaxation.ts";
 import { siteOfHost } from "../../search/query/site-overlap.ts";
 import { hitsByValue, keyOf, type Leaf, type LeafHit } from "./leaf-response.ts";
+import { pageKeyOf } from "./page-keys.ts";
 
 export type PageCounts = Pick<
   SearchResult,
@@ -70,7 +72,7 @@ export function countPages(leaves: readonly Leaf[], merged: MergedHits): PageCou
   const isAllSent = shares.every((share) => share.isAllSent);
   const hits = hitsOf(shares);
   const hosts = new Map<string, string>();
-  for (const { urlkey, host } of hits) hosts.set(urlkey, host);
+  for (const hit of hits) hosts.set(pageKeyOf(hit), hit.host);
   const sent = hosts.size;
   const counts = shares.map((share) => (share.isAllSent ? share.pages : share.count));
   const counted = isAllSent ? sent : countByHashes(shares, hosts.keys());
@@ -129,9 +131,9 @@ const hitsOf = (shares: readonly Share[]): readonly LeafHit[] =>
 
 function pagesOf(hits: readonly LeafHit[]): number {
   if (hits.length <= 1) return hits.length;
-  const urlkeys = new Set<string>();
-  for (const { urlkey } of hits) urlkeys.add(urlkey);
-  return urlkeys.size;
+  const keys = new Set<string>();
+  for (const hit of hits) keys.add(pageKeyOf(hit));
+  return keys.size;
 }
 
 /** The number of different pages; `undefined` if an archive has matches that it sent neither as hits nor as hashes. */

@@ -1,4 +1,5 @@
 /** Merges the hits of several indexes into one list by date, in which a page appears once. Pure. */
+
 import type { DateOrder } from "../../protocol/search-messages.ts";
 import { byDate, type Dated } from "../../search/query/date-order.ts";
 import { hitScore, weightsOf } from "../../search/query/ranking.ts";
@@ -13,6 +14,7 @@ import {
   shownHits,
   UNTRUSTED_SHARE,
 } from "./merge.ts";
+import { pageKeyOf, withAgreedSpellings } from "./page-keys.ts";
 
 interface DatedHit extends Dated {
   readonly hit: LeafHit;
@@ -27,14 +29,16 @@ export function mergeByDate(
 ): Merged {
   // Of equal hits the first one counts. So trusted archives come first.
   const isUntrusted = ({ nodeId }: { readonly nodeId: string }): number => (untrusted.has(nodeId) ? 1 : 0);
-  const leaves = unordered.toSorted((a, b) => isUntrusted(a) - isUntrusted(b) || (a.nodeId < b.nodeId ? -1 : 1));
+  const leaves = withAgreedSpellings(unordered, untrusted).toSorted(
+    (a, b) => isUntrusted(a) - isUntrusted(b) || (a.nodeId < b.nodeId ? -1 : 1),
+  );
   const compare = byDate(order);
   const all = leaves.flatMap(datedHits).sort(compare);
   // Otherwise anyone could place their own text under the URL of another archive's page.
   const trustedKeys = new Set(all.filter((one) => !isUntrusted(one)).map(({ urlkey }) => urlkey));
   const hits = all.filter((one) => !isUntrusted(one) || !trustedKeys.has(one.urlkey));
   const weights = weightsOf(joinStatistics(leaves.flatMap(({ stats }) => stats ?? [])));
-  const byPage = [...Map.groupBy(hits, ({ urlkey }) => urlkey).values()];
+  const byPage = [...Map.groupBy(hits, ({ hit }) => pageKeyOf(hit)).values()];
   const found = byPage.flatMap((same) => (same[0] ? { ...same[0], page: pageOf(same, weights) } : []));
   const queueOf = (kind: number): readonly Place[] => {
     const horizons = leaves
@@ -99,11 +103,12 @@ function datedHits({ nodeId, hits }: Leaf): DatedHit[] {
 function pageOf(same: readonly DatedHit[], weights: Float64Array): MergedPage | undefined {
   const [first] = same;
   if (first === undefined) return undefined;
-  const { urlkey, digest, host, features } = first.hit;
+  const { urlkey, spelling, digest, host, features } = first.hit;
   const shown = same.find(({ timestamp, hit }) => timestamp === first.timestamp && hit.shown)?.hit.shown;
   const captures = same.flatMap(({ hit }) => hit.shown?.captures ?? []);
   return {
     urlkey,
+    spelling,
     digest,
     host,
     score: hitScore(features, weights),

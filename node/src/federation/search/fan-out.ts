@@ -2,6 +2,7 @@
  * Queries the local index and the selected peers concurrently, sends follow-up requests where the first responses are
  * not enough, and has the results merged. The response is ready by the deadline regardless of the peers.
  */
+
 import type {
   ArchiveReport,
   FederatedRequest,
@@ -33,6 +34,7 @@ import { type Leaf, validateResponse } from "./leaf-response.ts";
 import { type AnalyzedQuery, wordsInProfile, wordsOf } from "./may-match.ts";
 import { type Merged, type MergeOptions, mergeLeaves, missedLanguages } from "./merge.ts";
 import type { MirrorSearch } from "./mirror-search.ts";
+import { pageKeyOf } from "./page-keys.ts";
 import {
   MERGE_MS,
   noLongerNeeded,
@@ -417,7 +419,7 @@ async function followUps(search: Search, first: Results, { round, knownBefore, l
   const deeper = forDepth(request, results.leaves, results.merged);
   if (deeper !== undefined) {
     const { pages, settled } = results.merged;
-    await ask(deeper, { ...merging, front: pages.slice(0, settled).map(({ urlkey }) => urlkey) });
+    await ask(deeper, { ...merging, front: pages.slice(0, settled).map(pageKeyOf) });
   }
   await ask(forDisplay(request, results.leaves, results.merged, { size: extent.size, depth: deeper?.depth }));
   return results;

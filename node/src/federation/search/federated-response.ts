@@ -2,7 +2,9 @@
  * Builds the response that the user gets: the requested page of hits, the status of each archive, the coverage, and a
  * notice about what is missing. Pure.
  */
+
 import type { ArchiveReport, FederatedHit, FederatedRequest, FederatedResponse } from "../../archive/archive.ts";
+import { spelledLike } from "../../archive/captures/capture-choice.ts";
 import type { PageListing } from "../../archive/services/search-services.ts";
 import { countOf, joinSamples, unpackSample } from "../../protocol/document-samples.ts";
 import { SearchError } from "../../search/errors.ts";
@@ -11,6 +13,7 @@ import { PREFIX_TERMS } from "../../search/query/term-lists.ts";
 import { hasMoreMatches } from "./counts.ts";
 import type { Leaf } from "./leaf-response.ts";
 import { type Merged, type MergedHit, shownHits } from "./merge.ts";
+import { pageKeyOf } from "./page-keys.ts";
 import type { Outcome } from "./peer-client.ts";
 import type { PeerSearchStatus } from "./peer-selection.ts";
 import type { StatisticsCache } from "./statistics-cache.ts";
@@ -117,8 +120,8 @@ function pageOfHits({ offset, limit }: FederatedRequest, { hits, pages }: Merged
 function listingOf(hits: readonly MergedHit[], merged: Merged, archives: Archives): PageListing {
   const { pages, total, totalIsLowerBound } = merged;
   return {
-    shown: hits.map(({ urlkey }) => urlkey),
-    ...(!totalIsLowerBound && pages.length === total && { all: pages.map(({ urlkey }) => urlkey) }),
+    shown: hits.map(pageKeyOf),
+    ...(!totalIsLowerBound && pages.length === total && { all: pages.map(pageKeyOf) }),
     peerMatches: peerMatchesOf(archives),
   };
 }
@@ -144,9 +147,10 @@ function peerMatchesOf({ peers, skipped, limitations }: Archives): PageListing["
 function withReplaySources(hits: readonly MergedHit[], { local, peers }: Archives): FederatedHit[] {
   const localHits = Map.groupBy(local.leaf?.hits ?? [], ({ urlkey }) => urlkey);
   const servesNoCaptures = (nodeId: string): boolean => peers.get(nodeId)?.leaf?.showsCaptures === false;
-  return hits.map(({ urlkey, ...hit }) => {
+  return hits.map(({ urlkey, spelling: _spelling, ...hit }) => {
     const own = localHits.get(urlkey)?.flatMap(({ shown }) => shown ?? []) ?? [];
-    const here = own.find(({ timestamp }) => timestamp === hit.timestamp) ?? own[0];
+    const spelled = own.filter(spelledLike(hit.url));
+    const here = [...spelled, ...own].find(({ timestamp }) => timestamp === hit.timestamp) ?? spelled[0] ?? own[0];
     // A peer may have the same capture in a collection of another name, such as a mirror.
     if (here?.timestamp === hit.timestamp) return { ...hit, collection: here.collection, here };
     if (here !== undefined) return { ...hit, here };

@@ -49,6 +49,8 @@ export interface LeafPresentation {
 
 export interface LeafHit {
   readonly urlkey: string;
+  /** Set for a second page with that key, whose URL differs in case. */
+  readonly spelling?: number | undefined;
   readonly digest: string;
   readonly host: string;
   /** Absent when the hits cannot be ranked together with those of others. */
@@ -207,6 +209,7 @@ function resultHit(result: SearchResultMessage, rank: number, units: number | un
   const shownKey = surt(result.url);
   const hit = {
     urlkey,
+    spelling: result.spelling,
     digest,
     host: url.hostname,
     features,
@@ -235,6 +238,7 @@ function otherHit(other: OtherHitMessage, units: number): LeafHit | undefined {
   if (!isPlausible(features, units)) return undefined;
   return {
     urlkey,
+    spelling: other.spelling,
     digest,
     host,
     features,

@@ -25,9 +25,11 @@ import { STEMMERS } from "../../search/text/stemmers.ts";
 import { type CollectionOf, countPages, hasMoreMatches, type PageCounts } from "./counts.ts";
 import { leadingHits } from "./leading-hits.ts";
 import { keyOf, type Leaf, type LeafCaptures, type LeafHit, type LeafPresentation } from "./leaf-response.ts";
+import { pageKeyOf, withAgreedSpellings } from "./page-keys.ts";
 
 export interface MergedHit extends LeafPresentation {
   readonly urlkey: string;
+  readonly spelling?: number | undefined;
   readonly host: string;
   readonly score: number;
   /** Absent when only the page's own archive could rank it. */
@@ -48,7 +50,7 @@ export interface Merged extends PageCounts {
 }
 
 /** One payload of a page, with all nodes that have it. */
-interface Copy extends Pick<LeafHit, "urlkey" | "digest" | "host" | "shown"> {
+interface Copy extends Pick<LeafHit, "urlkey" | "spelling" | "digest" | "host" | "shown"> {
   readonly tie: number;
   /** Of its newest matching capture; empty if no archive has named it. */
   readonly newest: string;
@@ -60,6 +62,7 @@ interface Copy extends Pick<LeafHit, "urlkey" | "digest" | "host" | "shown"> {
 
 export interface MergedPage {
   readonly urlkey: string;
+  readonly spelling?: number | undefined;
   readonly digest: string;
   readonly host: string;
   readonly score: number;
@@ -109,7 +112,9 @@ export function mergeLeaves(
 ): Merged {
   // When several archives describe the same text, the first one counts. So trusted archives come first.
   const isUntrusted = ({ nodeId }: Leaf): number => (untrusted.has(nodeId) ? 1 : 0);
-  const leaves = unordered.toSorted((a, b) => isUntrusted(a) - isUntrusted(b) || compareText(a.nodeId, b.nodeId));
+  const leaves = withAgreedSpellings(unordered, untrusted).toSorted(
+    (a, b) => isUntrusted(a) - isUntrusted(b) || compareText(a.nodeId, b.nodeId),
+  );
   const scored = leaves.filter(({ stats }) => stats !== undefined);
   const statistics = joinStatistics([...scored.flatMap(({ stats }) => stats ?? []), ...missing]);
   const wanted = { pages: Math.max(WINDOW, shown), weights: weightsOf(statistics), untrusted, front: front ?? [] };
@@ -120,7 +125,7 @@ export function mergeLeaves(
   const texts = textsByPage(matching, wanted.weights);
   const best = [...texts.values()].flatMap((same) => same[0] ?? []);
   const ranked = rank(best, statistics);
-  const pages = ranked.map(({ hit, score }) => pageOf(hit, score, texts.get(hit.urlkey) ?? []));
+  const pages = ranked.map(({ hit, score }) => pageOf(hit, score, texts.get(pageKeyOf(hit)) ?? []));
   const unranked = byOwnRank(leaves.filter(({ stats }) => stats === undefined));
   const diverse = front === undefined ? diversify(pages) : withFront(pages, front);
   const ordered = unranked.length === 0 ? diverse : withSources([...diverse, ...unranked]);
@@ -155,15 +160,16 @@ function usedAmong(all: readonly Copy[], matching: readonly Copy[]): (hit: LeafH
 /** The pages that came with title and snippet. */
 export function shownHits(pages: readonly MergedPage[]): readonly MergedHit[] {
   const hits: MergedHit[] = [];
-  for (const { shown, urlkey, host, score, simhash, sources } of pages) {
-    if (shown !== undefined) hits.push({ urlkey, host, score, simhash, sources, ...shown });
+  for (const { shown, urlkey, spelling, host, score, simhash, sources } of pages) {
+    if (shown !== undefined)
+      hits.push({ urlkey, ...(spelling && { spelling }), host, score, simhash, sources, ...shown });
   }
   return hits;
 }
 
 function withFront(pages: readonly MergedPage[], front: readonly string[]): readonly MergedPage[] {
-  const places = new Map(front.map((urlkey, place) => [urlkey, place]));
-  const placeOf = ({ urlkey }: MergedPage): number => places.get(urlkey) ?? front.length;
+  const places = new Map(front.map((key, place) => [key, place]));
+  const placeOf = (page: MergedPage): number => places.get(pageKeyOf(page)) ?? front.length;
   return pages.toSorted((a, b) => placeOf(a) - placeOf(b));
 }
 
@@ -208,9 +214,9 @@ function copiesOf(leaves: readonly Leaf[], untrusted: ReadonlySet<string>): read
 }
 
 function copyOf(hit: LeafHit, features: FeaturesMessage, sources: readonly string[], tie = tieBreakerOf(hit)): Copy {
-  const { urlkey, digest, host, shown } = hit;
+  const { urlkey, spelling, digest, host, shown } = hit;
   const newest = shown?.timestamp ?? hit.newest ?? "";
-  return { urlkey, digest, host, shown, features, sources, tie, newest, holders: sources };
+  return { urlkey, spelling, digest, host, shown, features, sources, tie, newest, holders: sources };
 }
 
 /** Whether an archive that this node trusts has the text. */
@@ -231,12 +237,13 @@ function withoutForgeries(copies: readonly Copy[], untrusted: ReadonlySet<string
 function joined(a: Copy, b: Copy, untrusted: ReadonlySet<string>): Copy {
   const sources = union(a.sources, b.sources);
   if (isTrusted(a, untrusted) && !isTrusted(b, untrusted)) return { ...a, sources };
-  const { urlkey, digest, host, tie } = a;
+  const { urlkey, spelling, digest, host, tie } = a;
   const features = joinFeatures(a.features, b.features);
   const { newest, holders } = b.newest > a.newest ? b : a;
   const shown = joinShown(a.shown, b.shown);
   return {
     urlkey,
+    spelling,
     digest,
     host,
     shown,
@@ -276,7 +283,7 @@ export function joinCaptures(a: LeafCaptures, b: LeafCaptures): LeafCaptures {
 /** The strictest level at which all indexes together have enough matching pages. */
 function chooseLevel(copies: readonly Copy[]): Level {
   const enough = (level: Level): boolean =>
-    new Set(copies.filter(({ features }) => features.level <= level).map(({ urlkey }) => urlkey)).size >= MIN_MATCHES;
+    new Set(copies.filter(({ features }) => features.level <= level).map(pageKeyOf)).size >= MIN_MATCHES;
   return ([0, 1] as const).find(enough) ?? 2;
 }
 
@@ -296,7 +303,7 @@ function rank(copies: readonly Copy[], statistics: Statistics) {
 function textsByPage(copies: readonly Copy[], weights: Float64Array): ReadonlyMap<string, readonly Copy[]> {
   const scoreOf = ({ features }: Copy): number =>
     weights.length === 0 ? classFactor(features.class) : hitScore(features, weights);
-  const pages = Map.groupBy(copies, ({ urlkey }) => urlkey);
+  const pages = Map.groupBy(copies, pageKeyOf);
   for (const same of pages.values()) {
     same.sort((a, b) => scoreOf(b) - scoreOf(a) || compareText(b.newest, a.newest) || compareText(a.digest, b.digest));
   }
@@ -309,7 +316,7 @@ function textsByPage(copies: readonly Copy[], weights: Float64Array): ReadonlyMa
  * @param same - all texts of the page, best first
  */
 function pageOf(best: Copy, score: number, same: readonly Copy[]): MergedPage {
-  const { urlkey, digest, host, features } = best;
+  const { urlkey, spelling, digest, host, features } = best;
   let { shown, sources } = best;
   for (const other of same.slice(1)) {
     sources = union(sources, other.sources);
@@ -318,7 +325,7 @@ function pageOf(best: Copy, score: number, same: readonly Copy[]): MergedPage {
         ? { ...shown, captures: joinCaptures(shown.captures, other.shown.captures) }
         : (shown ?? other.shown);
   }
-  const page = { urlkey, digest, host, score, sources, shown, simhash: parseSimhash(features.simhash) };
+  const page = { urlkey, spelling, digest, host, score, sources, shown, simhash: parseSimhash(features.simhash) };
   return shown === undefined || best.shown?.timestamp === best.newest ? page : { ...page, awaited: best.holders };
 }
 
@@ -330,8 +337,9 @@ export function parseSimhash(simhash: string): readonly [number, number] {
 function byOwnRank(leaves: readonly Leaf[]): readonly MergedPage[] {
   return leaves
     .flatMap(({ nodeId, hits }) =>
-      hits.map(({ urlkey, digest, host, shown, rank: position }) => ({
+      hits.map(({ urlkey, spelling, digest, host, shown, rank: position }) => ({
         urlkey,
+        spelling,
         digest,
         host,
         shown,
@@ -347,8 +355,8 @@ function byOwnRank(leaves: readonly Leaf[]): readonly MergedPage[] {
 function withSources(ordered: readonly MergedPage[]): readonly MergedPage[] {
   const pages = new Map<string, MergedPage>();
   for (const page of ordered) {
-    const known = pages.get(page.urlkey);
-    pages.set(page.urlkey, known === undefined ? page : { ...known, sources: union(known.sources, page.sources) });
+    const known = pages.get(pageKeyOf(page));
+    pages.set(pageKeyOf(page), known === undefined ? page : { ...known, sources: union(known.sources, page.sources) });
   }
   return [...pages.values()];
 }

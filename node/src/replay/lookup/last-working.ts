@@ -41,7 +41,7 @@ export async function lastWorking(
   const failed = new Set(listed.filter(isError).map(({ digest }) => digest));
   let opened = 0;
   for (const { url, timestamp, status, digest } of listed) {
-    if (status === undefined ? failed.has(digest) : !showsPage(status) && status !== 304) continue;
+    if (!mayWork(status, failed.has(digest))) continue;
     // Only replay knows what a revisit shows, and whether its original is hidden.
     await using found = await view.nearest(timestamp, url, signal).catch(nothingIfUnreadable);
     if (found?.timestamp === timestamp && showsPage(found.status)) {
@@ -52,6 +52,11 @@ export async function lastWorking(
     if (opened === MAX_OPENED) break;
   }
   return undefined;
+}
+
+/** A revisit may have no status in the index, or 304. Its digest then tells whether it repeats an error. */
+function mayWork(status: number | undefined, hasFailedDigest: boolean): boolean {
+  return status === undefined || status === 304 ? !hasFailedDigest : showsPage(status);
 }
 
 async function latestFirst(view: ViewReader, url: string, to: string, signal: AbortSignal): Promise<Candidate[]> {

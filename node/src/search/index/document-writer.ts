@@ -12,6 +12,7 @@ import { type ContentEncoder, embeddedContent, type PackedDocument } from "./pac
 import { PASSAGE_IDS } from "./passages.ts";
 import type { SegmentWriter } from "./segments.ts";
 import type { HeldPayload, Sightings, StoredSighting } from "./sightings.ts";
+import { noteSpelling } from "./spellings.ts";
 import { textClassOf } from "./text-class.ts";
 import { tieBreakerOf } from "./tie-breaker.ts";
 
@@ -89,6 +90,7 @@ const statements = (database: DatabaseSync) => ({
 
 export class DocumentWriter {
   readonly omissions: Omissions;
+  readonly #database: DatabaseSync;
   readonly #sql: ReturnType<typeof statements>;
   readonly #texts: TextStore;
   readonly #sightings: Sightings;
@@ -96,6 +98,7 @@ export class DocumentWriter {
 
   constructor(database: DatabaseSync, texts: TextStore, sightings: Sightings, readerVersion: number) {
     this.#readerVersion = readerVersion;
+    this.#database = database;
     this.#sql = statements(database);
     this.#texts = texts;
     this.#sightings = sightings;
@@ -157,6 +160,7 @@ export class DocumentWriter {
     const doc = Number(lastInsertRowid);
     const held = { page, doc, stored: key === undefined ? null : packDigest(digest), length };
     for (const capture of captures) this.#sightings.add(held, capture, payload.isNewPage);
+    if (payload.isNewPage !== true) noteSpelling(this.#database, { doc, page, url: document.url });
     this.#texts.add(doc, document);
     if (document.omission !== undefined) this.omissions.add({ doc, page }, document.omission, retries);
     return held;

@@ -34,6 +34,7 @@ const BREAK_SEAL = "BEGIN; DELETE FROM meta WHERE key = 'seal'; DROP TABLE IF EX
 const CHANGES = `SELECT rev, id AS doc, 0 AS is_removed FROM docs WHERE rev > ?1
   UNION ALL SELECT rev, doc, 1 FROM removed_docs WHERE rev > ?1 ORDER BY rev LIMIT ?2`;
 const documentIn = (database: DatabaseSync): string => `SELECT page, collection, urlkey, url, tie, class, json,
+    coalesce((SELECT spelling FROM spellings WHERE doc = d.id), 0) AS spelling,
     coalesce(arrival, d.id) AS arrival, ${firstFileIn(database)} AS first_file,
     EXISTS (SELECT 1 FROM docs o WHERE o.page = d.page AND o.id < d.id) AS is_repeat
   FROM docs d JOIN pages p ON p.id = d.page LEFT JOIN outbox ON outbox.doc = d.id
@@ -61,6 +62,8 @@ export interface LedgerDocument {
   /** See `first-file.ts` and `file-places.ts`. */
   readonly firstFile: number;
   readonly page: number;
+  /** See `spellings.ts`; 0 for none. */
+  readonly spelling: number;
   readonly collection: string;
   readonly urlkey: string;
   readonly url: string;
@@ -196,6 +199,7 @@ export class Ledger implements Disposable {
       arrival: Number(row["arrival"]),
       firstFile: placeOfFile(this.#committed, Number(row["first_file"])),
       page,
+      spelling: Number(row["spelling"]),
       original: original && {
         urlkey: String(original["urlkey"]),
         timestamp: Number(original["timestamp"]),

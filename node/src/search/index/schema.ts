@@ -8,6 +8,7 @@ import { prepared } from "../../archive/storage/database.ts";
 import { limitPageCache } from "../../archive/storage/page-caches.ts";
 import { ANALYZER } from "../text/analyzer.ts";
 import { FullTextError } from "./errors.ts";
+import { noteAllSpellings, SPELLINGS } from "./spellings.ts";
 
 /** Changes with the tables and with the rules of the analyser. */
 const VERSION = `9:${ANALYZER}`;
@@ -233,6 +234,11 @@ export function hasAttributeBlocks(database: DatabaseSync): boolean {
   return hasTable(database, "attribute_blocks");
 }
 
+/** False for a snapshot that an earlier program wrote. */
+export function hasSpellings(database: DatabaseSync): boolean {
+  return prepared(database, "SELECT 1 FROM sqlite_master WHERE name = 'spellings'").get() !== undefined;
+}
+
 /** The number of the last change of any document. */
 export function lastRevOf(database: DatabaseSync): number {
   const sql =
@@ -329,14 +335,18 @@ function migrate(database: DatabaseSync, version: string | undefined): void {
     hasSightingDigests(database) ? "" : SIGHTING_DIGESTS,
     DIGEST_HINTS,
     RENDERED_TEXTS,
+    SPELLINGS,
     hasTable(database, "backlog") ? "" : BACKLOG,
     version === VERSION_7 && hasTable(database, "export") ? EXPORT_REVISITS : "",
     version === VERSION ? "" : NOTE_STEM_ONLY_DOCS,
   ];
-  database.exec(`BEGIN; ${steps.join(";")}; INSERT OR REPLACE INTO meta VALUES ('version', '${VERSION}'); COMMIT`);
+  const lacksSpellings = !hasSpellings(database);
+  database.exec(`BEGIN; ${steps.join(";")}`);
+  if (lacksSpellings) noteAllSpellings(database, lastRevOf(database));
+  database.exec(`INSERT OR REPLACE INTO meta VALUES ('version', '${VERSION}'); COMMIT`);
 }
 
-const ADDED_IN_9 = ["digest_times", "backlog", "rendered_texts"];
+const ADDED_IN_9 = ["digest_times", "backlog", "rendered_texts", "spellings"];
 
 function openCurrent(file: string): Opened {
   const database = new DatabaseSync(file);

@@ -9,6 +9,7 @@ import { timestampText } from "../../model/captures/timestamp.ts";
 import type { AnalysedWords, IndexDocument } from "../index/document.ts";
 import { CHECKSUM_MODULUS, type Change, type LedgerDocument, type Sighting } from "../index/ledger.ts";
 import { POSITIONS } from "../index/postings.ts";
+import { spelledPageOf } from "../index/spellings.ts";
 import { formOfTerm } from "../index/term-names.ts";
 import { yearOf } from "../index/year-unit.ts";
 import { typeNames } from "../query/doc-filter.ts";
@@ -69,6 +70,7 @@ export const PROPERTIES = {
   doc: { type: "long" },
   /** See `first-file.ts`. Absent in documents of earlier programs, where it counts as 0. */
   first_file: LISTED,
+  /** Documents with the same number make one hit: see `spelledPageOf`. */
   page: { type: "long" },
   collection: { type: "keyword" },
   urlkey: { type: "keyword" },
@@ -247,6 +249,7 @@ function captureMembers(document: LedgerDocument, rev: number): object {
   return {
     doc: document.arrival,
     first_file: document.firstFile,
+    page: spelledPageOf(document.page, document.spelling),
     digest: keywordOf(opened),
     is_repeat: document.isRepeat,
     sightings: sightings.map(({ timestamp, file, digest, isRevisit }) => ({ timestamp, file, digest, isRevisit })),
@@ -269,9 +272,9 @@ export function bulkLines({ rev, doc, document }: Change): Buffer {
   const versioned = { _id: String(doc), version: rev, version_type: "external_gte" };
   if (document === undefined) return line({ delete: versioned });
   const captures = captureMembers(document, rev);
-  const { json, page, collection, tie } = document;
+  const { json, collection, tie } = document;
   if (json === undefined) return Buffer.concat([line({ update: { _id: String(doc) } }), line({ doc: captures })]);
-  const place = { page, collection, tie, text_bytes: json.length, urlkey: keyOf(document.urlkey) };
+  const place = { collection, tie, text_bytes: json.length, urlkey: keyOf(document.urlkey) };
   // Two JSON objects are joined into one.
   const more = line({ ...place, ...captures }).subarray(1);
   return Buffer.concat([line({ index: versioned }), json.subarray(0, -1), Buffer.from(","), more]);

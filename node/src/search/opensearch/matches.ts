@@ -2,6 +2,8 @@
  * Reads what ranking needs from the doc values (stored columns) of an OpenSearch hit. A page has one document for each
  * version of its text, so this file also chooses the version by which the page is ranked.
  */
+
+import { spellingIn } from "../index/spellings.ts";
 import type { TextClass } from "../index/text-class.ts";
 import { tieBreakerOf } from "../index/tie-breaker.ts";
 import { yearOf } from "../index/year-unit.ts";
@@ -81,6 +83,7 @@ export function matchOf(hit: RankedHit, query: IndexQuery, level: Level, units: 
   return {
     doc: fields.doc[0],
     page: fields.page[0],
+    spelling: spellingIn(fields.page[0]),
     tie,
     sizeBytes: fields.text_bytes?.[0] ?? 0,
     // Among versions of a page with equal scores, the one with the newest visible capture must win. OpenSearch sorts them by

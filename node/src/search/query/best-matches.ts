@@ -190,12 +190,12 @@ class MatchScorer {
   /** @param matches - all that were scored, highest id first */
   chosen(matches: Uint32Array): BestMatches {
     const { stricter, columns } = this.#options;
-    const best = new Map(Array.from(this.#best.docs, (doc) => [columns.page[doc] ?? 0, doc]));
+    const best = new Map(Array.from(this.#best.docs, (doc) => [columns.hitPages.ids[doc] ?? 0, doc]));
     const further = stricter === undefined ? { docs: [], rest: this.#best.rest } : this.#furtherTexts(matches, best);
     const rivals = new Set(further.docs);
     // The loosest level comes first, because its best text is the best of all.
     for (const doc of stricter?.toReversed().flatMap((docs) => this.#rivalsOfAll(docs)) ?? []) {
-      const page = columns.page[doc] ?? 0;
+      const page = columns.hitPages.ids[doc] ?? 0;
       if (!best.has(page)) best.set(page, doc);
       else if (best.get(page) !== doc) rivals.add(doc);
     }
@@ -234,7 +234,7 @@ class MatchScorer {
   /** Reads the impacts of some documents, and groups them by page. @param docs - highest id first */
   #readByPage(docs: Uint32Array): ReadonlyMap<number, number[]> {
     for (const unitImpacts of this.#unitsImpacts) readImpacts(unitImpacts, docs);
-    return Map.groupBy(docs, (doc) => this.#options.columns.page[doc] ?? 0);
+    return Map.groupBy(docs, (doc) => this.#options.columns.hitPages.ids[doc] ?? 0);
   }
 }
 
@@ -243,7 +243,7 @@ function textsOfPages(matches: Uint32Array, pages: ReadonlyMap<number, unknown>,
   const found: number[] = [];
   for (let at = 0; at < matches.length; at += 1) {
     const doc = matches[at] ?? 0;
-    const page = columns.page[doc] ?? 0;
+    const page = columns.hitPages.ids[doc] ?? 0;
     if (!columns.hasOneText(page) && pages.has(page)) found.push(doc);
   }
   return Uint32Array.from(found);
@@ -381,7 +381,7 @@ class TopPages {
   }
 
   #take(doc: number, score: number): void {
-    const { page } = this.#columns;
+    const page = this.#columns.hitPages.ids;
     const place = this.#places?.get(page[doc] ?? 0);
     if (place !== undefined) {
       const order = (this.#scores[place] ?? 0) - score || this.#compareTexts(doc, this.#docs[place] ?? 0);
@@ -406,7 +406,7 @@ class TopPages {
   #put(at: number, doc: number, score: number): void {
     this.#docs[at] = doc;
     this.#scores[at] = score;
-    this.#places?.set(this.#columns.page[doc] ?? 0, at);
+    this.#places?.set(this.#columns.hitPages.ids[doc] ?? 0, at);
   }
 
   #siftUp(from: number, doc: number, score: number): void {

@@ -18,7 +18,7 @@ interface DateSelection {
   readonly order: DateOrder;
   /** Number of pages. */
   readonly limit: number;
-  readonly columns: Pick<DocColumns, "page" | "tie">;
+  readonly columns: Pick<DocColumns, "hitPages" | "tie">;
   /** Orders the documents of one page and time. */
   readonly compareTexts: (doc: number, other: number) => number;
   /** The time by which the match at an index is ordered; 0 leaves it out. */
@@ -48,7 +48,7 @@ export function firstByDate(docs: Uint32Array, selection: DateSelection): number
     const pages = new Set<number | undefined>();
     kept = kept
       .sort((a, b) => a.position - b.position || a.tie - b.tie || compareTexts(a.doc, b.doc))
-      .filter(({ doc }) => !pages.has(columns.page[doc]) && pages.add(columns.page[doc]))
+      .filter(({ doc }) => !pages.has(columns.hitPages.ids[doc]) && pages.add(columns.hitPages.ids[doc]))
       .slice(0, limit);
     last = kept[limit - 1] ?? last;
   };

@@ -13,12 +13,14 @@ import {
   type KindValues,
   openBlockOf,
 } from "../index/attribute-blocks.ts";
-import { BLOCK_DOCS, lastRevOf } from "../index/schema.ts";
+import { BLOCK_DOCS, hasSpellings, lastRevOf } from "../index/schema.ts";
+import { spelledDocs } from "../index/spellings.ts";
 import type { TextClass } from "../index/text-class.ts";
 import { yearOf } from "../index/year-unit.ts";
 import { Arrivals } from "./arrivals.ts";
 import { CaptureYears, grown, YearSets } from "./capture-years.ts";
 import { addDoc, grownSet, removeDoc } from "./doc-sets.ts";
+import { HitPages } from "./hit-pages.ts";
 import { LowHashes } from "./low-hashes.ts";
 import { classFactor } from "./ranking.ts";
 import { columnMover, type IdRange, idsIn, usedRangesOf } from "./used-ranges.ts";
@@ -114,6 +116,7 @@ export class DocColumns {
   maxDoc = 0;
   count = 0;
   page = new Uint32Array();
+  hitPages = new HitPages(this.page, 0, []);
   host = new Uint32Array();
   kind = new Uint32Array();
   readonly years = new CaptureYears();
@@ -190,6 +193,7 @@ export class DocColumns {
   /** Loads what the writer committed since the last call. */
   refresh(database: DatabaseSync): void {
     const reader = new AttributeReader(database);
+    const [revBefore, pageBefore] = [this.#rev, this.page];
     if (this.#rev === 0) {
       this.#loadBlocks(database, reader);
       this.#freedIds = this.maxDoc - this.count;
@@ -199,6 +203,10 @@ export class DocColumns {
       else this.#follow(database, reader);
     });
     this.#freeRemoved();
+    if (this.#rev !== revBefore || this.page !== pageBefore) {
+      const spelled = hasSpellings(database) ? spelledDocs(database) : [];
+      this.hitPages = new HitPages(this.page.subarray(0, this.maxDoc + 1), this.#maxPage, spelled);
+    }
     this.usedRanges = usedRangesOf(this.present, this.maxDoc);
     const docs = new Map<number, number>();
     for (const { language, count } of this.kinds)

@@ -142,11 +142,11 @@ class YearCounts {
 
   /** Counts the match at an index. Those of one page must follow each other. */
   addText(at: number): void {
-    const { page, yearSets } = this.#columns;
+    const { hitPages, yearSets } = this.#columns;
     const { docs, newest } = this.#found;
     const doc = docs[at] ?? 0;
     const time = newest === undefined ? Number.POSITIVE_INFINITY : (newest[at] ?? 0);
-    this.#page = page[doc] ?? 0;
+    this.#page = hitPages.ids[doc] ?? 0;
     if (newest !== undefined && !this.#visibility.seesAllEarlier(doc)) {
       this.#visibility.visitYears(doc, time, this.#count);
       return;
@@ -177,7 +177,7 @@ interface FoundPages {
 
 function byPage(docs: Uint32Array, columns: DocColumns): FoundPages {
   if (columns.isOneEach) return { docs, starts: undefined, next: undefined };
-  return withScratchBytes((columns.maxPage + 1) * Int32Array.BYTES_PER_ELEMENT, (lend) => {
+  return withScratchBytes((columns.hitPages.maxId + 1) * Int32Array.BYTES_PER_ELEMENT, (lend) => {
     const { length } = docs;
     const pages = { docs: new Uint32Array(length), starts: new Uint32Array(length), next: new Uint32Array(length) };
     const count = linkTexts(docs, columns, asNumbers(lend()), pages);
@@ -191,7 +191,7 @@ function byPage(docs: Uint32Array, columns: DocColumns): FoundPages {
  */
 function linkTexts(
   matches: Uint32Array,
-  { page }: DocColumns,
+  { hitPages: { ids: page } }: DocColumns,
   latest: Int32Array,
   { docs, starts, next }: Readonly<Record<keyof FoundPages, Uint32Array>>,
 ): number {
@@ -232,7 +232,7 @@ function countSingly(
 
 /** The years in which each page is counted, by its id. */
 export function yearsOfPages({ docs, newest }: FoundDocs, columns: DocColumns, visibility: YearSource) {
-  const { page } = columns;
+  const page = columns.hitPages.ids;
   const pages = new Map<number, Set<number>>();
   for (const [at, doc] of docs.entries()) {
     const years = pages.get(page[doc] ?? 0) ?? new Set();

@@ -83,8 +83,11 @@ export interface MatchCounts {
 
 /** A document with all its ranking features, so that it can be ranked among those of other indexes. */
 export interface Candidate extends RankedDocument {
+  /** The same for the documents that make one hit. */
   readonly page: number;
   readonly urlkey: string;
+  /** See `../index/spellings.ts`. */
+  readonly spelling?: number | undefined;
   /** Of the capture that its hit opens. */
   readonly digest: string;
   /** The time of that capture, if the hits are sorted by relevance. */

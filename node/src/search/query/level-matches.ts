@@ -106,9 +106,9 @@ function tryLevels(resolved: ResolvedQuery, parts: MatchingParts, lend: () => Do
   return tried;
 }
 
-function hasEnoughPages(docs: Uint32Array, { page }: DocColumns): boolean {
+function hasEnoughPages(docs: Uint32Array, { hitPages }: DocColumns): boolean {
   const pages = new Set<number | undefined>();
-  return docs.some((doc) => pages.add(page[doc]).size >= MIN_MATCHES);
+  return docs.some((doc) => pages.add(hitPages.ids[doc]).size >= MIN_MATCHES);
 }
 
 /** @param docs - highest id first; those that are kept move to the start */

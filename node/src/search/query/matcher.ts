@@ -215,7 +215,9 @@ export class Matcher {
   #pageHashes({ last, ranked }: Evaluated, counts: MatchCounts | undefined): string | undefined {
     if (counts === undefined || counts.totalIsLowerBound || counts.total > PAGE_HASHES.pages) return undefined;
     if (counts.total <= ranked.length) return undefined;
-    const { page } = this.columns;
+    const { page, hitPages } = this.columns;
+    // Hashes are those of keys, which do not tell spellings apart.
+    if (last.docs.some((doc) => hitPages.spellingOf(doc) !== undefined)) return undefined;
     const pages = new Set(last.docs.map((doc) => page[doc] ?? 0));
     return packPageHashes(this.#sql.urlkeys.all(JSON.stringify([...pages])).map((row) => String(row["urlkey"])));
   }
@@ -536,7 +538,8 @@ function levelsByDocument(tried: readonly Matches[]): ReadonlyMap<number, Level>
 
 /** All documents, or the first of each page: by date, or else by arrival. The last to arrive comes first. */
 function listedOf(query: IndexQuery, all: Uint32Array, columns: DocColumns, visibility: Visibility) {
-  const { page, maxPage, arrivals } = columns;
+  const { arrivals } = columns;
+  const { ids: page, maxId: maxPage } = columns.hitPages;
   const { isFirstPerPage, order } = query;
   const docs = query.isByFile === true ? arrivals.sortedByFile(all) : arrivals.sorted(all);
   if (isFirstPerPage !== true) return docs;
@@ -636,7 +639,7 @@ class CandidateReader implements RankingSource<ScoredDocument> {
 
   /** Reads the position features of those whose pages have been rescored. */
   readRivals(rivals: readonly ScoredDocument[]): void {
-    const { page } = this.#columns;
+    const page = this.#columns.hitPages.ids;
     const rescored = new Set(Array.from(this.#cache.keys(), (doc) => page[doc]));
     for (const rival of rivals) if (rescored.has(page[rival.doc])) this.positionFeatures(rival);
   }
@@ -661,7 +664,8 @@ class CandidateReader implements RankingSource<ScoredDocument> {
       digest: this.#opened.digestOf(doc),
       newest: order === undefined ? time : undefined,
       timestamp: order === undefined ? undefined : time,
-      page: this.#columns.page[hit.doc] ?? 0,
+      page: this.#columns.hitPages.ids[doc] ?? 0,
+      spelling: this.#columns.hitPages.spellingOf(doc),
       level,
       impacts: hit.impacts,
       class: kind.class,

@@ -21,10 +21,12 @@ const CAPTURED = "iif(text < 2, timestamp, NULL)";
 /** `:hidden` is a list of time ranges, and usually `NULL`. */
 const IS_SHOWN = `(:hidden IS NULL
   OR NOT EXISTS (SELECT 1 FROM json_each(:hidden) h WHERE timestamp BETWEEN h.value ->> 0 AND h.value ->> 1))`;
+/** `:docs` is that of `HitPages.selection`, and usually `NULL`. */
+const IS_OF_HIT = "(:docs IS NULL OR (doc IN (SELECT value FROM json_each(:docs))) = :areListed)";
 const TIMELINE = `SELECT max(1, count(DISTINCT ${CAPTURED})) AS count, coalesce(min(${CAPTURED}), min(timestamp)) AS first,
   coalesce(max(${CAPTURED}), max(timestamp)) AS last
-  FROM sightings WHERE page = :page AND timestamp <= :cutoff AND ${IS_SHOWN}`;
-const CAPTURES = `SELECT DISTINCT timestamp FROM sightings WHERE page = :page AND timestamp <= :cutoff AND ${IS_SHOWN}
+  FROM sightings WHERE page = :page AND timestamp <= :cutoff AND ${IS_SHOWN} AND ${IS_OF_HIT}`;
+const CAPTURES = `SELECT DISTINCT timestamp FROM sightings WHERE page = :page AND timestamp <= :cutoff AND ${IS_SHOWN} AND ${IS_OF_HIT}
   ORDER BY timestamp`;
 const PASSAGE = `SELECT word, bytes, text, id = (SELECT max(id) FROM passages WHERE id < ?1 + ${PASSAGE_IDS}) AS is_last
   FROM passages WHERE id >= ?1 AND id < ?1 + ${PASSAGE_IDS} AND word <= ?2 ORDER BY id DESC LIMIT 1`;
@@ -153,7 +155,14 @@ export class Presenter {
     }
     const cutoff = cutoffOf(scopes, columns.collections.value(columns.kindOf(doc).collection));
     const hiddenTimes = hiddenPages?.times.get(page);
-    const seen = { page, cutoff, hidden: hiddenTimes === undefined ? null : JSON.stringify(hiddenTimes) };
+    const selection = columns.hitPages.selection(page, doc);
+    const seen = {
+      page,
+      cutoff,
+      hidden: hiddenTimes === undefined ? null : JSON.stringify(hiddenTimes),
+      docs: selection === undefined ? null : JSON.stringify(selection.docs),
+      areListed: Number(selection?.areListed === true),
+    };
     const timeline = this.#sql.timeline.get(seen) ?? {};
     const count = Number(timeline["count"]);
     const isShort = count <= SEARCH_LIMITS.captureTimes;

@@ -6,8 +6,8 @@ import { decodedUrl } from "./archived-url.ts";
 
 /** `2014mp_/`, `id_/` or `20140126200624123/`. `$br:chrome` chooses a remote browser, and is ignored. */
 const REPLAY = /^(\d*)(?:([a-z]+_)|\$[a-z0-9:.-]+)?\/+(.+)$/s;
-/** A list of captures: `*`, `2014*`, `2010-2015` or `2010*2015`. */
-const LIST = /^(\d*)[*-](\d*)(?:\/|(?=https?:))(.+)$/s;
+/** A list of captures: `*`, `2014*`, `2010-2015`, `2010-2015*` or `2010*2015`. */
+const LIST = /^(\d*)[*-](\d*)\*?(?:\/|(?=https?:))(.+)$/s;
 /** A timestamp is the start of the list. */
 const TIMEMAP = /^(timemap\/(?:link|json|cdxj)\/)(?=\d|[a-z]+_)(\d{0,14})(?:[a-z]+_)?\/(.+)$/s;
 /** What pywb's search form sends. */

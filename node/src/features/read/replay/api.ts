@@ -285,11 +285,12 @@ export async function sendCapture(
     return reply.header("cache-control", "no-store").redirect(path, SAME_REQUEST);
   }
   const isExact = found.timestamp === timestamp;
-  const dependsOnClient = waybackForm !== undefined && !isExact;
-  if (dependsOnClient && isWaybackClient(request, waybackForm.collection)) {
+  // Only here does the response depend on the client.
+  const inexactForm = isExact ? undefined : waybackForm;
+  if (inexactForm !== undefined && isWaybackClient(request, inexactForm.collection)) {
     await found[Symbol.asyncDispose]();
     reply.headers({ "cache-control": "no-store", vary: "User-Agent" });
-    return reply.redirect(archivedPath(waybackForm.collection, found.timestamp + waybackForm.modifier, url));
+    return reply.redirect(archivedPath(inexactForm.collection, found.timestamp + inexactForm.modifier, url));
   }
   countPageView(request, { collection, status: found.status, isPage: purpose === "mp" }, options);
   whileCaptureAllowed(request, found, open);
@@ -300,15 +301,19 @@ export async function sendCapture(
     isConfined: isConfined(view),
     redirectsBelow: waybackForm,
   };
-  const vary = [...(purpose === "mp" ? ["Sec-Fetch-Dest"] : []), ...(dependsOnClient ? ["User-Agent"] : [])];
-  // A collection may be named `web`, and the resources of its pages must stay in shared caches.
-  const isForBrowserOnly = dependsOnClient && purpose === "id";
-  describeChoice(reply, found, { view, vary, isPage: use === "page", isExact, isForBrowserOnly }, options);
+  describeChoice(reply, found, { view, isPage: use === "page", isExact, ...variation(purpose, inexactForm) }, options);
   const coding = chooseCoding(found, purpose, request);
   if (coding !== undefined) varyByCoding(reply);
   if (validate(reply, found, [pages.build, texts.digest, shownAs, replayPolicy(shownAs), coding]))
     return sendNotModified(reply, found);
   return sendShown(reply, { capture: await show(found, deadline), shownAs, use, open }, options);
+}
+
+/** What caches must know of the request. @param inexactForm - set if the client `wayback` would have been redirected */
+function variation(purpose: Purpose | "id", inexactForm: PathForm | undefined) {
+  const vary = purpose === "mp" ? ["Sec-Fetch-Dest"] : [];
+  // A collection may be named `web`, and the resources of its pages must stay in shared caches.
+  return inexactForm === undefined ? { vary } : { vary: [...vary, "User-Agent"], isForBrowserOnly: purpose === "id" };
 }
 
 /** The only headers of an image or a script that its page can read (`in-page-requests.js`). That page has an opaque origin. */
