@@ -36,6 +36,21 @@ const queryOf = (q: string, rules: Partial<CollectionScope> = {}) =>
 const RANGE = { limit: 10, shown: 0, isRankedAgain: true, softMs: 60_000 };
 
 export function fullTextVersionsCompliance(name: string, make: (rules?: Rules) => Promise<FullTextUnderTest>): void {
+  test(`${name}: URLs that differ in case and in text are two hits, each with its captures`, async () => {
+    await using archive = await make();
+    await archive.add([crawled(2018, "zeppelins over Bonn", "v?id=aB"), crawled(2019, "zeppelins at sea", "v?id=Ab")]);
+    await archive.add([crawled(2020, "zeppelins at sea again", "v?id=Ab")]);
+    await archive.add([crawled(2021, "zeppelins", "Same"), crawled(2022, "zeppelins", "same")]);
+    for (const q of ["zeppelins", "zeppelins notes"]) {
+      const { hits, total, facets } = await archive.ask(q);
+      const found = hits.map(({ url, captures }) => `${url.slice(20).replace("Same", "same")} ${captures.count}`);
+      expect(found.toSorted()).toEqual(["same 2", "v?id=Ab 2", "v?id=aB 1"]);
+      expect([total, facets.host]).toEqual([3, [{ value: "example.org", count: 3 }]]);
+    }
+    await archive.withdraw(1);
+    expect(await opened(archive, "zeppelins", { to: "2020" })).toEqual([2020]);
+  });
+
   test(`${name}: captures with equal text are one document, and each keeps its digest`, async () => {
     await using archive = await make();
     for (const year of [2020, 2022, 2018]) await archive.add([crawled(year)]);

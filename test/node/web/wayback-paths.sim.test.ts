@@ -54,7 +54,7 @@ test("a link without a time leads a browser to the replay, and a program to the 
   await using dir = await tempDir("wayback");
   await using archive = await openFolder(dir.path);
   await archive.upload(FILE);
-  const get = async (headers: Record<string, string>) => (await archive.get(`/default/${URL}`, { headers })).headers;
+  const get = async (headers: Record<string, string>) => (await archive.get(`/default/${URL}`, headers)).headers;
   for (const browser of [BROWSER, { "upgrade-insecure-requests": "1" }]) {
     expect((await get(browser))["location"]).toMatch(/^\/default\/\d{14}\/https:/);
   }
@@ -69,9 +69,9 @@ test("only the client wayback is redirected to the time of a capture, and caches
   await using dir = await tempDir("wayback");
   await using archive = await openFolder(dir.path);
   await archive.upload(FILE);
-  expect(await archive.get(`/web/2015id_/${URL}`, { headers: CLIENT })).toMatchObject({
+  expect(await archive.get(`/web/2015id_/${URL}`, CLIENT)).toMatchObject({
     status: 302,
-    headers: { location: `/web/${TIME}id_/${URL}`, "cache-control": "no-store" },
+    headers: { location: `/web/${TIME}id_/${URL}`, "cache-control": "private, no-store" },
   });
   const other = await archive.get(`/web/2015id_/${URL}`);
   expect([other.status, other.headers["vary"]]).toEqual([200, expect.stringContaining("User-Agent")]);
@@ -84,8 +84,12 @@ test("an error page leads to the last working capture that is not withdrawn", as
   const gone = [2021, 2022, 2023].map((year) => captureOf(URL, year, { status: 404, body: "gone" }));
   const working = [2018, 2019].map((year) => captureOf(URL, year, { body: `page of ${year}` }));
   await archive.upload(gzipEach([captureOf(URL, 2010, { status: 500 }), ...working, ...gone]));
+  const withdraw = async (year: string) => {
+    const request = { address: URL, from: year, to: year, reason: "a court order" };
+    expect((await archive.send("POST", "/api/v1/collections/default/withdrawn-pages", request)).status).toBe(200);
+  };
   const offered = async () => {
-    const { text } = await archive.get(`/default/20230506070809/${URL}`, { headers: BROWSER });
+    const { text } = await archive.get(`/default/20230506070809/${URL}`, BROWSER);
     const available = await Promise.all(
       ["", "2022", "2010"].map(
         async (time) => (await archive.get(`/wayback/available?url=${URL}&timestamp=${time}`)).text,
@@ -95,9 +99,9 @@ test("an error page leads to the last working capture that is not withdrawn", as
     return [linked, ...available.map((json) => /\/web\/(\d{4})/.exec(json)?.[1])];
   };
   expect(await offered()).toEqual(["2019", "2019", "2019", "2019"]);
-  await withdraw("20190101000000", "20200101000000");
+  await withdraw("2019");
   expect(await offered()).toEqual(["2018", "2018", "2018", "2018"]);
-  await withdraw("20180101000000", "20190101000000");
+  await withdraw("2018");
   expect(await offered()).toEqual([undefined, "2023", "2022", "2010"]);
 });
 
@@ -121,7 +125,7 @@ test("addresses that differ in case are two hits, and a third spelling gets a no
       .toEqual([other, one]);
     expect(await search()).toMatchObject({ total: 2 });
   }
-  const page = (time: string, url: string) => archive.get(`/default/${time}/${url}`, { headers: BROWSER });
+  const page = (time: string, url: string) => archive.get(`/default/${time}/${url}`, BROWSER);
   expect((await page("2020", third)).headers["location"]).toBe(`/default/20200506070809/${third}`);
   expect((await page("20200506070809", third)).text).toContain(`Captured as ${one}`);
   expect((await page("20200506070809", one)).text).not.toContain("Captured as");
