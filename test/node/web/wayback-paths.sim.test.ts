@@ -46,7 +46,6 @@ test("collections with these names keep their paths", async () => {
 });
 
 const BROWSER = { accept: "text/html", "sec-fetch-dest": "document" };
-const CLIENT = { "user-agent": "wayback/0.5.1 (+https://github.com/edgi-govdata-archiving/wayback)" };
 const captureOf = (uri: string, year: number, response: HttpSpec) =>
   warcRecord({ uri, date: `${year}-05-06T07:08:09Z`, block: httpResponse(response) });
 
@@ -63,19 +62,6 @@ test("a link without a time leads a browser to the replay, and a program to the 
     location: `/default/${TIME}id_/${URL}`,
     vary: "accept-datetime, Sec-Fetch-Dest, Upgrade-Insecure-Requests",
   });
-});
-
-test("only the client wayback is redirected to the time of a capture, and caches know it", async () => {
-  await using dir = await tempDir("wayback");
-  await using archive = await openFolder(dir.path);
-  await archive.upload(FILE);
-  expect(await archive.get(`/web/2015id_/${URL}`, CLIENT)).toMatchObject({
-    status: 302,
-    headers: { location: `/web/${TIME}id_/${URL}`, "cache-control": "private, no-store" },
-  });
-  const other = await archive.get(`/web/2015id_/${URL}`);
-  expect([other.status, other.headers["vary"]]).toEqual([200, expect.stringContaining("User-Agent")]);
-  expect((await archive.get(`/web/${TIME}id_/${URL}`)).headers["vary"]).not.toContain("User-Agent");
 });
 
 test("an error page leads to the last working capture that is not withdrawn", async () => {

@@ -10,12 +10,22 @@ const isOutermost = page.isOutermost && (outside === window.top || location.ance
 // The index ignores the order and case of parameters, so the capture's query may not be the one that was asked for.
 if (isArchived(location.href)) shown.url = shown.url.replace(/\?.*/s, "") + location.search;
 const loadedUrl = shown.url;
+const [, loadedOrigin = "", loadedPath = ""] = /^([^/]*\/\/[^/?#]*)([^?#]*)/.exec(loadedUrl) ?? [];
+const askedPath = location.pathname.slice(-loadedPath.length);
+
+/** It also ignores the case of the path. The toolbar needs the one that was asked for, to say that it differs. */
+const reportedUrl = () => {
+  const url = shownUrl();
+  const rest = url.slice(loadedOrigin.length + loadedPath.length);
+  const isLoaded = url.startsWith(loadedOrigin + loadedPath) && /^(?:[?#]|$)/.test(rest);
+  return isLoaded && askedPath.toLowerCase() === loadedPath.toLowerCase() ? loadedOrigin + askedPath + rest : url;
+};
 
 /** Reports the page's location to the parent frame. */
 const tell = () => {
   if (!isOutermost || outside === window) return;
   const timestamp = page.askedAt ?? page.timestamp;
-  outside.postMessage({ archivestream: "page", url: shownUrl(), timestamp, title: document.title }, "*");
+  outside.postMessage({ archivestream: "page", url: reportedUrl(), timestamp, title: document.title }, "*");
 };
 
 /**
