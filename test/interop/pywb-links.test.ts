@@ -112,7 +112,7 @@ describe.skipIf(!hasBrowser())("addresses of pywb", () => {
   });
 
   test.each(["im_", "oe_"])("%s sends a resource", async (modifier) => {
-    const width = async (page: Page) => await page.locator("svg").getAttribute("width");
+    const width = (page: Page) => page.locator("svg").getAttribute("width");
     expect(await atBoth(`${AT}${modifier}/http://town.example/crest.svg`, width)).toEqual(["7", "7"]);
   });
 

@@ -5,6 +5,7 @@ import { temporaryFullTextArchive } from "../../../test/testkit/search/full-text
 import { openIndexInProcess } from "../../../test/testkit/search/index-in-process.ts";
 import { pageEntry } from "../../../test/testkit/search/page-entry.ts";
 import { tempDir } from "../../../test/testkit/temp-dir.ts";
+import type { HitBatch } from "../archive/services/export-service.ts";
 import { hiddenCaptures } from "../archive/withdrawals/hidden-captures.ts";
 import { allHits } from "./all-hits.ts";
 import { IndexWriter } from "./index/index-writer.ts";
@@ -67,7 +68,9 @@ test("a list of all hits has each spelling once", async () => {
   const others = Array.from({ length: 1_200 }, (_none, at) => page(`https://films.example/${at}`, `number ${at}`));
   await archive.add([page(OTTERS, "of otters"), ...others, page(BEES, "about hives")]);
   const deps = { matches: createMatchListing({ index: archive.index, scopeOf: () => WEB }), search: archive.search };
-  const batches = await Array.fromAsync(allHits(deps, { q: "film", collections: ["web"] }, true, NEVER));
+  const search = { q: "film", collections: ["web"], from: undefined, to: undefined };
+  const batches: HitBatch[] = [];
+  for await (const batch of allHits(deps, search, true, NEVER)) batches.push(batch);
   const urls = urlsOf({ hits: batches.flatMap(({ hits }) => hits) });
   expect(urls).toEqual([OTTERS, BEES, ...others.map(({ url }) => url)].sort());
   expect(batches.some(({ lacksMatches }) => lacksMatches)).toBe(false);

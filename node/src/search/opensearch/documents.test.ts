@@ -8,6 +8,7 @@ function updateOf(...captures: readonly (readonly [year: number, digest: string,
     ...{ digest, isRevisit, isCapture: true },
   }));
   const document: LedgerDocument = {
+    spelling: 0,
     ...{
       arrival: 1,
       firstFile: 1,
