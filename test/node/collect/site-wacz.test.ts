@@ -5,7 +5,7 @@
  */
 import { execFile } from "node:child_process";
 import { createHash, randomBytes } from "node:crypto";
-import { readdir, writeFile } from "node:fs/promises";
+import { glob, readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -87,7 +87,12 @@ const RECORDS = [
   ),
   list("https://club.example/", ["https://cdn.example/listed.png", "https://other.example/page"]),
   ...requested("https://cdn.example/referred.png", { Referer: "https://club.example/" }),
-  ...requested("https://cdn.example/shared.png", { Referer: "https://secret.example/", Cookie: "secret" }),
+  ...requested("https://cdn.example/shared.png", {
+    Referer: "https://secret.example/",
+    Cookie: "secret",
+    "X-Sid": "secret",
+    "HX-Target": "menu",
+  }),
   ...requested("https://cdn.example/secret.png", { Referer: "https://secret.example/" }),
   ...requested("https://secret.example/linked", { Referer: "https://club.example/" }, "text/html"),
   ...posted("https://cdn.example/api", "id=7"),
@@ -179,6 +184,7 @@ test("a site comes with its resources and originals, and without other or hidden
     "example,maps)/tile.png 2024",
   ]);
   expect(Object.values(files).join()).not.toContain("secret");
+  expect(files["archive/site.warc.gz"]).toContain("HX-Target: menu");
   expect(files["pages/pages.jsonl"]).toContain('"title": "Twin"');
   expect(files["pages/pages.jsonl"]).not.toContain("maps.example");
   expect(description).toMatchObject({
@@ -198,6 +204,7 @@ test("a site comes with its resources and originals, and without other or hidden
 
 test.each([
   ["site=youth.club.example/team/", ["example,club,youth)/team/a 2024"]],
+  ["site=youth.club.example/team/&from=&to=", ["example,club,youth)/team/a 2024"]],
   ["site=club.example&to=2019", ["example,club)/old 2019"]],
   [
     "to=2019",
@@ -240,17 +247,61 @@ test("a refused command leaves no file", async () => {
   expect(await readdir(folder.path)).toEqual([]);
 });
 
-test("a withdrawal aborts a running download", async () => {
-  await run("collection", "add", "large");
+test("the command keeps an incomplete package, and fails with the reason", async () => {
+  await using folder = await tempDir("site-wacz");
+  const save = (site: string) => run("export-wacz", "--site", site, "--output", join(folder.path, site));
+  expect(await save("youth.club.example")).toMatchObject({ exitCode: 0, stderr: "" });
+  expect(await save("club.example")).toMatchObject({
+    exitCode: 1,
+    stderr: expect.stringContaining("Revisits that have no content"),
+  });
+  expect((await readdir(folder.path)).sort()).toEqual(["club.example", "youth.club.example"]);
+});
+
+test("a redirect leads to no record of a crawler, and the type of a page hides no image or script", async () => {
+  await run("collection", "add", "odd");
+  const text = "urn:text:https://other.example/";
+  const records = [
+    page(
+      "https://club.example/",
+      `<img src="/a"><img src="//count.example/gif"><script src="//count.example/js"></script>`,
+    ),
+    redirect("https://club.example/a", text),
+    warcRecord({ type: "resource", uri: text, date: NOW, contentType: "text/plain", block: "secret" }),
+    page("https://count.example/gif", "GIF89a"),
+    page("https://count.example/js", "document.write(7)"),
+  ];
+  await archive.upload(gzipEach(records), "odd");
+  const { keys } = await packageOf("site=club.example", "odd");
+  expect(keys).toEqual(["club)/", "club)/a", "count)/gif", "count)/js"].map((key) => `example,${key} 2024`));
+});
+
+test("a lost file, and a list of resources that is too long, make the package incomplete", async () => {
+  await run("collection", "add", "lost");
+  const url = "https://club.example/";
+  const long = list(url, [`https://cdn.example/${"a".repeat(8 * 1024 ** 2)}`]);
+  await archive.upload(gzipEach([page(url, `<img src="//cdn.example/lost.png">`), long]), "lost");
+  const file = gzipEach([image("https://cdn.example/lost.png")]);
+  await archive.upload(file, "lost");
+  const hash = createHash("sha256").update(file).digest("hex");
+  for await (const path of glob(join(node.dataDir, "**", `*${hash}*`))) await rm(path);
+  expect(await packageOf("site=club.example", "lost")).toMatchObject({
+    keys: ["example,club)/ 2024"],
+    description: { complete: false, unreadableCaptures: 1, partlyReadCaptures: 1 },
+  });
+});
+
+test.each(["withdraw-page", "erase-page"])("%s aborts a running download", async (command) => {
+  await run("collection", "add", command);
   const film = (at: number) =>
     warcRecord({
       uri: `https://large.example/${at}`,
       block: httpResponse({ headers: { "Content-Type": "video/mp4" }, body: randomBytes(8 * 1024 ** 2) }),
     });
-  await archive.upload(Buffer.concat([0, 1, 2, 3].map(film)), "large");
-  const answer = await download("site=large.example", "large");
+  await archive.upload(Buffer.concat([0, 1, 2, 3].map(film)), command);
+  const answer = await download("site=large.example", command);
   expect(answer.status).toBe(200);
-  await run("withdraw-page", "https://large.example/3", "--collection", "large", "--reason", "test");
+  await run(command, "https://large.example/3", "--collection", command, "--reason", "test");
   await expect(answer.arrayBuffer()).rejects.toThrow("terminated");
 });
 

@@ -2,15 +2,18 @@
 
 import { randomUUID } from "node:crypto";
 import { open, rename, rm } from "node:fs/promises";
+import { json } from "node:stream/consumers";
 import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
 import { badUsage } from "../../platform/config/errors.ts";
+import { openZip } from "../../platform/files/zip-file.ts";
 import { archiveCommand, partsOf } from "../archive-command.ts";
+import { warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
 
 export const COMMANDS: Commands = {
   "export-wacz": archiveCommand({
     description:
-      "Saves a site or a period as a WACZ file, with the resources that its pages need. The file gets its name only when it is whole. Needs a running node.",
+      "Saves a site or a period as a WACZ file, with the resources that its pages need. The file gets its name only when it is whole. If it lacks captures, it is kept, and the exit code is 1. Needs a running node.",
     options: {
       "--output FILE": "The file to write. Required.",
       "--collection NAME": "The collection. Default: `default`.",
@@ -33,7 +36,22 @@ export const COMMANDS: Commands = {
       } finally {
         await rm(partial, { force: true });
       }
-      return EXIT_CODES.ok;
+      const lacks = await lacksOf(output);
+      if (lacks === undefined) return EXIT_CODES.ok;
+      warn(`${output} is saved, but it is not complete. ${lacks}`);
+      return EXIT_CODES.damaged;
     },
   }),
 };
+
+/** @returns `undefined` if the package says that it is complete */
+async function lacksOf(path: string): Promise<string | undefined> {
+  using opened = new DisposableStack();
+  const zip = opened.adopt(await openZip(path), (one) => one.close());
+  for await (const entry of zip.eachEntry()) {
+    if (entry.fileName !== "datapackage.json") continue;
+    const about = (await json(await zip.openReadStreamPromise(entry))) as { complete: boolean; description: string };
+    return about.complete ? undefined : about.description;
+  }
+  return "It has no datapackage.json";
+}

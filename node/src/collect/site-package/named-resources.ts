@@ -1,5 +1,6 @@
 /** Reads which resources a capture names, with the parsers of the crawler. */
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
+import { WarcError } from "../../archive/warc/errors.ts";
 import { fieldOf } from "../../model/captures/header-field.ts";
 import { epochSecondsOf } from "../../model/captures/timestamp.ts";
 import { decodeText } from "../../search/text/charset.ts";
@@ -15,6 +16,9 @@ const MAX_TEXT_BYTES = 8 * 1024 ** 2;
 const HEAD_BYTES = 4_096;
 /** Except playlists, which have such types too. */
 const MEDIA = /^\s*(?:audio|video)\/(?!.*(?:mpegurl|dash))/i;
+/** How images and scripts begin. Programs such as counters send them with the type of a page, and browsers accept that. */
+const NO_MARKUP =
+  /^(?:GIF8[79]a|\x89PNG|\xff\xd8\xff|RIFF|\s*(?:document\.write|var\s+[\w$]+\s*[=;,]|[(!]?function\b[\s\w$]*\())/;
 
 export interface NamedResources {
   readonly urls: readonly string[];
@@ -25,6 +29,8 @@ export interface NamedResources {
   /** Where a page without content sends the browser. */
   readonly forward?: string | undefined;
   readonly title?: string;
+  /** Set if it has only the type of a page. */
+  readonly isMistyped?: boolean;
   /** Whether it may name more. */
   readonly isCut?: boolean;
 }
@@ -37,7 +43,7 @@ export async function namedResources(capture: RawCapture, source: LinkSource | u
   const type = fieldOf(headers, "content-type");
   const declared = declaredFormat(type);
   if (declared === "none" || MEDIA.test(type ?? "") || !URL.canParse(url)) return NONE;
-  const { bytes, isCut } = await readPrefix(capture, MAX_TEXT_BYTES);
+  const { bytes, isCut } = await prefixOf(capture);
   const parts = isSearchIndex(url) ? searchIndexParts(url, bytes) : undefined;
   if (parts !== undefined) return { urls: parts.flatMap((part) => crawlableUrl(part, url) ?? []), source, isCut };
   const format = declared ?? sniffedFormat(url, type, decodeText(bytes.subarray(0, HEAD_BYTES), type, false).text);
@@ -46,9 +52,10 @@ export async function namedResources(capture: RawCapture, source: LinkSource | u
   if (format !== "html") {
     const date = new Date(epochSecondsOf(timestamp) * 1_000);
     const found = referencesOf(format, { url, text, date, policy: undefined, source });
-    return { urls: found.embedded, source: found.source, isCut };
+    const isOverLimit = found.omissions.some(({ kind }) => kind === "page-links" || kind === "page-unread");
+    return { urls: found.embedded, source: found.source, isCut: isCut || isOverLimit };
   }
-  const { embedded, frames, base, importMap, forward, content } = readHtml(text, url, charset);
+  const { embedded, frames, base, importMap, forward, content, mayEmbedMore } = readHtml(text, url, charset);
   // Browsers ask for the icon and for the files of a `Link` header without a reference in the page.
   const preloads = (fieldOf(headers, "link") ?? "").split(",").filter((link) => /preload|stylesheet/i.test(link));
   const implied = ["/favicon.ico", ...preloads.flatMap((link) => /<([^<>]+)>/.exec(link)?.[1] ?? [])];
@@ -58,13 +65,30 @@ export async function namedResources(capture: RawCapture, source: LinkSource | u
     source: { base, importMap },
     forward: forward?.url,
     title: content.title,
-    isCut,
+    isMistyped: NO_MARKUP.test(bytes.toString("latin1", 0, HEAD_BYTES)),
+    isCut: isCut || mayEmbedMore,
   };
+}
+
+/** `readPrefix` takes every failure for the end of the text. One of the storage would hide the resources that follow. */
+async function prefixOf(capture: RawCapture): ReturnType<typeof readPrefix> {
+  const failures: unknown[] = [];
+  const body = async function* () {
+    try {
+      yield* capture.body;
+    } catch (error) {
+      if (!(error instanceof WarcError)) failures.push(error);
+      throw error;
+    }
+  };
+  const prefix = await readPrefix({ ...capture, body: body() }, MAX_TEXT_BYTES);
+  if (failures.length > 0) throw failures[0];
+  return prefix;
 }
 
 /** The addresses in a `urn:pageinfo:` record, in which our crawler and Browsertrix list what a page has loaded. */
 export async function loadedResources(list: RawCapture): Promise<NamedResources> {
-  const { bytes, isCut } = await readPrefix(list, MAX_TEXT_BYTES);
+  const { bytes, isCut } = await prefixOf(list);
   try {
     const { urls } = JSON.parse(bytes.toString()) as { readonly urls: object };
     return { urls: Object.keys(urls).flatMap((url) => crawlableUrl(url) ?? []) };

@@ -27,7 +27,7 @@ import type { LinkSource } from "../crawl/frontier/targets.ts";
 import { followingCaptures } from "./following-captures.ts";
 import { loadedResources, type NamedResources, namedResources } from "./named-resources.ts";
 import { rememberingKeys } from "./remembered-keys.ts";
-import type { SiteScope } from "./site-scope.ts";
+import { isWeb, type SiteScope } from "./site-scope.ts";
 
 export interface SiteParts extends Omit<PackageParts, "stored" | "open" | "titles"> {
   readonly replay: Pick<CaptureServices, "cdx" | "captures">;
@@ -130,7 +130,7 @@ export class NeededCaptures {
     if (capture.redirect !== undefined) return true;
     const content = await this.#contentOf(capture, source);
     const { mime, status = 200 } = content ?? capture;
-    const isPage = status < 300 && (isHtml(mime) || isDocument(mime));
+    const isPage = status < 300 && content?.isMistyped !== true && (isHtml(mime) || isDocument(mime));
     if (!isPage || kind !== "loaded") return !isPage || kind === "frame";
     // A list also has the pages that the browser prefetched or went to.
     return isFromInsidePage((await this.#requestOf(capture)) ?? []);
@@ -142,7 +142,8 @@ export class NeededCaptures {
     at: string,
   ): Promise<readonly Reference[]> {
     const target = targetOf(capture);
-    if (target !== undefined) return [{ url: target, kind, source }];
+    // A site can redirect to any address, also to that of a screenshot or of a crawler's log.
+    if (target !== undefined) return isWeb(target) ? [{ url: target, kind, source }] : [];
     this.#followed.set(recordKey(capture), at.slice(0, PERIOD_DIGITS));
     const content = await this.#contentOf(capture, source);
     // Browsers do not render the error page of an image or a script.
@@ -215,9 +216,16 @@ export class NeededCaptures {
       if (list === undefined) return references;
       routes.add(list.url);
       if (!(await this.#staysInSite(page.url, list.timestamp))) continue;
-      for (const url of (await this.#contentOf(list, undefined))?.urls ?? [])
+      for (const url of await this.#listed(list, page))
         if (surt(url) !== page.urlkey) references.push({ url, kind: "loaded" });
     }
+  }
+
+  /** The list itself is not in the package, so what it lacks is counted for its page. */
+  async #listed(list: StoredCapture, page: StoredCapture): Promise<readonly string[]> {
+    const content = await this.#contentOf(list, undefined);
+    if (content === undefined || content.isCut) this.partlyRead.add(recordKey(page));
+    return content?.urls ?? [];
   }
 
   /** Crawlers file the list under the address that they opened, also if that led to another site or to a hidden page. */
@@ -275,7 +283,7 @@ export class NeededCaptures {
       if (error instanceof ReplayError) return undefined;
       throw error;
     });
-    if (content?.isCut) this.partlyRead.add(recordKey(capture));
+    if (content === undefined || content.isCut) this.partlyRead.add(recordKey(capture));
     if (this.#rememberedUrls > MAX_REMEMBERED_URLS) {
       this.#contents.clear();
       this.#rememberedUrls = 0;

@@ -9,6 +9,8 @@ export interface SiteScope {
   readonly has: (url: string) => boolean;
 }
 
+export const isWeb = (url: string): boolean => /^(?:https?|ftp):\/\//i.test(url);
+
 /**
  * A host includes its subdomains and all ports, like `site:` in a search. An address with a port or a path names one site
  * of the collection's list, whose neighbours on that host may have other owners.
@@ -16,7 +18,6 @@ export interface SiteScope {
  * @param site - absent: all web addresses
  */
 export function siteScope(site: Site | undefined): SiteScope {
-  const isWeb = (url: string): boolean => /^(?:https?|ftp):\/\//i.test(url);
   if (site === undefined) return { ranges: [keysBeginning("")], has: isWeb };
   const [hostKey = ""] = surt(`http://${site.host}/`).split(")");
   if (site.path !== undefined || /:\d+$/.test(site.host)) {

@@ -4,6 +4,7 @@
  */
 import { createHash, randomUUID } from "node:crypto";
 import { surt } from "../../archive/captures/surt.ts";
+import { PART_HEADERS, variedHeaders } from "../../archive/captures/variant-choice.ts";
 import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import type { NamedCapture } from "../../archive/services/raw-capture-service.ts";
 import {
@@ -28,7 +29,9 @@ const REFERS = /^warc-refers-to/i;
 const OF_BLOCK = /^(?:warc-(?:type|profile|refers-to.*|block-digest|payload-digest|truncated)|content-type)$/i;
 const OF_CODING = /^(?:content-(?:encoding|length)|transfer-encoding)$/i;
 /** Headers of a request that tell who sent it, or from which page. */
-const OF_SENDER = /cookie|auth|token|key|referer|origin|url/i;
+const OF_SENDER = /cookie|auth|token|key|session|secret|passw|referer|origin|url/i;
+/** Those that are known to describe what is asked for. A site can put a credential into any other. */
+const OF_CONTENT = /^(?:accept(?:-\w+)?|content-\w+|host|range|sec-fetch-\w+|transfer-encoding|user-agent)$/i;
 
 export interface WrittenCapture extends StoredCapture {
   readonly recordDigest: string;
@@ -148,8 +151,9 @@ export class SiteWarc {
     const request = await unlessDamaged(find());
     if (request?.http === undefined) return;
     const { stored, http, version } = request;
-    const kept = without(http.headers, OF_SENDER).filter(([, value]) => !value.includes("://"));
-    const responseId = fieldOf((await this.#headOf(capture)).fields, "warc-record-id");
+    const response = await this.#headOf(capture);
+    const kept = anonymous(http.headers, response.http?.headers ?? []);
+    const responseId = fieldOf(response.fields, "warc-record-id");
     const fields: readonly HeaderField[] = [
       ...only(request.fields, /^(?:warc-(?:type|target-uri|date)|content-type)$/i),
       ["WARC-Record-ID", `<urn:uuid:${randomUUID()}>`],
@@ -198,6 +202,14 @@ export class SiteWarc {
 
 const only = (fields: readonly HeaderField[], names: RegExp) => fields.filter(([name]) => names.test(name));
 const without = (fields: readonly HeaderField[], names: RegExp) => fields.filter(([name]) => !names.test(name));
+
+/** Unknown headers keep only their names, which replay compares too. */
+function anonymous(request: readonly HeaderField[], response: readonly HeaderField[]): readonly HeaderField[] {
+  const compared = new Set([...PART_HEADERS, ...variedHeaders(response)]);
+  return without(request, OF_SENDER)
+    .filter(([, value]) => !value.includes("://"))
+    .map(([name, value]) => [name, OF_CONTENT.test(name) || compared.has(name.toLowerCase()) ? value : ""]);
+}
 
 const headBytes = (startLine: string, headers: readonly HeaderField[]): Buffer =>
   Buffer.from(`${[startLine, ...headers.map(([name, value]) => `${name}: ${value}`)].join("\r\n")}\r\n\r\n`);

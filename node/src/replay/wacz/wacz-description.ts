@@ -32,10 +32,7 @@ const COUNTED = [
   ],
   ["unplayableCaptures", "Captures that players cannot open, because they are in ARC or Zstandard files"],
   ["unreadableCaptures", "Captures that are missing here, because the archive cannot read them"],
-  [
-    "partlyReadCaptures",
-    "Captures whose resources may be missing here, because they are too long to be searched in full",
-  ],
+  ["partlyReadCaptures", "Captures whose resources may be missing here, because they could not be searched in full"],
 ] as const;
 
 export class Description {

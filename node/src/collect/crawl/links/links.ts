@@ -31,6 +31,8 @@ export interface ClientRedirect {
 export interface HtmlPage extends PageLinks {
   /** Those of `embedded` that are shown as documents of their own. */
   readonly frames: readonly string[];
+  /** Whether a limit may have kept resources out of `embedded`. */
+  readonly mayEmbedMore: boolean;
   /** `undefined` if the page does not redirect. */
   readonly forward: ClientRedirect | undefined;
   /** A `meta` element loads the same URL again soon. */
@@ -203,10 +205,12 @@ class HtmlReader {
     if (this.#depth <= MAX_DEPTH) parser.end();
     const pages = this.#pages.list;
     const content = this.#content.result(pages.length);
+    const isUnread = this.#depth > MAX_DEPTH || this.#scriptBudget <= 0;
     return {
       pages,
       embedded: this.#embedded.list,
       frames: this.#frames.list,
+      mayEmbedMore: isUnread || this.#embedded.isFull,
       forward: this.#forward(content),
       reloads: this.#reloads,
       content,
@@ -215,7 +219,7 @@ class HtmlReader {
       omissions: [
         ...this.#pages.omissions("page-links"),
         ...this.#embedded.omissions("page-links"),
-        ...unread("page-unread", this.#depth > MAX_DEPTH || this.#scriptBudget <= 0),
+        ...unread("page-unread", isUnread),
       ],
       base: this.#base,
       importMap: this.#importMap,
