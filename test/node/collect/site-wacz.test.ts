@@ -253,7 +253,7 @@ test("the command keeps an incomplete package, and fails with the reason", async
   expect(await save("youth.club.example")).toMatchObject({ exitCode: 0, stderr: "" });
   expect(await save("club.example")).toMatchObject({
     exitCode: 1,
-    stderr: expect.stringContaining("Revisits that have no content"),
+    stderr: expect.stringContaining("Revisits that have no content") as unknown,
   });
   expect((await readdir(folder.path)).sort()).toEqual(["club.example", "youth.club.example"]);
 });

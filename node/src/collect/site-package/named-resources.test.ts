@@ -34,3 +34,11 @@ test.each([
   const text = Array.from({ length: MAX_LINKS + 1 }, (_, at) => part.replace("#", String(at))).join("");
   expect((await named({ "Content-Type": type }, Buffer.from(text))).isCut).toBe(isCut);
 });
+
+test("other work runs while a long page is read", async () => {
+  const order: string[] = [];
+  setImmediate(() => order.push("other work"));
+  const { urls } = await named({ "Content-Type": "text/html" }, Buffer.from(`${"<br>".repeat(50_000)}<img src=a.png>`));
+  order.push(...urls);
+  expect(order.slice(0, 2)).toEqual(["other work", "https://club.example/a.png"]);
+});

@@ -1,4 +1,5 @@
 /** Reads which resources a capture names, with the parsers of the crawler. */
+import { setImmediate as nextTurn } from "node:timers/promises";
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
 import { fieldOf } from "../../model/captures/header-field.ts";
@@ -6,7 +7,7 @@ import { epochSecondsOf } from "../../model/captures/timestamp.ts";
 import { decodeText } from "../../search/text/charset.ts";
 import { readPrefix } from "../capture-references.ts";
 import type { LinkSource } from "../crawl/frontier/targets.ts";
-import { readHtml } from "../crawl/links/links.ts";
+import { type HtmlPage, readHtmlInSteps } from "../crawl/links/links.ts";
 import { declaredFormat, referencesOf, sniffedFormat } from "../crawl/links/references.ts";
 import { isSearchIndex, searchIndexParts } from "../crawl/links/search-indexes.ts";
 import { crawlableUrl } from "../crawl/scope/scope.ts";
@@ -55,7 +56,7 @@ export async function namedResources(capture: RawCapture, source: LinkSource | u
     const isOverLimit = found.omissions.some(({ kind }) => kind === "page-links" || kind === "page-unread");
     return { urls: found.embedded, source: found.source, isCut: isCut || isOverLimit };
   }
-  const { embedded, frames, base, importMap, forward, content, mayEmbedMore } = readHtml(text, url, charset);
+  const { embedded, frames, base, importMap, forward, content, mayEmbedMore } = await pageOf(text, url, charset);
   // Browsers ask for the icon and for the files of a `Link` header without a reference in the page.
   const preloads = (fieldOf(headers, "link") ?? "").split(",").filter((link) => /preload|stylesheet/i.test(link));
   const implied = ["/favicon.ico", ...preloads.flatMap((link) => /<([^<>]+)>/.exec(link)?.[1] ?? [])];
@@ -68,6 +69,14 @@ export async function namedResources(capture: RawCapture, source: LinkSource | u
     isMistyped: NO_MARKUP.test(bytes.toString("latin1", 0, HEAD_BYTES)),
     isCut: isCut || mayEmbedMore,
   };
+}
+
+/** A long page takes a second, for which other requests must not wait. */
+async function pageOf(...page: Parameters<typeof readHtmlInSteps>): Promise<HtmlPage> {
+  for (const steps = readHtmlInSteps(...page); ; await nextTurn()) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+  }
 }
 
 /** `readPrefix` takes every failure for the end of the text. One of the storage would hide the resources that follow. */

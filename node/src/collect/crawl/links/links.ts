@@ -136,6 +136,11 @@ export function readHtml(html: string, url: string, charset = "utf-8", observer?
   return new HtmlReader({ url, charset, inner: 0, syntax: "html", observer }, url).read(html);
 }
 
+/** The same in short steps, between which the caller can let other work run. */
+export function readHtmlInSteps(html: string, url: string, charset: string): Generator<void, HtmlPage> {
+  return new HtmlReader({ url, charset, inner: 0, syntax: "html" }, url).steps(html);
+}
+
 /** @param resultBase - for an XSLT sheet: URL of the document that it transforms, to which its output is relative */
 export function readXml(
   xml: string,
@@ -184,6 +189,13 @@ class HtmlReader {
   }
 
   read(html: string): HtmlPage {
+    for (const steps = this.steps(html); ; ) {
+      const step = steps.next();
+      if (step.done === true) return step.value;
+    }
+  }
+
+  *steps(html: string): Generator<void, HtmlPage> {
     const { syntax } = this.#place;
     const parser = new Parser(
       {
@@ -200,6 +212,7 @@ class HtmlReader {
       { xmlMode: syntax !== "html", lowerCaseTags: true, lowerCaseAttributeNames: true },
     );
     for (let at = 0; at < html.length && this.#depth <= MAX_DEPTH; at += PARSE_CHUNK_CHARS) {
+      if (at > 0) yield;
       parser.write(html.slice(at, at + PARSE_CHUNK_CHARS));
     }
     if (this.#depth <= MAX_DEPTH) parser.end();
