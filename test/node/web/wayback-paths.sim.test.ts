@@ -1,6 +1,12 @@
 /** Links and clients for the Wayback Machine work when only the host name is changed. */
 import { expect, test } from "vitest";
-import { openFolder } from "../../testkit/components/archive-in-process.ts";
+import {
+  configOf,
+  openFolder,
+  replayApp,
+  startedArchive,
+  storeFile,
+} from "../../testkit/components/archive-in-process.ts";
 import { gzipEach, type HttpSpec, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
@@ -62,6 +68,29 @@ test("a link without a time leads a browser to the replay, and a program to the 
     location: `/default/${TIME}id_/${URL}`,
     vary: "accept-datetime, Sec-Fetch-Dest, Upgrade-Insecure-Requests",
   });
+});
+
+test("a link without a time leads a browser to the rewritten page on the listener that has no toolbar", async () => {
+  await using dir = await tempDir("wayback");
+  await using stack = new AsyncDisposableStack();
+  const config = configOf(dir.path, [{ name: "default", access: "Public", embargoSeconds: 0, exclude: [] }]);
+  const archive = stack.adopt(await startedArchive(config), (one) => one.stop(AbortSignal.timeout(60_000)));
+  await storeFile(archive, "default", FILE);
+  const app = stack.adopt(await replayApp(archive, config), (one) => one.close());
+  const { headers } = await app.inject({ url: `/default/${URL}`, headers: BROWSER });
+  const page = await app.inject({ url: String(headers.location), headers: BROWSER });
+  expect([page.statusCode, page.headers["memento-datetime"]]).toEqual([200, expect.any(String)]);
+});
+
+test("the page that the client wayback gets without a toolbar is sandboxed, and not stored", async () => {
+  await using dir = await tempDir("wayback");
+  await using archive = await openFolder(dir.path);
+  await archive.upload(FILE);
+  const { status, headers } = await archive.get(`/web/${TIME}/${URL}`, { "user-agent": "wayback/0.5.1" });
+  const rewritten = await archive.get(`/web/${TIME}mp_/${URL}`);
+  expect([status, headers["cache-control"]]).toEqual([200, "private, no-store"]);
+  expect(headers["content-security-policy"]).toContain("sandbox");
+  expect(headers["content-security-policy"]).toBe(rewritten.headers["content-security-policy"]);
 });
 
 test("an error page leads to the last working capture that is not withdrawn", async () => {

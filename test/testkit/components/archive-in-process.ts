@@ -10,7 +10,7 @@ import { NodeState } from "../../../node/src/platform/lifecycle/node-state.ts";
 import { RunningWork } from "../../../node/src/platform/lifecycle/running-work.ts";
 import { createLogger } from "../../../node/src/platform/observability/logging.ts";
 import type { PublicAppOptions } from "../../../node/src/start/apps/public-app.ts";
-import { createArchiveApp } from "../../../node/src/start/apps/reader-apps.ts";
+import { createArchiveApp, createReplayApp } from "../../../node/src/start/apps/reader-apps.ts";
 import { type Archive, openArchive } from "../../../node/src/start/archive/open-archive.ts";
 import { createUntrustedLimits } from "../../../node/src/web/limits/untrusted-slots.ts";
 import { UploadSlots } from "../../../node/src/web/limits/upload-slots.ts";
@@ -124,6 +124,12 @@ export function localWebApp(
     sites: new SiteHosts(),
     isLocalOnly: true,
   });
+}
+
+/** The app of the listener that serves only archived content. */
+export function replayApp(archive: Archive, config: NodeConfig) {
+  const shared = sharedOptions(archive, config, { monotonicMs: () => performance.now() });
+  return createReplayApp({ ...shared, listener: "replay" });
 }
 
 function sharedOptions(

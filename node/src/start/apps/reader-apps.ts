@@ -109,7 +109,7 @@ export async function createReplayApp(
   refuseWhileOutdated(app, options);
   await limitUntrusted(app, options.callerOf, options.untrusted);
   const captures = captureOptions(options);
-  await app.register(captureRoutes, { ...captures, onLookup: options.onLookup });
+  await app.register(captureRoutes, { ...captures, isContentOnly: true, onLookup: options.onLookup });
   await app.register(mementoRoutes, captures);
   await app.register(flashPlayerRoutes);
   await app.register(logoRoutes);

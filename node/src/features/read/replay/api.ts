@@ -69,6 +69,8 @@ export interface CaptureRoutesOptions extends ViewOptions {
   readonly pathPrefix?: string;
   /** Bytes that the headers of a capture may take. Default: what proxies accept. */
   readonly headerBudgetBytes?: number;
+  /** The listener has no pages of the archive itself, and so none with the toolbar. */
+  readonly isContentOnly?: boolean;
   /** Tells the quality check what a replayed page requested. */
   readonly onLookup?: ((lookup: Lookup) => void) | undefined;
 }
@@ -226,7 +228,7 @@ function sendLatest(
   const isReader = headers["accept-datetime"] === undefined && /^(?:document|i?frame)$/.test(destination);
   if (!isReader) return redirectToNearest(request, reply, { view, slashes, vary }, options);
   // The page with the toolbar cannot be shown in a frame.
-  const place = timestampOf(new Date()) + (destination === "document" ? "" : "mp_");
+  const place = timestampOf(new Date()) + (destination === "document" && options.isContentOnly !== true ? "" : "mp_");
   reply.header("vary", ["accept-datetime", ...vary].join(", "));
   return sendRedirect(reply, archivedPath(view.name, place, archivedUrl(request.originalUrl, slashes)));
 }
