@@ -2,8 +2,8 @@
 import { isError, spelledLike } from "../../archive/captures/capture-choice.ts";
 import type { ViewReader } from "../../archive/reader.ts";
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
+import { CodedError } from "../../contract/coded-error.ts";
 import { allCaptures } from "../../model/captures/listed-captures.ts";
-import { isUnreadable } from "../raw-capture.ts";
 
 export type FoundCapture = Pick<RawCapture, "url" | "timestamp" | "status">;
 
@@ -43,7 +43,7 @@ export async function lastWorking(
   for (const { url, timestamp, status, digest } of listed) {
     if (!mayWork(status, failed.has(digest))) continue;
     // Only replay knows what a revisit shows, and whether its original is hidden.
-    await using found = await view.nearest(timestamp, url, signal).catch(nothingIfUnreadable);
+    await using found = await view.nearest(timestamp, url, signal).catch(nothingIfUnavailable);
     if (found?.timestamp === timestamp && showsPage(found.status)) {
       return { url: found.url, timestamp, status: found.status };
     }
@@ -70,7 +70,8 @@ async function latestFirst(view: ViewReader, url: string, to: string, signal: Ab
   return [...own, ...ofPeers].sort((a, b) => Number(b.timestamp) - Number(a.timestamp));
 }
 
-function nothingIfUnreadable(error: unknown): undefined {
-  if (!isUnreadable(error)) throw error;
+/** A damaged file or an absent holder of an earlier capture must not fail the request for a later one. */
+function nothingIfUnavailable(error: unknown): undefined {
+  if (!(error instanceof CodedError)) throw error;
   return undefined;
 }

@@ -1,6 +1,7 @@
 /** The links of a TimeGate to the first, last, previous and next capture of a URL (RFC 7089, 2.2.4). */
 import type { ViewReader } from "../../../archive/reader.ts";
 import type { ListedCapture } from "../../../archive/services/raw-capture-service.ts";
+import { CodedError } from "../../../contract/coded-error.ts";
 import { replayPath } from "../../../contract/collections/replay-path.ts";
 import { allCaptures } from "../../../model/captures/listed-captures.ts";
 import { isDated, mementoDate } from "../../../web/responses/capture-headers.ts";
@@ -20,15 +21,23 @@ export async function navigationLinks(
   origin: string,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  const relations = await (view.audience === undefined ? inIndex : inAllArchives)(view, chosen, signal);
+  const relations = await (view.audience === undefined ? inIndex : inAllArchives)(view, chosen, signal).catch(
+    noneIfUnlisted,
+  );
   // Clients keep one link for each address, so a capture has all its relations in one.
   const links = new Map<string, { readonly names: readonly string[]; readonly date: string }>();
-  for (const [name, capture] of Object.entries(relations)) {
+  for (const [name, capture] of Object.entries<Capture | undefined>(relations)) {
     if (capture === undefined || !isDated(capture.timestamp)) continue;
     const uri = origin + replayPath(capture.otherArchive?.view ?? view.name, capture.timestamp, capture.url);
     links.set(uri, { names: [...(links.get(uri)?.names ?? []), name], date: mementoDate(capture.timestamp) });
   }
   return [...links].map(([uri, { names, date }]) => `<${uri}>; rel="${names.join(" ")} memento"; datetime="${date}"`);
+}
+
+/** The links are optional, and another archive may serve a capture but refuse a list. */
+function noneIfUnlisted(error: unknown): Partial<Relations> {
+  if (!(error instanceof CodedError)) throw error;
+  return {};
 }
 
 async function inIndex(view: ViewReader, { url, timestamp }: Capture, signal: AbortSignal): Promise<Relations> {
