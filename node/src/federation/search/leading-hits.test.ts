@@ -5,6 +5,7 @@ import { SCORER, WINDOW } from "../../search/query/ranking.ts";
 import { ANALYZER } from "../../search/text/analyzer.ts";
 import type { Leaf, LeafHit } from "./leaf-response.ts";
 import { type Merged, type MergeOptions, mergeLeaves } from "./merge.ts";
+import { pageKeyOf } from "./page-keys.ts";
 
 const TIME = "20240101000000";
 const CAPTURES = { count: 1, first: TIME, last: TIME };
@@ -75,4 +76,15 @@ test("most of thousands of hits are counted, but not merged", () => {
   const merged = mergeLeaves(leavesOf(randomFrom(1), { pages: 10_000_000, strict: 1 }));
   expect(merged.total).toBeGreaterThan(5_900);
   expect(merged.pages.length).toBeLessThan(1_000);
+});
+
+test("a page with a spelling stays in front whatever its score", () => {
+  const leaves = leavesOf(randomFrom(1), { pages: 10_000_000, strict: 1 }).filter(({ stats }) => stats);
+  const { urlkey } = mergeLeaves(leaves, { shown: 100_000 }).pages.findLast(({ shown }) => !shown) ?? { urlkey: "" };
+  const spelled = leaves.map((leaf) => ({
+    ...leaf,
+    hits: leaf.hits.map((hit) => (hit.urlkey === urlkey ? { ...hit, spelling: 7 } : hit)),
+  }));
+  const page = { urlkey, spelling: 7 };
+  expect(mergeLeaves(spelled, { front: [pageKeyOf(page)] }).pages[0]).toMatchObject(page);
 });

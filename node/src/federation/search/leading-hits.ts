@@ -5,6 +5,7 @@
 import type { Level } from "../../search/query/index-query.ts";
 import { hitScore } from "../../search/query/ranking.ts";
 import type { Leaf, LeafHit } from "./leaf-response.ts";
+import { urlkeyIn } from "./page-keys.ts";
 
 export interface LeadingOptions {
   /** Number of first pages that must be the same as with all hits. */
@@ -13,7 +14,7 @@ export interface LeadingOptions {
   readonly weights: Float64Array;
   /** Their hits may be dropped or moved back later, so they displace no others. */
   readonly untrusted: ReadonlySet<string>;
-  /** Keys of pages that are kept whatever their scores. */
+  /** Pages that are kept whatever their scores, by `pageKeyOf`. */
   readonly front: readonly string[];
 }
 
@@ -31,7 +32,7 @@ export function leadingHits(leaves: readonly Leaf[], options: LeadingOptions): r
   const cutoff = cutoffOf(hits, scores, pages);
   if (cutoff === undefined) return leaves;
 
-  const kept = new Set(front);
+  const kept = new Set(front.map(urlkeyIn));
   hits.forEach((hit, at) => {
     const isLeading = levelOf(hit) < cutoff.level || (scores[at] ?? 0) >= cutoff.score;
     if (isLeading || hit.shown !== undefined) kept.add(hit.urlkey);

@@ -5,6 +5,8 @@ export function pageKeyOf({ urlkey, spelling }: Pick<LeafHit, "urlkey" | "spelli
   return spelling === undefined ? urlkey : `${urlkey}\n${spelling}`;
 }
 
+export const urlkeyIn = (pageKey: string): string => pageKey.replace(/\n\d+$/, "");
+
 /**
  * Gives all copies of a payload one spelling. An archive names none if it has only that URL, met it first, or is an earlier
  * version. A spelling is only a claim, so those of trusted archives count first.
