@@ -30,21 +30,23 @@ const SAME_TEXT = `SELECT 1 FROM docs d WHERE page = :page AND id < :doc AND ${P
   AND (simhash_a, simhash_b, length) = (SELECT simhash_a, simhash_b, length FROM docs WHERE id = :doc) LIMIT 1`;
 const SAME_SPELLING = `SELECT 1 FROM docs d CROSS JOIN spellings s ON s.doc = d.id
   WHERE d.page = :page AND spelling = :spelling LIMIT 1`;
-const OF_SEVERAL_URLS = `SELECT id AS doc, page, url FROM docs WHERE page IN (
-  SELECT page FROM docs WHERE page IN (SELECT page FROM docs GROUP BY page HAVING count(*) > 1)
-  GROUP BY page HAVING min(url) <> max(url)) ORDER BY id`;
+const OF_SEVERAL_URLS = `SELECT page, json_group_array(DISTINCT url) AS urls FROM docs
+  WHERE page IN (SELECT page FROM docs GROUP BY page HAVING count(*) > 1) GROUP BY page HAVING min(url) <> max(url)`;
+const OF_PAGE = "SELECT id AS doc, page, url FROM docs WHERE page = ? ORDER BY id";
 
 type NewDoc = Omit<SpelledDoc, "spelling"> & { readonly url: string };
+
+const spellingOf = (url: string): string => pathSpellingOf(withoutSession(url));
 
 /** Call it after a document was added to a page that may have others. @returns whether it got a spelling */
 export function noteSpelling(database: DatabaseSync, { doc, page, url }: NewDoc): boolean {
   const firstUrl = prepared(database, FIRST_URL).get({ page, doc })?.["url"] as string | undefined;
   if (firstUrl === url) return false;
-  const own = pathSpellingOf(withoutSession(url));
+  const own = spellingOf(url);
   const spelling = 1 + (crc32(own) % MAX_SPELLING);
   if (prepared(database, SAME_SPELLING).get({ page, spelling }) === undefined) {
-    const first = firstUrl === undefined ? own : pathSpellingOf(withoutSession(firstUrl));
-    if (own === first || !hasSameLetters(own, first)) return false;
+    const first = firstUrl === undefined ? own : spellingOf(firstUrl);
+    if (own === first || folded(own) !== folded(first)) return false;
     if (prepared(database, SAME_TEXT).get({ page, doc }) !== undefined) return false;
   }
   prepared(database, "INSERT INTO spellings VALUES (:doc, :page, :spelling)").run({ doc, page, spelling });
@@ -52,18 +54,27 @@ export function noteSpelling(database: DatabaseSync, { doc, page, url }: NewDoc)
 }
 
 /** The order of parameters depends on their case. */
-function hasSameLetters(one: string, other: string): boolean {
-  const folded = (spelling: string) => spelling.toLowerCase().split(/[?&]/).sort().join("&");
-  return folded(one) === folded(other);
+const folded = (spelling: string): string => spelling.toLowerCase().split(/[?&]/).sort().join("&");
+
+/** Most pages with several URLs differ only in scheme or host. Noting all their texts would take quadratic time. */
+function pagesWithSpellings(database: DatabaseSync): readonly number[] {
+  const pages: number[] = [];
+  for (const { page, urls } of database.prepare(OF_SEVERAL_URLS).iterate()) {
+    const spellings = new Set((JSON.parse(String(urls)) as string[]).map(spellingOf));
+    if (new Set([...spellings].map(folded)).size < spellings.size) pages.push(Number(page));
+  }
+  return pages;
 }
 
 /** Fills the table from the documents of an earlier program. New revisions make a ledger export them again. */
 export function noteAllSpellings(database: DatabaseSync, lastRev: number): void {
   let rev = lastRev;
-  for (const row of database.prepare(OF_SEVERAL_URLS).iterate() as unknown as Iterable<NewDoc>) {
-    if (!noteSpelling(database, row)) continue;
-    rev += 1;
-    prepared(database, "UPDATE docs SET rev = :rev WHERE id = :doc").run({ rev, doc: row.doc });
+  for (const page of pagesWithSpellings(database)) {
+    for (const row of prepared(database, OF_PAGE).all(page) as unknown as readonly NewDoc[]) {
+      if (!noteSpelling(database, row)) continue;
+      rev += 1;
+      prepared(database, "UPDATE docs SET rev = :rev WHERE id = :doc").run({ rev, doc: row.doc });
+    }
   }
 }
 
