@@ -177,7 +177,7 @@ test("cdx_toolkit, wayback, waybackpy and memento_client fetch the bytes and tim
   expect((await archive.upload(warc)).status).toBe(201);
   const file = join(folder.path, "town.warc.gz");
   await writeFile(file, warc);
-  const { stdout } = await promisify(execFile)(
+  const { stdout, stderr } = await promisify(execFile)(
     python,
     ["-c", FETCHES, node.webUrl ?? "", file, folder.path],
     WITHOUT_PAUSES,
@@ -186,6 +186,7 @@ test("cdx_toolkit, wayback, waybackpy and memento_client fetch the bytes and tim
   const { warcio } = found;
   const at = (year: number, url = SITE) => warcio.find((row) => row[0] === url && row[1].startsWith(String(year)));
   const mementos = { first: at(2019), prev: at(2020), closest: at(2021), next: at(2022), last: at(2023) };
+  expect(stderr).not.toContain("should have had a memento URL");
   expect(warcio).toHaveLength(10);
   expect(found).toEqual({
     warcio,

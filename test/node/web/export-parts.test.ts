@@ -45,7 +45,9 @@ const SITE = ["http://a.example/", "http://a.example/newsletter", "http://blog.a
 
 test.each([
   ["site=a.example&prefix=&from=&to=&after=", [...SITE, ...NEWS]],
-  ["site=https://A.example/news", [...SITE, ...NEWS]],
+  ["site=https://A.example/", [...SITE, ...NEWS]],
+  ["site=https://A.example/news", NEWS],
+  ["site=a.example:8080", ["http://a.example:8080/"]],
   ["site=blog.a.example", ["http://blog.a.example/"]],
   ["prefix=a.example/news/", NEWS],
   ["prefix=http://a.example/news", [...NEWS, "http://a.example/newsletter"]],
@@ -55,10 +57,42 @@ test.each([
   expect(new Set((await rowsOf(`rows=texts&${query}`)).map(({ url }) => url))).toEqual(new Set(urls));
 });
 
-test.each(["site=a b", "site=/", "site=a&prefix=a", "prefix=*.a", "after=7", "from=2021&to=2020", "compression=zip"])(
-  "%s is refused",
-  async (query) => expect((await get(query)).status).toBe(400),
-);
+test.each([
+  "site=",
+  "prefix=",
+  "site=a b",
+  "site=/",
+  "site=a&prefix=a",
+  "prefix=*.a",
+  "after=7",
+  "from=2021&to=2020",
+  "compression=zip",
+])("%s is refused", async (query) => expect((await get(query)).status).toBe(400));
+
+test("a refusal names an unknown parameter", async () => {
+  expect(await (await get("sit=a.example")).json()).toMatchObject({
+    status: 400,
+    detail: expect.stringContaining('"sit"'),
+  });
+});
+
+test("both exports refuse a reversed period alike, and the form of a site gets a page", async () => {
+  const [period, detail] = ["from=2021&to=2020", "to: the time range ends before it begins"];
+  const wacz = `${node.webUrl}/api/v1/collections/default/wacz?site=a.example&${period}`;
+  for (const response of [await get(period), await fetch(wacz)])
+    expect(await response.json()).toMatchObject({ detail });
+  const opened = await fetch(wacz, { headers: { "upgrade-insecure-requests": "1" } });
+  expect([opened.status, opened.headers.get("content-type")]).toEqual([400, "text/html; charset=utf-8"]);
+  expect(await opened.text()).toContain("ends before it begins");
+});
+
+test("the client wayback gets an absolute link to a capture, which shared caches do not keep", async () => {
+  const url = `${node.webUrl}/web/20200601000000id_/http://a.example/`;
+  const { headers } = await fetch(url, { method: "HEAD", headers: { "user-agent": "wayback/0.4.5" } });
+  expect(headers.get("link")).toContain(`<${url.replace("id_", "")}>; rel="memento"`);
+  expect(headers.get("cache-control")).toContain("private");
+  expect((await fetch(url, { method: "HEAD" })).headers.get("link")).toContain("</memento/20200601000000id_/");
+});
 
 test.each(["captures", "texts", "links"])("an export of %s continues after each of its rows", async (kind) => {
   const query = `rows=${kind}&site=a.example`;

@@ -20,7 +20,8 @@ const EXPORT = {
   options: {
     "--collection NAME...": "The collection. Default: `default`. A search takes several, and by default all.",
     "--query TEXT": "Export what this search finds.",
-    "--site HOST": "Without `--query`: only this host and its subdomains.",
+    "--site ADDRESS":
+      "Without `--query`: only this host and its subdomains, or only a folder or page, such as `example.org/club/`.",
     "--prefix URL": "Without `--query`: only URLs that begin like this.",
     "--from TIME": "Only captures from this time on.",
     "--to TIME": "Only captures up to this time.",
@@ -40,10 +41,13 @@ export const COMMANDS: Commands = {
     ...EXPORT,
     run: async (input, io) => {
       const { query } = input;
-      const { problems, omittedArchives } = await (query === undefined
+      for (const name of ["site", "prefix", "from", "to", "after"] as const)
+        if (input[name]?.trim() === "") throw badUsage(`--${name} is empty; give a value, or leave the option out`);
+      const { rows, problems, omittedArchives } = await (query === undefined
         ? exportCollection(input, io)
         : exportSearch(query, input, io));
       for (const { detail } of problems) warn(`incomplete: ${detail}`);
+      if (rows === 0) warn("the export has no rows");
       if (omittedArchives) warn(`without the hits of: ${omittedArchives.map(({ name }) => name).join(", ")}`);
       return problems.some(({ code }) => CUT_OFF.has(code)) ? EXIT_CODES.damaged : EXIT_CODES.ok;
     },

@@ -53,6 +53,8 @@ export interface ShownAs {
   readonly isConfined?: boolean;
   /** How the request spelled its path, if recorded redirects must keep that. */
   readonly redirectsBelow?: PathForm | undefined;
+  /** Replaces the path in the link to the capture itself. */
+  readonly mementoUrl?: string | undefined;
 }
 
 /** The parts of a capture's path that are neither its time nor its URL. */
@@ -214,7 +216,7 @@ function dateOf({ timestamp }: Pick<RawCapture, "timestamp">): string | undefine
 
 /** The links of a capture (RFC 7089, 2.2), which must have the first. None if the URL cannot be written in a header. */
 function mementoLinks(
-  { collection, pathPrefix = "" }: Place,
+  { collection, pathPrefix = "", mementoUrl }: Place,
   { url, timestamp }: Pick<RawCapture, "url" | "timestamp">,
   date: string | undefined,
 ): WantedHeader[] {
@@ -226,7 +228,7 @@ function mementoLinks(
     `<${pathPrefix}/${collection}/timemap/link/${original}>; rel="timemap"; type="application/link-format"`,
   ];
   if (date !== undefined) {
-    const memento = pathPrefix + replayPath(collection, timestamp, original);
+    const memento = mementoUrl ?? pathPrefix + replayPath(collection, timestamp, original);
     links.push(`<${memento}>; rel="memento"; datetime="${date}"`);
   }
   return links.map((link, index) => ({ header: ["Link", link], need: index === 0 ? "important" : "optional" }));

@@ -272,7 +272,8 @@ export function toProblem(error: unknown): HttpProblem {
   if (error instanceof InvitationError) return fromInvitationError(error);
   if (error instanceof CodedError) return fromCodedError(error);
   const code = "code" in error ? FRAMEWORK[String(error.code)] : undefined;
-  if (code !== undefined) return new HttpProblem(code, withoutPatterns(error.message), { cause: error });
+  if (code !== undefined)
+    return new HttpProblem(code, withoutPatterns(error.message) + unknownName(error), { cause: error });
   return isClientFault(error) ? new HttpProblem("bad-request", error.message) : internal(error);
 }
 
@@ -281,6 +282,13 @@ export function refusalFacts(error: unknown): RefusalFacts {
   const { code, members } = toProblem(error);
   if (code !== "internal") return { code, field: members["field"] };
   return { code: error instanceof CodedError ? error.code.toLowerCase().replaceAll("_", "-") : "failed" };
+}
+
+/** The validator's message does not say which parameter is unknown. */
+function unknownName(error: Error): string {
+  const { validation } = error as { validation?: readonly { params?: { additionalProperty?: unknown } }[] };
+  const name = validation?.[0]?.params?.additionalProperty;
+  return typeof name === "string" ? `: ${JSON.stringify(name.slice(0, 64))}` : "";
 }
 
 /** The validator quotes the regular expression of a schema, which does not tell people what to change. */

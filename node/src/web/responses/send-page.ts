@@ -16,6 +16,8 @@ declare module "fastify" {
   interface FastifyContextConfig {
     /** The route serves HTML pages, so browsers also get its errors as HTML. */
     readonly isPage?: boolean;
+    /** A form sends people to this route of the API, so they get all its errors as HTML. */
+    readonly isFormTarget?: boolean;
   }
 }
 
@@ -57,9 +59,10 @@ export function wantsPage({ routeOptions, method, headers }: FastifyRequest): bo
   return routeOptions.config?.isPage === true || (routeOptions.url === undefined && method === "GET");
 }
 
-/** A person has opened a link to the API, such as a download, without the login for it. Some libraries also accept HTML. */
-export function isRefusedLink({ url, method, headers }: FastifyRequest, status: number): boolean {
+/** A person has opened a link to the API, such as a download, without the login for it or from a form. Some libraries also accept HTML. */
+export function isRefusedLink({ routeOptions, url, method, headers }: FastifyRequest, status: number): boolean {
   // Over plain HTTP, browsers send only the second header.
   const isOpened = headers["sec-fetch-dest"] === "document" || headers["upgrade-insecure-requests"] === "1";
-  return method === "GET" && isOpened && url.startsWith("/api/v1/") && (status === 401 || status === 403);
+  const isForPeople = status === 401 || status === 403 || routeOptions.config?.isFormTarget === true;
+  return method === "GET" && isOpened && url.startsWith("/api/v1/") && isForPeople;
 }

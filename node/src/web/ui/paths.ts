@@ -17,6 +17,11 @@ export function pagePath(collection: string, timestamp: string, url: string): st
   return archivedPath(collection, timestamp, url);
 }
 
+/** Without a time, a link leads to the latest capture. */
+export function latestPath(collection: string, url: string): string {
+  return archivedPath(collection, "", url).replace("//", "/");
+}
+
 /** @param period - a year or a day, as digits; default: the latest year */
 export function calendarPath(collection: string, url: string, period = ""): string {
   return archivedPath(collection, `${period}*`, url);

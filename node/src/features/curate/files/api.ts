@@ -135,7 +135,7 @@ const packageRoute: Routes<OnAnyMember<FeatureNeeds>> = async (app, options) => 
   app.get(
     "/api/v1/collections/:name/wacz",
     {
-      config: { ...PUBLIC, ...COSTLY },
+      config: { ...PUBLIC, ...COSTLY, isFormTarget: true },
       schema: {
         summary: "The collection, or one of its sites or periods, as a WACZ file",
         description:

@@ -4,16 +4,15 @@ import type { AccessPolicy } from "../../../archive/access.ts";
 import type { PackageSelection, PackageService } from "../../../archive/archive.ts";
 import { AccessError } from "../../../archive/errors.ts";
 import { type CurrentCaller, originalSources } from "../../../archive/original-sources.ts";
-import { addressOfSite, parseSite, SITE_URL } from "../../../contract/collections/site-address.ts";
-import { earliestTimestamp, latestTimestamp } from "../../../model/captures/timestamp.ts";
-import { periodIn, typedDate } from "../../../web/requests/typed-date.ts";
-import { HttpProblem } from "../../../web/responses/problem.ts";
+import { addressOfSite, SITE_URL } from "../../../contract/collections/site-address.ts";
+import { typedDate } from "../../../web/requests/typed-date.ts";
+import { SITE_TEXT, siteAndPeriod } from "../../../web/requests/typed-selection.ts";
 
 export const SELECTION = {
   site: Type.Optional(
     Type.String({
       ...SITE_URL,
-      description: "Only this host and its subdomains, or only a folder or page, such as `example.org/club/`",
+      description: SITE_TEXT,
     }),
   ),
   from: Type.Optional(typedDate("Only captures from this time on")),
@@ -25,12 +24,8 @@ export function selectionOf(
   collection: string,
   typed: Static<TObject<typeof SELECTION>>,
 ): PackageSelection | undefined {
-  const parsed = typed.site === undefined ? undefined : parseSite(typed.site);
-  if (parsed?.problem !== undefined) throw new HttpProblem("bad-query", `site: ${parsed.problem}`);
-  const [start, end] = [periodIn("from", typed.from), periodIn("to", typed.to)];
-  const [from, to] = [start && earliestTimestamp(start.from), end && latestTimestamp(end.to)];
-  if (from !== undefined && to !== undefined && from > to) throw new HttpProblem("bad-query", "from: it is after `to`");
-  return (parsed ?? from ?? to) === undefined ? undefined : { collection, site: parsed?.site, from, to };
+  const { site, from, to } = siteAndPeriod(typed);
+  return (site ?? from ?? to) === undefined ? undefined : { collection, site, from, to };
 }
 
 export function packageName({ collection, site }: PackageSelection): string {

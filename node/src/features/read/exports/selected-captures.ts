@@ -3,6 +3,7 @@ import { surt } from "../../../archive/captures/surt.ts";
 import { type KeyRange, keysBeginning } from "../../../archive/catalog/key-ranges.ts";
 import type { CaptureReader, StoredCapture } from "../../../archive/catalog/stored-capture.ts";
 import type { ExportCursor, ExportSelection } from "../../../archive/services/export-service.ts";
+import { siteScope } from "../../../collect/site-package/site-scope.ts";
 import { RecordNames } from "./cursor.ts";
 
 export interface SelectedCapture {
@@ -22,12 +23,16 @@ const RENDERED_PREFIX = /^urn:text(?:final)?:/i;
 export async function* selectedCaptures(
   index: CaptureReader,
   collection: string,
-  { keys, timeFrom, timeTo, after }: ExportSelection,
+  { site, keys: prefixKeys, timeFrom, timeTo, after }: ExportSelection,
   signal: AbortSignal,
 ): AsyncGenerator<readonly SelectedCapture[], void> {
+  const scope = site && siteScope(site);
+  const keys = scope?.ranges ?? prefixKeys;
   const hasKey = (key: string) => keys?.some(({ keyFrom, keyTo }) => key >= keyFrom && key < keyTo) ?? true;
-  const isSelected = ({ urlkey, url }: StoredCapture) =>
-    hasKey(urlkey) || (RENDERED_PREFIX.test(url) && hasKey(surt(url.replace(RENDERED_PREFIX, ""))));
+  const isSelected = ({ urlkey, url }: StoredCapture) => {
+    const page = url.replace(RENDERED_PREFIX, "");
+    return scope?.has(page) ?? (hasKey(urlkey) || (page !== url && hasKey(surt(page))));
+  };
   const names = new RecordNames();
   // If the cursor's record is gone, the others of its second are repeated, so that none is lost.
   let isBeforeRecord = after !== undefined && (await hasRecord(index, collection, after, signal));

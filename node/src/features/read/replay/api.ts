@@ -34,7 +34,7 @@ import {
 } from "../../../replay/lookup/find-requested-capture.ts";
 import { takeSlot } from "../../../web/limits/caller-slots.ts";
 import type { UntrustedLimits } from "../../../web/limits/untrusted-slots.ts";
-import { keepLocation } from "../../../web/links.ts";
+import { keepLocation, originOf } from "../../../web/links.ts";
 import type { Logins } from "../../../web/login/logins.ts";
 import { appearanceOf } from "../../../web/requests/appearance.ts";
 import { archivedUrl } from "../../../web/requests/archived-url.ts";
@@ -296,14 +296,20 @@ export async function sendCapture(
   }
   countPageView(request, { collection, status: found.status, isPage: purpose === "mp" }, options);
   whileCaptureAllowed(request, found, open);
+  const isWayback = waybackForm !== undefined && isWaybackClient(request, waybackForm.collection);
   const shownAs = {
     collection: view.name,
     purpose,
     pathPrefix,
     isConfined: isConfined(view),
     redirectsBelow: waybackForm,
+    mementoUrl: isWayback
+      ? originOf(request) + archivedPath(WAYBACK, found.timestamp, URL.parse(found.url)?.href ?? "")
+      : undefined,
   };
   describeChoice(reply, found, { view, isPage: use === "page", isExact, ...variation(purpose, inexactForm) }, options);
+  // Its link differs from that for other clients.
+  if (isWayback) reply.header("cache-control", PRIVATE);
   const coding = chooseCoding(found, purpose, request);
   if (coding !== undefined) varyByCoding(reply);
   if (validate(reply, found, [pages.build, texts.digest, shownAs, replayPolicy(shownAs), coding]))

@@ -15,3 +15,14 @@ test.each([
   const page = { collection: "web", site } as unknown as Parameters<typeof sitePage>[0];
   expect(sitePage(page, "en").includes("Only the latest 40 years")).toBe(isCut);
 });
+
+test.each([
+  [undefined, 'href="/web/https://a.example/">Open the latest capture'],
+  ["kept", `href="/web/${TIME}/https://a.example/">Open the capture of`],
+])("the label and the target of the button agree if the front page's state is %s", (frontState, link) => {
+  const site = {
+    ...{ host: "a.example", title: "A", description: "", first: TIME, last: "20210101000000", pages: 1, captures: 2 },
+    ...{ front: { url: "https://a.example/", timestamp: TIME }, frontState, versions: [], mainPages: [], years: [] },
+  };
+  expect(sitePage({ collection: "web", site } as unknown as Parameters<typeof sitePage>[0], "en")).toContain(link);
+});

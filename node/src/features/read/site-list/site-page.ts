@@ -7,7 +7,7 @@ import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
-import { calendarPath, collectionPath, pagePath } from "../../../web/ui/paths.ts";
+import { calendarPath, collectionPath, latestPath, pagePath } from "../../../web/ui/paths.ts";
 import { shownName } from "../../../web/ui/slots.ts";
 import { thumbnail } from "../thumbnails/pages.ts";
 import { notesPath, packagePath, SITE_PATH, sitePath, sitesPath } from "./paths.ts";
@@ -33,7 +33,9 @@ export function sitePage(page: ShownSite, language: Language): string {
   const { host, path = "", front, frontState } = site;
   // A search can be limited to a host, but not to a prefix.
   const searchLabel = path === "" ? t.searchLabel : t.searchHost(shownHost(host));
-  const latest = pagePath(collection, front.timestamp, front.url);
+  // `front` is the latest full capture, and revisits may follow it.
+  const latest =
+    frontState === "kept" ? pagePath(collection, front.timestamp, front.url) : latestPath(collection, front.url);
   const paragraphs = site.description.split(/\n{2,}/).filter((text) => text !== "");
   const figure = (label: string, value: Html | string) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`;
   const main = html`${trail(page, language)}<div class="site-head"><div>
