@@ -48,6 +48,8 @@ test.each([
   ["site=https://A.example/", [...SITE, ...NEWS]],
   ["site=https://A.example/news", NEWS],
   ["site=a.example:8080", ["http://a.example:8080/"]],
+  ["site=&prefix=a.example/news/&from=&to=&after=", NEWS],
+  ["site=&prefix=&from=&to=2019&after=", [NEWS[0]]],
   ["site=blog.a.example", ["http://blog.a.example/"]],
   ["prefix=a.example/news/", NEWS],
   ["prefix=http://a.example/news", [...NEWS, "http://a.example/newsletter"]],

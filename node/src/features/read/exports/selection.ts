@@ -15,13 +15,20 @@ export const SELECTION_TEXTS = {
 };
 
 /** @throws {HttpProblem} `bad-query` */
-export function selectionOf(typed: TypedSelection): ExportSelection {
+export function selectionOf(given: TypedSelection): ExportSelection {
+  const typed = withoutUnusedFields(given);
   const { site, from: timeFrom, to: timeTo } = siteAndPeriod(typed);
   if (site !== undefined && typed.prefix) throw refusal("give either a site or a prefix");
   const after = typed.after ? parseCursor(typed.after.trim()) : undefined;
   if (typed.after && after === undefined) throw refusal("after: give the `cursor` of a row");
   const keys = site === undefined && typed.prefix !== undefined ? keysOf(typed.prefix.trim()) : undefined;
   return { site, keys, timeFrom, timeTo, after };
+}
+
+/** The page's form always sends both `site` and `prefix`. One that is empty and comes alone is a mistake. */
+function withoutUnusedFields(typed: TypedSelection): TypedSelection {
+  if (typed.site === undefined || typed.prefix === undefined) return typed;
+  return { ...typed, site: typed.site.trim() || undefined, prefix: typed.prefix.trim() || undefined };
 }
 
 function keysOf(prefix: string): readonly KeyRange[] {

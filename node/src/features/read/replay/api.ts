@@ -296,25 +296,31 @@ export async function sendCapture(
   }
   countPageView(request, { collection, status: found.status, isPage: purpose === "mp" }, options);
   whileCaptureAllowed(request, found, open);
-  const isWayback = waybackForm !== undefined && isWaybackClient(request, waybackForm.collection);
   const shownAs = {
     collection: view.name,
     purpose,
     pathPrefix,
     isConfined: isConfined(view),
     redirectsBelow: waybackForm,
-    mementoUrl: isWayback
-      ? originOf(request) + archivedPath(WAYBACK, found.timestamp, URL.parse(found.url)?.href ?? "")
-      : undefined,
+    mementoUrl: waybackLink(request, found, waybackForm),
   };
   describeChoice(reply, found, { view, isPage: use === "page", isExact, ...variation(purpose, inexactForm) }, options);
-  // Its link differs from that for other clients.
-  if (isWayback) reply.header("cache-control", PRIVATE);
+  keepOwnLinkPrivate(reply, shownAs);
   const coding = chooseCoding(found, purpose, request);
   if (coding !== undefined) varyByCoding(reply);
   if (validate(reply, found, [pages.build, texts.digest, shownAs, replayPolicy(shownAs), coding]))
     return sendNotModified(reply, found);
   return sendShown(reply, { capture: await show(found, deadline), shownAs, use, open }, options);
+}
+
+/** The client `wayback` expects the link to a capture to be absolute, and below `/web/`. */
+function waybackLink(request: FastifyRequest, { url, timestamp }: RawCapture, form?: PathForm): string | undefined {
+  if (form === undefined || !isWaybackClient(request, form.collection)) return undefined;
+  return originOf(request) + archivedPath(form.collection, timestamp, URL.parse(url)?.href ?? url);
+}
+
+function keepOwnLinkPrivate(reply: FastifyReply, { mementoUrl }: ShownAs): void {
+  if (mementoUrl !== undefined) reply.header("cache-control", PRIVATE);
 }
 
 /** What caches must know of the request. @param inexactForm - set if the client `wayback` would have been redirected */
