@@ -197,9 +197,9 @@ test("no row is repeated if the record of the cursor is withdrawn", SLOW, async 
 
 test("the command refuses an empty selection, and says if nothing matches", async () => {
   const empty = await runNodeCommand("export", "--site", "", ...onFolder(node));
-  expect(empty).toMatchObject({ stdout: "", stderr: expect.stringContaining("--site is empty") });
+  expect(empty).toMatchObject({ stdout: "", stderr: expect.stringContaining("--site is empty") as string });
   const none = await runNodeCommand("export", "--site", "none.example", ...onFolder(node));
-  expect(none).toMatchObject({ exitCode: 0, stderr: expect.stringContaining("no rows") });
+  expect(none).toMatchObject({ exitCode: 0, stderr: expect.stringContaining("no rows") as string });
 });
 
 test.each(["39c6209b", LAST_RELEASE])("the node of %s exports everything, and refuses a part", SLOW, async (commit) => {

@@ -74,7 +74,7 @@ test.each([
 test("a refusal names an unknown parameter", async () => {
   expect(await (await get("sit=a.example")).json()).toMatchObject({
     status: 400,
-    detail: expect.stringContaining('"sit"'),
+    detail: expect.stringContaining('"sit"') as string,
   });
 });
 
