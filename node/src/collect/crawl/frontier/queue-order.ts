@@ -7,6 +7,11 @@ import type { QueuedTarget } from "./targets.ts";
 export const STAGES = ["start", "resources", "pages", "linked", "unused", "iiif"] as const;
 export type Stage = (typeof STAGES)[number];
 
+/** Linked pages are on many hosts, so they would use up the limits faster than the pages in the scope. */
+export const WITHIN_SCOPE: readonly Stage[] = ["start", "resources", "pages"];
+/** These resources belong to pages that were captured, and have only let other pages go first. */
+export const AT_PAGE_LIMIT: readonly Stage[] = ["resources", "unused", "iiif"];
+
 /** SQL: the URL is a start page. */
 export const IS_START = "level = 0 AND depth = 0 AND origin IS NULL";
 const IS_OPEN_START = `state IN ('waiting', 'running') AND ${IS_START}`;

@@ -16,7 +16,7 @@ import { PageFetcher } from "../fetch/page-fetcher.ts";
 import { browserAgentOf, crawlHeadersWithLogin, hasSecrets, robotNameOf } from "../fetch/request-headers.ts";
 import { type TriedPage, withSecondTry } from "../fetch/second-try.ts";
 import type { Problem } from "../frontier/findings.ts";
-import { STAGES, type Stage } from "../frontier/queue-order.ts";
+import { AT_PAGE_LIMIT, STAGES, type Stage, WITHIN_SCOPE } from "../frontier/queue-order.ts";
 import { firstSeedUrls, seedListOf } from "../frontier/seed-list.ts";
 import { SKIPPED, skippedMatcher } from "../frontier/skipped-pages.ts";
 import { causeOf, type QueuedTarget } from "../frontier/targets.ts";
@@ -45,11 +45,6 @@ const MAX_ROBOTS_REDIRECTS = 5;
 /** Before the second and the third attempt. */
 const GATEWAY_PAUSES_MS = [2_000, 8_000];
 const BY_ROBOTS: Problem = { kind: "robots" };
-
-/** Linked pages are on many hosts, so they would use up the limits faster than the pages in the scope. */
-const WITHIN_SCOPE: readonly Stage[] = ["start", "resources", "pages"];
-/** These resources belong to pages that were captured, and have only let other pages go first. */
-const AT_PAGE_LIMIT: readonly Stage[] = ["resources", "unused", "iiif"];
 
 export interface RunParts extends RunOriginalsParts {
   readonly turns: HostThrottle;
