@@ -102,7 +102,7 @@ export const exportRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, optio
   app.get(
     "/api/v1/collections/:name/export",
     {
-      config,
+      config: { ...config, isFormTarget: true },
       schema: {
         summary: "The captures, texts or links of a collection as JSON Lines",
         description,
