@@ -78,7 +78,11 @@ export const isLimit = (state: string): boolean => state.endsWith("-limit");
 interface EndedRun {
   readonly state: string;
   readonly report?:
-    | (ReportedProblems & { readonly cutShort?: number; readonly omissions?: readonly { readonly kind: string }[] })
+    | (ReportedProblems & {
+        readonly cutShort?: number;
+        readonly omissions?: readonly { readonly kind: string }[];
+        readonly traps?: readonly { readonly skipped: number; readonly fetched?: number }[];
+      })
     | undefined;
 }
 
@@ -93,9 +97,13 @@ export function cutOffBy({ state, report }: EndedRun): string | undefined {
   return report?.omissions?.some(({ kind }) => kind === "queue-full") ? "queue-limit" : undefined;
 }
 
-/** Whether a limit of the run or of a host, or the budget of a page, has left something out. */
-export const isCutShort = ({ state, report }: EndedRun): boolean =>
-  isLimit(state) || (report?.cutShort ?? 0) + beyondHostLimit(report) > 0;
+/** Whether continuing a run fetches the links that it skipped as junk. After a limit, it fetches the queue instead. */
+export const continuesJunk = ({ state, report }: EndedRun): boolean =>
+  !isLimit(state) && (report?.traps ?? []).some(({ fetched }) => fetched !== undefined);
+
+/** Whether a limit of the run or of a host, the budget of a page, or a trap of junk has left something out. */
+export const isCutShort = (run: EndedRun): boolean =>
+  isLimit(run.state) || (run.report?.cutShort ?? 0) + beyondHostLimit(run.report) > 0 || continuesJunk(run);
 
 interface ReportedProblems {
   readonly problems: readonly { readonly kind: string; readonly count: number }[];

@@ -17,6 +17,8 @@ export interface PageRequest {
   /** The value of the `Cookie` header; empty: none is sent. */
   readonly cookies: string;
   readonly headers: RequestHeaders;
+  /** Sees the head of the response. If it throws, the body is not read. */
+  readonly checkHead?: ((head: Pick<FetchedPage, "status" | "headers">) => void) | undefined;
 }
 
 /** Returns how many bytes of the next chunk to accept. Accepting less than all of it ends the body. */
@@ -69,7 +71,7 @@ export interface FetchParts {
 /** @throws {PeerError}; the signal's reason; file system errors */
 export async function fetchPage(
   { client, folder, now }: FetchParts,
-  { url, cookies, headers: requestHeaders }: PageRequest,
+  { url, cookies, headers: requestHeaders, checkHead }: PageRequest,
   allowance: Allowance,
   signal: AbortSignal,
 ): Promise<FetchedPage> {
@@ -82,6 +84,7 @@ export async function fetchPage(
   const head = headOf(response, storedHeaders(headers, requestHeaders));
   const path = join(folder, `${randomUUID()}${BODY}`);
   try {
+    checkHead?.({ status: response.status, headers });
     const received = await receive(response.body, path, head, allowance);
     const { status, transport } = response;
     const { body } = received;

@@ -3,7 +3,7 @@ import { SiteClient } from "../../../platform/outgoing/sites/site-client.ts";
 import type { RouteOptions } from "../../../platform/outgoing/web-client.ts";
 import type { FreeSpace } from "../run/free-space.ts";
 import { CookieJar } from "./cookies.ts";
-import { type Allowance, type FetchedPage, fetchPage } from "./fetched-page.ts";
+import { type Allowance, type FetchedPage, fetchPage, type PageRequest } from "./fetched-page.ts";
 import { asForPage, type HeadersFor, type RequestHeaders, withAgent, withReferer } from "./request-headers.ts";
 
 /** Time limit for one body. Some never end, such as radio streams. */
@@ -32,7 +32,7 @@ export interface Budget extends Disposable {
 }
 
 /** Why a URL is fetched. */
-interface Cause {
+interface Cause extends Pick<PageRequest, "checkHead"> {
   readonly referer?: string | undefined;
   readonly isPage?: boolean;
   /** Replaces the crawler's, if the URL is fetched for a browser. */
@@ -91,7 +91,7 @@ export class PageFetcher {
     url: string,
     maxBytes: number,
     signal: AbortSignal,
-    { referer, isPage, userAgent }: Cause = {},
+    { referer, isPage, userAgent, checkHead }: Cause = {},
   ): Promise<FetchedPage> {
     const { folder, nowMs } = this.#parts;
     const budget = this.budget(maxBytes);
@@ -100,7 +100,7 @@ export class PageFetcher {
     try {
       const page = await fetchPage(
         { client: this.clientFor(headers), folder, now: () => new Date(nowMs()) },
-        { url, cookies: this.cookies.header(url), headers },
+        { url, cookies: this.cookies.header(url), headers, checkHead },
         budget.take,
         signal,
       );

@@ -56,22 +56,24 @@ export class FetchResults {
   /** Whether the results so far show that a URL belongs to a trap; if so, that is reported. */
   isTrap(target: QueuedTarget): boolean {
     const isEndless = target.level === 0 && this.#findings.isEndless(target.url, target.chain);
-    return isEndless || this.#copies.isNeedless(target) || this.#sessions.isNeedless(target);
+    if (isEndless || this.#copies.isNeedless(target) || this.#sessions.isNeedless(target)) return true;
+    return this.#findings.groups.isNeedless(target);
   }
 
   settle(result: Settled): void {
     // A linked page leads into no trap, and is no duplicate if it is fetched again within the scope.
     const settled =
       result.target.origin === "linked" ? { ...result, fingerprint: undefined, identity: undefined } : result;
-    const { target, redirect } = settled;
+    const { target } = settled;
     this.#recordResponse(settled);
     const isRepeated = this.#isRepeated(settled);
     this.#count(settled, isRepeated && isSuspect(target.url));
     this.#remember(settled);
     this.#sessions.record(settled);
-    const isLoop = this.#copies.record(settled, () => {
-      this.#links.addLinks(settled, isRepeated ? target.chain + 1 : 0);
-      return redirect !== undefined && this.#links.follow(target, redirect) === "loop";
+    const isLoop = this.#copies.record(settled, (isCopy) => {
+      const hinted = this.#findings.groups.record(settled, isCopy);
+      this.#links.addLinks(hinted, isRepeated ? target.chain + 1 : 0);
+      return hinted.redirect !== undefined && this.#links.follow(target, hinted.redirect) === "loop";
     });
     const problem = isLoop ? LOOP : settled.problem;
     if (problem !== undefined) this.recordProblem(target.id, problem);
@@ -108,6 +110,7 @@ export class FetchResults {
    */
   retry(which: keyof typeof RETRIED, site?: string): void {
     if (which === "cut-short") this.#findings.omissions.raiseBudgets(site);
+    if (which === "cut-short" && site === undefined) this.#findings.groups.release();
     const where = `${site === undefined ? "" : "site = ? AND "}${RETRIED[which]}`;
     const values = site === undefined ? [] : [site];
     const groups = `SELECT host, problem, count(*) AS urls, total(${IS_PAGE} AND status IS NOT NULL) AS pages

@@ -5,6 +5,7 @@ import { prepared } from "../../../archive/storage/database.ts";
 import { type CrawlReport, MAX_EXAMPLES, MAX_TRAPS, type ProblemKind, type TrapKind } from "../report/crawl-report.ts";
 import { LONGEST_SERIES, longestSeries, shapeOf } from "../report/page-fingerprint.ts";
 import { withoutSessions } from "../report/reported-urls.ts";
+import { MarkedGroups } from "./marked-groups.ts";
 import { PageOmissions } from "./page-omissions.ts";
 import type { ProblemFacts } from "./problem-facts.ts";
 import { StepMatches } from "./step-matches.ts";
@@ -29,12 +30,14 @@ export interface Problem {
 export class Findings {
   readonly omissions: PageOmissions;
   readonly steps: StepMatches;
+  readonly groups: MarkedGroups;
   readonly #database: DatabaseSync;
 
   constructor(database: DatabaseSync) {
     this.#database = database;
     this.omissions = new PageOmissions(database);
     this.steps = new StepMatches(database, this.omissions);
+    this.groups = new MarkedGroups(database, this);
   }
 
   clear(): void {
@@ -112,9 +115,11 @@ export class Findings {
       this.#database,
       "SELECT kind, count FROM problems WHERE count > 0 ORDER BY count DESC, kind",
     ).all();
-    const traps = prepared(this.#database, "SELECT * FROM traps ORDER BY skipped DESC, kind, place LIMIT ?").all(
-      MAX_TRAPS,
-    );
+    const traps = prepared(
+      this.#database,
+      `SELECT traps.*, junk FROM traps LEFT JOIN url_groups ON form = place AND met > 0 AND NOT is_released
+       ORDER BY skipped DESC, kind, place LIMIT ?`,
+    ).all(MAX_TRAPS);
     const unrecorded = unrecordedIn(this.#database);
     const left = this.omissions.report();
     const unused = isOver && this.steps.unusedPrefixes();
@@ -131,6 +136,7 @@ export class Findings {
         place: unrecorded(String(row["place"])),
         example: unrecorded(String(row["example"])),
         skipped: Number(row["skipped"]),
+        ...(row["junk"] !== null && { fetched: Number(row["junk"]) }),
       })),
     };
   }

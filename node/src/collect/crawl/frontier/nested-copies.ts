@@ -31,16 +31,16 @@ export class NestedCopies {
   }
 
   /** The caller provides the transaction. @param queue - adds the links and the redirect of the response */
-  record<T>(settled: Settled, queue: () => T): T {
+  record<T>(settled: Settled, queue: (isCopy: boolean) => T): T {
     const { target, identity, redirect } = settled;
     const from = this.#linkTo(target.id);
     const isCopy = identity !== undefined && this.#judge(target.url, identity, from);
     if (!isCopy && (redirect === undefined || from === undefined)) {
       this.#vouchFor(settled);
-      return queue();
+      return queue(isCopy);
     }
     const lastId = Number(prepared(this.#database, "SELECT max(id) AS id FROM urls").get()?.["id"]);
-    const queued = queue();
+    const queued = queue(isCopy);
     const added = prepared(this.#database, "SELECT id, key FROM urls WHERE id > ? AND origin IS NULL").all(lastId);
     const insert = prepared(
       this.#database,

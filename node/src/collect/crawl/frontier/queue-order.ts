@@ -1,21 +1,24 @@
 /** The order in which the queued URLs of a host are fetched, and whose turn it was last. */
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../../archive/storage/database.ts";
-import type { QueuedTarget } from "./targets.ts";
+import { HINTS, type QueuedTarget } from "./targets.ts";
 
 /** A stage has its turn when the earlier ones are empty. `start` has the seeds, and the URLs to which they redirect. */
-export const STAGES = ["start", "resources", "pages", "linked", "unused", "iiif"] as const;
+export const STAGES = ["start", "resources", "pages", "linked", "unused", "downloads", "iiif"] as const;
 export type Stage = (typeof STAGES)[number];
 
 /** Linked pages are on many hosts, so they would use up the limits faster than the pages in the scope. */
 export const WITHIN_SCOPE: readonly Stage[] = ["start", "resources", "pages"];
+/** A film on a host of its own would otherwise be fetched alongside the pages. */
+export const BEFORE_DOWNLOADS: readonly Stage[] = STAGES.filter((stage) => stage !== "downloads");
 /** These resources belong to pages that were captured, and have only let other pages go first. */
-export const AT_PAGE_LIMIT: readonly Stage[] = ["resources", "unused", "iiif"];
+export const AT_PAGE_LIMIT: readonly Stage[] = ["resources", "unused", "downloads", "iiif"];
 
 /** SQL: the URL is a start page. */
 export const IS_START = "level = 0 AND depth = 0 AND origin IS NULL";
 const IS_OPEN_START = `state IN ('waiting', 'running') AND ${IS_START}`;
-const STAGE = `CASE WHEN origin IN ('linked', 'unused', 'iiif') THEN origin WHEN level > 0 THEN 'resources'
+const STAGE = `CASE WHEN hint = ${HINTS.download} THEN 'downloads'
+  WHEN origin IN ('linked', 'unused', 'iiif') THEN origin WHEN level > 0 THEN 'resources'
   WHEN ${IS_START} THEN 'start' ELSE 'pages' END`;
 /** URLs that an earlier version queued have no seed. */
 const SEED = "coalesce(seed, 0)";
@@ -23,18 +26,21 @@ const WITHIN_SEED = "level DESC, depth, id";
 
 /**
  * Seeds take turns among the URLs of the lowest rank. The target of a redirect comes first, so that a limit does not
- * leave redirects that lead nowhere. Links from duplicate pages come last.
+ * leave redirects that lead nowhere. Ordinary links come before those of marked pages, and these before `nofollow` links.
+ * Links from duplicate pages come last.
  */
 const RANK = "(chain > 0) * 1000000000 + (hops = 0 OR origin IS 'sitemap')";
-const BY_SEED = { index: "queue_by_seed", rank: RANK };
-const BY_DEPTH = { index: "queue_by_depth", rank: `${RANK} + 2 * depth` };
+const BY_SEED = { index: "hinted_by_seed", rank: `${RANK} + 2 * hint` };
+const BY_DEPTH = { index: "hinted_by_depth", rank: `${RANK} + 2 * hint + 8 * depth` };
 
 /**
- * This is no migration, so that an earlier version can open the database. That version creates `stages` again.
+ * This is no migration, so that an earlier version can open the database. That version creates its own indexes again.
  * `turns`: the seed that was served last. A higher `id` means a later turn.
  */
 const SCHEMA = `
   DROP INDEX IF EXISTS stages;
+  DROP INDEX IF EXISTS queue_by_seed;
+  DROP INDEX IF EXISTS queue_by_depth;
   CREATE INDEX IF NOT EXISTS open_starts ON urls (state) WHERE ${IS_OPEN_START};
   CREATE TABLE IF NOT EXISTS turns (
     id INTEGER PRIMARY KEY, host TEXT NOT NULL, stage TEXT NOT NULL, seed INTEGER NOT NULL, UNIQUE (host, stage)
@@ -52,7 +58,7 @@ export class QueueOrder {
   }
 
   /**
-   * With a maximum depth, seeds take turns only within one depth. A URL keeps the depth at which it was first found, so
+   * With a maximum depth, seeds take turns and hints count only within one depth. A URL keeps the depth at which it was first found, so
    * a seed that ran ahead would put the pages of other seeds beyond the maximum.
    */
   orderByDepth(hasMaxDepth: boolean): void {
@@ -80,6 +86,15 @@ export class QueueOrder {
       return this.#sql(this.#afterLastTurn).get(after) ?? first;
     }
     return undefined;
+  }
+
+  isDeferred({ id }: QueuedTarget): boolean {
+    return this.#sql("SELECT hint FROM urls WHERE id = ?").get(id)?.["hint"] === HINTS.download;
+  }
+
+  /** Returns a URL to the queue as a download. */
+  defer({ id }: QueuedTarget): void {
+    this.#sql(`UPDATE urls SET state = 'waiting', hint = ${HINTS.download} WHERE id = ?`).run(id);
   }
 
   /** Passes the turn on its host to the next seed. The target of a redirect belongs to the turn of its link. */

@@ -3,10 +3,11 @@ import { hash } from "node:crypto";
 import type { DatabaseSync } from "node:sqlite";
 import { withoutSession } from "../../../archive/captures/session-ids.ts";
 import { prepared } from "../../../archive/storage/database.ts";
+import { isEmbeddedFilm } from "../links/downloads.ts";
 import type { ImportMap } from "../links/import-map.ts";
 import { omitted } from "../report/omissions.ts";
 import type { Findings } from "./findings.ts";
-import { type LinkSource, MAX_REPEATS, type Redirected, type Settled, type Target } from "./targets.ts";
+import { HINTS, type LinkSource, MAX_REPEATS, type Redirected, type Settled, type Target } from "./targets.ts";
 
 /**
  * Limit for all URLs of a run: about ten million typical ones. Otherwise small compressed sitemaps could fill the
@@ -65,8 +66,8 @@ export class QueuedLinks {
   add(targets: readonly Target[], chain = 0, from?: Target): void {
     const add = prepared(
       this.#database,
-      `INSERT INTO urls (key, host, depth, level, hops, origin, chain, listed, site, seed, browser)
-       VALUES (:key, :host, :depth, :level, :hops, :origin, :chain, :listed, :site, :seed, :browser)
+      `INSERT INTO urls (key, host, depth, level, hops, origin, chain, listed, site, seed, browser, hint, via)
+       VALUES (:key, :host, :depth, :level, :hops, :origin, :chain, :listed, :site, :seed, :browser, :hint, :via)
        ON CONFLICT DO UPDATE SET site = excluded.site, seed = excluded.seed, state = 'waiting'
        WHERE state = 'held' AND level > 0`,
     );
@@ -79,6 +80,7 @@ export class QueuedLinks {
       this.#supersede(key, target);
       const { changes } = add.run({ key, host, depth, level, hops, chain, ...optionalColumns(target, from ?? target) });
       if (changes > 0) chars += key.length + this.#keepSource(key, target, stored);
+      else if (level === 0) this.#findings.groups.foundAgain(key, target);
       if (key !== url) this.#findings.recordTrap("session-ids", host, url, changes === 0 ? 1 : 0);
     }
     if (chars > 0) prepared(this.#database, "UPDATE run SET url_chars = url_chars + ?").run(chars);
@@ -177,8 +179,11 @@ export class QueuedLinks {
   }
 }
 
-function optionalColumns({ origin, isListed }: Target, { site, seed, isInBrowser }: Target) {
+function optionalColumns(target: Target, { site, seed, isInBrowser }: Target) {
+  const { origin, isListed, hint = HINTS.ordinary, via } = target;
   return {
+    hint: isEmbeddedFilm(target) ? HINTS.download : hint,
+    via: via ?? null,
     origin: origin ?? null,
     listed: isListed === true ? 1 : null,
     site: site ?? null,

@@ -3,6 +3,7 @@
 import type { StepResult } from "../../browser/page-steps.ts";
 import type { Referrer } from "../fetch/referrer.ts";
 import type { ImportMap } from "../links/import-map.ts";
+import type { PageMarks } from "../links/page-marks.ts";
 import type { PlaylistVariables } from "../links/streams/hls.ts";
 import type { Omission } from "../report/omissions.ts";
 import type { OpenFile } from "../warc/warc-writer.ts";
@@ -13,6 +14,9 @@ export const MAX_ATTEMPTS = 3;
 /** How often a URL that redirected is requested again because the site has since set other cookies. */
 export const MAX_REPEATS = 3;
 
+/** What the best link to a URL says about it. Lower ones are fetched first. The numbers are stored. */
+export const HINTS = { ordinary: 0, ofMarkedPage: 1, nofollow: 2, download: 3 } as const;
+
 /** How fetching a URL ended. `absent`: the URL was guessed and does not exist, or belongs to a trap. */
 export type FetchResult = "fetched" | "excluded" | "failed" | "absent";
 
@@ -22,6 +26,8 @@ export interface LinkSource extends Referrer {
   readonly base?: string | undefined;
   readonly importMap?: ImportMap | undefined;
   readonly variables?: PlaylistVariables | undefined;
+  /** The document is the manifest of a stream. `fleeting`: it is live, or its address is signed. */
+  readonly stream?: "fleeting" | "recorded" | undefined;
 }
 
 export interface Target {
@@ -39,8 +45,12 @@ export interface Target {
    * `unused`: an icon or a font that a browser did not need for its page. `iiif`: a IIIF document declares it.
    */
   readonly origin?: "sitemap" | "entry" | "linked" | "unused" | "iiif" | undefined;
-  /** A sitemap that robots.txt or an index names, so it should exist. */
+  /** A sitemap that robots.txt or an index names, so it should exist, or an entry of a sitemap. */
   readonly isListed?: boolean | undefined;
+  /** Only while it is added to the queue, like `via`. */
+  readonly hint?: (typeof HINTS)[keyof typeof HINTS] | undefined;
+  /** Id of the page that led to it, if that one was junk. */
+  readonly via?: number | undefined;
   /** In a crawl that is handed sites, the one whose seed led to it. Its host may belong to another one. */
   readonly site?: string | undefined;
   /** Id of the seed that led to it. */
@@ -131,6 +141,8 @@ export interface Settled {
   readonly fingerprint: string | undefined;
   /** Equal for identical responses at different URLs. Absent for errors, redirects, and resources other than HTML. */
   readonly identity?: string | undefined;
+  /** Absent for resources and sitemaps. */
+  readonly marks?: PageMarks | undefined;
   /** A link whose path segments repeat endlessly. */
   readonly repeatingLink: string | undefined;
 }

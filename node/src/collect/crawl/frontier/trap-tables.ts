@@ -1,4 +1,4 @@
-/** The tables in which a run remembers its identical pages. They are no migration, so that an earlier version can open the database. */
+/** The tables in which a run remembers its identical pages and its junk. They are no migration, so that an earlier version can open the database. */
 import type { DatabaseSync } from "node:sqlite";
 
 /**
@@ -23,9 +23,30 @@ const SCHEMA = `
   CREATE INDEX IF NOT EXISTS token_slots ON token_pages (slot) WHERE verdict IS NOT NULL;
   CREATE TABLE IF NOT EXISTS trap_run (begun_ms INTEGER NOT NULL)`;
 
+/**
+ * `url_groups`: for each form of addresses, how many were junk (`run`: in a row) or had content, whether one has led to
+ * content, and how many URLs it has `met` as a trap. `skipped_urls`: with the form whose recovery returns them to the queue.
+ * `marking_hosts`: whether `noindex` means anything there. The trigger also works when an earlier version begins a run.
+ */
+const GROUPS_SCHEMA = `
+  ALTER TABLE urls ADD COLUMN hint INTEGER NOT NULL DEFAULT 0;
+  ALTER TABLE urls ADD COLUMN via INTEGER;
+  CREATE TABLE url_groups (
+    form TEXT PRIMARY KEY, run INTEGER NOT NULL DEFAULT 0, junk INTEGER NOT NULL DEFAULT 0,
+    content INTEGER NOT NULL DEFAULT 0, has_led INTEGER NOT NULL DEFAULT 0, met INTEGER NOT NULL DEFAULT 0,
+    is_released INTEGER NOT NULL DEFAULT 0
+  ) WITHOUT ROWID;
+  CREATE TABLE skipped_urls (id INTEGER PRIMARY KEY, form TEXT NOT NULL, place TEXT NOT NULL);
+  CREATE INDEX skipped_forms ON skipped_urls (form);
+  CREATE TABLE marking_hosts (host TEXT PRIMARY KEY, is_heeded INTEGER NOT NULL) WITHOUT ROWID;
+  CREATE TRIGGER outdated_groups AFTER INSERT ON run
+  BEGIN DELETE FROM url_groups; DELETE FROM skipped_urls; DELETE FROM marking_hosts; END`;
+
 /** An earlier version leaves the rows when it begins the next run. */
 export function openTrapTables(database: DatabaseSync): void {
   database.exec(SCHEMA);
+  const hasGroups = database.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'url_groups'").get() !== undefined;
+  if (!hasGroups) database.exec(GROUPS_SCHEMA);
   const isOutdated = "SELECT 1 FROM run WHERE begun_ms IS NOT (SELECT begun_ms FROM trap_run)";
   if (database.prepare(isOutdated).get() !== undefined) clearTrapTables(database);
 }

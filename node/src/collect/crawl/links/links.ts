@@ -9,6 +9,7 @@ import { crawlableUrl } from "../scope/scope.ts";
 import { type ImportMap, mappedModules, readImportMap } from "./import-map.ts";
 import { lazyAddress } from "./lazy-attributes.ts";
 import { LinkSet, MAX_LINKS } from "./link-set.ts";
+import { MarkupMarks } from "./page-marks.ts";
 import { scriptRedirect } from "./script-redirects.ts";
 import { scriptUrls } from "./script-urls.ts";
 import { styleUrls } from "./style-urls.ts";
@@ -50,6 +51,7 @@ export interface HtmlPage extends PageLinks {
   readonly policy: ReferrerPolicy | undefined;
   /** Of the links whose elements have their own, by URL. */
   readonly policies: ReadonlyMap<string, ReferrerPolicy>;
+  readonly marks: MarkupMarks;
 }
 
 /** Follows the reading of a page, for the texts of its links. `link` is called between `open` and `close` of its element. */
@@ -169,6 +171,7 @@ class HtmlReader {
   readonly #frames = new LinkSet();
   readonly #content = new ContentReader();
   readonly #policies = new Map<string, ReferrerPolicy>();
+  readonly #marks = new MarkupMarks();
   #base: string;
   /** Since the last tag. */
   #text = "";
@@ -238,6 +241,7 @@ class HtmlReader {
       importMap: this.#importMap,
       policy: this.#policy,
       policies: this.#policies,
+      marks: this.#marks,
     };
   }
 
@@ -256,6 +260,7 @@ class HtmlReader {
   #open(name: string, attributes: Attributes): void {
     this.#depth += 1;
     this.#readSettings(name, attributes);
+    this.#marks.open(name, attributes, this.#base);
     this.#place.observer?.open(name, attributes["alt"]);
     this.#addLinks(name, attributes);
     if (name === "iframe" && attributes["srcdoc"] !== undefined) this.#readInner(attributes["srcdoc"]);
@@ -281,6 +286,7 @@ class HtmlReader {
     const add = (links: LinkSet, link: string) => {
       const encoded = encodeLikeBrowsers(link, this.#place.charset);
       const url = links.add(encoded, this.#base);
+      if (links === this.#pages && !links.isFull) this.#marks.link(encoded, this.#base, url, attributes["rel"]);
       this.#observe(links, encoded, name, attributes);
       const policy = url === undefined ? undefined : policyOf(attributes);
       if (url !== undefined && policy !== undefined) this.#policies.set(url, policy);

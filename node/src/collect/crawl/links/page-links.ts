@@ -17,6 +17,7 @@ import { streamOf } from "../warc/held-body.ts";
 import { sha1Field } from "../warc/warc-writer.ts";
 import { LinkSet, MAX_LINKS } from "./link-set.ts";
 import { type ClientRedirect, type HtmlPage, promptRefreshLink, readHtml } from "./links.ts";
+import { marksOf, type PageMarks } from "./page-marks.ts";
 import {
   declaredFormat,
   type Format,
@@ -61,6 +62,8 @@ export interface PageAnalysis {
   readonly fingerprint: string | undefined;
   /** Equal for identical responses at different URLs. Absent for errors, redirects, and resources other than HTML. */
   readonly identity?: string | undefined;
+  /** Absent for resources and sitemaps. */
+  readonly marks?: PageMarks;
   /** A link whose path segments repeat endlessly. */
   readonly repeatingLink: string | undefined;
   readonly omissions: readonly Omission[];
@@ -179,7 +182,11 @@ async function listLinks(
   target: Target,
   following: FollowRules,
 ): Promise<PageAnalysis> {
-  const listed = { ...NOTHING, ...listedTargets(list, target, following) };
+  const listed = {
+    ...NOTHING,
+    ...listedTargets(list, target, following),
+    ...(list.kind === "feed" && { marks: { ...marksOf(page, following.isInScope), kind: "data" as const } }),
+  };
   if (format !== "xml") return listed;
   const { embedded, source } = readResource(page, format, target, await headOf(page));
   return { ...listed, links: [...resourceTargets(embedded, target).map(withSource(source)), ...listed.links] };
@@ -315,6 +322,7 @@ function classifyPage(
   const { url, status, headers, body } = page;
   const { forward, content, repeatingLink, needsBrowser = false } = html ?? {};
   return {
+    marks: marksOf(page, isInScope, html?.marks),
     needsBrowser: needsBrowser && forward === undefined,
     problem: forward === undefined ? pageProblem({ url, status, headers, size: body.size, content }) : undefined,
     fingerprint: html === undefined || forward !== undefined || status !== 200 ? undefined : fingerprintOf(url, html),
@@ -369,7 +377,10 @@ function listedTargets(list: PageList, target: Target, following: FollowRules): 
   return {
     links: [
       ...sitemaps.map((url) => ({ url, depth, level: 0, hops: hops + 1, origin: "sitemap" as const, isListed: true })),
-      ...followed(pages, target, { ...following, linkedPages: false }),
+      ...followed(pages, target, { ...following, linkedPages: false }).map((page) => ({
+        ...page,
+        ...(list.kind !== "feed" && { isListed: true }),
+      })),
     ],
     tooDeep: tooDeep(pages, target, following),
     omissions: [...omissions, ...omitted("nesting", wanted.length - sitemaps.length)],

@@ -6,6 +6,7 @@ import { referrerPolicyOf } from "../fetch/referrer.ts";
 import type { LinkSource } from "../frontier/targets.ts";
 import { type Omission, unread } from "../report/omissions.ts";
 import { manifestUrls } from "./app-manifest.ts";
+import { streamKind } from "./downloads.ts";
 import { LinkSet, MAX_LINKS } from "./link-set.ts";
 import { readXml } from "./links.ts";
 import { scriptUrls } from "./script-urls.ts";
@@ -107,11 +108,12 @@ const READERS: Readonly<Record<ResourceFormat, (resource: Resource) => Reference
     // Other M3U files list radio stations, whose responses never end.
     const text = resource.text.includes("#EXT-X-") ? resource.text : "";
     const { variables, ...links } = readPlaylist(text, resource.url, resource.source?.variables);
-    return { ...links, source: { ...pageSource(resource), variables } };
+    const isRecorded = text.includes("#EXTINF") ? /#EXT-X-(?:ENDLIST|PLAYLIST-TYPE:\s?VOD)/.test(text) : undefined;
+    return { ...links, source: { ...pageSource(resource), variables, stream: streamKind(resource, isRecorded) } };
   },
   dash: (resource) => ({
     ...readDashManifest(resource.text, resource.url, resource.date.getTime()),
-    source: pageSource(resource),
+    source: { ...pageSource(resource), stream: streamKind(resource, !/\stype=["']dynamic/.test(resource.text)) },
   }),
   iiif: (resource) => ({ ...readIiif(resource.text, resource.url), origin: "iiif", source: pageSource(resource) }),
   svg: (resource) => ({ ...readXml(resource.text, resource.url), source: ownSource(resource) }),

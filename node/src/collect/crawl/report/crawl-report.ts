@@ -151,6 +151,14 @@ export const CrawlReportSchema = Type.Object({
       place: Type.String({ description: "Host, or host and URL pattern." }),
       example: Type.String({ description: "One of the URLs." }),
       skipped: Type.Integer({ minimum: 0, description: "Links that were not followed because of it." }),
+      fetched: Type.Optional(
+        Type.Integer({
+          minimum: 0,
+          description:
+            "Only for a group of addresses without content: how many marked pages, copies and login forms it has " +
+            "yielded. Continuing the finished crawl fetches the skipped links.",
+        }),
+      ),
     }),
     { maxItems: MAX_TRAPS, description: "Crawler traps that were avoided." },
   ),
@@ -236,10 +244,16 @@ export function reportLines({ problems, traps, omissions = [] }: CrawlReport): r
       example,
       detail: links === 0 ? detail : `${links} links not followed in all`,
     })),
-    ...traps.map(({ kind, place, example, skipped }) => ({
-      text: `${TRAP_TEXTS[kind]}: ${place}`,
-      example,
-      detail: skipped === 0 ? undefined : `${skipped} links not followed in all`,
-    })),
+    ...traps.map(trapLine),
   ];
+}
+
+function trapLine({ kind, place, example, skipped, fetched }: CrawlReport["traps"][number]): ReportLine {
+  const detail = skipped === 0 ? undefined : `${skipped} links not followed in all`;
+  if (fetched === undefined) return { text: `${TRAP_TEXTS[kind]}: ${place}`, example, detail };
+  return {
+    text: `${fetched} × noindex page, copy or login form: ${place}`,
+    example,
+    detail: `${detail}; to fetch them, continue the crawl when it has finished`,
+  };
 }

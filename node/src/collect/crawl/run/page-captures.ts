@@ -16,7 +16,7 @@ import type { HostThrottle } from "../fetch/host-throttle.ts";
 import type { FetcherParts, PageFetcher } from "../fetch/page-fetcher.ts";
 import { refererFor } from "../fetch/referrer.ts";
 import { browserAgentOf } from "../fetch/request-headers.ts";
-import { withSecondTry } from "../fetch/second-try.ts";
+import { type TriedPage, withSecondTry } from "../fetch/second-try.ts";
 import type { Problem } from "../frontier/findings.ts";
 import type { Frontier } from "../frontier/frontier.ts";
 import {
@@ -27,6 +27,7 @@ import {
   type Settled,
   type Target,
 } from "../frontier/targets.ts";
+import { isLargeDownload } from "../links/downloads.ts";
 import {
   decodedBody,
   type FollowRules,
@@ -54,12 +55,14 @@ import { isOutOfTime } from "./run-limits.ts";
 import type { RunRecords } from "./run-records.ts";
 import { busy, isBusy, isLastAttempt, missingList } from "./site-failures.ts";
 
+const DEFERRED = new Error("the download waits for the pages");
+
 export interface PageCapturesParts {
   readonly folder: string;
   readonly nowMs: () => number;
   readonly reader: PageReader;
   readonly pools: PoolsInUse;
-  readonly frontier: Pick<Frontier, "controls" | "budgetOf" | "run" | "keepSketch">;
+  readonly frontier: Pick<Frontier, "controls" | "order" | "budgetOf" | "run" | "keepSketch">;
   readonly fetcher: PageFetcher;
   readonly records: RunRecords;
   readonly rules: SiteRules;
@@ -170,12 +173,8 @@ export class PageCaptures {
   async capture(target: QueuedTarget, signal: AbortSignal): Promise<void> {
     // Its site may be taken away during the request.
     this.#scopes.set(target, this.#parts.scopeOf(target));
-    const isPage = target.level === 0 && target.origin !== "sitemap";
-    const userAgent = this.isInBrowser(target) ? browserAgentOf(this.#config) : undefined;
-    const cause = { referer: refererFor(target.url, target.source), isPage, userAgent };
-    const get = () => this.#parts.fetcher.get(withoutRoute(target.url), this.#config.limits.bytes, signal, cause);
-    const pauseMs = Math.max(this.#config.delayMs, this.#parts.rules.known(target.url)?.delayMs ?? 0);
-    await using page = await withSecondTry(get, pauseMs, signal);
+    await using page = await this.#fetch(target, signal);
+    if (page === undefined) return;
     if (isBusy(page) && !isLastAttempt(target)) throw busy(page);
     const found = await this.#parts.reader.read(page, target, this.#following(target));
     if (found.isMissing) {
@@ -190,6 +189,27 @@ export class PageCaptures {
     this.#parts.records.addSiteFiles(target, files);
     this.#recordResult(page, target, await this.#render(page, target, found, signal), recordedIn);
     await this.#parts.records.finishFileIfDue();
+  }
+
+  /** @returns `undefined` if it turns out to be a download, which returns to the queue */
+  async #fetch(target: QueuedTarget, signal: AbortSignal): Promise<TriedPage | undefined> {
+    const { fetcher, frontier, rules, hosts } = this.#parts;
+    const { limits, delayMs } = this.#config;
+    const isPage = target.level === 0 && target.origin !== "sitemap";
+    const userAgent = this.isInBrowser(target) ? browserAgentOf(this.#config) : undefined;
+    const checkHead = (head: Pick<FetchedPage, "status" | "headers">) => {
+      if (isLargeDownload(target, head, limits.bytes) && !frontier.order.isDeferred(target)) throw DEFERRED;
+    };
+    const cause = { referer: refererFor(target.url, target.source), isPage, userAgent, checkHead };
+    const get = () => fetcher.get(withoutRoute(target.url), limits.bytes, signal, cause);
+    try {
+      return await withSecondTry(get, Math.max(delayMs, rules.known(target.url)?.delayMs ?? 0), signal);
+    } catch (error) {
+      if (error !== DEFERRED) throw error;
+      frontier.order.defer(target);
+      hosts.add(new URL(target.url).host);
+      return undefined;
+    }
   }
 
   /** The source is sketched also in a browser, so that switching the browser on does not look like a takeover. */
@@ -255,6 +275,7 @@ export class PageCaptures {
       problem: this.#hasExpired(page, target, found) ? { kind: "session-expired", detail } : reported,
       fingerprint,
       identity,
+      marks: found.marks,
       repeatingLink,
       bytes: page.body.size + found.bytes,
       loaded: found.loaded,

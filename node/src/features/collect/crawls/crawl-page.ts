@@ -5,6 +5,7 @@ import type { CrawledUrl, UrlList, UrlListing } from "../../../collect/crawl/fro
 import type { OmissionCause } from "../../../collect/crawl/report/crawl-report.ts";
 import {
   beyondHostLimit,
+  continuesJunk,
   isCutShort,
   isLimit,
   isSinglePage,
@@ -131,6 +132,7 @@ function retries({ crawl, mayRun, formToken }: CrawlPage, language: Language): H
     ...(cutShort > 0 ? [t.continuesPages(cutShort)] : []),
     ...(isLimit(crawl.state) ? [t.continuesQueue] : []),
     ...(beyondHostLimit(crawl.report) > 0 ? [t.continuesHosts] : []),
+    ...(continuesJunk(crawl) ? [t.continuesJunk] : []),
   ];
   const hint = effects.length === 0 ? undefined : html`<p class="hint">${effects.join(" ")}</p>`;
   return html`<form class="crawl-actions" method="post" action="${crawlPath(crawl.id)}">${formTokenField(formToken)}${buttons}</form>${hint}`;
@@ -182,7 +184,7 @@ function summary({ report }: CrawlStatus, causes: readonly OmissionCause[], lang
       ),
     ...(report?.traps ?? []).map(
       (trap) =>
-        html`<li>${t.traps[trap.kind]}: ${trap.place}${trap.skipped === 0 ? "" : ` (${t.notFollowed(trap.skipped)})`}${example(trap.example)}</li>`,
+        html`<li>${trap.fetched === undefined ? t.traps[trap.kind] : t.junk(trap.fetched)}: ${trap.place}${trap.skipped === 0 ? "" : ` (${t.notFollowed(trap.skipped)})`}${example(trap.example)}</li>`,
     ),
   ];
   return lines.length === 0 ? undefined : html`<h2>${t.crawl.summary}</h2><ul class="plain">${lines}</ul>`;

@@ -24,8 +24,9 @@ export async function* crawlReportCsv(
     urls = (await list({ list: "all", after: urls?.at(-1)?.id, limit: BATCH_SIZE }))?.urls;
     yield (urls?.flatMap(withOmissions) ?? examplesOf(report)).map(lineOf).join("");
   } while (urls?.length === BATCH_SIZE);
-  for (const { kind, place, example, skipped } of report?.traps ?? []) {
-    yield lineOf({ url: example, type: "trap", problem: kind, detail: `${place}: ${skipped} links skipped` });
+  for (const { kind, place, example, skipped, fetched } of report?.traps ?? []) {
+    const junk = fetched === undefined ? "" : ` after ${fetched} without content`;
+    yield lineOf({ url: example, type: "trap", problem: kind, detail: `${place}: ${skipped} links skipped${junk}` });
   }
   for (const { kind, documents, links, example } of report?.omissions ?? []) {
     const detail = `${documents} documents${links === 0 ? "" : `: ${links} links skipped`}`;

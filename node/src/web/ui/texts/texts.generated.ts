@@ -1557,6 +1557,7 @@ export interface Texts {
       readonly "endless-response": string;
       readonly search: string;
     };
+    readonly junk: (pages: number) => string;
     readonly notFollowed: (links: number) => string;
     readonly seeds: (urls: number) => string;
     readonly sitesLeft: (sites: number) => string;
@@ -1732,6 +1733,7 @@ export interface Texts {
       readonly cutShort: string;
       readonly continue: string;
       readonly continuesPages: (pages: number) => string;
+      readonly continuesJunk: string;
       readonly continuesHosts: string;
       readonly beyondHostLimit: string;
       readonly continuesQueue: string;

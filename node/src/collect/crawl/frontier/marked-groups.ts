@@ -1,0 +1,214 @@
+/**
+ * Ranks links by the marks of their pages, and stops at groups of addresses that yield only junk: pages that are marked
+ * `noindex`, name another page as canonical, are copies, or are login forms. A group is a form of addresses. Lists are often
+ * junk themselves, so a group starts anew whenever one of its pages turns out to have led to new content.
+ */
+import type { DatabaseSync } from "node:sqlite";
+import { prepared } from "../../../archive/storage/database.ts";
+import { isLimit } from "../../../model/crawls/crawl-requests.ts";
+import type { PageMarks } from "../links/page-marks.ts";
+import { formsOf } from "../report/address-forms.ts";
+import type { TrapKind } from "../report/crawl-report.ts";
+import { isLoginUrl } from "../report/page-problems.ts";
+import { HINTS, type QueuedTarget, type Settled, type Target } from "./targets.ts";
+
+/** Junk in a row that makes a trap. Each page with content in the group allows as many more. */
+const LONGEST_RUN = 50;
+/** Beyond this, pages with content are not counted, which saves a write for each. */
+const MAX_COUNTED = 200;
+/** How often each trait is tried among combinations that are a trap. */
+const TRAIT_TRIES = 3;
+/** How many junk pages and redirects in a row get the credit for the content that they led to. */
+const MAX_CREDITED = 3;
+
+interface TrapRecords {
+  recordTrap(kind: TrapKind, place: string, example: string, skipped: number): void;
+  takeBackSkipped(kind: TrapKind, place: string): void;
+}
+
+interface Group {
+  readonly run: number;
+  readonly content: number;
+  readonly has_led: number;
+  readonly is_released: number;
+}
+
+const UNKNOWN: Group = { run: 0, content: 0, has_led: 0, is_released: 0 };
+const isTrap = ({ run, content, is_released }: Group): boolean =>
+  is_released === 0 && run >= LONGEST_RUN * (1 + content);
+const isStart = ({ depth, level, origin }: Target): boolean => depth === 0 && level === 0 && origin === undefined;
+
+export class MarkedGroups {
+  readonly #database: DatabaseSync;
+  readonly #findings: TrapRecords;
+
+  constructor(database: DatabaseSync, findings: TrapRecords) {
+    this.#database = database;
+    this.#findings = findings;
+  }
+
+  /** The caller provides the transaction. @returns the result with a hint for each link to a page */
+  record(settled: Settled, isCopy: boolean): Settled {
+    const { target, redirect } = settled;
+    if (redirect?.target !== undefined) return this.#recordRedirect(settled, redirect.target);
+    if (settled.marks === undefined || target.level > 0 || target.origin === "linked") return settled;
+    const marks = this.#heeded(settled, settled.marks);
+    const verdict = isStart(target) ? undefined : verdictOf(settled, marks, isCopy);
+    if (verdict === "junk") this.#countJunk(target);
+    else if (verdict !== undefined) this.#countContent(target);
+    if (verdict === "content") this.#credit(target.id);
+    const isMarked = marks.kind === "page" && (marks.isNoindex || marks.canonical === "another");
+    const via = verdict === "junk" ? target.id : undefined;
+    const hinted = (link: Target): Target => {
+      if (link.level > 0 || link.origin === "sitemap") return link;
+      const isNofollow = marks.isNofollow || marks.nofollowLinks.has(link.url);
+      return { ...link, via, hint: isNofollow ? HINTS.nofollow : isMarked ? HINTS.ofMarkedPage : HINTS.ordinary };
+    };
+    return { ...settled, links: settled.links.map(hinted) };
+  }
+
+  /** Whether a URL belongs to a trap and is no sample of it; if so, that is reported. */
+  isNeedless({ id, url, level, depth, hops, attempts, repeats, origin, isListed }: QueuedTarget): boolean {
+    if (level > 0 || depth === 0 || origin !== undefined || isListed === true || hops + attempts + repeats > 0) {
+      return false;
+    }
+    const trap = this.#trapOf(id, url);
+    if (trap === undefined) return false;
+    const { form, place } = trap;
+    const row = this.#sql("UPDATE url_groups SET met = met + 1 WHERE form = ? RETURNING met").get(place);
+    // Samples become rarer, or their own links would keep the crawl going.
+    if (Number.isInteger(Math.log2(Number(row?.["met"])))) return false;
+    this.#sql("INSERT OR REPLACE INTO skipped_urls VALUES (:id, :form, :place)").run({ id, form, place });
+    this.#findings.recordTrap("endless-series", place, url, 1);
+    return true;
+  }
+
+  /** Moves a known URL up if this link to it is better than the earlier ones. A skipped one is then judged again. */
+  foundAgain(key: string, { hint = HINTS.ordinary, via, isListed }: Target): void {
+    const row = this.#sql(
+      `UPDATE urls SET hint = iif(hint = ${HINTS.download}, hint, min(hint, :hint)), via = :via, listed = coalesce(:listed, listed)
+       WHERE key = :key AND level = 0 AND state IN ('waiting', 'held', 'absent')
+       AND (hint > :hint AND hint <> ${HINTS.download} OR :listed AND listed IS NULL) RETURNING id, state`,
+    ).get({ key, hint, via: via ?? null, listed: isListed === true ? 1 : null });
+    if (row?.["state"] === "absent") this.#requeue("id = ?", Number(row["id"]));
+  }
+
+  /** Crawls the traps after all. A run that a limit has ended has better things to continue with. */
+  release(): void {
+    if (isLimit(String(this.#sql("SELECT state FROM run").get()?.["state"]))) return;
+    this.#sql("UPDATE url_groups SET is_released = 1 WHERE form IN (SELECT place FROM skipped_urls)").run();
+    this.#requeue("id > ?", 0);
+  }
+
+  /** The target of a redirect takes the place of its link. */
+  #recordRedirect(settled: Settled, next: Target): Settled {
+    const { target, redirect } = settled;
+    const isToLogin = target.level === 0 && target.depth > 0 && isLoginUrl(next.url) && !isLoginUrl(target.url);
+    if (isToLogin) this.#countJunk(target);
+    const { hint, via } = this.#linkTo(target.id);
+    return { ...settled, redirect: redirect && { ...redirect, target: { ...next, hint, via } } };
+  }
+
+  /** The marks of a whole page say nothing on a site that has them everywhere. */
+  #heeded({ target, status }: Settled, marks: PageMarks): PageMarks {
+    const { host } = new URL(target.url);
+    const { isNoindex } = marks;
+    if (marks.kind === "page" && status === 200 && (isStart(target) || !isNoindex)) {
+      this.#sql(
+        "INSERT INTO marking_hosts VALUES (:host, :heeded) ON CONFLICT DO UPDATE SET is_heeded = 0 WHERE NOT :heeded",
+      ).run({ host, heeded: Number(!isNoindex) });
+    }
+    if (!isNoindex || this.#sql("SELECT 1 FROM marking_hosts WHERE host = ? AND is_heeded").get(host)) return marks;
+    return { ...marks, isNoindex: false, isNofollow: false };
+  }
+
+  #trapOf(id: number, url: string): { readonly form: string; readonly place: string } | undefined {
+    const { form, ending, combinations, traits } = formsOf(url);
+    const own = this.#group(form);
+    const found = isTrap(own) ? form : ending !== undefined && isTrap(this.#group(ending)) ? ending : undefined;
+    if (found !== undefined)
+      return this.#linkTo(id).hint === HINTS.download ? undefined : { form: found, place: found };
+    if (combinations === undefined || own.content + own.has_led + own.is_released > 0) return undefined;
+    if (!isTrap(this.#group(combinations)) || this.#linkTo(id).hint !== HINTS.nofollow) return undefined;
+    return traits.some((trait) => this.#group(trait).run < TRAIT_TRIES) ? undefined : { form, place: combinations };
+  }
+
+  #countJunk({ id, url }: QueuedTarget): void {
+    const { form, ending, combinations, traits } = formsOf(url);
+    const isCombination = combinations !== undefined && this.#linkTo(id).hint === HINTS.nofollow;
+    const count = this.#sql(
+      "INSERT INTO url_groups (form, run, junk) VALUES (?, 1, 1) ON CONFLICT DO UPDATE SET run = run + 1, junk = junk + 1",
+    );
+    for (const group of [form, ending, ...(isCombination ? [combinations, ...traits] : [])]) {
+      if (group !== undefined) count.run(group);
+    }
+  }
+
+  #countContent({ url }: Target): void {
+    const { form, ending } = formsOf(url);
+    // Most endings are titles, which need no row.
+    const groups = ending === undefined || this.#group(ending) === UNKNOWN ? [form] : [form, ending];
+    for (const group of groups) {
+      const { changes } = this.#sql(
+        `INSERT INTO url_groups (form, content) VALUES (?, 1)
+         ON CONFLICT DO UPDATE SET content = min(content + 1, ${MAX_COUNTED}), run = 0, met = 0
+         WHERE content < ${MAX_COUNTED} OR run > 0`,
+      ).run(group);
+      if (changes > 0) this.#requeue("form = ?", group);
+    }
+  }
+
+  /** The groups of the junk that led to new content start anew. */
+  #credit(id: number): void {
+    let { via } = this.#linkTo(id);
+    for (let step = 0; step < MAX_CREDITED && via !== undefined; step += 1) {
+      const url = this.#sql("SELECT coalesce(url, key) AS url FROM urls WHERE id = ?").get(via)?.["url"];
+      if (url === undefined) return;
+      const { form, ending } = formsOf(String(url));
+      for (const group of ending === undefined ? [form] : [form, ending]) {
+        this.#sql("UPDATE url_groups SET run = 0, met = 0, has_led = 1 WHERE form = ?").run(group);
+        this.#requeue("form = ?", group);
+      }
+      ({ via } = this.#linkTo(via));
+    }
+  }
+
+  /** @param where - SQL condition on `skipped_urls`, with one parameter */
+  #requeue(where: string, value: string | number): void {
+    for (const { id, place } of this.#sql(`DELETE FROM skipped_urls WHERE ${where} RETURNING id, place`).all(value)) {
+      this.#sql("UPDATE urls SET state = 'waiting' WHERE id = ? AND state = 'absent'").run(Number(id));
+      this.#findings.takeBackSkipped("endless-series", String(place));
+    }
+  }
+
+  #linkTo(id: number): Pick<Target, "hint" | "via"> {
+    const row = this.#sql("SELECT hint, via FROM urls WHERE id = ?").get(id);
+    return { hint: row?.["hint"] as Target["hint"], via: (row?.["via"] ?? undefined) as Target["via"] };
+  }
+
+  #group(form: string): Group {
+    const row = this.#sql("SELECT run, content, has_led, is_released FROM url_groups WHERE form = ?").get(form);
+    return (row as Group | undefined) ?? UNKNOWN;
+  }
+
+  #sql(text: string) {
+    return prepared(this.#database, text);
+  }
+}
+
+/**
+ * `data` is worth fetching, even with `noindex`, but not worth more junk: each tool page may have its own feed.
+ *
+ * @returns `undefined` if the response says nothing about its group, like a server error
+ */
+function verdictOf(
+  { status = 0, problem, redirect }: Settled,
+  { kind, isNoindex, canonical }: PageMarks,
+  isCopy: boolean,
+): "junk" | "data" | "content" | undefined {
+  if (status >= 500 || status === 429 || redirect !== undefined || problem?.kind === "bot-check") return undefined;
+  if (kind === "data") return status === 200 ? "data" : undefined;
+  if (isNoindex || canonical === "another" || problem?.kind === "login") return "junk";
+  if (problem !== undefined) return undefined;
+  return isCopy && canonical !== "itself" ? "junk" : "content";
+}

@@ -1,0 +1,49 @@
+/** The forms of addresses. Unlike a shape, a form leaves out titles, so one tool has the same form for all pages. Pure. */
+import { withoutSession } from "../../../archive/captures/session-ids.ts";
+
+/** Parameters whose values say what to do with a page, rather than which page. */
+const VERB = /^(?:a|act|action|cmd|do|feed|format|mode|op|output|tab|task|view)$/i;
+const SCRIPT = /\.(?:php|aspx?|jsp|cgi|pl|cfm)$/i;
+/** Such as `Talk:` in `Talk:Ferns`. */
+const NAMESPACE = /^[^:\d]{1,30}:/;
+const MAX_PARAMETERS = 20;
+
+export interface AddressForms {
+  /** `example.org/wiki/*` or `example.org/index.php?action=edit&title=*`. */
+  readonly form: string;
+  /** For addresses that may have their title in the middle, and the name of a tool at the end. */
+  readonly ending: string | undefined;
+  /** With several parameters: the group of all such addresses of the host, which combine into any number of forms. */
+  readonly combinations: string | undefined;
+  /** What sets it apart within that group: each parameter, and each title with a namespace. */
+  readonly traits: readonly string[];
+}
+
+export function formsOf(url: string): AddressForms {
+  const { host, pathname, searchParams } = new URL(withoutSession(url));
+  const segments = pathname.replace(/%3a/gi, ":").split("/").filter(Boolean);
+  const last = segments.pop() ?? "";
+  const folders = segments.map((segment) => (/\d/.test(segment) ? "*" : segment));
+  const file = last === "" || SCRIPT.test(last) ? last : `${NAMESPACE.exec(last)?.[0] ?? ""}*`;
+  const path = [host, ...folders, file].join("/");
+  const pairs = [...searchParams].slice(0, MAX_PARAMETERS);
+  const parameters = [...new Set(pairs.map(parameterForm))].toSorted();
+  if (parameters.length === 0) {
+    const hasEnding = folders.length > 0 && !/\d/.test(last);
+    const ending = hasEnding ? [host, ...folders.map(() => "*"), last].join("/") : undefined;
+    return { form: path, ending, combinations: undefined, traits: [] };
+  }
+  const titles = pairs.flatMap(([name, value]) =>
+    /^[A-Z]\w*:\w/.test(value) ? `${name}=${value.split("/", 1)[0]}` : [],
+  );
+  const isCombined = parameters.length > 1;
+  return {
+    form: `${path}?${parameters.join("&")}`,
+    ending: undefined,
+    combinations: isCombined ? `${host}/*?*&*` : undefined,
+    traits: isCombined ? [...parameters, ...titles].map((trait) => `${host} ${trait}`) : [],
+  };
+}
+
+const parameterForm = ([name, value]: readonly [string, string]): string =>
+  `${name.replace(/\d+/g, "0")}=${VERB.test(name) && /^[a-z_-]{1,30}$/i.test(value) ? value : "*"}`;

@@ -1,0 +1,180 @@
+/**
+ * Crawls of generated sites that mark their junk, or have large files.
+ *
+ * @module-tag system
+ */
+import { expect, test } from "vitest";
+import { type SiteHandler, startWebsite } from "../../../../../test/testkit/servers/website.ts";
+import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
+import { waitUntil } from "../../../../../test/testkit/wait-until.ts";
+import { DEFAULT_CRAWL_LIMITS } from "../../../contract/settings/crawls.ts";
+import { isCutShort } from "../../../model/crawls/crawl-requests.ts";
+import type { CrawlProgress, CrawlTask } from "./crawl-calls.ts";
+import { Crawler } from "./crawler.ts";
+
+type Pages = Record<string, string | SiteHandler>;
+
+const NOINDEX = '<meta name="robots" content="noindex, follow">';
+const range = (length: number) => Array.from({ length }, (_, at) => at);
+const word = (at: number) => String(at).replace(/\d/g, (digit) => "bcdfghjklm"[Number(digit)] ?? "");
+const linksTo = (...links: readonly string[]) => links.map((link) => `<a href="${link}">more</a>`).join("");
+const text = (name: string) => `<title>Ferns</title><p>About the fern ${name}ium, which grows on walls.</p>`;
+const sent =
+  (type: string, body: string, headers: Record<string, string> = {}): SiteHandler =>
+  (_request, response) => {
+    response.writeHead(200, { "content-type": type, "content-length": body.length, ...headers }).end(body);
+  };
+
+async function setUp(pages: Pages) {
+  const site = await startWebsite(pages);
+  const folder = await tempDir("junk-order");
+  const crawler = new Crawler({ folder: folder.path, reserveBytes: 0, nowMs: Date.now });
+  return {
+    site,
+    count: (part: string) => site.asked.filter((path) => path.includes(part)).length,
+    async crawl(more: Partial<CrawlTask> = {}) {
+      const settings = { scope: "Host", limits: DEFAULT_CRAWL_LIMITS, delayMs: 0, perHost: 1 } as const;
+      const task = { name: "site", collection: "default", seeds: [`${site.url}/`], ...settings, ...more };
+      let last: CrawlProgress | undefined;
+      const hasEnded = async () => {
+        [last] = (await crawler.poll({ crawls: [task] })).crawls;
+        return last !== undefined && last.state !== "running";
+      };
+      await waitUntil("the crawl", hasEnded, { deadlineMs: 25_000 });
+      return last as CrawlProgress;
+    },
+    async [Symbol.asyncDispose]() {
+      await crawler.stop();
+      await site[Symbol.asyncDispose]();
+      await folder.remove();
+    },
+  };
+}
+
+test("ordinary links come first, then those of marked pages, then nofollow links", async () => {
+  const leaves = ["/rel", "/meta", "/tag", "/of-noindex", "/of-copy", "/of-header", "/moved-up", "/both", "/deep"];
+  const nofollow = ["/rel", "/moved-up", "/both"].map((link) => `<a rel="ugc nofollow" href="${link}">x</a>`).join("");
+  await using place = await setUp({
+    ...Object.fromEntries(leaves.map((path, at) => [path, text(word(at))])),
+    "/": nofollow + linksTo("/both", "/1", "/2", "/3", "/4", "/5", "/6"),
+    "/1": `<meta name="ROBOTS" content="NOFOLLOW">${text("meta") + linksTo("/meta")}`,
+    "/2": sent("text/html", text("tag") + linksTo("/tag"), { "x-robots-tag": "none" }),
+    "/3": NOINDEX + text("of-noindex") + linksTo("/of-noindex"),
+    "/4": `<link rel="canonical" href="/6">${text("of-copy") + linksTo("/of-copy")}`,
+    "/5": sent("text/html", text("of-header") + linksTo("/of-header"), {
+      link: '</x>; rel=next, </6>; rel="canonical"',
+    }),
+    "/6": sent("text/html", text("deep") + linksTo("/deep", "/moved-up"), {
+      "x-robots-tag": "otherbot: noindex, nofollow",
+    }),
+  });
+  await place.crawl();
+  expect(place.site.asked.filter((path) => leaves.includes(path)).join(" ")).toBe(
+    "/both /moved-up /deep /of-noindex /of-copy /of-header /rel /meta /tag",
+  );
+});
+
+/** Each article has a tool page and a feed. */
+function wiki(articles: number): Pages {
+  const names = range(articles).map(word);
+  const pages = names.flatMap((name) => [
+    [`/wiki/${name}`, text(name) + linksTo(`/w.php?title=${name}&action=history`, `/w.php?title=${name}&action=feed`)],
+    [`/w.php?title=${name}&action=history`, NOINDEX + text(`edited ${name}`)],
+    [`/w.php?title=${name}&action=feed`, sent("application/json", `["${name}"]`, { "x-robots-tag": "noindex" })],
+  ]);
+  return { "/": linksTo(...names.map((name) => `/wiki/${name}`)), ...(Object.fromEntries(pages) as Pages) };
+}
+
+test("a tool of all articles is sampled and reported, and is crawled when the crawl is continued", async () => {
+  await using place = await setUp(wiki(80));
+  const ended = await place.crawl();
+  expect([place.count("/wiki/"), place.count("=feed"), place.count("=history")]).toEqual([80, 80, 55]);
+  const trap = { place: `${new URL(place.site.url).host}/w.php?action=history&title=*`, fetched: 55, skipped: 25 };
+  expect([ended.state, ended.report.traps, isCutShort(ended)]).toMatchObject(["finished", [trap], true]);
+  const continued = await place.crawl({ retry: { number: 1, kind: "cut-short" } });
+  expect([place.count("=history"), continued.report.traps, isCutShort(continued)]).toEqual([80, [], false]);
+});
+
+test("a trap recovers when a sample leads to a new page", async () => {
+  const sample = {
+    [`/w.php?title=${word(57)}&action=history`]: NOINDEX + linksTo("/hidden"),
+    "/hidden": text("hidden"),
+  };
+  await using place = await setUp({ ...wiki(80), ...sample });
+  expect((await place.crawl()).report.traps).toEqual([]);
+  expect([place.count("/hidden"), place.count("=history")]).toEqual([1, 80]);
+});
+
+test("a trap keeps the entries of a sitemap, also of one that is found late", async () => {
+  const pages = wiki(80);
+  await using place = await setUp(pages);
+  const listed = `/w.php?title=${word(70)}&action=history`;
+  const entry = `<url><loc>${place.site.url}${listed.replace("&", "&amp;")}</loc></url>`;
+  pages["/"] = `${String(pages["/"])}<a rel="nofollow" href="/late.xml">map</a>`;
+  pages["/late.xml"] = sent(
+    "text/xml",
+    `<urlset xmlns="http://www.sitemaps.org/schemas/sitemap/0.9">${entry}</urlset>`,
+  );
+  expect((await place.crawl()).report.traps).toMatchObject([{ skipped: 24 }]);
+  expect(place.count(listed)).toBe(1);
+});
+
+test.each([
+  ["noindex", '<meta name="robots" content="noindex, nofollow">'],
+  ["the home page as canonical", '<link rel="canonical" href="/">'],
+  ["another site as canonical", '<link rel="canonical" href="http://example.org/other">'],
+])("a site with %s throughout is crawled whole", async (_name, mark) => {
+  const pages = Object.fromEntries(range(70).map((at) => [`/page/${word(at)}`, mark + text(word(at))]));
+  await using place = await setUp({ ...pages, "/": mark + linksTo(...Object.keys(pages)) });
+  expect(await place.crawl()).toMatchObject({ pages: 71, report: { traps: [] } });
+});
+
+test.each([
+  ["noindex lists in a chain", NOINDEX, 1],
+  ["lists that the first one links to and that name it as canonical", '<link rel="canonical" href="/">', 70],
+])("a blog has all posts that are reached only through %s", async (_name, mark, linked) => {
+  const lists = range(70).map((at) => `/?paged=${at}`);
+  const pages = lists.flatMap((list, at) => [
+    [
+      list,
+      mark + text(`list ${word(at)}`) + linksTo(`/post/${word(at)}`, ...(linked > 1 ? [] : lists.slice(at, at + 2))),
+    ],
+    [`/post/${word(at)}`, text(word(at))],
+  ]);
+  await using place = await setUp({ ...(Object.fromEntries(pages) as Pages), "/": linksTo(...lists.slice(0, linked)) });
+  expect((await place.crawl()).report.traps).toEqual([]);
+  expect(place.count("/post/")).toBe(70);
+});
+
+const LARGE = "x".repeat(600_000);
+const playlist = (segment: string, end: string) =>
+  sent("application/vnd.apple.mpegurl", `#EXTM3U\n#EXT-X-VERSION:3\n#EXTINF:4,\n${segment}\n${end}`);
+
+test("under a size limit, pages and their images come before downloads, also those of other hosts", async () => {
+  await using films = await startWebsite({ "/film.mp4": sent("video/mp4", LARGE) }, "127.0.0.2");
+  const names = range(20).map(word);
+  await using place = await setUp({
+    ...Object.fromEntries(names.map((name) => [`/${name}`, `${text(name)}<img src="/${name}.png">`])),
+    "/": `<video src="${films.url}/film.mp4"></video><video src="/media"></video>${linksTo("/data", ...names)}`,
+    "/media": sent("video/mp4", LARGE),
+    "/data": sent("application/zip", LARGE),
+  });
+  const { state } = await place.crawl({ limits: { ...DEFAULT_CRAWL_LIMITS, bytes: 500_000 } });
+  expect([state, place.count(".png")]).toEqual(["byte-limit", 20]);
+});
+
+test("downloads are fetched after the page limit, and live streams and signed addresses at once", async () => {
+  const videos = ["/film.mp4", "/signed.mp4?Expires=1", "/live.m3u8", "/recorded.m3u8"];
+  await using place = await setUp({
+    "/": videos.map((video) => `<video src="${video}"></video>`).join("") + linksTo("/data", "/second", "/third"),
+    "/live.m3u8": playlist("/live.mp4", ""),
+    "/recorded.m3u8": playlist("/recorded.ts", "#EXT-X-ENDLIST"),
+    "/data": sent("application/zip", LARGE),
+    "/second": text("second"),
+  });
+  const { state, bytes } = await place.crawl({ limits: { ...DEFAULT_CRAWL_LIMITS, pages: 2, bytes: 5_000_000 } });
+  const { asked } = place.site;
+  expect(asked.slice(asked.indexOf("/second") + 1).toSorted()).toEqual(["/data", "/film.mp4", "/recorded.ts"]);
+  expect(asked).toEqual(expect.arrayContaining(["/live.mp4", "/signed.mp4?Expires=1"]));
+  expect([state, bytes > LARGE.length]).toEqual(["page-limit", true]);
+});
