@@ -16,7 +16,7 @@ import { PageFetcher } from "../fetch/page-fetcher.ts";
 import { browserAgentOf, crawlHeadersWithLogin, hasSecrets, robotNameOf } from "../fetch/request-headers.ts";
 import { type TriedPage, withSecondTry } from "../fetch/second-try.ts";
 import type { Problem } from "../frontier/findings.ts";
-import { AT_PAGE_LIMIT, STAGES, type Stage, WITHIN_SCOPE } from "../frontier/queue-order.ts";
+import { AT_PAGE_LIMIT, BEFORE_DOWNLOADS, STAGES, type Stage, WITHIN_SCOPE } from "../frontier/queue-order.ts";
 import { firstSeedUrls, seedListOf } from "../frontier/seed-list.ts";
 import { SKIPPED, skippedMatcher } from "../frontier/skipped-pages.ts";
 import { causeOf, type QueuedTarget } from "../frontier/targets.ts";
@@ -98,7 +98,8 @@ export class CrawlRun {
     this.#hosts = new HostRotation(parts.frontier, config.limits);
     // A run that is handed sites must finish each one, whatever is left of the others.
     const hasAllSeeds = config.campaign === undefined && config.share === undefined;
-    this.#stages = config.linkedPages === true && hasAllSeeds ? WITHIN_SCOPE : STAGES;
+    const firstStages = config.linkedPages === true ? WITHIN_SCOPE : BEFORE_DOWNLOADS;
+    this.#stages = hasAllSeeds ? firstStages : STAGES;
     this.#hosts.load(this.#stages);
     this.#exclusions = exclusionsOf(config.exclude ?? []);
     this.#isSkipped = skippedMatcher(config.withdrawn ?? []);
@@ -217,8 +218,8 @@ export class CrawlRun {
   }
 
   #chooseStages(isAtPageLimit: boolean, isIdle: boolean): void {
-    const isWithinScope = this.#stages === WITHIN_SCOPE && !(isIdle && this.#hosts.isEmpty);
-    const stages = isAtPageLimit ? AT_PAGE_LIMIT : isWithinScope ? WITHIN_SCOPE : STAGES;
+    const keepsStages = this.#stages !== AT_PAGE_LIMIT && !(isIdle && this.#hosts.isEmpty);
+    const stages = isAtPageLimit ? AT_PAGE_LIMIT : keepsStages ? this.#stages : STAGES;
     if (stages !== this.#stages) this.#hosts.load(stages);
     this.#stages = stages;
     // Otherwise the run would wait for the turn of a host that has only pages left.
