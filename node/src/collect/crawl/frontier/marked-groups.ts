@@ -18,6 +18,8 @@ const LONGEST_RUN = 50;
 const MAX_COUNTED = 200;
 /** How often each trait is tried among combinations that are a trap. */
 const TRAIT_TRIES = 3;
+/** Such tries are made only up to this many junk pages away from content. */
+const MAX_TRIED_STEPS = 2;
 /** How many junk pages and redirects in a row get the credit for the content that they led to. */
 const MAX_CREDITED = 3;
 
@@ -53,7 +55,8 @@ export class MarkedGroups {
     if (redirect?.target !== undefined) return this.#recordRedirect(settled, redirect.target);
     if (settled.marks === undefined || target.level > 0 || target.origin === "linked") return settled;
     const marks = this.#heeded(settled, settled.marks);
-    const verdict = isStart(target) ? undefined : verdictOf(settled, marks, isCopy);
+    const own = isStart(target) ? undefined : verdictOf(settled, marks, isCopy);
+    const verdict = own === "data" && this.#belongsToJunk(target.id) ? "junk" : own;
     if (verdict === "junk") this.#countJunk(target);
     else if (verdict !== undefined) this.#countContent(target);
     if (verdict === "content") this.#credit(target.id);
@@ -104,8 +107,11 @@ export class MarkedGroups {
   #recordRedirect(settled: Settled, next: Target): Settled {
     const { target, redirect } = settled;
     const isToLogin = target.level === 0 && target.depth > 0 && isLoginUrl(next.url) && !isLoginUrl(target.url);
-    if (isToLogin) this.#countJunk(target);
-    const { hint, via } = this.#linkTo(target.id);
+    const link = this.#linkTo(target.id);
+    const { hint } = link;
+    const isJunk = isToLogin || this.#belongsToJunk(target.id);
+    if (isJunk) this.#countJunk(target);
+    const via = isJunk ? target.id : link.via;
     return { ...settled, redirect: redirect && { ...redirect, target: { ...next, hint, via } } };
   }
 
@@ -130,7 +136,9 @@ export class MarkedGroups {
       return this.#linkTo(id).hint === HINTS.download ? undefined : { form: found, place: found };
     if (combinations === undefined || own.content + own.has_led + own.is_released > 0) return undefined;
     if (!isTrap(this.#group(combinations)) || this.#linkTo(id).hint !== HINTS.nofollow) return undefined;
-    return traits.some((trait) => this.#group(trait).run < TRAIT_TRIES) ? undefined : { form, place: combinations };
+    const isNear = this.#junkBefore(id, MAX_TRIED_STEPS + 1).length <= MAX_TRIED_STEPS;
+    const isTried = isNear && traits.some((trait) => this.#group(trait).run < TRAIT_TRIES);
+    return isTried ? undefined : { form, place: combinations };
   }
 
   #countJunk({ id, url }: QueuedTarget): void {
@@ -160,8 +168,7 @@ export class MarkedGroups {
 
   /** The groups of the junk that led to new content start anew. */
   #credit(id: number): void {
-    let { via } = this.#linkTo(id);
-    for (let step = 0; step < MAX_CREDITED && via !== undefined; step += 1) {
+    for (const via of this.#junkBefore(id, MAX_CREDITED)) {
       const url = this.#sql("SELECT coalesce(url, key) AS url FROM urls WHERE id = ?").get(via)?.["url"];
       if (url === undefined) return;
       const { form, ending } = formsOf(String(url));
@@ -169,8 +176,19 @@ export class MarkedGroups {
         this.#sql("UPDATE url_groups SET run = 0, met = 0, has_led = 1 WHERE form = ?").run(group);
         this.#requeue("form = ?", group);
       }
-      ({ via } = this.#linkTo(via));
     }
+  }
+
+  /** Ids of the junk pages that led to a URL, the nearest first. */
+  #junkBefore(id: number, most: number): readonly number[] {
+    const { via } = this.#linkTo(id);
+    return via === undefined || most === 0 ? [] : [via, ...this.#junkBefore(via, most - 1)];
+  }
+
+  /** Whether only `nofollow` links lead to a URL, and junk had the first. Its feeds and redirects are junk too. */
+  #belongsToJunk(id: number): boolean {
+    const { hint, via } = this.#linkTo(id);
+    return hint === HINTS.nofollow && via !== undefined;
   }
 
   /** @param where - SQL condition on `skipped_urls`, with one parameter */

@@ -15,13 +15,16 @@ export interface AddressForms {
   readonly ending: string | undefined;
   /** With several parameters: the group of all such addresses of the host, which combine into any number of forms. */
   readonly combinations: string | undefined;
-  /** What sets it apart within that group: each parameter, and each title with a namespace. */
+  /** What sets it apart within that group: each parameter, and a leading title with a namespace. */
   readonly traits: readonly string[];
 }
 
 export function formsOf(url: string): AddressForms {
   const { host, pathname, searchParams } = new URL(withoutSession(url));
   const segments = pathname.replace(/%3a/gi, ":").split("/").filter(Boolean);
+  // What follows a namespace is a title, which may have slashes and a namespace of its own.
+  const named = segments.findIndex((segment) => NAMESPACE.test(segment));
+  if (named >= 0 && named < segments.length - 1) segments.splice(named + 1, segments.length, "*");
   const last = segments.pop() ?? "";
   const folders = segments.map((segment) => (/\d/.test(segment) ? "*" : segment));
   const file = last === "" || SCRIPT.test(last) ? last : `${NAMESPACE.exec(last)?.[0] ?? ""}*`;
@@ -29,13 +32,13 @@ export function formsOf(url: string): AddressForms {
   const pairs = [...searchParams].slice(0, MAX_PARAMETERS);
   const parameters = [...new Set(pairs.map(parameterForm))].toSorted();
   if (parameters.length === 0) {
-    const hasEnding = folders.length > 0 && !/\d/.test(last);
+    const hasEnding = folders.length > 0 && !/[\d*]/.test(last);
     const ending = hasEnding ? [host, ...folders.map(() => "*"), last].join("/") : undefined;
     return { form: path, ending, combinations: undefined, traits: [] };
   }
-  const titles = pairs.flatMap(([name, value]) =>
-    /^[A-Z]\w*:\w/.test(value) ? `${name}=${value.split("/", 1)[0]}` : [],
-  );
+  const titles = pairs
+    .slice(0, 1)
+    .flatMap(([name, value]) => (/^[A-Z]\w*:\w/.test(value) ? `${name}=${value.split("/", 1)[0]}` : []));
   const isCombined = parameters.length > 1;
   return {
     form: `${path}?${parameters.join("&")}`,

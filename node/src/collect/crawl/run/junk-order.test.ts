@@ -4,6 +4,7 @@
  * @module-tag system
  */
 import { expect, test } from "vitest";
+import { hasBrowser } from "../../../../../test/testkit/clients/browser.ts";
 import { type SiteHandler, startWebsite } from "../../../../../test/testkit/servers/website.ts";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import { waitUntil } from "../../../../../test/testkit/wait-until.ts";
@@ -51,28 +52,35 @@ async function setUp(pages: Pages) {
   };
 }
 
-test("ordinary links come first, then those of marked pages, then nofollow links", async () => {
-  const leaves = ["/rel", "/meta", "/tag", "/of-noindex", "/of-copy", "/of-header", "/moved-up", "/both", "/deep"];
-  const nofollow = ["/rel", "/moved-up", "/both"].map((link) => `<a rel="ugc nofollow" href="${link}">x</a>`).join("");
-  await using place = await setUp({
-    ...Object.fromEntries(leaves.map((path, at) => [path, text(word(at))])),
-    "/": nofollow + linksTo("/both", "/1", "/2", "/3", "/4", "/5", "/6"),
-    "/1": `<meta name="ROBOTS" content="NOFOLLOW">${text("meta") + linksTo("/meta")}`,
-    "/2": sent("text/html", text("tag") + linksTo("/tag"), { "x-robots-tag": "none" }),
-    "/3": NOINDEX + text("of-noindex") + linksTo("/of-noindex"),
-    "/4": `<link rel="canonical" href="/6">${text("of-copy") + linksTo("/of-copy")}`,
-    "/5": sent("text/html", text("of-header") + linksTo("/of-header"), {
-      link: '</x>; rel=next, </6>; rel="canonical"',
-    }),
-    "/6": sent("text/html", text("deep") + linksTo("/deep", "/moved-up"), {
-      "x-robots-tag": "otherbot: noindex, nofollow",
-    }),
-  });
-  await place.crawl();
-  expect(place.site.asked.filter((path) => leaves.includes(path)).join(" ")).toBe(
-    "/both /moved-up /deep /of-noindex /of-copy /of-header /rel /meta /tag",
-  );
-});
+const WAYS = hasBrowser ? [false, true] : [false];
+
+test.each(WAYS)(
+  "ordinary links come first, then those of marked pages, then nofollow links (browser: %s)",
+  async (browser) => {
+    const leaves = ["/rel", "/meta", "/tag", "/of-noindex", "/of-copy", "/of-header", "/moved-up", "/both", "/deep"];
+    const nofollow = ["/rel", "/moved-up", "/both"]
+      .map((link) => `<a rel="ugc nofollow" href="${link}">x</a>`)
+      .join("");
+    await using place = await setUp({
+      ...Object.fromEntries(leaves.map((path, at) => [path, text(word(at))])),
+      "/": `<script>document.title = 1</script>${nofollow}${linksTo("/both", "/1", "/2", "/3", "/4", "/5", "/6")}`,
+      "/1": `<meta name="ROBOTS" content="NOFOLLOW">${text("meta") + linksTo("/meta")}`,
+      "/2": sent("text/html", text("tag") + linksTo("/tag"), { "x-robots-tag": "none" }),
+      "/3": NOINDEX + text("of-noindex") + linksTo("/of-noindex"),
+      "/4": `<link rel="canonical" href="/6">${text("of-copy") + linksTo("/of-copy")}`,
+      "/5": sent("text/html", text("of-header") + linksTo("/of-header"), {
+        link: '</x>; rel=next, </6>; rel="canonical"',
+      }),
+      "/6": sent("text/html", text("deep") + linksTo("/deep", "/moved-up"), {
+        "x-robots-tag": "otherbot: noindex, nofollow",
+      }),
+    });
+    await place.crawl({ browser, interact: false });
+    expect(place.site.asked.filter((path) => leaves.includes(path)).join(" ")).toBe(
+      "/both /moved-up /deep /of-noindex /of-copy /of-header /rel /meta /tag",
+    );
+  },
+);
 
 /** Each article has a tool page and a feed. */
 function wiki(articles: number): Pages {
@@ -93,6 +101,27 @@ test("a tool of all articles is sampled and reported, and is crawled when the cr
   expect([ended.state, ended.report.traps, isCutShort(ended)]).toMatchObject(["finished", [trap], true]);
   const continued = await place.crawl({ retry: { number: 1, kind: "cut-short" } });
   expect([place.count("=history"), continued.report.traps, isCutShort(continued)]).toEqual([80, [], false]);
+});
+
+test("filters that combine into a thousand forms end early, and a list with a new parameter is still followed", async () => {
+  const marked = '<meta name="robots" content="noindex,nofollow">';
+  const filtered = (bits: number) =>
+    `/changes?days=7${range(10)
+      .map((at) => ((bits >> at) & 1 ? `&hide${word(at)}=1` : ""))
+      .join("")}`;
+  const filters = range(1_024).map((bits) => [
+    filtered(bits),
+    marked + text(word(bits)) + linksTo(...range(10).map((at) => filtered(bits ^ (1 << at)))),
+  ]);
+  await using place = await setUp({
+    ...(Object.fromEntries(filters) as Pages),
+    "/": linksTo(...range(60).map(filtered), "/all"),
+    "/all": marked + text("all") + linksTo(...range(60).map((at) => filtered(at + 60)), "/all?days=7&from=m"),
+    "/all?days=7&from=m": marked + text("rest") + linksTo("/orphan"),
+  });
+  expect((await place.crawl()).state).toBe("finished");
+  expect(place.count("/orphan")).toBe(1);
+  expect(place.count("/changes")).toBeLessThan(150);
 });
 
 test("a trap recovers when a sample leads to a new page", async () => {
