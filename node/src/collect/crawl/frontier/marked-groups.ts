@@ -131,11 +131,12 @@ export class MarkedGroups {
   #trapOf(id: number, url: string): { readonly form: string; readonly place: string } | undefined {
     const { form, ending, combinations, traits } = formsOf(url);
     const own = this.#group(form);
-    const found = isTrap(own) ? form : ending !== undefined && isTrap(this.#group(ending)) ? ending : undefined;
-    if (found !== undefined)
-      return this.#linkTo(id).hint === HINTS.download ? undefined : { form: found, place: found };
+    const { hint } = this.#linkTo(id);
+    if (hint === HINTS.download) return undefined;
+    if (isTrap(own)) return { form, place: form };
+    if (ending !== undefined && isTrap(this.#group(ending))) return { form: ending, place: ending };
     if (combinations === undefined || own.content + own.has_led + own.is_released > 0) return undefined;
-    if (!isTrap(this.#group(combinations)) || this.#linkTo(id).hint !== HINTS.nofollow) return undefined;
+    if (hint !== HINTS.nofollow || !isTrap(this.#group(combinations))) return undefined;
     const isNear = this.#junkBefore(id, MAX_TRIED_STEPS + 1).length <= MAX_TRIED_STEPS;
     const isTried = isNear && traits.some((trait) => this.#group(trait).run < TRAIT_TRIES);
     return isTried ? undefined : { form, place: combinations };

@@ -52,7 +52,7 @@ async function setUp(pages: Pages) {
   };
 }
 
-const WAYS = hasBrowser ? [false, true] : [false];
+const WAYS = hasBrowser() ? [false, true] : [false];
 
 test.each(WAYS)(
   "ordinary links come first, then those of marked pages, then nofollow links (browser: %s)",
