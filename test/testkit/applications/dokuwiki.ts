@@ -1,4 +1,4 @@
-/** DokuWiki with its default template: a start page, 60 articles in namespaces with three versions each, and its own help pages. */
+/** DokuWiki with its default template: a start page, and 60 articles in namespaces with three versions each. */
 import { existsSync, globSync } from "node:fs";
 import { cp, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -65,7 +65,8 @@ export const dokuWiki: Application = async (place) => {
     "var/lib/dokuwiki/data": file("data"),
   };
   // Some links lead to files that only the package's own script would create. Debian's preload.php points to /etc.
-  const filter = (path: string) => existsSync(path) && !path.endsWith("/preload.php");
+  // The help pages embed images and feeds of other sites.
+  const filter = (path: string) => existsSync(path) && !/\/(?:preload\.php|data\/pages\/\w+)$/.test(path);
   for (const [from, to] of Object.entries(folders))
     await cp(join(php.root, from), to, { recursive: true, dereference: true, filter });
   for (const path of globSync(WITH_FIXED_PATHS.map((pattern) => join(home, pattern))))
