@@ -61,6 +61,7 @@ export const OMISSION_TEXTS = {
   "held-request": "page with requests that were held back because they could change the site",
   "held-control": "page with controls that were not tried because they could change the site",
   "held-view": "page with controls that seem to show more, but were not tried because they could change the site",
+  form: "page with forms that were not submitted",
   "consent-banner": "page with a consent banner that was left open, because accepting it could act for the account",
   connection: "page with a WebSocket or another live connection, which cannot be recorded",
   step: "page with a step that has not worked on any page",
@@ -72,9 +73,9 @@ export type OmissionKind = keyof typeof OMISSION_TEXTS;
 
 /**
  * They make no page incomplete. The owner of the crawl has chosen its depth, no archive can take an order or a comment,
- * and nothing suggests that a skipped control loads anything.
+ * and nothing suggests that a skipped control loads anything. Most forms take input, or search pages that links lead to.
  */
-export const WITHOUT_LOSS: readonly OmissionKind[] = ["depth", "held-control", "similar-controls"];
+export const WITHOUT_LOSS: readonly OmissionKind[] = ["depth", "form", "held-control", "similar-controls"];
 export const isLoss = (kind: OmissionKind): boolean => !WITHOUT_LOSS.includes(kind);
 
 /** A page with one of these may get more when it is captured again with a larger budget. */

@@ -1549,6 +1549,7 @@ export interface Texts {
       readonly robots: string;
       readonly "held-request": string;
       readonly "held-control": string;
+      readonly form: string;
       readonly "held-view": string;
       readonly "consent-banner": string;
       readonly connection: string;
