@@ -5,6 +5,7 @@ import { encodeAs } from "../../../search/text/charset.ts";
 import { metaPolicyOf, type ReferrerPolicy, referrerPolicyOf } from "../fetch/referrer.ts";
 import { type Omission, unread } from "../report/omissions.ts";
 import { ContentReader, type PageContent } from "../report/page-content.ts";
+import { FormReader, type PageForm } from "../report/page-forms.ts";
 import { crawlableUrl } from "../scope/scope.ts";
 import { type ImportMap, mappedModules, readImportMap } from "./import-map.ts";
 import { lazyAddress } from "./lazy-attributes.ts";
@@ -39,6 +40,7 @@ export interface HtmlPage extends PageLinks {
   /** A `meta` element loads the same URL again soon. */
   readonly reloads: boolean;
   readonly content: PageContent;
+  readonly forms: readonly PageForm[];
   /** A browser would show more than the static HTML. */
   readonly needsBrowser: boolean;
   /** A link to a page in whose path parts repeat, such as `/a/b/a/b/a/b/a/b`. */
@@ -170,6 +172,7 @@ class HtmlReader {
   readonly #embedded = new LinkSet();
   readonly #frames = new LinkSet();
   readonly #content = new ContentReader();
+  readonly #forms = new FormReader();
   readonly #policies = new Map<string, ReferrerPolicy>();
   readonly #marks = new MarkupMarks();
   #base: string;
@@ -230,6 +233,7 @@ class HtmlReader {
       forward: this.#forward(content),
       reloads: this.#reloads,
       content,
+      forms: this.#forms.forms,
       needsBrowser: this.#needsBrowser,
       repeatingLink: this.#pages.repeating,
       omissions: [
@@ -270,6 +274,7 @@ class HtmlReader {
     this.#needsBrowser ||= needsBrowser(name, attributes);
     this.#text = "";
     this.#content.open(name, attributes);
+    this.#forms.open(name, attributes, this.#base);
   }
 
   #readSettings(name: string, attributes: Attributes): void {
@@ -316,6 +321,7 @@ class HtmlReader {
     if (name === "script") this.#readScript(this.#text);
     this.#text = "";
     this.#content.close(name);
+    this.#forms.close(name);
     this.#place.observer?.close(name);
   }
 
@@ -463,5 +469,5 @@ function needsBrowser(name: string, attributes: Readonly<Record<string, string |
   const isProgram = name === "script" && PROGRAM.test((attributes["type"] ?? "").trim());
   const type = name === "input" ? (attributes["type"] ?? "text").toLowerCase() : "";
   const isSearch = type === "search" || (type === "text" && isSearchField(attributes["name"] ?? ""));
-  return isProgram || isSearch || ACTIVE.has(name) || attributes["onload"] !== undefined;
+  return isProgram || isSearch || ACTIVE.has(name) || (attributes["onload"] ?? attributes["onchange"]) !== undefined;
 }

@@ -10,6 +10,7 @@ import { type ReferrerPolicy, refererFor, referrerPolicyOf } from "../fetch/refe
 import type { LinkSource, Target } from "../frontier/targets.ts";
 import { type Omission, omitted, unread } from "../report/omissions.ts";
 import { fingerprintOf } from "../report/page-fingerprint.ts";
+import type { PageForm } from "../report/page-forms.ts";
 import { identityOf } from "../report/page-identity.ts";
 import { type PageProblem, pageProblem } from "../report/page-problems.ts";
 import { crawlableUrl } from "../scope/scope.ts";
@@ -58,6 +59,8 @@ export interface PageAnalysis {
   readonly problem: PageProblem | "redirect-loop" | undefined;
   /** A browser would show more of this page. */
   readonly needsBrowser: boolean;
+  /** Absent for errors, redirects and resources. */
+  readonly forms?: readonly PageForm[] | undefined;
   /** Equal for pages that differ only in numbers and dates; `undefined`: it has no text. */
   readonly fingerprint: string | undefined;
   /** Equal for identical responses at different URLs. Absent for errors, redirects, and resources other than HTML. */
@@ -324,6 +327,7 @@ function classifyPage(
   return {
     marks: marksOf(page, isInScope, html?.marks),
     needsBrowser: needsBrowser && forward === undefined,
+    forms: status === 200 && forward === undefined ? html?.forms : undefined,
     problem: forward === undefined ? pageProblem({ url, status, headers, size: body.size, content }) : undefined,
     fingerprint: html === undefined || forward !== undefined || status !== 200 ? undefined : fingerprintOf(url, html),
     repeatingLink: repeatingLink !== undefined && isInScope(repeatingLink) ? repeatingLink : undefined,

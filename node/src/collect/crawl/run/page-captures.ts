@@ -41,6 +41,7 @@ import type { PageReader } from "../links/page-reader.ts";
 import { isHtmlType } from "../links/references.ts";
 import { sitemapsOf } from "../links/sitemaps.ts";
 import { type Omission, unread } from "../report/omissions.ts";
+import { skippedForms } from "../report/page-forms.ts";
 import { renderedIdentity } from "../report/page-identity.ts";
 import { isLogin, isLoginUrl } from "../report/page-problems.ts";
 import type { SiteRules } from "../robots/robots.ts";
@@ -224,6 +225,11 @@ export class PageCaptures {
     return isInBrowser === true || (this.#config.browser === true && this.#config.campaign === undefined);
   }
 
+  #needsBrowser(page: FetchedPage, target: Target, found: PageAnalysis): boolean {
+    const hasMenu = this.#config.interact !== false && found.forms?.some(({ isMenu }) => isMenu) === true;
+    return found.needsBrowser || hasMenu || this.#hasSteps(page, target, found);
+  }
+
   /** Steps also apply to a page without scripts, such as a plain form. */
   #hasSteps(page: FetchedPage, { url, level }: Target, { redirect }: PageAnalysis): boolean {
     const isPage = level === 0 && redirect === undefined && isHtmlType(fieldOf(page.headers, "content-type") ?? "");
@@ -283,7 +289,7 @@ export class PageCaptures {
       recordedIn,
       tooDeep: found.tooDeep,
       steps: found.steps,
-      omissions: [...found.omissions, ...this.#omissions(page, sitemaps)],
+      omissions: [...found.omissions, ...this.#omissions(page, sitemaps), ...this.#skippedForms(found)],
     });
     // Only now, since a page that is interrupted loses the links that its controls revealed.
     if (found.tried !== undefined) this.#parts.frontier.controls.add(found.tried);
@@ -299,6 +305,10 @@ export class PageCaptures {
   #omissions({ url, isCut }: FetchedPage, sitemaps: readonly Target[]): readonly Omission[] {
     const ofRobots = sitemaps.length === 0 ? undefined : this.#parts.rules.known(url)?.omissions;
     return [...(ofRobots ?? []), ...unread("truncated", isCut)];
+  }
+
+  #skippedForms({ forms = [], wasExplored = false }: Rendered): readonly Omission[] {
+    return skippedForms(forms, wasExplored, (text) => this.#parts.records.secrets?.hideInText(text) ?? text);
   }
 
   /** Whether the site no longer accepts the saved session. */
@@ -341,7 +351,7 @@ export class PageCaptures {
    */
   async #render(page: FetchedPage, target: QueuedTarget, found: PageAnalysis, signal: AbortSignal): Promise<Rendered> {
     const plain: Rendered = { ...found, result: "fetched", bytes: 0, loaded: [] };
-    if (!this.isInBrowser(target) || !(found.needsBrowser || this.#hasSteps(page, target, found))) return plain;
+    if (!this.isInBrowser(target) || !this.#needsBrowser(page, target, found)) return plain;
     await using taken = this.#tabs.take(new URL(page.url).host);
     const { browser, references, uncounted } = taken.tab;
     using _open = references.during({ target, source: found.source });
@@ -384,6 +394,7 @@ export class PageCaptures {
       ),
       problem: page.status < 400 ? problemAfterRendering(page.url, rendered, problem) : problem,
       steps: rendered.steps,
+      wasExplored: this.#config.interact !== false,
       // Scripts produce different content for each page.
       fingerprint: undefined,
       identity:
@@ -409,6 +420,8 @@ interface Rendered extends Omit<PageAnalysis, "problem"> {
   readonly loaded: Settled["loaded"];
   readonly steps?: Settled["steps"];
   readonly tried?: ControlCounts;
+  /** The browser has tried its controls. */
+  readonly wasExplored?: boolean;
 }
 
 const payloadsOf = ({ loaded }: RenderedPage): readonly string[] =>
