@@ -259,6 +259,37 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     expect((await command("continue", id)).stderr).toContain("nothing was cut short");
   });
 
+  test("menus of a page without scripts are tried, and every crawl reports the forms that it skips", async () => {
+    const menu = (name: string) => `<select name="${name}"><option>none<option>1998<option>1999</select>`;
+    const pages: Readonly<Record<string, string>> = {
+      "/": `<h1>Minutes</h1><form action="/minutes">${menu("year")}<button>Go</button></form>
+        <form action="/poll">${menu("answer")}<button>Vote</button></form>
+        <form action="/choose" method="post">${menu("edition")}</form><a href="/jump">Jump</a> <a href="/guests">Guests</a>`,
+      "/jump": `<h1>Jump</h1><select onchange="location = '/issue-' + this.value"><option>none<option>7</select>`,
+      "/guests": `<h1>Guests</h1><form method="post" action="/sign"><input name="guest"><button>Sign</button></form>`,
+    };
+    const command = (...words: readonly string[]) => runNodeCommand("crawl", ...words, "--data", node.dataDir);
+    const crawl = async (...options: readonly string[]) => {
+      await using site = await startWebsite((path) => pages[path] ?? `<p>The text of ${path}</p>`);
+      const { stderr } = await command(`${site.url}/`, "--scope", "host", "--delay", "0", ...options);
+      const { stdout } = await command("omissions", /crawl omissions (\S+)/.exec(stderr)?.[1] ?? "");
+      const sent = site.asked.filter((path) => /^\/(?:minutes|poll|choose|issue|sign)/.test(path));
+      return { sent: [...new Set(sent)].toSorted(), report: stdout.replaceAll(site.url, "") };
+    };
+    const neverSent = ["POST /choose (edition)", "POST /sign (guest)"];
+    const explored = await crawl("--browser");
+    expect(explored.sent).toEqual(expect.arrayContaining(["/issue-7", "/minutes?year=1998", "/minutes?year=1999"]));
+    expect(explored.sent.filter((path) => /poll|choose|sign/.test(path))).toEqual([]);
+    for (const name of [...neverSent, '"Vote"']) expect(explored.report).toContain(name);
+    expect(explored.report).not.toContain("GET /minutes");
+    for (const options of [[], ["--browser", "--skip-controls"]]) {
+      const { sent, report } = await crawl(...options);
+      expect(sent).toEqual([]);
+      for (const name of [...neverSent, "GET /minutes (year)", "GET /poll (answer)", "no page is incomplete"])
+        expect(report).toContain(name);
+    }
+  });
+
   test("controls send POST requests to the addresses that are allowed, and replay answers by their body", async () => {
     const tab = (word: string, path: string) =>
       `<button role="tab" onclick="fetch('${path}', { method: 'POST', body: '${word}' }).then((r) => r.text()).then((text) => document.querySelector('h1').textContent = text)">${word}</button>`;
