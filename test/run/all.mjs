@@ -93,18 +93,19 @@ async function part(name, work) {
 /**
  * Begins to prepare for these projects.
  *
+ * @param {Plan["files"]} files
  * @returns {Promise<(project: string) => Promise<import("./optional-tools.mjs").Missing | undefined>>} resolves when the project can
  *   run, or with the reason to skip it
  */
-async function prepare(projects, env) {
-  if (LEVEL !== LEVELS.standard) return await prepareSystemTests(projects, env);
-  const apiServer = projects.includes("integration") ? startBeside(missingApiServer) : undefined;
+async function prepare(files, env) {
+  if (LEVEL !== LEVELS.standard) return await prepareSystemTests(files, env);
+  const apiServer = files.has("integration") ? startBeside(missingApiServer) : undefined;
   return async (project) => (project === "integration" ? await apiServer : undefined);
 }
 
 /** @returns {Promise<import("./summary.mjs").Part[]>} */
 async function runAll({ check, files }, env, signal) {
-  const untilReady = await prepare([...files.keys()], env);
+  const untilReady = await prepare(files, env);
   const parts = [];
   const lacking = (missing) => ({ missing: missing === undefined ? [] : [missing] });
   if (check !== undefined) {

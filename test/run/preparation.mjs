@@ -20,12 +20,17 @@ import { installSystemPackages } from "./system-packages.mjs";
 /**
  * Everything that node tests would download, because they run without a network. A failed download does not stop the
  * run; the tests that need it fail and name it.
+ *
+ * @param {string[]} files of the tests
  */
-async function downloadForNodes(env) {
+async function downloadForNodes(files, env) {
   const download = (name, path) => step(name, () => logged(basename(path, ".ts"), "node", [path], { cwd: ROOT, env }));
   const downloads = [
     download("Python programs", "test/interop/python-env.ts"),
     download("books for search", "test/testkit/search/documentation-corpus.ts"),
+    ...(files.some((path) => path.includes("test/node/applications/"))
+      ? [download("web applications", "test/testkit/applications/installation.ts")]
+      : []),
     s3Program(),
     azuriteProgram(),
     installReleases(),
@@ -59,19 +64,20 @@ export async function releaseCluster(project) {
 /**
  * Checks the machine, and begins to prepare for these projects.
  *
- * @param {string[]} projects
+ * @param {Map<string, string[]>} files of each project
  * @returns {Promise<(project: string) => Promise<void>>} call it before a project runs: resolves when all is there, and rejects when it
  *   cannot be had
  * @throws {PlainError} the machine cannot run such tests: one line that says what to do
  */
-export async function prepareSystemTests(projects, env) {
+export async function prepareSystemTests(files, env) {
+  const projects = [...files.keys()];
   await installSystemPackages();
   await checkHost({ isWarm: programsAreBuilt() });
   const prepared = new Map();
   if (projects.includes("node"))
     prepared.set(
       "node",
-      startBeside(() => downloadForNodes(env)),
+      startBeside(() => downloadForNodes(files.get("node"), env)),
     );
   if (projects.includes("integration") || projects.includes("e2e"))
     prepared.set(

@@ -14,6 +14,7 @@ export const GATE = "gate";
  */
 const FOLDERS = {
   [GATE]: ["charts", "kube-runtime", "operator", "test/integration", "test/e2e", "test/machines"],
+  applications: ["test/node/applications"],
   archive: ["node/src/archive", "test/node/archive"],
   buckets: ["test/node/buckets"],
   collect: ["node/src/collect", "test/node/collect", "test/node/campaigns"],
