@@ -9,6 +9,7 @@ import type { SiteRecord } from "../../contract/collections/site-record.ts";
 import { findingOf, isLost, type SiteHistory, withRun } from "../../model/sites/site-history.ts";
 import { nextCrawlMs } from "../../model/sites/site-status.ts";
 import type { CrawlObstacle } from "../crawl/crawl-service.ts";
+import { requestLimit } from "../crawl/fetch/request-budget.ts";
 import { type CrawlDefinition, readDefinition } from "../crawl/lifecycle/crawl-definitions.ts";
 import { newRecord } from "../crawl/lifecycle/crawl-record.ts";
 import { CrawlTasks, type CrawlTasksParts } from "../crawl/lifecycle/crawl-tasks.ts";
@@ -17,11 +18,12 @@ import { earlierPage } from "./earlier-page.ts";
 import { seemsReplaced } from "./page-likeness.ts";
 import { siteCrawlSettings, siteRunOf } from "./site-crawl.ts";
 
-/**
- * How many sites are crawled at the same time, and how many of them with a browser. One of the node's browsers stays free for
- * other crawls.
- */
-const AT_ONCE = { sites: 16, inBrowser: 2 };
+/** Each run can always have a request open, so the runs of sites are limited to this part of the node's budget of requests. */
+const PART_OF_BUDGET = 0.5;
+/** How many sites are crawled with a browser at the same time. One of the node's browsers stays free for other crawls. */
+const IN_BROWSER = 2;
+/** Creating the database of a run blocks the crawl thread, so many due sites begin over several polls. */
+const BEGUN_PER_POLL = 16;
 /** The screenshot of a page can be dated up to this long after the capture of the page itself. */
 const SCREENSHOT_DELAY_MS = 10 * 60_000;
 
@@ -59,6 +61,7 @@ interface PlannedRun {
 export class SiteRuns {
   readonly #parts: SiteRunsParts;
   readonly #tasks: CrawlTasks;
+  readonly #places = Math.ceil(requestLimit() * PART_OF_BUDGET);
   /** The runs in progress, by the name of each site's crawl. */
   readonly #runs = new Map<string, Run>();
   readonly #ended = new Set<string>();
@@ -239,8 +242,8 @@ export class SiteRuns {
     const hosts = new Set(busy.map(({ host }) => plainHost(host)));
     const running = busy.length;
     for (const site of due.filter(hasRoom)) {
-      if (busy.length >= AT_ONCE.sites) break;
-      const lacksBrowser = site.browser === true && busy.filter(({ browser }) => browser).length >= AT_ONCE.inBrowser;
+      if (busy.length >= Math.min(this.#places, running + BEGUN_PER_POLL)) break;
+      const lacksBrowser = site.browser === true && busy.filter(({ browser }) => browser).length >= IN_BROWSER;
       if (lacksBrowser || hosts.has(plainHost(site.host))) continue;
       hosts.add(plainHost(site.host));
       busy.push(site);

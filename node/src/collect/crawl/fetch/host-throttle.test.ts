@@ -69,3 +69,25 @@ test("a request within a page's turn waits for the Retry-After that another requ
   throttle.failed("a.example", 30_000);
   expect([throttle.claim("a.example", 0), throttle.claim("b.example", 0)]).toEqual([30_000, 0]);
 });
+
+test("hosts with one IP address share eight requests, and crawls take turns at them", () => {
+  let nowMs = 0;
+  const turns = new HostThrottle(() => nowMs);
+  const [large, small] = [
+    { name: "large", delayMs: 0, perHost: 1 },
+    { name: "small", delayMs: 0, perHost: 1 },
+  ];
+  const begin = (host: string, address?: string) => {
+    turns.start(host, large);
+    return turns.locate(host, address);
+  };
+  const hosts = ["a", "b", "c", "d", "e", "f", "g", "h"];
+  expect(hosts.map((host) => begin(host, "192.0.2.1"))).not.toContain(false);
+  expect([begin("i", "192.0.2.1"), begin("other", "192.0.2.2"), begin("proxied")]).toEqual([false, true, true]);
+  turns.unused("i");
+  expect(turns.mayStart("i", small)).toBe(false);
+  turns.succeeded("a", 0);
+  expect([turns.mayStart("a", large), turns.mayStart("i", small)]).toEqual([false, true]);
+  nowMs = 1_000;
+  expect(turns.mayStart("a", large)).toBe(true);
+});

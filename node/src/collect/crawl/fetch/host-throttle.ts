@@ -2,14 +2,19 @@
  * Decides when a host may be requested again. All crawls of a node share it, so that a host sees a single client. Pure.
  */
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
+import { AddressTurns } from "./address-turns.ts";
 
 /** A host is given up after this many consecutive failures. */
 const MAX_FAILURES = 10;
 const BACKOFF = { firstMs: 2_000, maxMs: 10 * 60_000 };
 /** A longer delay holds up only the crawl that has it, since the owner of a campaign can choose any. */
 const MAX_SHARED_DELAY_MS = 60_000;
+/** After this time, the address of a host is looked up again. */
+const ADDRESS_KEPT_MS = 10 * 60_000;
 
 export interface Politeness {
+  /** Of the crawl that asks. */
+  readonly name?: string;
   readonly delayMs: number;
   readonly perHost: number;
 }
@@ -21,26 +26,56 @@ interface HostState {
   usedMs: number;
   failures: number;
   pausedUntilMs?: number;
+  /** Shared by all hosts with its IP address, if that is known. */
+  address?: AddressTurns | undefined;
+  locatedMs?: number;
 }
 
 export class HostThrottle {
   readonly #hosts = new Map<string, HostState>();
+  readonly #addresses = new Map<string, AddressTurns>();
   readonly #nowMs: () => number;
 
   constructor(nowMs: () => number) {
     this.#nowMs = nowMs;
   }
 
-  mayStart(host: string, { delayMs, perHost }: Politeness): boolean {
+  mayStart(host: string, { name = "", delayMs, perHost }: Politeness): boolean {
     const state = this.#hosts.get(host);
     if (state === undefined) return true;
     const ownNextMs = delayMs > MAX_SHARED_DELAY_MS ? state.usedMs + delayMs : 0;
-    return state.running < perHost && Math.max(state.nextMs, ownNextMs) <= this.#nowMs();
+    const nowMs = this.#nowMs();
+    const isReady = state.running < perHost && Math.max(state.nextMs, ownNextMs) <= nowMs;
+    return isReady && (state.address?.mayStart(name, nowMs) ?? true);
   }
 
-  start(host: string, { delayMs }: Politeness): void {
+  /** Whether the address of the host was looked up recently. */
+  isLocated(host: string): boolean {
+    return Math.abs(this.#nowMs() - (this.#of(host).locatedMs ?? Number.NEGATIVE_INFINITY)) < ADDRESS_KEPT_MS;
+  }
+
+  /**
+   * Call it within a turn, before the request. The turns of the host then also count for its IP address.
+   *
+   * @param address - `undefined` if it is unknown
+   * @returns false if the address has too many requests, so that the turn must be returned unused
+   */
+  locate(host: string, address: string | undefined): boolean {
+    const state = this.#of(host);
+    if (state.address !== undefined) state.address.open -= state.running;
+    state.locatedMs = this.#nowMs();
+    state.address = undefined;
+    if (address === undefined) return true;
+    state.address = this.#addresses.get(address) ?? new AddressTurns();
+    this.#addresses.set(address, state.address);
+    state.address.open += state.running;
+    return !state.address.isOverLimit;
+  }
+
+  start(host: string, { name = "", delayMs }: Politeness): void {
     const state = this.#of(host);
     state.running += 1;
+    state.address?.start(name);
     this.#delay(state, delayMs);
   }
 
@@ -51,9 +86,7 @@ export class HostThrottle {
 
   /** Ends a turn that says nothing about whether the host works. */
   postponed(host: string, delayMs: number): void {
-    const state = this.#of(host);
-    state.running -= 1;
-    this.#delay(state, delayMs);
+    this.#delay(this.#endTurn(host), delayMs);
   }
 
   /** The host has asked for a pause in a response that had no turn, such as one to a script of a page. */
@@ -77,8 +110,7 @@ export class HostThrottle {
 
   /** Returns an unused turn: no request was sent, so no delay applies. */
   unused(host: string): void {
-    const state = this.#of(host);
-    state.running -= 1;
+    const state = this.#endTurn(host);
     state.nextMs = Math.max(this.#nowMs(), state.pausedUntilMs ?? 0);
     state.usedMs = Number.NEGATIVE_INFINITY;
   }
@@ -92,6 +124,13 @@ export class HostThrottle {
     const pause = backoffMs(BACKOFF, state.failures);
     state.nextMs = Math.max(state.nextMs, this.#nowMs() + Math.max(retryAfterMs, pause));
     return state.failures >= MAX_FAILURES;
+  }
+
+  #endTurn(host: string): HostState {
+    const state = this.#of(host);
+    state.running -= 1;
+    if (state.address !== undefined) state.address.open -= 1;
+    return state;
   }
 
   #delay(state: HostState, delayMs: number): void {

@@ -1,15 +1,19 @@
 /** Fetches pages for one crawl, and truncates bodies that would exceed its limit or fill the volume. */
+import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { SiteClient } from "../../../platform/outgoing/sites/site-client.ts";
 import type { RouteOptions } from "../../../platform/outgoing/web-client.ts";
-import type { FreeSpace } from "../run/free-space.ts";
+import { type FreeSpace, HEADROOM_BYTES } from "../run/free-space.ts";
 import { CookieJar } from "./cookies.ts";
 import { type Allowance, type FetchedPage, fetchPage, type PageRequest } from "./fetched-page.ts";
+import { type BudgetShare, MAX_REQUESTS } from "./request-budget.ts";
 import { asForPage, type HeadersFor, type RequestHeaders, withAgent, withReferer } from "./request-headers.ts";
 
 /** Time limit for one body. Some never end, such as radio streams. */
 const LONGEST_BODY_MS = 30 * 60_000;
-/** Bytes received between checks of free space. */
-const SPACE_CHECK_BYTES = 4 * 1024 ** 2;
+/** Bytes received between checks of free space. All open requests together stay within the headroom. */
+const SPACE_CHECK_BYTES = HEADROOM_BYTES / MAX_REQUESTS;
+/** Responses that are parsed and stored at a time. The links of each can take megabytes until it is stored. */
+const MAX_IN_WORK = 8;
 
 export interface FetcherParts {
   /** Folder for response bodies. */
@@ -24,6 +28,8 @@ export interface FetcherParts {
   readonly networks?: RouteOptions["networks"];
   readonly proxy?: RouteOptions["proxy"];
   readonly headersFor: HeadersFor;
+  /** Counts the responses until they are disposed of. */
+  readonly share?: Pick<BudgetShare, "response">;
 }
 
 /** The bytes that one response may still use. They count until the budget is disposed of. */
@@ -45,6 +51,7 @@ export class PageFetcher {
   readonly #client: SiteClient;
   readonly #checkingClient: SiteClient;
   readonly #parts: FetcherParts;
+  readonly #inWork = new Semaphore(MAX_IN_WORK);
   /** Bytes of all pages that are being fetched. */
   #inFlightBytes = 0;
   #mayHaveCut: boolean;
@@ -105,7 +112,13 @@ export class PageFetcher {
         signal,
       );
       this.cookies.store(url, page.headers);
+      const counted = this.#parts.share?.response(page.body.size);
+      // Not those that are kept while their caller waits for a tab or for a second try.
+      const isKept = userAgent !== undefined || page.earlyEnd !== undefined;
+      const permit = isKept ? undefined : await this.#inWork.acquire();
       const remove = async () => {
+        permit?.release();
+        counted?.[Symbol.dispose]();
         budget[Symbol.dispose]();
         await page[Symbol.asyncDispose]();
       };
@@ -114,6 +127,11 @@ export class PageFetcher {
       budget[Symbol.dispose]();
       throw error;
     }
+  }
+
+  /** See `SiteClient.addressOf`. */
+  addressOf(url: string, signal: AbortSignal): Promise<string | undefined> {
+    return this.#client.addressOf(url, signal);
   }
 
   /** Aborts running requests. */

@@ -1,11 +1,11 @@
 /** Runs one crawl: takes URLs from the frontier host by host, within its limits and robots.txt, and retries failures. */
 
-import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { type StorageError, storageErrorOf } from "../../../archive/storage/errors.ts";
 import { hostMatcher } from "../../../contract/input/host-matcher.ts";
 import { isLimit } from "../../../model/crawls/crawl-requests.ts";
 import { urlMatcher } from "../../../platform/config/url-patterns.ts";
+import type { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { PeerError } from "../../../platform/outgoing/errors.ts";
 import type { PoolsInUse } from "../../browser/tab-pool.ts";
 import { mayRequest, UNSAFE_REQUEST } from "../../safety/request-rule.ts";
@@ -13,6 +13,7 @@ import { CrawlError } from "../errors.ts";
 import { ownProxyOf } from "../fetch/crawl-proxy.ts";
 import type { HostThrottle, Politeness } from "../fetch/host-throttle.ts";
 import { PageFetcher } from "../fetch/page-fetcher.ts";
+import type { RequestBudget } from "../fetch/request-budget.ts";
 import { browserAgentOf, crawlHeadersWithLogin, hasSecrets, robotNameOf } from "../fetch/request-headers.ts";
 import { type TriedPage, withSecondTry } from "../fetch/second-try.ts";
 import type { Problem } from "../frontier/findings.ts";
@@ -28,6 +29,7 @@ import { SiteTurns } from "../sites/site-turns.ts";
 import type { CrawlState, CrawlTask, RenewedLogin } from "./crawl-calls.ts";
 import type { FreeSpace } from "./free-space.ts";
 import { HostRotation, type HostTurn } from "./host-rotation.ts";
+import { OpenRequests } from "./open-requests.ts";
 import { PageCaptures } from "./page-captures.ts";
 import { reachedLimit } from "./run-limits.ts";
 import type { RunOriginalsParts } from "./run-originals.ts";
@@ -35,9 +37,8 @@ import { RunRecords } from "./run-records.ts";
 import { RunSeeds } from "./run-seeds.ts";
 import { busy, type Failure, failureOf, isLastAttempt, missingList } from "./site-failures.ts";
 
-/** Concurrent requests of one crawl, across all hosts. In a campaign, there is one for each site up to `most`. */
-const MAX_RUNNING = { usual: 8, most: 64 };
 const TICK_MS = 100;
+const BEGUN_AT_ONCE = 32;
 /** How many queued URLs are examined at a limit to find one that it leaves out. */
 const MAX_EXAMINED = 1_000;
 /** RFC 9309, 2.3.1.2. */
@@ -49,7 +50,10 @@ const BY_ROBOTS: Problem = { kind: "robots" };
 export interface RunParts extends RunOriginalsParts {
   readonly turns: HostThrottle;
   readonly nowMs: () => number;
-  /** These three are shared by all crawls. */
+  /** These five are shared by all crawls. */
+  readonly budget: RequestBudget;
+  /** For looking up the addresses of hosts. */
+  readonly lookups: Semaphore;
   readonly room: FreeSpace;
   readonly reader: PageReader;
   readonly pools: PoolsInUse;
@@ -63,6 +67,7 @@ export class CrawlRun {
   readonly #pages: PageCaptures;
   readonly #rules: SiteRules;
   readonly #hosts: HostRotation;
+  readonly #open: OpenRequests;
   /** Hosts whose robots.txt is being fetched for a URL that is crawled without a browser. */
   readonly #plainHosts = new Set<string>();
   readonly #siteTurns: SiteTurns;
@@ -70,7 +75,6 @@ export class CrawlRun {
   readonly #isSkipped: (url: string) => boolean;
   #exclusions: Exclusions;
   #stages: readonly Stage[];
-  #maxRunning = MAX_RUNNING.usual;
   #failure: StorageError | undefined;
   #signal = AbortSignal.abort();
 
@@ -85,8 +89,11 @@ export class CrawlRun {
     const hasCookies = (url: string) => this.#fetcher.cookies.header(url) !== "";
     const headersFor =
       secrets === undefined ? baseHeaders : crawlHeadersWithLogin(baseHeaders, { hasCookies, secrets });
+    const share = parts.budget.share();
+    this.#open = new OpenRequests(share, config.limits);
     this.#fetcher = new PageFetcher({
       ...parts,
+      share,
       leftBytes: () => config.limits.bytes - (parts.frontier.run?.limitedBytes ?? 0),
       isNamed,
       networks: config.networks,
@@ -136,22 +143,21 @@ export class CrawlRun {
    * @throws the signal's reason; file system errors
    */
   async run(signal: AbortSignal): Promise<CrawlState> {
-    const running = new Set<Promise<void>>();
+    const open = this.#open;
     this.#signal = signal;
     try {
       for (;;) {
         signal.throwIfAborted();
         this.#parts.frontier.clock.tick(this.#parts.nowMs());
-        const end = this.#end(running.size === 0);
-        if (end !== undefined && running.size === 0) return this.#resultOf(end);
-        const target = end === undefined && running.size < this.#maxRunning ? await this.#next(running) : undefined;
-        if (target === undefined) await Promise.race([...running, delay(TICK_MS, undefined, { signal })]);
-        else this.#begin(target, running);
+        const end = this.#end(open.size === 0);
+        if (end !== undefined && open.size === 0) return this.#resultOf(end);
+        if (end === undefined && this.#mayBegin()) await this.#beginRequests();
+        else await open.change(TICK_MS, signal);
       }
     } finally {
       await this.#pages.close();
       await this.#fetcher.close();
-      await Promise.allSettled(running);
+      await open.allEnded();
       await this.finishFile();
     }
   }
@@ -189,7 +195,7 @@ export class CrawlRun {
     this.#siteTurns.follow(orders);
     this.#seeds.keepSites(sites);
     for (const site of sites) if (!this.#seeds.hasSite(site)) this.startSite(site);
-    this.#maxRunning = Math.min(MAX_RUNNING.most, Math.max(MAX_RUNNING.usual, sites.size));
+    this.#open.sites = sites.size;
   }
 
   /** Picks up URLs that returned to the queue. */
@@ -197,9 +203,22 @@ export class CrawlRun {
     this.#hosts.load(this.#stages);
   }
 
-  #begin(target: QueuedTarget, running: Set<Promise<void>>): void {
-    const visit = this.#visit(target).finally(() => running.delete(visit));
-    running.add(visit);
+  #mayBegin(): boolean {
+    const { run } = this.#parts.frontier;
+    return run !== undefined && this.#open.hasRoom(run) && this.#nextTurn() !== undefined;
+  }
+
+  /** Checking the volume takes a turn of the event loop, in which many requests may end. So several begin after one check. */
+  async #beginRequests(): Promise<void> {
+    if (!(await this.#parts.room.isEnough())) return this.#open.change(TICK_MS, this.#signal);
+    for (let begun = 0; begun < BEGUN_AT_ONCE && !this.#signal.aborted; begun += 1) {
+      const { run } = this.#parts.frontier;
+      const hasRoom = run !== undefined && this.#end(false) === undefined && this.#open.hasRoom(run);
+      const target = hasRoom ? this.#next() : undefined;
+      if (target === undefined) return;
+      const kind = { isPage: target.level === 0, isInBrowser: this.#pages.isInBrowser(target) };
+      this.#open.add(this.#visit(target), kind);
+    }
   }
 
   /** Why no more requests are started. */
@@ -258,11 +277,13 @@ export class CrawlRun {
     return true;
   }
 
-  async #next(running: ReadonlySet<unknown>): Promise<QueuedTarget | undefined> {
-    const { turns, room } = this.#parts;
-    const nextTurn = () => this.#hosts.next((host) => turns.mayStart(host, this.#config), running.size);
-    if (nextTurn() === undefined || !(await room.isEnough())) return undefined;
-    for (let turn = nextTurn(); turn !== undefined; turn = nextTurn()) {
+  #nextTurn(): HostTurn | undefined {
+    return this.#hosts.next((host) => this.#parts.turns.mayStart(host, this.#config), this.#open.size);
+  }
+
+  #next(): QueuedTarget | undefined {
+    const { turns } = this.#parts;
+    for (let turn = this.#nextTurn(); turn !== undefined; turn = this.#nextTurn()) {
       const target = this.#hosts.take(turn);
       if (target === undefined || this.#setAside(target, turn)) continue;
       turns.start(turn.host, this.#politenessFor(target));
@@ -283,9 +304,9 @@ export class CrawlRun {
 
   /** A saved page has several connections, which must not multiply the site's `Crawl-delay` rate for a whole book. */
   #politenessFor({ url, origin }: QueuedTarget): Politeness {
-    const { delayMs, perHost } = this.#config;
+    const { name, delayMs, perHost } = this.#config;
     const rules = origin === "iiif" ? this.#rules.known(url) : undefined;
-    return { perHost, delayMs: Math.max(delayMs, rules?.delayMs ?? 0) };
+    return { name, perHost, delayMs: Math.max(delayMs, rules?.delayMs ?? 0) };
   }
 
   /** The run of a campaign continues when its terms are narrowed. */
@@ -313,6 +334,7 @@ export class CrawlRun {
     const rules = this.#rules.known(target.url);
     const pauseMs = Math.max(this.#config.delayMs, rules?.delayMs ?? 0);
     try {
+      if (await this.#returnIfCrowded(target, host)) return;
       if (rules === undefined) {
         await this.#fetchRules(target, host);
       } else if (rules.allows(target.url)) {
@@ -332,6 +354,20 @@ export class CrawlRun {
       if (this.#failure === undefined) this.#failed(target, { host, pauseMs }, error);
       else turns.succeeded(host, pauseMs);
     }
+  }
+
+  /** Learns the host's IP address. @returns whether the target is queued again, because other hosts keep that address busy */
+  async #returnIfCrowded(target: QueuedTarget, host: string): Promise<boolean> {
+    const { frontier, lookups, turns } = this.#parts;
+    if (turns.isLocated(host)) return false;
+    using _permit = await lookups.acquire("", this.#signal);
+    const address = await this.#fetcher.addressOf(target.url, this.#signal);
+    this.#signal.throwIfAborted();
+    if (turns.locate(host, address)) return false;
+    frontier.requeue(target, 0);
+    this.#hosts.add(host);
+    turns.unused(host);
+    return true;
   }
 
   /** Settles targets that the crawl settings or the safety rule exclude. */

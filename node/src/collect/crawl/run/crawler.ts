@@ -7,8 +7,10 @@ import { isDeepStrictEqual } from "node:util";
 import { isLimit } from "../../../model/crawls/crawl-requests.ts";
 import { urlMatcher } from "../../../platform/config/url-patterns.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
+import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { PoolsInUse } from "../../browser/tab-pool.ts";
 import { HostThrottle } from "../fetch/host-throttle.ts";
+import { RequestBudget } from "../fetch/request-budget.ts";
 import { Frontier, type Run } from "../frontier/frontier.ts";
 import { FRONTIER_FILE } from "../frontier/frontier-schema.ts";
 import { firstSeedUrls, seedListOf } from "../frontier/seed-list.ts";
@@ -72,6 +74,8 @@ interface OpenCampaign {
 
 /** Folder for temporary files, next to the crawl folders; no crawl can have this name. */
 const BROWSERS = ".browsers";
+/** The resolver has few threads, and a query's time limit includes its wait for one. */
+const MAX_LOOKUPS = 8;
 
 export class Crawler {
   /** Temporary folder for browsers. */
@@ -79,6 +83,8 @@ export class Crawler {
   readonly #parts: CrawlerParts;
   readonly #turns: HostThrottle;
   readonly #freeSpace: FreeSpace;
+  readonly #budget = new RequestBudget();
+  readonly #lookups = new Semaphore(MAX_LOOKUPS);
   readonly #reader = new PageReader();
   readonly #pools: PoolsInUse = new Map();
   readonly #crawls = new Map<string, OpenCrawl>();
@@ -232,6 +238,8 @@ export class Crawler {
       archive: this.#parts.archive,
       turns: this.#turns,
       nowMs: this.#parts.nowMs,
+      budget: this.#budget,
+      lookups: this.#lookups,
       room: this.#freeSpace,
       reader: this.#reader,
       pools: this.#pools,

@@ -89,6 +89,18 @@ export class SiteClient {
     }
   }
 
+  /** The lowest IP address of a site. `undefined` if a proxy connects to it, or if the request would fail. */
+  async addressOf(url: string, signal: AbortSignal): Promise<string | undefined> {
+    const within = anySignal([signal, this.#lifetime.signal, AbortSignal.timeout(this.#timeoutsMs.connect)]);
+    try {
+      const { proxy, addresses } = await planConnection(this.#rules.targetOf(new URL(url)), within);
+      // Name servers rotate the addresses of a name.
+      return proxy === undefined ? addresses.toSorted()[0] : undefined;
+    } catch {
+      return undefined;
+    }
+  }
+
   /** Aborts running requests. */
   close(): void {
     this.#lifetime.abort(new DOMException("the client is closed", "AbortError"));
