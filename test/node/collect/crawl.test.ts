@@ -9,8 +9,11 @@ import type { IncomingHttpHeaders } from "node:http";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
+import { FRONTIER_FILE } from "../../../node/src/collect/crawl/frontier/frontier-schema.ts";
+import { listUrls } from "../../../node/src/collect/crawl/frontier/frontier-urls.ts";
 import type { CrawlConfig } from "../../../node/src/contract/settings/crawls.ts";
 import { DEFAULT_CRAWL_LIMITS } from "../../../node/src/contract/settings/crawls.ts";
+import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { nodeClient } from "../../testkit/clients/node-client.ts";
 import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { configuredNode } from "../../testkit/nodes/node-config.ts";
@@ -365,7 +368,7 @@ test("a page is captured once whatever session ids its links have, and all of th
 test("a crawl resumes after kill -9, and does not restart once it has finished", async () => {
   const names = Array.from({ length: 60 }, (_, index) => `/page-${index}.html`);
   const links = names.map((name) => `<a href="${name}">${name}</a>`).join(" ");
-  const slow: SiteHandler = (_request, response) => void setTimeout(() => response.end("<p>a page</p>"), 20);
+  const slow: SiteHandler = (_request, response) => void setTimeout(() => response.end("<p>a page</p>"), 300);
   await using site = await startWebsite({ "/": links, ...Object.fromEntries(names.map((name) => [name, slow])) });
   await using folder = await disposable();
   await using configured = await configuredNode({
@@ -374,22 +377,56 @@ test("a crawl resumes after kill -9, and does not restart once it has finished",
   });
   const start = () => startArchiveNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
   const first = await start();
-  await waitUntil("twenty pages", () => site.asked.length > 20, { deadlineMs: SOON_MS });
+  const frontier = join(dataFiles(folder.path).crawls, "site", FRONTIER_FILE);
+  const saved = () =>
+    listUrls(frontier, { list: "all", limit: 100 })?.urls.filter(({ status }) => status === 200) ?? [];
+  await waitUntil("twenty saved pages", () => site.asked.length > 20 && saved().length >= 20, { deadlineMs: SOON_MS });
   await first.kill();
+  const savedPaths = saved().map(({ url }) => new URL(url).pathname);
   const before = new Set(site.asked);
   await using second = await start();
   await waitUntil("all pages", async () => new Set(await captured(second, site)).size === names.length + 2, {
     deadlineMs: SOON_MS,
   });
-  // Requests in flight when the node was killed are repeated, and so is robots.txt.
-  const twice = site.asked.length - new Set(site.asked).size;
+  // Only the requests since the last commit are repeated, and robots.txt.
   expect(before.size).toBeLessThan(names.length);
-  expect(twice).toBeLessThanOrEqual(4);
+  expect(site.asked.filter((path) => savedPaths.includes(path))).toHaveLength(savedPaths.length);
   const asked = site.asked.length;
   await second.stop();
   await using third = await start();
   await waitUntil("the crawl's state", () => third.log().includes('"state":"finished"'), { deadlineMs: SOON_MS });
   expect(site.asked).toHaveLength(asked);
+});
+
+test("a crawl of many hosts loses no page when it is killed again and again", { timeout: 180_000 }, async () => {
+  await using stack = new AsyncDisposableStack();
+  // Each page is known only through the one before it.
+  const chain: SiteHandler = ({ url = "", socket }, response) => {
+    const at = Number(url.slice(1));
+    const text = `<title>${at}</title><p>${socket.localAddress} ${randomBytes(200).toString("hex")}`;
+    const next = at < 11 ? `<a href="/${at + 1}">next</a>` : "";
+    setTimeout(() => response.writeHead(200, { "content-type": "text/html" }).end(`${text}${next}`), 400);
+  };
+  const sites: Website[] = [];
+  for (let host = 2; host < 32; host += 1) {
+    sites.push(stack.use(await startWebsite((path) => (/^\/\d+$/.test(path) ? chain : undefined), `127.0.0.${host}`)));
+  }
+  await using folder = await disposable();
+  const crawl = crawlOf("", { seeds: sites.map(({ url }) => `${url}/0`), scope: "Host" });
+  await using configured = await configuredNode({ dataDir: folder.path, crawls: [crawl] });
+  const start = () => startArchiveNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
+  for (const path of ["/2", "/6", "/9"]) {
+    await using killed = await start();
+    await waitUntil(path, () => sites.some(({ asked }) => asked.includes(path)), { deadlineMs: SOON_MS });
+    await killed.kill();
+  }
+  await using node = await start();
+  await waitUntil("the end", () => node.log().includes('"state":"finished"'), { deadlineMs: SOON_MS });
+  expect(node.log()).toContain('"state":"finished","pages":360,');
+  const pages = Array.from({ length: 12 }, (_, at) => `/${at}`).sort();
+  for (const site of sites) {
+    expect((await captured(node, site)).filter((path) => /^\/\d+$/.test(path)).sort()).toEqual(pages);
+  }
 });
 
 test("a crawl follows a redirected robots.txt, applies its delay, and truncates endless bodies", async () => {

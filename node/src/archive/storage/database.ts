@@ -131,15 +131,16 @@ function migrate(database: DatabaseSync, file: string, migrations: readonly Migr
   }
 }
 
-/** Runs `work` atomically. */
+/** Runs `work` atomically. Within another transaction, it is committed with that one. */
 export function inTransaction<T>(database: DatabaseSync, work: () => T): T {
-  database.exec("BEGIN IMMEDIATE");
+  const isNested = database.isTransaction;
+  database.exec(isNested ? "SAVEPOINT nested" : "BEGIN IMMEDIATE");
   try {
     const result = work();
-    database.exec("COMMIT");
+    database.exec(isNested ? "RELEASE nested" : "COMMIT");
     return result;
   } catch (error) {
-    if (database.isTransaction) database.exec("ROLLBACK");
+    if (database.isTransaction) database.exec(isNested ? "ROLLBACK TO nested; RELEASE nested" : "ROLLBACK");
     throw error;
   }
 }

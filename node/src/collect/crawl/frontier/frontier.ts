@@ -14,6 +14,7 @@ import type { OpenFile } from "../warc/warc-writer.ts";
 import { FetchResults, MAX_DETAIL_CHARS, problemColumns } from "./fetch-results.ts";
 import { Findings, type Problem } from "./findings.ts";
 import { MIGRATIONS } from "./frontier-schema.ts";
+import { GroupCommits } from "./group-commits.ts";
 import { OrderedSites } from "./ordered-sites.ts";
 import { openProblemFacts } from "./problem-facts.ts";
 import { QueueOrder, STAGES, type Stage } from "./queue-order.ts";
@@ -41,6 +42,14 @@ import { HAS_PAGE } from "./url-totals.ts";
 const REPEATED_PAGES = 100;
 /** URLs compared with new exclusions in one transaction. */
 const EXCLUSION_BATCH = 1_000;
+/**
+ * A URL that crashes the thread takes the note that it was in progress with it. So after an interruption, this many are
+ * committed as they are taken, which is about as many as one group has.
+ */
+const CAREFUL_TAKES = 1_000;
+/** At most this many URLs are blamed for a crash. */
+export const MAX_SUSPECTS = 8;
+
 export interface Run {
   /** The crawl's definition, as text. */
   readonly definition: string;
@@ -74,10 +83,13 @@ export class Frontier {
   readonly controls: StoredControls;
   readonly clock: RunClock;
   readonly order: QueueOrder;
+  readonly commits: GroupCommits;
   readonly #database: DatabaseSync;
   readonly #findings: Findings;
   readonly #links: QueuedLinks;
   readonly #results: FetchResults;
+  readonly #hadManySuspects: boolean;
+  #carefulTakes: number;
 
   /** @param maxUrlChars - limit for all URLs of a run; further links are not followed @throws {StorageError} */
   constructor(file: string, maxUrlChars?: number) {
@@ -93,15 +105,25 @@ export class Frontier {
     this.#results = new FetchResults(this.#database, this.#findings, this.#links);
     this.sites = new OrderedSites(this.#database, this.#links, this.#results);
     this.controls = new StoredControls(this.#database);
-    // After a power failure the last seconds are fetched again, which costs less than a flush for each URL.
+    this.commits = new GroupCommits(this.#database, file, () => this.run?.file);
+    // After a power failure the last seconds are fetched again, which costs less than a flush for each commit.
     this.#database.exec("PRAGMA synchronous = NORMAL");
     this.order.returnTurns();
-    // A URL that was in progress at every crash is probably the cause.
+    this.#carefulTakes = this.run?.state === "running" ? CAREFUL_TAKES : 0;
+    // A URL that was in progress at every crash is probably the cause, unless that is true of many.
+    const suspects = "SELECT count(*) AS n FROM urls WHERE state = 'running' AND attempts + 1 >= ?";
+    this.#hadManySuspects = Number(this.#database.prepare(suspects).get(MAX_ATTEMPTS)?.["n"]) > MAX_SUSPECTS;
     this.#database
       .prepare(
-        "UPDATE urls SET attempts = attempts + 1, state = iif(attempts + 1 < ?, 'waiting', 'failed') WHERE state = 'running'",
+        `UPDATE urls SET attempts = attempts + 1, state = iif(attempts + 1 < :most OR :areSpared, 'waiting', 'failed')
+         WHERE state = 'running'`,
       )
-      .run(MAX_ATTEMPTS);
+      .run({ most: MAX_ATTEMPTS, areSpared: Number(this.#hadManySuspects) });
+  }
+
+  /** Whether at most `MAX_SUSPECTS` URLs may be in progress now, so that another crash shows its cause. */
+  get isSeekingCause(): boolean {
+    return this.#hadManySuspects && this.#carefulTakes > 0;
   }
 
   /** Requeues the URLs that were in progress when the volume failed. */
@@ -272,12 +294,13 @@ export class Frontier {
     return rows.map((row) => String(row["file"]));
   }
 
-  /** Records which file is open, after one was finished. */
+  /** Records which file is open, after one was finished. That is committed at once, because the archive may take the file. */
   noteFile(file: OpenFile | undefined): void {
     prepared(this.#database, "UPDATE run SET file = :file, file_bytes = :size").run({
       file: file?.name ?? null,
       size: file?.size ?? null,
     });
+    this.commits.commitNow();
   }
 
   /**
@@ -354,12 +377,16 @@ export class Frontier {
   }
 
   take(host: string, stages: readonly Stage[] = STAGES): QueuedTarget | undefined {
+    this.commits.checkIntact();
     for (;;) {
       const target = this.#first(host, stages);
       if (target === undefined) return undefined;
       const isTrap = this.#results.isTrap(target);
       this.#setState(target.id, isTrap ? "absent" : "running");
-      if (!isTrap) return target;
+      if (isTrap) continue;
+      this.#carefulTakes -= 1;
+      if (this.#carefulTakes >= 0) this.commits.commitNow();
+      return target;
     }
   }
 
@@ -422,9 +449,8 @@ export class Frontier {
 
   /** Requeues a target. @param attempts - 0 if it was not requested */
   requeue({ id }: QueuedTarget, attempts: 0 | 1): void {
-    this.#database
-      .prepare("UPDATE urls SET state = 'waiting', attempts = attempts + :attempts WHERE id = :id")
-      .run({ attempts, id });
+    const requeue = "UPDATE urls SET state = 'waiting', attempts = attempts + :attempts WHERE id = :id";
+    prepared(this.#database, requeue).run({ attempts, id });
   }
 
   /** The last payload of a URL. */
@@ -446,6 +472,7 @@ export class Frontier {
   }
 
   settle(settled: Settled): void {
+    this.commits.checkIntact();
     inTransaction(this.#database, () => this.#results.settle(settled));
   }
 

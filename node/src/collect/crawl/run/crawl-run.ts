@@ -17,6 +17,7 @@ import type { RequestBudget } from "../fetch/request-budget.ts";
 import { browserAgentOf, crawlHeadersWithLogin, hasSecrets, robotNameOf } from "../fetch/request-headers.ts";
 import { type TriedPage, withSecondTry } from "../fetch/second-try.ts";
 import type { Problem } from "../frontier/findings.ts";
+import { MAX_SUSPECTS } from "../frontier/frontier.ts";
 import { AT_PAGE_LIMIT, BEFORE_DOWNLOADS, STAGES, type Stage, WITHIN_SCOPE } from "../frontier/queue-order.ts";
 import { firstSeedUrls, seedListOf } from "../frontier/seed-list.ts";
 import { SKIPPED, skippedMatcher } from "../frontier/skipped-pages.ts";
@@ -144,20 +145,41 @@ export class CrawlRun {
    */
   async run(signal: AbortSignal): Promise<CrawlState> {
     const open = this.#open;
+    const { commits, clock } = this.#parts.frontier;
     this.#signal = signal;
     try {
+      commits.begin();
       for (;;) {
         signal.throwIfAborted();
-        this.#parts.frontier.clock.tick(this.#parts.nowMs());
+        if (commits.isDue) await commits.commit();
+        clock.tick(this.#parts.nowMs());
         const end = this.#end(open.size === 0);
         if (end !== undefined && open.size === 0) return this.#resultOf(end);
-        if (end === undefined && this.#mayBegin()) await this.#beginRequests();
+        if (end === undefined && this.#hasRoom() && this.#nextTurn() !== undefined) await this.#beginRequests();
         else await open.change(TICK_MS, signal);
       }
     } finally {
+      await this.#close();
+    }
+  }
+
+  async #close(): Promise<void> {
+    try {
       await this.#pages.close();
       await this.#fetcher.close();
-      await open.allEnded();
+      await this.#open.allEnded();
+    } finally {
+      await this.#save();
+    }
+  }
+
+  async #save(): Promise<void> {
+    try {
+      this.#parts.frontier.commits.end();
+    } catch (error) {
+      // The failure that took back the last changes names the cause.
+      throw this.#failure ?? error;
+    } finally {
       await this.finishFile();
     }
   }
@@ -203,18 +225,16 @@ export class CrawlRun {
     this.#hosts.load(this.#stages);
   }
 
-  #mayBegin(): boolean {
-    const { run } = this.#parts.frontier;
-    return run !== undefined && this.#open.hasRoom(run) && this.#nextTurn() !== undefined;
+  #hasRoom(): boolean {
+    const { run, isSeekingCause } = this.#parts.frontier;
+    return run !== undefined && this.#open.hasRoom(run) && !(isSeekingCause && this.#open.size >= MAX_SUSPECTS);
   }
 
   /** Checking the volume takes a turn of the event loop, in which many requests may end. So several begin after one check. */
   async #beginRequests(): Promise<void> {
     if (!(await this.#parts.room.isEnough())) return this.#open.change(TICK_MS, this.#signal);
     for (let begun = 0; begun < BEGUN_AT_ONCE && !this.#signal.aborted; begun += 1) {
-      const { run } = this.#parts.frontier;
-      const hasRoom = run !== undefined && this.#end(false) === undefined && this.#open.hasRoom(run);
-      const target = hasRoom ? this.#next() : undefined;
+      const target = this.#end(false) === undefined && this.#hasRoom() ? this.#next() : undefined;
       if (target === undefined) return;
       const kind = { isPage: target.level === 0, isInBrowser: this.#pages.isInBrowser(target) };
       this.#open.add(this.#visit(target), kind);

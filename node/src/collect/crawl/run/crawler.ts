@@ -115,6 +115,8 @@ export class Crawler {
     for (const one of progress) await this.#closeSites(one);
     const files = await this.#collectFiles(names, retired);
     const campaigns = await Promise.all(runs.map((one) => this.#campaignProgress(one, files)));
+    // What is reported must survive a crash, and be in the lists of URLs that other threads read.
+    await Promise.all(Array.from(this.#crawls.values(), ({ frontier }) => frontier.commits.commit()));
     const renewed = this.#renewed;
     this.#renewed = [];
     return { crawls: progress, campaigns, renewed, files };

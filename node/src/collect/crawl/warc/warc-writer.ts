@@ -10,6 +10,7 @@ import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGzip, gzipSync } from "node:zlib";
 import { toBase32 } from "../../../archive/warc/digest.ts";
+import { syncFolder } from "../../../platform/files/folder-sync.ts";
 import { bytesOf, type HeldBody, streamOf } from "./held-body.ts";
 
 const OPEN = ".open";
@@ -106,6 +107,8 @@ export class WarcWriter {
         await rename(path, join(this.#folder, `${open.name}${EXTENSION}`));
       }
       this.#open = undefined;
+      // Under its old name, recovery would take it for an orphan.
+      await syncFolder(this.#folder);
     });
   }
 
@@ -211,6 +214,7 @@ export async function recoverOpenFiles(folder: string, noted: OpenFile | undefin
     if (isNoted && noted.size > 0 && (await stat(path)).size >= noted.size) {
       await flush(path, noted.size);
       await rename(path, path.slice(0, -OPEN.length));
+      await syncFolder(folder);
       isWhole = true;
     } else {
       await rm(path, { force: true });
