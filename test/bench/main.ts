@@ -29,6 +29,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   "crawl-controls": () => import("./crawl-controls.ts"),
   "browser-crawl": () => import("./browser-crawl.ts"),
   crawl: () => import("./crawl.ts"),
+  "crawl-hosts": () => import("./crawl-hosts.ts"),
   "crawl-tabs": () => import("./crawl-tabs.ts"),
   fidelity: () => import("./fidelity.ts"),
   captures: () => import("./captures.ts"),
