@@ -12,6 +12,7 @@ import { MEMBER_PATHS } from "../../../node/src/model/replicas/member-api.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import type { NodeArchive } from "../../testkit/clients/uploads.ts";
 import { type OperatedArchive, type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
+import { untilSavedInProgress } from "../../testkit/nodes/saved-progress.ts";
 import { type SiteHandler, startWebsite, type Website } from "../../testkit/servers/website.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
@@ -40,10 +41,14 @@ function pageAt(path: string): SiteHandler | undefined {
 }
 
 const requests = (tree: string): number => site.asked.filter((path) => path === `/${tree}`).length;
-const reaches = (tree: string) => waitUntil(`a request for ${tree}`, async () => requests(tree) > 0, SOON);
 const folderAt = ({ place }: OperatedMember): string => join(dataFiles(place.dataDir).crawls, "trees");
 const captures = (at: NodeArchive) =>
   Promise.all(TREES.map(async (tree) => (await at.cdx(`${site.url}/${tree}`)).length));
+
+async function reaches(member: OperatedMember, tree: string): Promise<void> {
+  await waitUntil(`a request for ${tree}`, async () => requests(tree) > 0, SOON);
+  await untilSavedInProgress(folderAt(member), `${site.url}/${tree}`);
+}
 
 async function untilCopied(from: OperatedMember, to: OperatedMember): Promise<void> {
   const checkpoint = join(checkpointsIn(to.place.dataDir), "trees", FRONTIER_FILE);
@@ -71,17 +76,17 @@ test("the access token alone does not reveal the progress of crawls", async () =
 });
 
 test("a promoted replica repeats only what came after its checkpoint, and the former primary hands that over", async () => {
-  await reaches("cedar");
+  await reaches(zero, "cedar");
   await untilCopied(zero, one);
   await one.place.end();
   gates.get("cedar")?.resolve();
-  await reaches("fir");
+  await reaches(zero, "fir");
   await zero.place.kill();
 
   gates.get("fir")?.resolve();
   await archive.publish({ primary: { term: 1, state: "Active", name: one.name, url: one.url } });
   const atOne = await one.start();
-  await reaches("larch");
+  await reaches(one, "larch");
   expect(["alder", "birch", "elm"].map(requests)).toEqual([1, 1, 2]);
   await expect.poll(() => captures(atOne), POLL).toEqual([1, 1, 0, 0, 0, 0, 0, 0]);
 

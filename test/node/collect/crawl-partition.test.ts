@@ -13,6 +13,7 @@ import { FRONTIER_FILE } from "../../../node/src/collect/crawl/frontier/frontier
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import type { NodeArchive } from "../../testkit/clients/uploads.ts";
 import { type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
+import { untilSavedInProgress } from "../../testkit/nodes/saved-progress.ts";
 import { startWebsite } from "../../testkit/servers/website.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
@@ -43,6 +44,7 @@ async function startCrawl({ pages, gated, delayMs }: { pages: number; gated: num
   const [atZero] = await Promise.all([zero.start(), one.start()]);
   await waitUntil("the gated page", async () => site.asked.includes(`/${gated}`), SOON);
   const [own, copied] = [dataFiles(zero.place.dataDir).crawls, checkpointsIn(one.place.dataDir)];
+  await untilSavedInProgress(join(own, "chain"), `${site.url}/${gated}`);
   const runIn = (folder: string) => readRun(join(folder, "chain", FRONTIER_FILE));
   await expect.poll(() => runIn(copied), POLL).toEqual(runIn(own));
   const urls = Array.from({ length: pages }, (_none, number) => `${site.url}/${number}`);
