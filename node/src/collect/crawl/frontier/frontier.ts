@@ -28,6 +28,7 @@ import { isSkippedStart } from "./skipped-pages.ts";
 import { StoredControls } from "./stored-controls.ts";
 import {
   type FetchResult,
+  HINTS,
   type KnownPayload,
   MAX_ATTEMPTS,
   type Original,
@@ -322,6 +323,8 @@ export class Frontier {
       this.controls.clear();
       if (continues && state !== "paused" && rows.length > 0) this.reopen();
     });
+    // The caller may now delete what is left of the file.
+    this.commits.commitNow();
   }
 
   /** Takes back results whose content is gone. @param lost - each the id of a page, with its URL or one that it loaded */
@@ -390,6 +393,11 @@ export class Frontier {
     }
   }
 
+  /** Hosts whose URLs have returned from a trap to the queue since the last call. */
+  takeReturnedHosts(): readonly string[] {
+    return this.#findings.groups.takeReturnedHosts();
+  }
+
   has(host: string, stages: readonly Stage[]): boolean {
     return this.order.next(host, stages) !== undefined;
   }
@@ -425,14 +433,14 @@ export class Frontier {
     return { pages: Number(row?.["pages"] ?? 0), bytes: Number(row?.["bytes"] ?? 0) };
   }
 
-  /** Settles all queued URLs of a host. @param level - the highest level to settle; other links stay */
-  giveUp(host: string, result: "failed" | "excluded", problem: Problem, level: number = Number.MAX_SAFE_INTEGER): void {
+  /** Settles all queued URLs of a host. @param which - with `pages`, resources and downloads stay */
+  giveUp(host: string, result: "failed" | "excluded", problem: Problem, which: "all" | "pages" = "all"): void {
     inTransaction(this.#database, () => {
       const { changes } = prepared(
         this.#database,
         `UPDATE urls SET state = :result, problem = :kind, detail = :detail, facts = :facts
-         WHERE state = 'waiting' AND host = :host AND level <= :level`,
-      ).run({ result, ...problemColumns(problem), host, level });
+         WHERE state = 'waiting' AND host = :host AND (:which = 'all' OR level = 0 AND hint <> ${HINTS.download})`,
+      ).run({ result, ...problemColumns(problem), host, which });
       this.#findings.countProblems(problem.kind, Number(changes));
     });
   }

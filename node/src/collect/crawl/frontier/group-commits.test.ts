@@ -74,3 +74,13 @@ test("a URL that crashes the thread fails in the end, but not the many that were
   place.crash();
   expect([place.frontier.count("failed"), place.frontier.isSeekingCause]).toEqual([1, false]);
 });
+
+test("the URLs of a lost file are queued again at once, because its remains are then deleted", async () => {
+  await using place = await setUp(1);
+  const records = new RunRecords({} as CrawlTask, { ...place, nowMs: () => 0 });
+  records.settle(place.frontier.take(HOST)!, "fetched", { status: 200, recordedIn: "rejected" });
+  await place.frontier.commits.commit();
+  place.frontier.loseFile("rejected");
+  place.crash();
+  expect(place.frontier.take(HOST)?.url).toBe(`https://${HOST}/0`);
+});

@@ -10,6 +10,7 @@ import type { PageMarks } from "../links/page-marks.ts";
 import { formsOf } from "../report/address-forms.ts";
 import type { TrapKind } from "../report/crawl-report.ts";
 import { isLoginUrl } from "../report/page-problems.ts";
+import { IS_START } from "./queue-order.ts";
 import { HINTS, type QueuedTarget, type Settled, type Target } from "./targets.ts";
 
 /** Junk in a row that makes a trap. Each page with content in the group allows as many more. */
@@ -39,10 +40,14 @@ const UNKNOWN: Group = { run: 0, content: 0, has_led: 0, is_released: 0 };
 const isTrap = ({ run, content, is_released }: Group): boolean =>
   is_released === 0 && run >= LONGEST_RUN * (1 + content);
 const isStart = ({ depth, level, origin }: Target): boolean => depth === 0 && level === 0 && origin === undefined;
+const isMarked = ({ isNoindex, original }: PageMarks): boolean => isNoindex || original !== undefined;
+/** Marked files are included, since many sites keep all their documents out of search engines. */
+const isData = (marks: PageMarks): boolean => marks.kind === "data" || (marks.kind === "file" && isMarked(marks));
 
 export class MarkedGroups {
   readonly #database: DatabaseSync;
   readonly #findings: TrapRecords;
+  readonly #returnedHosts = new Set<string>();
 
   constructor(database: DatabaseSync, findings: TrapRecords) {
     this.#database = database;
@@ -54,18 +59,18 @@ export class MarkedGroups {
     const { target, redirect } = settled;
     if (redirect?.target !== undefined) return this.#recordRedirect(settled, redirect.target);
     if (settled.marks === undefined || target.level > 0 || target.origin === "linked") return settled;
-    const marks = this.#heeded(settled, settled.marks);
+    const marks = this.#heeded(settled, this.#withoutFaultyCanonical(target, settled.marks));
     const own = isStart(target) ? undefined : verdictOf(settled, marks, isCopy);
     const verdict = own === "data" && this.#belongsToJunk(target.id) ? "junk" : own;
     if (verdict === "junk") this.#countJunk(target);
     else if (verdict !== undefined) this.#countContent(target);
     if (verdict === "content") this.#credit(target.id);
-    const isMarked = marks.kind === "page" && (marks.isNoindex || marks.canonical === "another");
+    const isMarkedPage = marks.kind === "page" && isMarked(marks);
     const via = verdict === "junk" ? target.id : undefined;
     const hinted = (link: Target): Target => {
       if (link.level > 0 || link.origin === "sitemap") return link;
       const isNofollow = marks.isNofollow || marks.nofollowLinks.has(link.url);
-      return { ...link, via, hint: isNofollow ? HINTS.nofollow : isMarked ? HINTS.ofMarkedPage : HINTS.ordinary };
+      return { ...link, via, hint: isNofollow ? HINTS.nofollow : isMarkedPage ? HINTS.ofMarkedPage : HINTS.ordinary };
     };
     return { ...settled, links: settled.links.map(hinted) };
   }
@@ -100,7 +105,15 @@ export class MarkedGroups {
   release(): void {
     if (isLimit(String(this.#sql("SELECT state FROM run").get()?.["state"]))) return;
     this.#sql("UPDATE url_groups SET is_released = 1 WHERE form IN (SELECT place FROM skipped_urls)").run();
+    // Like the entries of sitemaps, they then fall into no other trap.
+    this.#sql("UPDATE urls SET listed = 1 WHERE id IN (SELECT id FROM skipped_urls)").run();
     this.#requeue("id > ?", 0);
+  }
+
+  takeReturnedHosts(): readonly string[] {
+    const hosts = [...this.#returnedHosts];
+    this.#returnedHosts.clear();
+    return hosts;
   }
 
   /** The target of a redirect takes the place of its link. */
@@ -113,6 +126,14 @@ export class MarkedGroups {
     if (isJunk) this.#countJunk(target);
     const via = isJunk ? target.id : link.via;
     return { ...settled, redirect: redirect && { ...redirect, target: { ...next, hint, via } } };
+  }
+
+  /** Faulty templates name the start page everywhere. */
+  #withoutFaultyCanonical({ url }: Target, marks: PageMarks): PageMarks {
+    const { original } = marks;
+    if (original === undefined || new URL(original).pathname === new URL(url).pathname) return marks;
+    const isOfStart = this.#sql(`SELECT 1 FROM urls WHERE key = ? AND ${IS_START}`).get(original) !== undefined;
+    return isOfStart ? { ...marks, original: undefined } : marks;
   }
 
   /** The marks of a whole page say nothing on a site that has them everywhere. */
@@ -195,7 +216,8 @@ export class MarkedGroups {
   /** @param where - SQL condition on `skipped_urls`, with one parameter */
   #requeue(where: string, value: string | number): void {
     for (const { id, place } of this.#sql(`DELETE FROM skipped_urls WHERE ${where} RETURNING id, place`).all(value)) {
-      this.#sql("UPDATE urls SET state = 'waiting' WHERE id = ? AND state = 'absent'").run(Number(id));
+      const requeue = this.#sql("UPDATE urls SET state = 'waiting' WHERE id = ? AND state = 'absent' RETURNING host");
+      for (const { host } of requeue.all(Number(id))) this.#returnedHosts.add(String(host));
       this.#findings.takeBackSkipped("endless-series", String(place));
     }
   }
@@ -222,12 +244,12 @@ export class MarkedGroups {
  */
 function verdictOf(
   { status = 0, problem, redirect }: Settled,
-  { kind, isNoindex, canonical }: PageMarks,
+  marks: PageMarks,
   isCopy: boolean,
 ): "junk" | "data" | "content" | undefined {
   if (status >= 500 || status === 429 || redirect !== undefined || problem?.kind === "bot-check") return undefined;
-  if (kind === "data") return status === 200 ? "data" : undefined;
-  if (isNoindex || canonical === "another" || problem?.kind === "login") return "junk";
+  if (isData(marks)) return status === 200 ? "data" : undefined;
+  if (isMarked(marks) || problem?.kind === "login") return "junk";
   if (problem !== undefined) return undefined;
-  return isCopy && canonical !== "itself" ? "junk" : "content";
+  return isCopy && !marks.isCanonical ? "junk" : "content";
 }

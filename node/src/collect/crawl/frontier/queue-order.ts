@@ -4,7 +4,7 @@ import { prepared } from "../../../archive/storage/database.ts";
 import { HINTS, type QueuedTarget } from "./targets.ts";
 
 /** A stage has its turn when the earlier ones are empty. `start` has the seeds, and the URLs to which they redirect. */
-export const STAGES = ["start", "resources", "pages", "linked", "unused", "downloads", "iiif"] as const;
+export const STAGES = ["start", "resources", "pages", "linked", "unused", "iiif", "downloads"] as const;
 export type Stage = (typeof STAGES)[number];
 
 /** Linked pages are on many hosts, so they would use up the limits faster than the pages in the scope. */
@@ -12,7 +12,7 @@ export const WITHIN_SCOPE: readonly Stage[] = ["start", "resources", "pages"];
 /** A film on a host of its own would otherwise be fetched alongside the pages. */
 export const BEFORE_DOWNLOADS: readonly Stage[] = STAGES.filter((stage) => stage !== "downloads");
 /** These resources belong to pages that were captured, and have only let other pages go first. */
-export const AT_PAGE_LIMIT: readonly Stage[] = ["resources", "unused", "downloads", "iiif"];
+export const AT_PAGE_LIMIT: readonly Stage[] = ["resources", "unused", "iiif", "downloads"];
 
 /** SQL: the URL is a start page. */
 export const IS_START = "level = 0 AND depth = 0 AND origin IS NULL";

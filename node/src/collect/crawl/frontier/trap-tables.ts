@@ -27,10 +27,12 @@ const SCHEMA = `
  * `url_groups`: for each form of addresses, how many were junk (`run`: in a row) or had content, whether one has led to
  * content, and how many URLs it has `met` as a trap. `skipped_urls`: with the form whose recovery returns them to the queue.
  * `marking_hosts`: whether `noindex` means anything there. The trigger also works when an earlier version begins a run.
+ * Any page that such a version has queued may be the entry of a sitemap.
  */
 const GROUPS_SCHEMA = `
   ALTER TABLE urls ADD COLUMN hint INTEGER NOT NULL DEFAULT 0;
   ALTER TABLE urls ADD COLUMN via INTEGER;
+  UPDATE urls SET listed = 1 WHERE state IN ('waiting', 'running', 'held') AND level = 0 AND origin IS NULL;
   CREATE TABLE url_groups (
     form TEXT PRIMARY KEY, run INTEGER NOT NULL DEFAULT 0, junk INTEGER NOT NULL DEFAULT 0,
     content INTEGER NOT NULL DEFAULT 0, has_led INTEGER NOT NULL DEFAULT 0, met INTEGER NOT NULL DEFAULT 0,

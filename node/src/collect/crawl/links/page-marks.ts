@@ -3,13 +3,15 @@ import type { HeaderField } from "../../../archive/warc/index.ts";
 import { crawlableUrl } from "../scope/scope.ts";
 
 export interface PageMarks {
-  /** `data`: feeds, JSON and other XML. `file`: whatever else is not HTML. */
-  readonly kind: "page" | "data" | "file";
+  /** `data`: feeds, JSON and other XML. `text`: such as the source of a page. `file`: whatever else is not HTML. */
+  readonly kind: "page" | "data" | "text" | "file";
   readonly isNoindex: boolean;
   /** Applies to all its links. */
   readonly isNofollow: boolean;
-  /** Which page it names as canonical. */
-  readonly canonical: "itself" | "another" | undefined;
+  /** It names itself as canonical. */
+  readonly isCanonical: boolean;
+  /** URL of another page that it names as canonical. */
+  readonly original: string | undefined;
   /** URLs to which it has only links with `rel="nofollow"`. */
   readonly nofollowLinks: ReadonlySet<string>;
 }
@@ -68,14 +70,20 @@ export function marksOf(
   const tags = valuesOf("x-robots-tag").filter((value) => !FOR_ONE_ROBOT.test(value));
   const directives = new Set([...(markup?.directives ?? []), ...tags.flatMap(directivesOf)]);
   const named = markup?.canonical ?? canonicalInHeader(valuesOf("link").join(","), url);
-  const isData = /[/+](?:json|xml)\b/i.test(valuesOf("content-type")[0] ?? "");
+  const isCanonical = named !== undefined && spellingOf(new URL(url)) === spellingOf(new URL(named));
   return {
-    kind: markup === undefined ? (isData ? "data" : "file") : "page",
+    kind: markup === undefined ? kindOf(valuesOf("content-type")[0] ?? "") : "page",
     isNoindex: directives.has("noindex") || directives.has("none"),
     isNofollow: directives.has("nofollow") || directives.has("none"),
-    canonical: named === undefined ? undefined : canonicalOf(new URL(url), new URL(named), isInScope),
+    isCanonical,
+    original: named !== undefined && !isCanonical && mayBeCopy(url, named, isInScope) ? named : undefined,
     nofollowLinks: markup?.nofollowLinks ?? new Set(),
   };
+}
+
+function kindOf(contentType: string): PageMarks["kind"] {
+  if (/[/+](?:json|xml)\b/i.test(contentType)) return "data";
+  return /^\s*text\//i.test(contentType) ? "text" : "file";
 }
 
 function canonicalInHeader(value: string, base: string): string | undefined {
@@ -86,10 +94,10 @@ function canonicalInHeader(value: string, base: string): string | undefined {
 }
 
 /** A page is no copy of one that the crawl leaves out, or of the home page, which faulty templates name everywhere. */
-function canonicalOf(own: URL, named: URL, isInScope: (url: string) => boolean): PageMarks["canonical"] {
-  if (spellingOf(own) === spellingOf(named)) return "itself";
-  const isHome = named.pathname === "/" && named.search === "" && own.pathname !== "/";
-  return isHome || !isInScope(named.href) ? undefined : "another";
+function mayBeCopy(url: string, named: string, isInScope: (url: string) => boolean): boolean {
+  const { pathname, search } = new URL(named);
+  const isHome = pathname === "/" && search === "" && new URL(url).pathname !== "/";
+  return !isHome && isInScope(named);
 }
 
 /** Equal for the usual spellings of one address. */

@@ -257,12 +257,20 @@ export class CrawlRun {
   }
 
   #chooseStages(isAtPageLimit: boolean, isIdle: boolean): void {
-    const keepsStages = this.#stages !== AT_PAGE_LIMIT && !(isIdle && this.#hosts.isEmpty);
-    const stages = isAtPageLimit ? AT_PAGE_LIMIT : keepsStages ? this.#stages : STAGES;
+    if (isAtPageLimit) {
+      this.#useStages(AT_PAGE_LIMIT);
+      // Otherwise the run would wait for the turn of a host that has only pages left.
+      this.#hosts.dropFinished();
+      return;
+    }
+    const isDone = () => isIdle && this.#hosts.isEmpty;
+    if (this.#stages === WITHIN_SCOPE && isDone()) this.#useStages(BEFORE_DOWNLOADS);
+    if (this.#stages === AT_PAGE_LIMIT || isDone()) this.#useStages(STAGES);
+  }
+
+  #useStages(stages: readonly Stage[]): void {
     if (stages !== this.#stages) this.#hosts.load(stages);
     this.#stages = stages;
-    // Otherwise the run would wait for the turn of a host that has only pages left.
-    if (isAtPageLimit) this.#hosts.dropFinished();
   }
 
   get #stateWithEmptyQueue(): CrawlState {
@@ -306,9 +314,9 @@ export class CrawlRun {
     for (let turn = this.#nextTurn(); turn !== undefined; turn = this.#nextTurn()) {
       const target = this.#hosts.take(turn);
       if (target === undefined || this.#setAside(target, turn)) continue;
-      turns.start(turn.host, this.#politenessFor(target));
       // A host keeps its place while its robots.txt is fetched, or a long list would begin with nothing but those.
       if (this.#rules.known(target.url) !== undefined) this.#hosts.pass(turn, target);
+      turns.start(turn.host, this.#politenessFor(target));
       return target;
     }
     return undefined;
@@ -347,13 +355,10 @@ export class CrawlRun {
   async #visit(target: QueuedTarget): Promise<void> {
     const host = new URL(target.url).host;
     const { turns } = this.#parts;
-    if (this.#isRefused(target, host)) {
-      turns.unused(host);
-      return;
-    }
     const rules = this.#rules.known(target.url);
     const pauseMs = Math.max(this.#config.delayMs, rules?.delayMs ?? 0);
     try {
+      if (this.#isRefused(target, host)) return turns.unused(host);
       if (await this.#returnIfCrowded(target, host)) return;
       if (rules === undefined) {
         await this.#fetchRules(target, host);
@@ -396,9 +401,9 @@ export class CrawlRun {
     const { pages = Number.POSITIVE_INFINITY, bytes = Number.POSITIVE_INFINITY } = this.#config.hostLimits ?? {};
     const used = frontier.usedBy(host);
     const isFull = used.bytes >= bytes;
-    if (isFull || (target.level === 0 && used.pages >= pages)) {
+    if (isFull || (target.level === 0 && used.pages >= pages && !frontier.order.isDeferred(target))) {
       const problem: Problem = { kind: "host-limit" };
-      frontier.giveUp(host, "excluded", problem, isFull ? undefined : 0);
+      frontier.giveUp(host, "excluded", problem, isFull ? "all" : "pages");
       this.#records.settle(target, "excluded", { problem });
       return true;
     }

@@ -188,8 +188,10 @@ test("under a size limit, pages and their images come before downloads, also tho
     "/media": sent("video/mp4", LARGE),
     "/data": sent("application/zip", LARGE),
   });
-  const { state } = await place.crawl({ limits: { ...DEFAULT_CRAWL_LIMITS, bytes: 500_000 } });
-  expect([state, place.count(".png")]).toEqual(["byte-limit", 20]);
+  // Only the hosts of seeds may be in a private network.
+  const seeds = [`${place.site.url}/`, `${films.url}/`];
+  const { state } = await place.crawl({ seeds, limits: { ...DEFAULT_CRAWL_LIMITS, bytes: 500_000 } });
+  expect([state, place.count(".png"), films.asked.includes("/film.mp4")]).toEqual(["byte-limit", 20, true]);
 });
 
 test("downloads are fetched after the page limit, and live streams and signed addresses at once", async () => {
@@ -206,4 +208,29 @@ test("downloads are fetched after the page limit, and live streams and signed ad
   expect(asked.slice(asked.indexOf("/second") + 1).toSorted()).toEqual(["/data", "/film.mp4", "/recorded.ts"]);
   expect(asked).toEqual(expect.arrayContaining(["/live.mp4", "/signed.mp4?Expires=1"]));
   expect([state, bytes > LARGE.length]).toEqual(["page-limit", true]);
+});
+
+test("downloads are also fetched after the page limit of their host", async () => {
+  await using place = await setUp({
+    "/": linksTo("/data", "/second", "/third"),
+    "/data": sent("application/zip", LARGE),
+    "/second": text("second"),
+  });
+  const limits = { ...DEFAULT_CRAWL_LIMITS, bytes: 5_000_000 };
+  const { bytes, excluded } = await place.crawl({ limits, hostLimits: { pages: 2 } });
+  expect([bytes > LARGE.length, excluded, place.count("/third")]).toEqual([true, 1, 0]);
+});
+
+test("downloads also wait for linked pages on other hosts", async () => {
+  const paths = range(20).map((at) => `/${word(at)}`);
+  await using other = await startWebsite(Object.fromEntries(paths.map((path) => [path, text(path)])), "127.0.0.2");
+  await using place = await setUp({
+    "/": `<video src="/film.mp4"></video>${linksTo(...paths.map((path) => other.url + path))}`,
+    "/film.mp4": sent("video/mp4", LARGE),
+  });
+  // Only the hosts of seeds may be in a private network.
+  const seeds = [`${place.site.url}/`, `${other.url}/folder/`];
+  const limits = { ...DEFAULT_CRAWL_LIMITS, bytes: 500_000 };
+  const ended = await place.crawl({ seeds, scope: "Prefix", linkedPages: true, limits });
+  expect([ended.state, paths.filter((path) => !other.asked.includes(path))]).toEqual(["byte-limit", []]);
 });

@@ -63,7 +63,7 @@ export interface PageCapturesParts {
   readonly nowMs: () => number;
   readonly reader: PageReader;
   readonly pools: PoolsInUse;
-  readonly frontier: Pick<Frontier, "controls" | "order" | "budgetOf" | "run" | "keepSketch">;
+  readonly frontier: Pick<Frontier, "controls" | "order" | "budgetOf" | "run" | "keepSketch" | "takeReturnedHosts">;
   readonly fetcher: PageFetcher;
   readonly records: RunRecords;
   readonly rules: SiteRules;
@@ -295,6 +295,7 @@ export class PageCaptures {
     if (found.tried !== undefined) this.#parts.frontier.controls.add(found.tried);
     // A new page returns links to the queue that were taken for a trap.
     if (identity !== undefined) this.#parts.hosts.add(new URL(page.url).host);
+    for (const host of this.#parts.frontier.takeReturnedHosts()) this.#parts.hosts.add(host);
     for (const seed of seeds) this.#scopes.get(target)?.add(seed);
     for (const { url } of redirect?.target === undefined ? links : [...links, redirect.target]) {
       this.#parts.hosts.add(new URL(url).host);

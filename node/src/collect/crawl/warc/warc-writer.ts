@@ -106,9 +106,10 @@ export class WarcWriter {
         await flush(path, open.size);
         await rename(path, join(this.#folder, `${open.name}${EXTENSION}`));
       }
-      this.#open = undefined;
-      // Under its old name, recovery would take it for an orphan.
-      await syncFolder(this.#folder);
+      // It counts as open until the new name is durable, or recovery would take it for an orphan.
+      await syncFolder(this.#folder).finally(() => {
+        this.#open = undefined;
+      });
     });
   }
 
