@@ -14,7 +14,9 @@ import { listUrls } from "../../../node/src/collect/crawl/frontier/frontier-urls
 import type { CrawlConfig } from "../../../node/src/contract/settings/crawls.ts";
 import { DEFAULT_CRAWL_LIMITS } from "../../../node/src/contract/settings/crawls.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { logIn } from "../../testkit/clients/logged-in.ts";
 import { nodeClient } from "../../testkit/clients/node-client.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { configuredNode } from "../../testkit/nodes/node-config.ts";
 import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
@@ -363,6 +365,23 @@ test("a page is captured once whatever session ids its links have, and all of th
   await using client = nodeClient(node.url, { ca: node.caPem });
   const found = await Promise.all(linked.map((link) => client.call(`/default/2030id_/${site.url}${link}`)));
   expect(found.map(({ text }) => text)).toEqual(linked.map(() => "<p>The news</p>"));
+});
+
+test.each(["command", "page"])("a trap of junk is named, and the %s crawls it in one step", async (way) => {
+  const links = Array.from({ length: 60 }, (_, at) => `<a href="/tool?of=${at}">tool</a>`);
+  const tool = () => `<meta name="robots" content="noindex"><p>${randomBytes(200).toString("base64")}`;
+  await using site = await startWebsite((path) => (path === "/" ? links.join("") : tool()));
+  const tools = () => site.asked.filter((path) => path.startsWith("/tool")).length;
+  await using node = await startArchiveNode();
+  const command = (...words: readonly string[]) => runCommandInProcess("crawl", ...words, "--data", node.dataDir);
+  const { stderr } = await command(`${site.url}/`, "--scope", "host", "--delay", "0");
+  expect(stderr).toMatch(/54 × noindex page.*\/\*\?of=\*.*6 links not followed/);
+  const id = /crawl continue (\S+)/.exec(stderr)?.[1] ?? "";
+  const [person, path] = [await logIn(node), `/crawl?id=${id}`];
+  expect((await person.get(path)).text).toMatch(/54 pages with noindex.*6 links not followed/s);
+  if (way === "page") expect(await person.send(path, path, { action: "continue" })).toBe(303);
+  else expect((await command("continue", id)).stdout).toMatch(/^finished: 61 pages(?!.*noindex)/s);
+  await waitUntil("all tools", () => tools() === links.length, { deadlineMs: SOON_MS });
 });
 
 test("a crawl resumes after kill -9, and does not restart once it has finished", async () => {

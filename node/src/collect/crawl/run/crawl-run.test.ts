@@ -23,7 +23,7 @@ test("a failure of the volume while a URL is excluded does not keep the turn of 
     ...{ limits: DEFAULT_CRAWL_LIMITS, delayMs: 0, perHost: 1 },
   };
   frontier.begin("{}", Date.now(), seeds.map(seedTarget));
-  const failure = new StorageError("DISK_FAILED", { file: "frontier.db", reason: "full" });
+  const failure = new StorageError("DISK_FAILED", { reason: "full" });
   vi.spyOn(frontier, "settle").mockImplementation(() => {
     throw failure;
   });
