@@ -1,4 +1,4 @@
-/** Heritrix from Maven Central, with the job that it ships as its default. Needs Maven, Java 17 and `unzip`. */
+/** Heritrix from Maven Central, with the job that it ships as its default. Debian provides Java and Maven. */
 import { execFile, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
@@ -7,6 +7,7 @@ import { mkdir, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { CACHE } from "../../tools/cluster/cache-folder.mjs";
+import { installPackages, isOnPath } from "../../tools/cluster/host.mjs";
 import { tempDir } from "../testkit/temp-dir.ts";
 
 export const HERITRIX_VERSION = "3.13.0";
@@ -25,9 +26,14 @@ const PROJECT = `<project><modelVersion>4.0.0</modelVersion>
   </dependencies>
 </project>`;
 
+const PACKAGE_OF_PROGRAM = { java: "default-jre-headless", mvn: "maven", unzip: "unzip" };
+
 const execute = promisify(execFile);
 
 export async function installHeritrix(): Promise<void> {
+  await installPackages(
+    Object.entries(PACKAGE_OF_PROGRAM).flatMap(([program, name]) => (isOnPath(program) ? [] : name)),
+  );
   if (existsSync(LIBRARIES)) return;
   await mkdir(HOME, { recursive: true });
   await writeFile(join(HOME, "pom.xml"), PROJECT);

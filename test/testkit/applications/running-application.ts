@@ -14,15 +14,23 @@ import type { Application, Contents } from "./application.ts";
 import { dokuWiki } from "./dokuwiki.ts";
 import { forum } from "./forum.ts";
 import { mediaWiki } from "./mediawiki.ts";
-import { wordPress } from "./wordpress.ts";
+import { listsWordPress, noindexWordPress, wordPress } from "./wordpress.ts";
 
-const APPLICATIONS = { mediawiki: mediaWiki, wordpress: wordPress, dokuwiki: dokuWiki, forum };
+const APPLICATIONS = {
+  mediawiki: mediaWiki,
+  wordpress: wordPress,
+  "wordpress-noindex": noindexWordPress,
+  "wordpress-lists": listsWordPress,
+  dokuwiki: dokuWiki,
+  forum,
+};
 export type ApplicationName = keyof typeof APPLICATIONS;
 
 export interface AnsweredRequest {
   readonly path: string;
   readonly status: number;
   readonly type: string;
+  readonly referer: string;
 }
 
 export interface RunningApplication extends Contents, AsyncDisposable {
@@ -35,7 +43,7 @@ function recordingProxy(port: number, record: (answered: AnsweredRequest) => voi
     const { method, url: path = "/", headers } = asked;
     const forwarded = request({ host: "127.0.0.1", port, method, path, headers, agent: false }, (answer) => {
       const status = answer.statusCode ?? 502;
-      record({ path, status, type: answer.headers["content-type"] ?? "" });
+      record({ path, status, type: answer.headers["content-type"] ?? "", referer: headers.referer ?? "" });
       answer.on("error", () => response.destroy()).pipe(response.writeHead(status, answer.rawHeaders));
     });
     asked.pipe(forwarded.on("error", () => response.destroy()));

@@ -5,7 +5,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { userInfo } from "node:os";
 import { join } from "node:path";
 import { untilReady } from "../api-server/server-process.ts";
-import type { Application, Place } from "./application.ts";
+import type { Application, Contents, Place } from "./application.ts";
 import { articles } from "./articles.ts";
 import { phpAt, runCommand, withLibraries } from "./php.ts";
 
@@ -33,6 +33,19 @@ add_filter('pre_option_default_pingback_flag', '__return_zero');
 remove_action('wp_head', 'print_emoji_detection_script', 7);
 `;
 
+/** The setting "Discourage search engines": every page says `noindex, nofollow`, and there is no sitemap. */
+const DISCOURAGING = "add_filter('pre_option_blog_public', '__return_zero');";
+
+/** Only the later lists of the start page, with one post each and `noindex`, lead to old posts. */
+const ONLY_LISTS = `
+add_filter('wp_robots', fn($robots) => is_paged() ? wp_robots_no_robots($robots) : $robots);
+add_filter('pre_option_posts_per_page', fn() => 1);
+add_filter('wp_sitemaps_enabled', '__return_false');
+add_filter('previous_post_link', '__return_empty_string');
+add_filter('next_post_link', '__return_empty_string');
+add_action('pre_get_posts', fn($query) => $query->is_archive() && $query->set('no_found_rows', true));
+`;
+
 /** @returns the path of its socket */
 async function startDatabase({ folder, serve }: Place, root: string): Promise<string> {
   const [data, socket] = [join(folder, "database"), join(folder, "database.sock")];
@@ -48,7 +61,8 @@ async function startDatabase({ folder, serve }: Place, root: string): Promise<st
   return socket;
 }
 
-export const wordPress: Application = async (place) => {
+/** @param plugin - PHP code that changes its defaults */
+async function startBlog(place: Place, plugin: string): Promise<Contents> {
   const php = await phpAt(place);
   const home = join(place.folder, "site");
   const socket = await startDatabase(place, php.root);
@@ -56,7 +70,7 @@ export const wordPress: Application = async (place) => {
   await runCommand(["cp", "-rL", join(php.root, "usr/share/wordpress"), home]);
   await writeFile(join(home, "wp-config.php"), settings(socket, place.origin));
   await mkdir(join(home, "wp-content/mu-plugins"));
-  await writeFile(join(home, "wp-content/mu-plugins/offline.php"), OFFLINE_PLUGIN);
+  await writeFile(join(home, "wp-content/mu-plugins/test.php"), OFFLINE_PLUGIN + plugin);
   const posts = join(place.folder, "posts.json");
   await writeFile(posts, JSON.stringify(articles(60)));
   const script = join(import.meta.dirname, "wordpress-content.php");
@@ -64,4 +78,8 @@ export const wordPress: Application = async (place) => {
   const pages = await php.run(script, home, "fill", posts);
   await php.serve(home);
   return { pages: pages.trim().split("\n"), feeds: ["/feed/", "/comments/feed/", "/wp-json/"] };
-};
+}
+
+export const wordPress: Application = (place) => startBlog(place, "");
+export const noindexWordPress: Application = (place) => startBlog(place, DISCOURAGING);
+export const listsWordPress: Application = (place) => startBlog(place, ONLY_LISTS);
