@@ -105,7 +105,7 @@ async function byNode(): Promise<{ readonly rows: readonly Row[]; readonly repla
   const start = async (name: string, seeds: string[], scope: CrawlConfig["scope"]) => {
     const crawl = { name, collection: "default", seeds, scope, limits: DEFAULT_CRAWL_LIMITS, delayMs: DELAY_MS };
     const configured = stack.use(await configuredNode({ dataDir: folder.path, crawls: [{ ...crawl, perHost: 1 }] }));
-    return await startArchiveNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
+    return startArchiveNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
   };
   const replays: Row[] = [];
   {

@@ -6,10 +6,11 @@ import { BROWSER_PROBLEMS, FAILURES } from "../../../model/crawls/crawl-requests
 import type { ProblemKind } from "../report/crawl-report.ts";
 import { isSuspect } from "../report/page-fingerprint.ts";
 import type { OpenFile } from "../warc/warc-writer.ts";
-import type { Findings, Problem } from "./findings.ts";
+import type { Findings } from "./findings.ts";
 import { LearntSessions } from "./learnt-sessions.ts";
 import { NestedCopies } from "./nested-copies.ts";
 import { IS_URL_CUT_SHORT } from "./page-omissions.ts";
+import type { Problem } from "./problem-facts.ts";
 import { cookiesDigest, type QueuedLinks } from "./queued-links.ts";
 import type { KnownPayload, Loaded, Original, QueuedTarget, Settled, Target } from "./targets.ts";
 import { IS_PAGE } from "./url-totals.ts";

@@ -7,7 +7,6 @@ import { LONGEST_SERIES, longestSeries, shapeOf } from "../report/page-fingerpri
 import { withoutSessions } from "../report/reported-urls.ts";
 import { MarkedGroups } from "./marked-groups.ts";
 import { PageOmissions } from "./page-omissions.ts";
-import type { ProblemFacts } from "./problem-facts.ts";
 import { StepMatches } from "./step-matches.ts";
 import { unrecordedIn } from "./unrecorded-urls.ts";
 
@@ -18,14 +17,6 @@ export const FINDINGS_SCHEMA = `
   ) WITHOUT ROWID;
   CREATE TABLE likenesses (likeness TEXT PRIMARY KEY) WITHOUT ROWID;
   CREATE TABLE series (place TEXT PRIMARY KEY, length INTEGER NOT NULL) WITHOUT ROWID`;
-
-export interface Problem {
-  readonly kind: ProblemKind;
-  /** Such as the reason of a failure. */
-  readonly detail?: string | undefined;
-  /** Stored only together with a `detail`. */
-  readonly facts?: ProblemFacts;
-}
 
 export class Findings {
   readonly omissions: PageOmissions;

@@ -75,7 +75,7 @@ export class GroupCommits {
    */
   checkIntact(): void {
     if (this.#begunMs === undefined || this.#database.isTransaction) return;
-    throw new StorageError("DISK_FAILED", { file: this.#file, reason: "the last changes could not be saved" });
+    throw new StorageError("DISK_FAILED", { reason: "the last changes of a crawl could not be saved" });
   }
 
   #commitGroup(): void {

@@ -8,8 +8,8 @@ import { siteRunOf } from "../../site-care/site-crawl.ts";
 import { CrawlError } from "../errors.ts";
 import type { CrawlProgress } from "../run/crawl-calls.ts";
 import { failureOf } from "../run/site-failures.ts";
-import type { Problem } from "./findings.ts";
 import { Frontier } from "./frontier.ts";
+import type { Problem } from "./problem-facts.ts";
 import { listSeeds } from "./seed-results.ts";
 import { SKIPPED } from "./skipped-pages.ts";
 

@@ -4,6 +4,7 @@
  */
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../../archive/storage/database.ts";
+import type { ProblemKind } from "../report/crawl-report.ts";
 
 /** Only codes, because they go into the journal, which cannot be erased. */
 export interface ProblemFacts {
@@ -13,6 +14,14 @@ export interface ProblemFacts {
   readonly connection?: string;
   /** The page was taken down, so it was not requested. */
   readonly isSkipped?: true;
+}
+
+export interface Problem {
+  readonly kind: ProblemKind;
+  /** Such as the reason of a failure. */
+  readonly detail?: string | undefined;
+  /** Stored only together with a `detail`. */
+  readonly facts?: ProblemFacts;
 }
 
 /** The texts of earlier releases. They do not follow the present wording. */

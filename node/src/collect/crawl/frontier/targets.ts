@@ -7,7 +7,7 @@ import type { PageMarks } from "../links/page-marks.ts";
 import type { PlaylistVariables } from "../links/streams/hls.ts";
 import type { Omission } from "../report/omissions.ts";
 import type { OpenFile } from "../warc/warc-writer.ts";
-import type { Problem } from "./findings.ts";
+import type { Problem } from "./problem-facts.ts";
 
 /** A URL is given up after this many attempts. */
 export const MAX_ATTEMPTS = 3;

@@ -17,8 +17,8 @@ import type { FetcherParts, PageFetcher } from "../fetch/page-fetcher.ts";
 import { refererFor } from "../fetch/referrer.ts";
 import { browserAgentOf } from "../fetch/request-headers.ts";
 import { type TriedPage, withSecondTry } from "../fetch/second-try.ts";
-import type { Problem } from "../frontier/findings.ts";
 import type { Frontier } from "../frontier/frontier.ts";
+import type { Problem } from "../frontier/problem-facts.ts";
 import {
   type FetchResult,
   MAX_REPEATS,
