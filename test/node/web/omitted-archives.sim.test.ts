@@ -26,14 +26,14 @@ test("a peer with hits is named in the last line, on the page and by the command
   const omittedArchives = [{ nodeId: peer.node.nodeId, name, hasMatches: true }];
   expect(await endOf("fern")).toEqual({ kind: "end", complete: true, rows: 0, problems: [], omittedArchives });
   const { exitCode, stderr } = await runCommandInProcess("export", "--query", "fern", "--data", here.node.dataDir);
-  expect([exitCode, stderr]).toEqual([0, `without the hits of: ${name}\n`]);
+  expect([exitCode, stderr]).toEqual([0, `the export has no rows\nwithout the hits of: ${name}\n`]);
 
   expect(await endOf("moss")).toEqual({ kind: "end", complete: true, rows: 1, problems: [] });
   expect(await page("moss")).not.toContain("leave out the results");
   expect(await endOf("fern&scope=local")).toEqual({ kind: "end", complete: true, rows: 0, problems: [] });
   expect(await page("moss&scope=local")).toContain("/api/v1/search/export?q=moss&amp;scope=local");
   const local = await runCommandInProcess("export", "--query", "fern", "--local", "--data", here.node.dataDir);
-  expect([local.exitCode, local.stderr]).toEqual([0, ""]);
+  expect([local.exitCode, local.stderr]).toEqual([0, "the export has no rows\n"]);
   await peer.node.stop();
   expect(await endOf("fern")).toMatchObject({ complete: true, omittedArchives: [{ hasMatches: null }] });
 });
