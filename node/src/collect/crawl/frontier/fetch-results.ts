@@ -107,7 +107,7 @@ export class FetchResults {
 
   /**
    * Returns URLs to the queue, with all their attempts. `plain`: the pages that were fetched without a browser.
-   * Those that were cut short get a larger budget.
+   * Those that were cut short get a larger budget. No group of junk skips a page whose result is taken back.
    */
   retry(which: keyof typeof RETRIED, site?: string): void {
     if (which === "cut-short") this.#findings.omissions.raiseBudgets(site);
@@ -125,6 +125,7 @@ export class FetchResults {
     prepared(
       this.#database,
       `UPDATE urls SET state = 'waiting', attempts = 0, repeats = 0, sent = NULL, file = NULL, problem = NULL,
+       listed = iif(level = 0 AND origin IS NULL AND status IS NOT NULL, 1, listed),
        detail = NULL, status = NULL, bytes = NULL, date = NULL${which === "browser" ? ", browser = 1" : ""} WHERE ${where}`,
     ).run(...values);
   }

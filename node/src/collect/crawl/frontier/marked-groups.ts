@@ -4,6 +4,7 @@
  * junk themselves, so a group starts anew whenever one of its pages turns out to have led to new content.
  */
 import type { DatabaseSync } from "node:sqlite";
+import { withoutSession } from "../../../archive/captures/session-ids.ts";
 import { prepared } from "../../../archive/storage/database.ts";
 import { isLimit } from "../../../model/crawls/crawl-requests.ts";
 import type { PageMarks } from "../links/page-marks.ts";
@@ -60,11 +61,10 @@ export class MarkedGroups {
     if (redirect?.target !== undefined) return this.#recordRedirect(settled, redirect.target);
     if (settled.marks === undefined || target.level > 0 || target.origin === "linked") return settled;
     const marks = this.#heeded(settled, this.#withoutFaultyCanonical(target, settled.marks));
-    const own = isStart(target) ? undefined : verdictOf(settled, marks, isCopy);
-    const verdict = own === "data" && this.#belongsToJunk(target.id) ? "junk" : own;
+    const verdict = isStart(target) ? undefined : this.#judge(settled, marks, isCopy);
     if (verdict === "junk") this.#countJunk(target);
-    else if (verdict !== undefined) this.#countContent(target);
-    if (verdict === "content") this.#credit(target.id);
+    if (verdict === "content" || verdict === "data") this.#countContent(target);
+    if (verdict === "content" || verdict === "only-copy") this.#credit(target.id);
     const isMarkedPage = marks.kind === "page" && isMarked(marks);
     const via = verdict === "junk" ? target.id : undefined;
     const hinted = (link: Target): Target => {
@@ -85,19 +85,27 @@ export class MarkedGroups {
     const { form, place } = trap;
     const row = this.#sql("UPDATE url_groups SET met = met + 1 WHERE form = ? RETURNING met").get(place);
     // Samples become rarer, or their own links would keep the crawl going.
-    if (Number.isInteger(Math.log2(Number(row?.["met"])))) return false;
+    if (Number.isInteger(Math.log2(Number(row?.["met"])))) {
+      // It may return to the queue without a request, as at a pause.
+      this.#sql("UPDATE urls SET listed = 1 WHERE id = ?").run(id);
+      return false;
+    }
     this.#sql("INSERT OR REPLACE INTO skipped_urls VALUES (:id, :form, :place)").run({ id, form, place });
     this.#findings.recordTrap("endless-series", place, url, 1);
     return true;
   }
 
-  /** Moves a known URL up if this link to it is better than the earlier ones. A skipped one is then judged again. */
-  foundAgain(key: string, { hint = HINTS.ordinary, via, isListed }: Target): void {
+  /**
+   * Moves a known URL up if this link to it is better than the earlier ones. A skipped one is then judged again.
+   * No trap skips what a sitemap lists, a page embeds, or a seed names.
+   */
+  foundAgain(key: string, { hint = HINTS.ordinary, via, isListed, level, depth, origin }: Target): void {
+    const isNeeded = isListed === true || level > 0 || (depth === 0 && origin !== "sitemap");
     const row = this.#sql(
       `UPDATE urls SET hint = iif(hint = ${HINTS.download}, hint, min(hint, :hint)), via = :via, listed = coalesce(:listed, listed)
        WHERE key = :key AND level = 0 AND state IN ('waiting', 'held', 'absent')
        AND (hint > :hint AND hint <> ${HINTS.download} OR :listed AND listed IS NULL) RETURNING id, state`,
-    ).get({ key, hint, via: via ?? null, listed: isListed === true ? 1 : null });
+    ).get({ key, hint, via: via ?? null, listed: isNeeded ? 1 : null });
     if (row?.["state"] === "absent") this.#requeue("id = ?", Number(row["id"]));
   }
 
@@ -134,6 +142,21 @@ export class MarkedGroups {
     if (original === undefined || new URL(original).pathname === new URL(url).pathname) return marks;
     const isOfStart = this.#sql(`SELECT 1 FROM urls WHERE key = ? AND ${IS_START}`).get(original) !== undefined;
     return isOfStart ? { ...marks, original: undefined } : marks;
+  }
+
+  #judge(settled: Settled, marks: PageMarks, isCopy: boolean): ReturnType<typeof verdictOf> | "only-copy" {
+    const own = verdictOf(settled, marks, isCopy);
+    if (own === "junk" && !isCopy && this.#isOnlyCopy(settled, marks)) return "only-copy";
+    return own === "data" && this.#belongsToJunk(settled.target.id) ? "junk" : own;
+  }
+
+  /** Whether a page is the first to name a canonical page that the crawl lacks, and may never get. */
+  #isOnlyCopy({ problem }: Settled, { original, isNoindex }: PageMarks): boolean {
+    if (original === undefined || isNoindex || problem !== undefined) return false;
+    const key = withoutSession(original);
+    const captured = "SELECT 1 FROM urls WHERE key = ? AND state = 'fetched' AND status = 200 AND sent IS NULL";
+    if (this.#sql(captured).get(key) !== undefined) return false;
+    return this.#sql("INSERT OR IGNORE INTO url_groups (form) VALUES (?)").run(`canonical ${key}`).changes > 0;
   }
 
   /** The marks of a whole page say nothing on a site that has them everywhere. */

@@ -80,7 +80,7 @@ export class QueuedLinks {
       this.#supersede(key, target);
       const { changes } = add.run({ key, host, depth, level, hops, chain, ...optionalColumns(target, from ?? target) });
       if (changes > 0) chars += key.length + this.#keepSource(key, target, stored);
-      else if (level === 0) this.#findings.groups.foundAgain(key, target);
+      else this.#findings.groups.foundAgain(key, target);
       if (key !== url) this.#findings.recordTrap("session-ids", host, url, changes === 0 ? 1 : 0);
     }
     if (chars > 0) prepared(this.#database, "UPDATE run SET url_chars = url_chars + ?").run(chars);

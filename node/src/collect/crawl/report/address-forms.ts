@@ -4,6 +4,8 @@ import { withoutSession } from "../../../archive/captures/session-ids.ts";
 /** Parameters whose values say what to do with a page, rather than which page. */
 const VERB = /^(?:a|act|action|cmd|do|feed|format|mode|op|output|tab|task|view)$/i;
 const SCRIPT = /\.(?:php|aspx?|jsp|cgi|pl|cfm)$/i;
+/** Stands for its folder. */
+const INDEX = /^(?:index|default)\.\w+$/i;
 /** Such as `Talk:` in `Talk:Ferns`. */
 const NAMESPACE = /^[^:\d]{1,30}:/;
 const MAX_PARAMETERS = 20;
@@ -15,16 +17,13 @@ export interface AddressForms {
   readonly ending: string | undefined;
   /** With several parameters: the group of all such addresses of the host, which combine into any number of forms. */
   readonly combinations: string | undefined;
-  /** What sets it apart within that group: each parameter, and a leading title with a namespace. */
+  /** What sets it apart within that group: its script, each parameter, and a leading title with a namespace. */
   readonly traits: readonly string[];
 }
 
 export function formsOf(url: string): AddressForms {
-  const { host, pathname, searchParams } = new URL(withoutSession(url));
-  const segments = pathname.replace(/%3a/gi, ":").split("/").filter(Boolean);
-  // What follows a namespace is a title, which may have slashes and a namespace of its own.
-  const named = segments.findIndex((segment) => NAMESPACE.test(segment));
-  if (named >= 0 && named < segments.length - 1) segments.splice(named + 1, segments.length, "*");
+  const { host, pathname, search, searchParams } = new URL(withoutSession(url));
+  const segments = segmentsOf(pathname, search);
   const last = segments.pop() ?? "";
   const folders = segments.map((segment) => (/\d/.test(segment) ? "*" : segment));
   const file = last === "" || SCRIPT.test(last) ? last : `${NAMESPACE.exec(last)?.[0] ?? ""}*`;
@@ -39,13 +38,23 @@ export function formsOf(url: string): AddressForms {
   const titles = pairs
     .slice(0, 1)
     .flatMap(([name, value]) => (/^[A-Z]\w*:\w/.test(value) ? `${name}=${value.split("/", 1)[0]}` : []));
+  const scripts = SCRIPT.test(last) ? [last] : [];
   const isCombined = parameters.length > 1;
   return {
     form: `${path}?${parameters.join("&")}`,
     ending: undefined,
     combinations: isCombined ? `${host}/*?*&*` : undefined,
-    traits: isCombined ? [...parameters, ...titles].map((trait) => `${host} ${trait}`) : [],
+    traits: isCombined ? [...scripts, ...parameters, ...titles].map((trait) => `${host} ${trait}`) : [],
   };
+}
+
+function segmentsOf(pathname: string, search: string): string[] {
+  const segments = pathname.replace(/%3a/gi, ":").split("/").filter(Boolean);
+  if (search === "" && INDEX.test(segments.at(-1) ?? "")) segments.pop();
+  // What follows a namespace is a title, which may have slashes and a namespace of its own.
+  const named = segments.findIndex((segment) => NAMESPACE.test(segment));
+  if (named >= 0 && named < segments.length - 1) segments.splice(named + 1, segments.length, "*");
+  return segments;
 }
 
 const parameterForm = ([name, value]: readonly [string, string]): string =>
