@@ -66,10 +66,29 @@ export class HostThrottle {
     state.locatedMs = this.#nowMs();
     state.address = undefined;
     if (address === undefined) return true;
-    state.address = this.#addresses.get(address) ?? new AddressTurns();
-    this.#addresses.set(address, state.address);
+    state.address = this.#turnsAt(address);
     state.address.open += state.running;
     return !state.address.isOverLimit;
+  }
+
+  /**
+   * Makes a turn count for another IP address, to which a redirect leads, until the result is disposed of. It leaves its own
+   * address while it waits, or two addresses could wait for each other.
+   *
+   * @param wait - is called for as long as that address is busy
+   */
+  async divert(host: string, address: string, crawl: string, wait: () => Promise<void>): Promise<Disposable> {
+    const [own, other] = [this.#of(host).address, this.#turnsAt(address)];
+    using stack = new DisposableStack();
+    const count = (turns: AddressTurns | undefined, change: 1 | -1) => {
+      if (turns !== undefined) turns.open += change;
+    };
+    count(own, -1);
+    stack.defer(() => count(own, 1));
+    while (!other.mayStart(crawl, this.#nowMs())) await wait();
+    other.start(crawl);
+    stack.defer(() => count(other, -1));
+    return stack.move();
   }
 
   start(host: string, { name = "", delayMs }: Politeness): void {
@@ -124,6 +143,12 @@ export class HostThrottle {
     const pause = backoffMs(BACKOFF, state.failures);
     state.nextMs = Math.max(state.nextMs, this.#nowMs() + Math.max(retryAfterMs, pause));
     return state.failures >= MAX_FAILURES;
+  }
+
+  #turnsAt(address: string): AddressTurns {
+    const turns = this.#addresses.get(address) ?? new AddressTurns();
+    this.#addresses.set(address, turns);
+    return turns;
   }
 
   #endTurn(host: string): HostState {

@@ -1,5 +1,6 @@
 /** Runs one crawl: takes URLs from the frontier host by host, within its limits and robots.txt, and retries failures. */
 
+import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { type StorageError, storageErrorOf } from "../../../archive/storage/errors.ts";
 import { hostMatcher } from "../../../contract/input/host-matcher.ts";
@@ -69,8 +70,8 @@ export class CrawlRun {
   readonly #rules: SiteRules;
   readonly #hosts: HostRotation;
   readonly #open: OpenRequests;
-  /** Hosts whose robots.txt is being fetched for a URL that is crawled without a browser. */
-  readonly #plainHosts = new Set<string>();
+  /** Hosts whose turn is being used for their robots.txt, and how the URL that waits for it is crawled. */
+  readonly #robotsTurns = new Map<string, "plain" | "browser">();
   readonly #siteTurns: SiteTurns;
   readonly #seeds: RunSeeds;
   readonly #isSkipped: (url: string) => boolean;
@@ -383,16 +384,28 @@ export class CrawlRun {
 
   /** Learns the host's IP address. @returns whether the target is queued again, because other hosts keep that address busy */
   async #returnIfCrowded(target: QueuedTarget, host: string): Promise<boolean> {
-    const { frontier, lookups, turns } = this.#parts;
-    if (turns.isLocated(host)) return false;
-    using _permit = await lookups.acquire("", this.#signal);
-    const address = await this.#fetcher.addressOf(target.url, this.#signal);
-    this.#signal.throwIfAborted();
-    if (turns.locate(host, address)) return false;
+    const { frontier, turns } = this.#parts;
+    if (turns.isLocated(host) || turns.locate(host, await this.#addressOf(target.url))) return false;
     frontier.requeue(target, 0);
     this.#hosts.add(host);
     turns.unused(host);
     return true;
+  }
+
+  async #addressOf(url: string): Promise<string | undefined> {
+    using _permit = await this.#parts.lookups.acquire("", this.#signal);
+    const address = await this.#fetcher.addressOf(url, this.#signal);
+    this.#signal.throwIfAborted();
+    return address;
+  }
+
+  /** The robots.txt of many sites may redirect to one server. One that a browser asks for is part of its page. */
+  async #turnForRedirect(from: string, to: string): Promise<Disposable | undefined> {
+    const { host } = new URL(from);
+    const address = from === to || !this.#robotsTurns.has(host) ? undefined : await this.#addressOf(to);
+    if (address === undefined) return undefined;
+    const wait = () => delay(TICK_MS, undefined, { signal: this.#signal });
+    return await this.#parts.turns.divert(host, address, this.#config.name, wait);
   }
 
   /** Settles targets that the crawl settings or the safety rule exclude. */
@@ -429,8 +442,8 @@ export class CrawlRun {
    * between them.
    */
   async #fetchRules(target: QueuedTarget, host: string): Promise<void> {
-    if (!this.#pages.isInBrowser(target)) this.#plainHosts.add(host);
-    const { delayMs } = await this.#rules.fetch(target.url).finally(() => this.#plainHosts.delete(host));
+    this.#robotsTurns.set(host, this.#pages.isInBrowser(target) ? "browser" : "plain");
+    const { delayMs } = await this.#rules.fetch(target.url).finally(() => this.#robotsTurns.delete(host));
     this.#parts.frontier.requeue(target, 0);
     this.#hosts.add(host);
     this.#parts.turns.succeeded(host, Math.max(this.#config.delayMs, delayMs));
@@ -489,13 +502,14 @@ export class CrawlRun {
   }
 
   #agentForRobots(url: string): string | undefined {
-    return this.#plainHosts.has(new URL(url).host) ? undefined : browserAgentOf(this.#config);
+    return this.#robotsTurns.get(new URL(url).host) === "plain" ? undefined : browserAgentOf(this.#config);
   }
 
   async #robots(url: string): Promise<RobotsText> {
     const userAgent = this.#agentForRobots(url);
     let at = url;
     for (let redirects = 0; redirects <= MAX_ROBOTS_REDIRECTS; redirects += 1) {
+      using _turn = await this.#turnForRedirect(url, at);
       const get = () => this.#fetcher.get(at, MAX_ROBOTS_BYTES, this.#signal, { userAgent });
       await using page = await withSecondTry(get, this.#config.delayMs, this.#signal).catch((error: unknown) => {
         if (this.#config.site === undefined || redirects === 0 || !failureOf(error).isRefused) throw error;

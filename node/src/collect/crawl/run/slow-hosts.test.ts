@@ -65,6 +65,18 @@ test("the crawls of a node have eight requests open to one IP address", async ()
   expect(web.open.most).toBe(8);
 });
 
+test("the redirects of robots.txt also keep to the eight requests of the address to which they lead", async () => {
+  await using web = await setUp();
+  const [portal = ""] = await web.sites(["127.0.0.2"], 400);
+  await using stack = new AsyncDisposableStack();
+  const moved: SiteHandler = (_request, response) => void response.writeHead(301, { location: `${portal}a` }).end();
+  const pages = { "/robots.txt": moved, "/": "<title>Ferns</title><p>Ferns grow on walls." };
+  const start = async (address: string) => `${stack.use(await startWebsite(pages, address)).url}/`;
+  const seeds = await Promise.all([...addresses(3, 20), ...Array<string>(9).fill("127.0.0.2")].map(start));
+  const [progress] = await web.until([{ seeds: [...seeds, portal] }]);
+  expect([progress?.pages, web.open.most]).toEqual([30, 8]);
+});
+
 test("many open requests exceed the page limit by less than eight, and the size limit not at all", async () => {
   await using web = await setUp();
   const seeds = await web.sites(addresses(2, 60), 200);
