@@ -3,10 +3,9 @@ import { expect, test } from "vitest";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import { openForWriting } from "../../../archive/storage/database.ts";
 import { MarkupMarks, marksOf } from "../links/page-marks.ts";
-import type { Problem } from "./findings.ts";
 import { Frontier } from "./frontier.ts";
 import { MIGRATIONS } from "./frontier-schema.ts";
-import { seedTarget } from "./targets.ts";
+import { type Settled, seedTarget } from "./targets.ts";
 
 const HOST = "example.org";
 const START = `https://${HOST}/shop/`;
@@ -16,7 +15,7 @@ interface Answer {
   readonly headers?: Readonly<Record<string, string>>;
   readonly links?: readonly string[];
   readonly embedded?: readonly string[];
-  readonly problem?: Problem;
+  readonly problem?: Settled["problem"];
 }
 
 const urls = (pattern: string, length: number) =>

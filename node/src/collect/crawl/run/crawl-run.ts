@@ -405,7 +405,7 @@ export class CrawlRun {
     const address = from === to || !this.#robotsTurns.has(host) ? undefined : await this.#addressOf(to);
     if (address === undefined) return undefined;
     const wait = () => delay(TICK_MS, undefined, { signal: this.#signal });
-    return await this.#parts.turns.divert(host, address, this.#config.name, wait);
+    return this.#parts.turns.divert(host, address, this.#config.name, wait);
   }
 
   /** Settles targets that the crawl settings or the safety rule exclude. */
