@@ -7,6 +7,8 @@ import { type Article, articles } from "./articles.ts";
 import { phpAt } from "./php.ts";
 
 const CATEGORY_NAMESPACE = 14;
+/** The feed that every page names redirects to this address. */
+const FEED = "/api.php?hidebots=1&urlversion=1&days=7&limit=50&action=feedrecentchanges&feedformat=atom";
 
 const settings = (folder: string) => `
 $wgPingback = false;
@@ -74,5 +76,5 @@ export const mediaWiki: Application = async (place) => {
   await php.run(script("importTextFiles"), "--overwrite", "--rc", file("Main Page.txt"));
   await php.run(script("runJobs"));
   await php.serve(home);
-  return { pages: listedPages(file("wiki.sqlite")), feeds: ["/index.php?title=Special:RecentChanges&feed=atom"] };
+  return { pages: listedPages(file("wiki.sqlite")), feeds: [FEED] };
 };

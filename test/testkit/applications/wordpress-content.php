@@ -34,6 +34,15 @@ foreach (json_decode(file_get_contents($argv[3])) as $article) {
 }
 flush_rewrite_rules(false);
 
+// Without a sitemap, nothing else leads to the sample page.
+$menu = wp_create_nav_menu('Main');
+wp_update_nav_menu_item($menu, 0, [
+    'menu-item-title' => 'About',
+    'menu-item-url' => home_url('/sample-page/'),
+    'menu-item-status' => 'publish',
+]);
+set_theme_mod('nav_menu_locations', ['primary' => $menu]);
+
 $posts = get_posts(['post_type' => ['post', 'page'], 'numberposts' => -1]);
 $terms = get_terms(['taxonomy' => ['category', 'post_tag']]);
 foreach ([...array_map('get_permalink', $posts), ...array_map('get_term_link', $terms)] as $url) {
