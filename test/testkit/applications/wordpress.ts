@@ -40,6 +40,7 @@ const DISCOURAGING = "add_filter('pre_option_blog_public', '__return_zero');";
 const ONLY_LISTS = `
 add_filter('wp_robots', fn($robots) => is_paged() ? wp_robots_no_robots($robots) : $robots);
 add_filter('pre_option_posts_per_page', fn() => 1);
+add_filter('pre_option_posts_per_rss', fn() => 1);
 add_filter('wp_sitemaps_enabled', '__return_false');
 add_filter('previous_post_link', '__return_empty_string');
 add_filter('next_post_link', '__return_empty_string');
