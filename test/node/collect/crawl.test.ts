@@ -378,7 +378,12 @@ test.each(["command", "page"])("a trap of junk is named, and the %s crawls it in
   expect(stderr).toMatch(/54 × noindex page.*\/\*\?of=\*.*6 links not followed/);
   const id = /crawl continue (\S+)/.exec(stderr)?.[1] ?? "";
   const [person, path] = [await logIn(node), `/crawl?id=${id}`];
-  expect((await person.get(path)).text).toMatch(/54 pages with noindex.*6 links not followed/s);
+  expect((await person.get(path)).text).toMatch(
+    /54 pages fetched with noindex.*6 links not followed.*>Fetch the skipped links</s,
+  );
+  expect((await command("omissions", id)).stdout).toMatch(
+    /^no page is incomplete.*6 links not followed.*crawl continue/s,
+  );
   if (way === "page") expect(await person.send(path, path, { action: "continue" })).toBe(303);
   else expect((await command("continue", id)).stdout).toMatch(/^finished: 61 pages(?!.*noindex)/s);
   await waitUntil("all tools", () => tools() === links.length, { deadlineMs: SOON_MS });

@@ -1,4 +1,5 @@
 /** A curator imports a spreadsheet of sites, and works with their table. */
+import { randomBytes } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -7,6 +8,7 @@ import { Administrator } from "../../testkit/federation/group-administrator.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { Club } from "../../testkit/servers/club-sites.ts";
 import { startWebsite } from "../../testkit/servers/website.ts";
+import { world } from "../../testkit/simulation/world.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
 const SYSTEM = { tags: "system" };
@@ -58,6 +60,33 @@ test("a spreadsheet is imported after its preview, and the table sorts, filters 
   expect(await user.press("Confirm")).toContain("affects 75 sites");
   expect(shownRows()).toEqual(["later.example"]);
   expect(await preview("only words", {}, 400)).toContain("no web addresses");
+});
+
+test("a site names its traps, and one step crawls it with them, once", async () => {
+  const links = Array.from({ length: 60 }, (_, at) => `<a href="/ann/tool?of=${at}">tool</a>`).join("");
+  const tool = () => `<meta name="robots" content="noindex"><p>${randomBytes(200).toString("base64")}`;
+  await using site = await startWebsite(
+    (path) => (path === "/" ? links : path.includes("?") ? tool() : undefined),
+    "127.0.9.9",
+  );
+  const command = async (...words: readonly string[]) =>
+    (await runCommandInProcess("site", ...words, site.url, "--data", archive.place.dataDir)).stdout;
+  const toolsAfter = async (step: () => Promise<unknown>) => {
+    site.asked.length = 0;
+    await step();
+    await world.pass("90s");
+    return site.asked.filter((path) => path.includes("?")).length;
+  };
+  await command("save", "--private-networks", "true");
+  expect(await toolsAfter(() => command("crawl"))).toBe(54);
+  expect(await command("state")).toMatch(/54 × noindex.*: \/\*\/\*\?of=\* \(6 links.*--with-traps/s);
+  await user.open(`${TABLE}&host=${site.url}`);
+  expect(user.page).toMatch(/54 pages fetched with noindex.*6 links not followed/s);
+  expect(await toolsAfter(() => user.press("Crawl with the skipped links"))).toBe(60);
+  expect(await command("state")).not.toContain("noindex");
+  expect(await toolsAfter(() => command("crawl"))).toBe(54);
+  expect(await toolsAfter(() => command("crawl", "--with-traps"))).toBe(60);
+  await archive.place.ask("site-record-remove", { collection, addresses: [site.url] });
 });
 
 test("the form of a site saves its fields, and shows a refused form again", async () => {

@@ -5,11 +5,11 @@ import { setTimeout as delay } from "node:timers/promises";
 import { isStartFailure } from "../../collect/browser/start-failure.ts";
 import type { CrawlInput, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../collect/crawl/errors.ts";
-import { reportLines, seedLines } from "../../collect/crawl/report/crawl-report.ts";
+import { type ReportLine, reportLines, seedLines, trapLine } from "../../collect/crawl/report/crawl-report.ts";
 import { archivedPath } from "../../contract/collections/replay-path.ts";
 import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
 import { CRAWL_FIELDS, withCrawlFields } from "../../contract/settings/crawl-fields.ts";
-import { cutOffBy, isCutShort } from "../../model/crawls/crawl-requests.ts";
+import { continuesJunk, cutOffBy, needsBudget } from "../../model/crawls/crawl-requests.ts";
 import { badUsage, StartError } from "../../platform/config/errors.ts";
 import { shellWord } from "../../platform/shell-word.ts";
 import {
@@ -143,18 +143,21 @@ export const COMMANDS: Commands = {
   "crawl retry": onCrawl("crawl-retry", "Fetches the URLs again that failed in the last run."),
   "crawl omissions": archiveCommand({
     description:
-      "Lists for each page of a crawl what was cut short, held back or cannot be recorded. Needs a running node.",
+      "Lists for each page of a crawl what was cut short, held back or cannot be recorded, and the traps. Needs a running node.",
     operands: ["ID"],
     run: async ({ id }, io) => {
       const first = await io.call("crawl-omissions", { id });
       if (!first.isListed) warn("this volume has no list for the last run; `crawl show` prints its totals");
-      return showOmissions(io, first, (after) => io.call("crawl-omissions", { id, after }));
+      const status = await io.call("crawl-status", { id });
+      const traps = (status.report?.traps ?? []).filter(({ skipped }) => skipped > 0).map(trapLine);
+      const notes = traps.length === 0 ? [] : [...traps.map(lineText), ...trapStep(status)];
+      return showOmissions(io, first, (after) => io.call("crawl-omissions", { id, after }), notes);
     },
   }),
   "crawl continue": archiveCommand({
     description:
       "Captures the pages again that the last run cut short, with four times their budget, and fetches what a limit " +
-      "left out. Waits for the end. Ctrl-C stops the crawl and keeps what was fetched.",
+      "left out, and then the links that were skipped as traps of tool pages. Waits for the end. Ctrl-C stops the crawl and keeps what was fetched.",
     operands: ["ID"],
     isInterruptible: true,
     run: async ({ id }, io) => {
@@ -201,17 +204,23 @@ function browserExitCode({ report, trouble = "" }: CrawlStatus): number {
   return isStartFailure(trouble) || hasShownNothing ? EXIT_CODES.damaged : EXIT_CODES.ok;
 }
 
+const lineText = ({ text, example, detail }: ReportLine): string =>
+  `${text}${example === undefined ? "" : `, such as ${example}`}${detail === undefined ? "" : ` (${detail})`}`;
+
+const trapStep = (status: CrawlStatus): readonly string[] =>
+  status.isOver && continuesJunk(status)
+    ? [`to fetch the skipped links: archive-node crawl continue ${status.id}`]
+    : [];
+
 function reportOf(status: CrawlStatus): string {
-  const lines = (status.report === undefined ? [] : reportLines(status.report)).map(
-    ({ text, example, detail }) =>
-      `  ${text}${example === undefined ? "" : `, such as ${example}`}${detail === undefined ? "" : ` (${detail})`}`,
-  );
+  const lines = (status.report === undefined ? [] : reportLines(status.report)).map((line) => `  ${lineText(line)}`);
   const { id, isOver, report } = status;
   const steps = [
     ...(!report?.omissions?.some(({ kind }) => kind !== "depth") && cutOffBy(status) === undefined
       ? []
       : [`to list what each page lacks: archive-node crawl omissions ${id}`]),
-    ...(isOver && isCutShort(status) ? [`to continue with a larger budget: archive-node crawl continue ${id}`] : []),
+    ...(isOver && needsBudget(status) ? [`to continue with a larger budget: archive-node crawl continue ${id}`] : []),
+    ...trapStep(status),
   ];
   const seeds = report?.seedsWithoutPage ? seedLines(report.seedsWithoutPage, isOver).map((line) => `  ${line}`) : [];
   return [summaryOf(status), ...seeds, ...lines, ...steps].join("\n");

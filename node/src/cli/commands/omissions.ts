@@ -14,10 +14,12 @@ const UNFETCHED_TEXTS = {
   queued: "not fetched, and left in the queue",
 };
 
+/** @param notes - lines that are printed last */
 export async function showOmissions(
   { show }: ArchiveIo,
   first: Part,
   following: (after: string) => Promise<Part>,
+  notes: readonly string[] = [],
 ): Promise<number> {
   const pages = [...first.pages];
   for (let part = first; part.next !== undefined; pages.push(...part.pages)) part = await following(part.next);
@@ -29,7 +31,7 @@ export async function showOmissions(
       detail: omissionDetail(one, url) || OMISSION_TEXTS[one.kind],
     })),
   ]);
-  const causes = (first.causes ?? []).map(causeText);
+  const causes = [...(first.causes ?? []).map(causeText), notes.map(harmless).join("\n")].filter(Boolean);
   const table =
     rows.length === 0 && causes.length > 0
       ? "no page is incomplete"

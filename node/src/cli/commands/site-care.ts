@@ -1,11 +1,15 @@
 /** The commands of `archive-node site` that show what the last crawl of a site found, such as a move, and act on it. */
 import { SITE_FREQUENCIES } from "../../contract/settings/site-care.ts";
 import { wholeSeconds } from "../../model/whole-seconds.ts";
+import { shellWord } from "../../platform/shell-word.ts";
 import { archiveCommand } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
 import { oneOf } from "../option-values.ts";
 
-type SiteOperation = `site-${"crawl" | "use-browser" | "follow" | "stop" | "accept"}`;
+type SiteOperation = `site-${"use-browser" | "follow" | "stop" | "accept"}`;
+
+const changedText = (sites: readonly string[], done: string): string =>
+  sites.map((address) => `${address}: ${done}`).join("\n") || "nothing changed";
 
 function onSites(operation: SiteOperation, description: string, done: string) {
   return archiveCommand({
@@ -14,7 +18,7 @@ function onSites(operation: SiteOperation, description: string, done: string) {
     options: { "--collection NAME": "Default: `default`." },
     run: async ({ collection = "default", site: sites }, { call, show }) => {
       const result = await call(operation, { collection, sites });
-      return show(result, result.sites.map((address) => `${address}: ${done}`).join("\n") || "nothing changed");
+      return show(result, changedText(result.sites, done));
     },
   });
 }
@@ -29,13 +33,32 @@ export const SITE_CARE_COMMANDS: Commands = {
       const { state, needsPerson, evidence, sinceMs, lastGoodMs, nextCrawlMs } = status;
       const times = Object.entries({ since: sinceMs, "last good": lastGoodMs, "next crawl": nextCrawlMs });
       const lines = times.flatMap(([name, ms]) => (ms === undefined ? [] : `${name}: ${wholeSeconds(new Date(ms))}`));
+      const traps = (status.lastRun?.traps ?? []).map(
+        ({ form, fetched, skipped }) =>
+          `${fetched} × noindex page, copy or login form fetched: ${form} (${skipped} links not followed)`,
+      );
+      const chosen = `${shellWord(address)}${collection === "default" ? "" : ` --collection ${collection}`}`;
+      const step = traps.length > 0 && `to fetch the skipped links: archive-node site crawl ${chosen} --with-traps`;
       return show(
         status,
-        [needsPerson ? `${state}, needs a person` : state, evidence, ...lines].filter(Boolean).join("\n"),
+        [needsPerson ? `${state}, needs a person` : state, evidence, ...traps, step, ...lines]
+          .filter(Boolean)
+          .join("\n"),
       );
     },
   }),
-  "site crawl": onSites("site-crawl", "Crawls sites now, in the background.", "crawl requested"),
+  "site crawl": archiveCommand({
+    description: "Crawls sites now, in the background. Needs a running node.",
+    operands: ["SITE..."],
+    options: {
+      "--collection NAME": "Default: `default`.",
+      "--with-traps": "This run also fetches the tool pages that `site state` lists as skipped.",
+    },
+    run: async ({ collection = "default", site: sites, withTraps }, { call, show }) => {
+      const result = await call("site-crawl", { collection, sites, ...(withTraps && { withTraps }) });
+      return show(result, changedText(result.sites, "crawl requested"));
+    },
+  }),
   "site use-browser": onSites("site-use-browser", "Crawls sites with a browser, now and later.", "crawl requested"),
   "site follow": onSites("site-follow", "Adds the new addresses of moved sites, and stops the old ones.", "saved"),
   "site stop": onSites("site-stop", "Stops crawling sites. Their records and captures stay.", "no longer crawled"),

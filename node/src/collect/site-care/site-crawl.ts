@@ -9,10 +9,11 @@ import { type SiteRecord, startUrlOf } from "../../contract/collections/site-rec
 import { captureOptionsOf } from "../../contract/settings/capture-options.ts";
 import { DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../contract/settings/crawls.ts";
 import { isLimit } from "../../model/crawls/crawl-requests.ts";
-import type { SiteRun } from "../../model/sites/site-history.ts";
+import { MAX_SITE_TRAPS, type SiteRun, type SiteTrap } from "../../model/sites/site-history.ts";
 import type { CrawlSettings } from "../crawl/crawl-service.ts";
 import { firstSeedUrls } from "../crawl/frontier/seed-list.ts";
 import type { StartPage } from "../crawl/frontier/site-findings.ts";
+import type { CrawlReport } from "../crawl/report/crawl-report.ts";
 import type { CrawlProgress } from "../crawl/run/crawl-calls.ts";
 
 /**
@@ -63,7 +64,9 @@ function seedOf(record: SiteRecord): string {
 
 const NO_COUNTS = { pages: 0, failedPages: 0, scriptPages: 0, resources: 0, failedResources: 0, missingResources: 0 };
 
-export function siteRunOf(site: Site, { begunMs, endedMs, state, findings }: CrawlProgress, differs: boolean): SiteRun {
+export function siteRunOf(site: Site, progress: CrawlProgress, differs: boolean): SiteRun {
+  const { begunMs, endedMs, state, findings, report } = progress;
+  const traps = siteTrapsOf(report.traps);
   const withoutStart = { problem: isLimit(state) ? "unreachable" : "redirect-loop" };
   return {
     begunMs,
@@ -72,7 +75,32 @@ export function siteRunOf(site: Site, { begunMs, endedMs, state, findings }: Cra
     ...(differs && { differs }),
     ...(isLimit(state) && { limit: state }),
     ...(findings?.counts ?? NO_COUNTS),
+    ...(traps.length > 0 && { traps }),
   };
+}
+
+/** Sums up the groups of junk by their nameless forms, the largest first. Those beyond the limit are summed up as `*`. */
+export function siteTrapsOf(traps: CrawlReport["traps"]): readonly SiteTrap[] {
+  const sum = (form: string, all: readonly Pick<CrawlReport["traps"][number], "fetched" | "skipped">[]): SiteTrap => ({
+    form,
+    fetched: all.reduce((total, { fetched = 0 }) => total + fetched, 0),
+    skipped: all.reduce((total, { skipped }) => total + skipped, 0),
+  });
+  const junk = traps.filter(({ fetched }) => fetched !== undefined);
+  const byForm = Map.groupBy(junk, ({ place }) => namelessForm(place));
+  const sums = Array.from(byForm, ([form, all]) => sum(form, all)).sort((one, other) => other.skipped - one.skipped);
+  if (sums.length <= MAX_SITE_TRAPS) return sums;
+  return [...sums.slice(0, MAX_SITE_TRAPS - 1), sum("*", sums.slice(MAX_SITE_TRAPS - 1))];
+}
+
+const MAX_FORM_PARTS = 6;
+
+/** Folders, files and values may name a person, and no takedown could erase them from the history. */
+function namelessForm(place: string): string {
+  const [path = "", query] = place.split("?", 2);
+  const segments = "/*".repeat(Math.min(MAX_FORM_PARTS, path.split("/").length - 1));
+  const names = query?.split("&", MAX_FORM_PARTS).map((parameter) => /^[a-z_]{1,16}=/.exec(parameter)?.[0] ?? "");
+  return names === undefined ? segments : `${segments}?${names.map((name) => `${name}*`).join("&")}`;
 }
 
 /** Takes the problem, the HTTP status and any redirect out of the site from the result of its start page. */

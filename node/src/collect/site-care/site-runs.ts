@@ -49,6 +49,7 @@ interface Run {
    * so it stays open and gets a run of its own.
    */
   readonly requestedMs: number | undefined;
+  readonly withTraps: boolean;
   progress?: CrawlProgress | undefined;
   obstacle?: CrawlObstacle | undefined;
 }
@@ -139,8 +140,9 @@ export class SiteRuns {
       await this.#learnEarlierPage(site, sketch, signal);
       const value = siteCrawlSettings(site);
       const definition = await readDefinition({ key: value.name, value, owner: "file" }, undefined);
-      const { round, requestedMs } = this.#parts.services.siteHistories.of(site);
-      this.#runs.set(value.name, { site, definition, round: round + 1, requestedMs });
+      const { round, requestedMs, withTraps: asksForTraps } = this.#parts.services.siteHistories.of(site);
+      const withTraps = requestedMs !== undefined && asksForTraps === true;
+      this.#runs.set(value.name, { site, definition, round: round + 1, requestedMs, withTraps });
     }
     const crawls = [...this.#runs.values()].map(({ definition, round, progress }) => ({
       definition,
@@ -149,8 +151,10 @@ export class SiteRuns {
     const { tasks, obstacles } = await this.#tasks.of(crawls, new Map());
     for (const [name, run] of this.#runs) run.obstacle = obstacles.get(name);
     return tasks.flatMap((task) => {
-      const site = this.#runs.get(task.name)?.site;
-      return site === undefined ? [] : { ...task, site: { host: site.host, ...(site.path && { path: site.path }) } };
+      const run = this.#runs.get(task.name);
+      if (run === undefined) return [];
+      const { site, withTraps } = run;
+      return { ...task, withTraps, site: { host: site.host, ...(site.path && { path: site.path }) } };
     });
   }
 

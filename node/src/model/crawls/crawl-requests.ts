@@ -97,13 +97,16 @@ export function cutOffBy({ state, report }: EndedRun): string | undefined {
   return report?.omissions?.some(({ kind }) => kind === "queue-full") ? "queue-limit" : undefined;
 }
 
-/** Whether continuing a run fetches the links that it skipped as junk. After a limit, it fetches the queue instead. */
-export const continuesJunk = ({ state, report }: EndedRun): boolean =>
-  !isLimit(state) && (report?.traps ?? []).some(({ fetched }) => fetched !== undefined);
+/** Whether continuing a run fetches the links that it skipped as junk. */
+export const continuesJunk = ({ report }: EndedRun): boolean =>
+  (report?.traps ?? []).some(({ fetched }) => fetched !== undefined);
 
-/** Whether a limit of the run or of a host, the budget of a page, or a trap of junk has left something out. */
-export const isCutShort = (run: EndedRun): boolean =>
-  isLimit(run.state) || (run.report?.cutShort ?? 0) + beyondHostLimit(run.report) > 0 || continuesJunk(run);
+/** Whether a limit of the run or of a host, or the budget of a page, has left something out. */
+export const needsBudget = ({ state, report }: EndedRun): boolean =>
+  isLimit(state) || (report?.cutShort ?? 0) + beyondHostLimit(report) > 0;
+
+/** Whether there is anything to continue with. */
+export const isCutShort = (run: EndedRun): boolean => needsBudget(run) || continuesJunk(run);
 
 interface ReportedProblems {
   readonly problems: readonly { readonly kind: string; readonly count: number }[];

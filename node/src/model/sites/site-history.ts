@@ -10,6 +10,17 @@ export type SiteState = (typeof SITE_STATES)[number];
 
 const count = (description: string) => Type.Integer({ minimum: 0, description });
 
+export const MAX_SITE_TRAPS = 5;
+
+const SiteTrapSchema = Type.Object({
+  form: Type.String({
+    description: "Of the addresses: the number of their path segments, and the names of their parameters",
+  }),
+  fetched: count("Marked pages, copies and login forms that were fetched"),
+  skipped: count("Links that were not followed"),
+});
+export type SiteTrap = Static<typeof SiteTrapSchema>;
+
 export const SiteRunSchema = Type.Object({
   begunMs: Type.Number({ description: "Start of the run, epoch milliseconds" }),
   endedMs: Type.Number({ description: "End of the run, epoch milliseconds" }),
@@ -25,6 +36,11 @@ export const SiteRunSchema = Type.Object({
   resources: count("Styles, pictures and other resources of the pages"),
   failedResources: count("Resources on the site's host with a server error or without a response"),
   missingResources: count("Other resources that could not be captured"),
+  traps: Type.Optional(
+    Type.Array(SiteTrapSchema, {
+      description: "Groups of tool pages whose links were skipped. Absent if there were none",
+    }),
+  ),
 });
 export type SiteRun = Static<typeof SiteRunSchema>;
 
@@ -62,6 +78,8 @@ export const SiteHistorySchema = Type.Object({
   detours: Type.Optional(Type.Array(Type.Object({ host: Type.String(), sinceMs: Type.Number() }))),
   /** When a curator asked to crawl the site now. The field is cleared when that crawl has ended. */
   requestedMs: Type.Optional(Type.Number()),
+  /** The requested crawl skips no tool pages. It means nothing without `requestedMs`. */
+  withTraps: Type.Optional(Type.Boolean()),
   /**
    * The trouble that a curator has accepted, so that it needs no more attention, such as `unreachable`. A result of
    * `findingKey`.

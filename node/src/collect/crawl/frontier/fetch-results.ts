@@ -54,11 +54,12 @@ export class FetchResults {
     this.#sessions = new LearntSessions(database, findings);
   }
 
-  /** Whether the results so far show that a URL belongs to a trap; if so, that is reported. */
-  isTrap(target: QueuedTarget): boolean {
+  /** What happens to a URL if the results so far show that it belongs to a trap. A skipped one is reported. */
+  sortOut(target: QueuedTarget): "skipped" | "postponed" | undefined {
+    if (target.isListed === true) return undefined;
     const isEndless = target.level === 0 && this.#findings.isEndless(target.url, target.chain);
-    if (isEndless || this.#copies.isNeedless(target) || this.#sessions.isNeedless(target)) return true;
-    return this.#findings.groups.isNeedless(target);
+    if (isEndless || this.#copies.isNeedless(target) || this.#sessions.isNeedless(target)) return "skipped";
+    return this.#findings.groups.sortOut(target);
   }
 
   settle(result: Settled): void {

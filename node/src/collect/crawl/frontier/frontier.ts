@@ -363,6 +363,11 @@ export class Frontier {
     this.#findings.steps.expect(prefixes);
   }
 
+  /** Whether groups of junk are skipped, or only fetched last. */
+  skipJunk(skips: boolean): void {
+    inTransaction(this.#database, () => this.#findings.groups.setSkipping(skips));
+  }
+
   /** Page problems and crawler traps. */
   report(): CrawlReport {
     const { pages: captured = 0, state = "waiting", seeds = 0 } = this.run ?? {};
@@ -385,9 +390,10 @@ export class Frontier {
     for (;;) {
       const target = this.#first(host, stages);
       if (target === undefined) return undefined;
-      const isTrap = this.#results.isTrap(target);
-      this.#setState(target.id, isTrap ? "absent" : "running");
-      if (isTrap) continue;
+      const sortedOut = this.#results.sortOut(target);
+      if (sortedOut === "skipped") this.#setState(target.id, "absent");
+      if (sortedOut !== undefined) continue;
+      this.#setState(target.id, "running");
       this.#carefulTakes -= 1;
       if (this.#carefulTakes >= 0) this.commits.commitNow();
       return target;

@@ -15,7 +15,10 @@ interface Answer {
   readonly headers?: Readonly<Record<string, string>>;
   readonly links?: readonly string[];
   readonly embedded?: readonly string[];
+  /** Entries of a sitemap. */
+  readonly listed?: readonly string[];
   readonly problem?: Settled["problem"];
+  readonly more?: Partial<Settled>;
 }
 
 const urls = (pattern: string, length: number) =>
@@ -33,11 +36,11 @@ async function setUp(site: (url: string) => Answer, prepare?: (file: string) => 
     frontier,
     asked,
     /** Empties the queue of a host. @returns the number of requests */
-    crawl(host = HOST) {
+    crawl(host = HOST, most = 5_000) {
       let requests = 0;
       for (let target = frontier.take(host); target !== undefined; target = frontier.take(host)) {
         const { url, depth } = target;
-        const { headers = {}, links = [], embedded = [], problem } = site(url);
+        const { headers = {}, links = [], embedded = [], listed = [], problem, more } = site(url);
         asked.push(url);
         const markup = "content-type" in headers ? undefined : new MarkupMarks();
         frontier.settle({
@@ -47,10 +50,13 @@ async function setUp(site: (url: string) => Answer, prepare?: (file: string) => 
           links: [
             ...links.map((link) => ({ ...seedTarget(link), depth: depth + 1 })),
             ...embedded.map((link) => ({ ...seedTarget(link), depth, level: 1 })),
+            ...listed.map((link) => ({ ...seedTarget(link), depth: depth + 1, isListed: true })),
           ],
+          ...more,
           marks: marksOf({ url, headers: Object.entries(headers) }, () => true, markup),
         });
         requests += 1;
+        if (requests === most) break;
       }
       return requests;
     },
@@ -191,4 +197,89 @@ test("a sample that returns to the queue without a request stays a sample", asyn
     return take(host);
   };
   expect(place.crawl()).toBe(1 + 55);
+});
+
+test("after a limit, one continuation fetches the queue and then the traps", async () => {
+  const [tools, posts] = [urls("/tools?of=#", 90), urls("/posts/#", 5)];
+  const links = [...tools.slice(0, 80), ...posts.slice(0, 1), ...tools.slice(80), ...posts.slice(1)];
+  await using place = await setUp((url) =>
+    url === START ? { links } : tools.includes(url) ? { headers: NOINDEX } : {},
+  );
+  expect(place.crawl(HOST, 57)).toBe(57);
+  place.frontier.end("page-limit", 0);
+  expect(place.frontier.report().traps).toMatchObject([{ fetched: 55, skipped: 25 }]);
+  place.frontier.retry(1, "cut-short", 0);
+  expect([place.crawl(), place.frontier.report().traps]).toEqual([39, []]);
+  expect(place.asked.slice(57, 61)).toEqual(posts.slice(1));
+});
+
+test("a truncated page of a trap is fetched again, and counted once", async () => {
+  const tools = urls("/tools?of=#", 120);
+  const cut = tools[49] ?? "";
+  const more = { omissions: [{ kind: "truncated", links: 0 }] } as const;
+  await using place = await setUp((url) =>
+    url === START ? { links: tools } : { headers: NOINDEX, ...(url === cut && { more }) },
+  );
+  place.crawl(HOST, 51);
+  place.frontier.end("byte-limit", 0);
+  place.frontier.retry(1, "cut-short", 0);
+  place.crawl();
+  expect(place.asked.filter((url) => url === cut).length).toBe(2);
+  expect(place.frontier.report().traps).toMatchObject([{ fetched: 57, skipped: 63 }]);
+});
+
+test.each([
+  ["has content", false],
+  ["leads to content", true],
+])("combinations are no trap while one in 50 %s", async (_name, leads) => {
+  const links = Array.from({ length: 120 }, (_, at) =>
+    `https://${HOST}/${"x".repeat(at + 1)}/?a=1&b=2`.replace("/?", "/y?"),
+  );
+  await using place = await setUp((url) => {
+    if (url === START) return { headers: { "x-robots-tag": "nofollow" }, links };
+    const at = links.indexOf(url);
+    if (at < 0 || (at % 40 === 39 && !leads)) return {};
+    return { headers: NOINDEX, links: at % 40 === 39 ? urls(`/post-${at}`, 1) : [] };
+  });
+  place.crawl();
+  expect(place.frontier.report().traps).toEqual([]);
+});
+
+test.each([
+  ["the next", 1],
+  ["the next three", 3],
+])("a chain of lists that link to %s reaches old posts behind 80 known ones", async (_name, ahead) => {
+  const [lists, posts] = [urls("/page/#", 100), urls("/posts/#", 100)];
+  await using place = await setUp((url) => {
+    if (url === START) return { links: [...posts.slice(0, 80), ...lists.slice(0, 1)] };
+    const at = lists.indexOf(url);
+    const links = [START, ...posts.slice(at, at + 1), ...lists.slice(Math.max(0, at - 1), at + 1 + ahead)];
+    return at < 0 ? {} : { headers: NOINDEX, links };
+  });
+  expect([place.crawl(), place.frontier.report().traps]).toEqual([201, []]);
+});
+
+test("a chain of lists ends if they all name the same posts", async () => {
+  const [lists, posts] = [urls("/page/#", 500), urls("/posts/#", 10)];
+  await using place = await setUp((url) => {
+    if (url === START) return { links: [...posts, ...lists.slice(0, 1)] };
+    const at = lists.indexOf(url);
+    return at < 0 ? {} : { headers: NOINDEX, links: [...posts, ...lists.slice(at + 1, at + 2)] };
+  });
+  expect(place.crawl()).toBe(11 + 52);
+});
+
+test.each(["before", "after"])("an endless series keeps the entries of a sitemap that is read %s it", async (when) => {
+  const days = urls("/calendar?year=2020&month=#", 200);
+  const map = `${START}map`;
+  await using place = await setUp((url) => {
+    if (url === START) return { links: days.slice(0, 2) };
+    if (url === map) return { listed: days };
+    return { links: url === days[1] ? days : [], more: { fingerprint: "calendar" } };
+  });
+  place.crawl(HOST, when === "before" ? 3 : undefined);
+  expect(place.asked.length).toBeLessThan(150);
+  place.frontier.add([seedTarget(map)]);
+  place.crawl();
+  expect(days.filter((day) => !place.asked.includes(day))).toEqual([]);
 });

@@ -6,7 +6,6 @@
 import type { DatabaseSync } from "node:sqlite";
 import { withoutSession } from "../../../archive/captures/session-ids.ts";
 import { prepared } from "../../../archive/storage/database.ts";
-import { isLimit } from "../../../model/crawls/crawl-requests.ts";
 import type { PageMarks } from "../links/page-marks.ts";
 import { formsOf } from "../report/address-forms.ts";
 import type { TrapKind } from "../report/crawl-report.ts";
@@ -24,6 +23,10 @@ const TRAIT_TRIES = 3;
 const MAX_TRIED_STEPS = 2;
 /** How many junk pages and redirects in a row get the credit for the content that they led to. */
 const MAX_CREDITED = 3;
+/** How many links of its own form a list keeps out of the traps. */
+const NEXT_LISTS = 2;
+/** Values of the column `listed`: which traps must not skip a URL. */
+const SPARED_BY = { all: 1, groups: 2 } as const;
 
 interface TrapRecords {
   recordTrap(kind: TrapKind, place: string, example: string, skipped: number): void;
@@ -38,8 +41,7 @@ interface Group {
 }
 
 const UNKNOWN: Group = { run: 0, content: 0, has_led: 0, is_released: 0 };
-const isTrap = ({ run, content, is_released }: Group): boolean =>
-  is_released === 0 && run >= LONGEST_RUN * (1 + content);
+const isTrap = ({ run, content }: Group): boolean => run >= LONGEST_RUN * (1 + content);
 const isStart = ({ depth, level, origin }: Target): boolean => depth === 0 && level === 0 && origin === undefined;
 const isMarked = ({ isNoindex, original }: PageMarks): boolean => isNoindex || original !== undefined;
 /** Marked files are included, since many sites keep all their documents out of search engines. */
@@ -49,6 +51,7 @@ export class MarkedGroups {
   readonly #database: DatabaseSync;
   readonly #findings: TrapRecords;
   readonly #returnedHosts = new Set<string>();
+  #skips = true;
 
   constructor(database: DatabaseSync, findings: TrapRecords) {
     this.#database = database;
@@ -64,7 +67,7 @@ export class MarkedGroups {
     const verdict = isStart(target) ? undefined : this.#judge(settled, marks, isCopy);
     if (verdict === "junk") this.#countJunk(target);
     if (verdict === "content" || verdict === "data") this.#countContent(target);
-    if (verdict === "content" || verdict === "only-copy") this.#credit(target.id);
+    if (verdict === "content" || verdict === "only-copy") this.#credit(target);
     const isMarkedPage = marks.kind === "page" && isMarked(marks);
     const via = verdict === "junk" ? target.id : undefined;
     const hinted = (link: Target): Target => {
@@ -72,49 +75,76 @@ export class MarkedGroups {
       const isNofollow = marks.isNofollow || marks.nofollowLinks.has(link.url);
       return { ...link, via, hint: isNofollow ? HINTS.nofollow : isMarkedPage ? HINTS.ofMarkedPage : HINTS.ordinary };
     };
-    return { ...settled, links: settled.links.map(hinted) };
+    const links = settled.links.map(hinted);
+    const next = verdict === "junk" && !isCopy ? this.#nextLists(target, links) : [];
+    return { ...settled, links: links.map((link) => (next.includes(link) ? { ...link, isListed: true } : link)) };
   }
 
-  /** Whether a URL belongs to a trap and is no sample of it; if so, that is reported. */
-  isNeedless({ id, url, level, depth, hops, attempts, repeats, origin, isListed }: QueuedTarget): boolean {
-    if (level > 0 || depth === 0 || origin !== undefined || isListed === true || hops + attempts + repeats > 0) {
-      return false;
-    }
+  /**
+   * A URL of a trap is `skipped` unless it is a sample, and that is reported. If the trap is crawled after all, the URL is
+   * `postponed`: it stays in the queue, among the `nofollow` links.
+   */
+  sortOut({
+    id,
+    url,
+    level,
+    depth,
+    hops,
+    attempts,
+    repeats,
+    origin,
+  }: QueuedTarget): "skipped" | "postponed" | undefined {
+    if (level > 0 || depth === 0 || origin !== undefined || hops + attempts + repeats > 0) return undefined;
     const trap = this.#trapOf(id, url);
-    if (trap === undefined) return false;
+    if (trap === undefined || this.#sql("SELECT 1 FROM urls WHERE id = ? AND listed").get(id)) return undefined;
     const { form, place } = trap;
+    if (!this.#skips || this.#group(place).is_released === 1) {
+      const postpone = `UPDATE urls SET hint = ${HINTS.nofollow} WHERE id = ? AND hint < ${HINTS.nofollow}`;
+      return this.#sql(postpone).run(id).changes > 0 ? "postponed" : undefined;
+    }
     const row = this.#sql("UPDATE url_groups SET met = met + 1 WHERE form = ? RETURNING met").get(place);
     // Samples become rarer, or their own links would keep the crawl going.
     if (Number.isInteger(Math.log2(Number(row?.["met"])))) {
       // It may return to the queue without a request, as at a pause.
-      this.#sql("UPDATE urls SET listed = 1 WHERE id = ?").run(id);
-      return false;
+      this.#sql(`UPDATE urls SET listed = ${SPARED_BY.groups} WHERE id = ?`).run(id);
+      return undefined;
     }
     this.#sql("INSERT OR REPLACE INTO skipped_urls VALUES (:id, :form, :place)").run({ id, form, place });
     this.#findings.recordTrap("endless-series", place, url, 1);
-    return true;
+    return "skipped";
   }
 
   /**
    * Moves a known URL up if this link to it is better than the earlier ones. A skipped one is then judged again.
-   * No trap skips what a sitemap lists, a page embeds, or a seed names.
+   * No trap skips what a sitemap lists or a seed names, and no group skips what a page embeds.
    */
   foundAgain(key: string, { hint = HINTS.ordinary, via, isListed, level, depth, origin }: Target): void {
-    const isNeeded = isListed === true || level > 0 || (depth === 0 && origin !== "sitemap");
+    const isNamed = level === 0 && (isListed === true || (depth === 0 && origin !== "sitemap"));
+    const listed = isNamed ? SPARED_BY.all : level > 0 ? SPARED_BY.groups : null;
     const row = this.#sql(
-      `UPDATE urls SET hint = iif(hint = ${HINTS.download}, hint, min(hint, :hint)), via = :via, listed = coalesce(:listed, listed)
+      `UPDATE urls SET hint = iif(hint = ${HINTS.download}, hint, min(hint, :hint)), via = :via,
+       listed = coalesce(min(:listed, listed), :listed, listed)
        WHERE key = :key AND level = 0 AND state IN ('waiting', 'held', 'absent')
-       AND (hint > :hint AND hint <> ${HINTS.download} OR :listed AND listed IS NULL) RETURNING id, state`,
-    ).get({ key, hint, via: via ?? null, listed: isNeeded ? 1 : null });
-    if (row?.["state"] === "absent") this.#requeue("id = ?", Number(row["id"]));
+       AND (hint > :hint AND hint <> ${HINTS.download} OR :listed < listed OR :listed AND listed IS NULL) RETURNING id, state`,
+    ).get({ key, hint, via: via ?? null, listed });
+    if (row?.["state"] !== "absent") return;
+    this.#requeue("id = ?", Number(row["id"]));
+    if (isNamed) this.#returnToQueue(Number(row["id"]));
   }
 
-  /** Crawls the traps after all. A run that a limit has ended has better things to continue with. */
+  /** Without skipping, all traps are only fetched last. The caller provides the transaction. */
+  setSkipping(skips: boolean): void {
+    this.#skips = skips;
+    if (!skips) this.release();
+  }
+
+  /** Crawls the reported traps after all, behind what a limit has left in the queue. */
   release(): void {
-    if (isLimit(String(this.#sql("SELECT state FROM run").get()?.["state"]))) return;
     this.#sql("UPDATE url_groups SET is_released = 1 WHERE form IN (SELECT place FROM skipped_urls)").run();
     // Like the entries of sitemaps, they then fall into no other trap.
-    this.#sql("UPDATE urls SET listed = 1 WHERE id IN (SELECT id FROM skipped_urls)").run();
+    this.#sql(
+      `UPDATE urls SET listed = ${SPARED_BY.all}, hint = max(hint, ${HINTS.nofollow}) WHERE id IN (SELECT id FROM skipped_urls)`,
+    ).run();
     this.#requeue("id > ?", 0);
   }
 
@@ -134,6 +164,24 @@ export class MarkedGroups {
     if (isJunk) this.#countJunk(target);
     const via = isJunk ? target.id : link.via;
     return { ...settled, redirect: redirect && { ...redirect, target: { ...next, hint, via } } };
+  }
+
+  /**
+   * A chain of lists cannot be sampled, because a skipped list has no successor. So it is followed for as long as each list
+   * names a page with content that no earlier one of its form has named. The number of such pages bounds the chain.
+   */
+  #nextLists({ url }: Target, links: readonly Target[]): readonly Target[] {
+    const followed = links.filter(({ hint, origin }) => hint !== undefined && hint < HINTS.nofollow && !origin);
+    const { form } = formsOf(url);
+    const settled = this.#sql("SELECT 1 FROM urls WHERE key = ? AND (listed OR state NOT IN ('waiting', 'absent'))");
+    const next = followed.filter((link) => !settled.get(withoutSession(link.url)) && formsOf(link.url).form === form);
+    if (next.length === 0) return [];
+    const name = this.#sql(
+      `INSERT OR IGNORE INTO named_pages SELECT :form, id FROM urls
+       WHERE key = :key AND status = 200 AND level = 0 AND id NOT IN (SELECT id FROM junk_urls)`,
+    );
+    const named = followed.filter((link) => name.run({ form, key: withoutSession(link.url) }).changes > 0);
+    return named.length > 0 ? next.slice(0, NEXT_LISTS) : [];
   }
 
   /** Faulty templates name the start page everywhere. */
@@ -186,7 +234,9 @@ export class MarkedGroups {
     return isTried ? undefined : { form, place: combinations };
   }
 
+  /** A page that is fetched again counts once. */
   #countJunk({ id, url }: QueuedTarget): void {
+    if (this.#sql("INSERT OR IGNORE INTO junk_urls VALUES (?)").run(id).changes === 0) return;
     const { form, ending, combinations, traits } = formsOf(url);
     const isCombination = combinations !== undefined && this.#linkTo(id).hint === HINTS.nofollow;
     const count = this.#sql(
@@ -212,16 +262,25 @@ export class MarkedGroups {
   }
 
   /** The groups of the junk that led to new content start anew. */
-  #credit(id: number): void {
+  #credit({ id, url: own }: QueuedTarget): void {
+    this.#restartCombinations(id, own);
     for (const via of this.#junkBefore(id, MAX_CREDITED)) {
       const url = this.#sql("SELECT coalesce(url, key) AS url FROM urls WHERE id = ?").get(via)?.["url"];
       if (url === undefined) return;
+      this.#restartCombinations(via, String(url));
       const { form, ending } = formsOf(String(url));
       for (const group of ending === undefined ? [form] : [form, ending]) {
         this.#sql("UPDATE url_groups SET run = 0, met = 0, has_led = 1 WHERE form = ?").run(group);
         this.#requeue("form = ?", group);
       }
     }
+  }
+
+  /** Once the combinations are a trap, their forms recover one by one: all together would have no end. */
+  #restartCombinations(id: number, url: string): void {
+    const combinations = this.#linkTo(id).hint === HINTS.nofollow ? formsOf(url).combinations : undefined;
+    if (combinations === undefined) return;
+    this.#sql(`UPDATE url_groups SET run = 0 WHERE form = ? AND run < ${LONGEST_RUN}`).run(combinations);
   }
 
   /** Ids of the junk pages that led to a URL, the nearest first. */
@@ -239,10 +298,17 @@ export class MarkedGroups {
   /** @param where - SQL condition on `skipped_urls`, with one parameter */
   #requeue(where: string, value: string | number): void {
     for (const { id, place } of this.#sql(`DELETE FROM skipped_urls WHERE ${where} RETURNING id, place`).all(value)) {
-      const requeue = this.#sql("UPDATE urls SET state = 'waiting' WHERE id = ? AND state = 'absent' RETURNING host");
-      for (const { host } of requeue.all(Number(id))) this.#returnedHosts.add(String(host));
+      this.#returnToQueue(Number(id));
       this.#findings.takeBackSkipped("endless-series", String(place));
     }
+  }
+
+  /** Not a guessed sitemap that has turned out to be absent. */
+  #returnToQueue(id: number): void {
+    const requeue = this.#sql(
+      "UPDATE urls SET state = 'waiting' WHERE id = ? AND state = 'absent' AND origin IS NOT 'sitemap' RETURNING host",
+    );
+    for (const { host } of requeue.all(id)) this.#returnedHosts.add(String(host));
   }
 
   #linkTo(id: number): Pick<Target, "hint" | "via"> {

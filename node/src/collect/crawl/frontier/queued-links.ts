@@ -146,8 +146,8 @@ export class QueuedLinks {
     prepared(this.#database, `${DETACH} AND site <> :site`).run({ key: withoutSession(url), site });
   }
 
-  #isWanted({ url, level, origin }: Target, chain: number): boolean {
-    if (level === 0 && this.#findings.isEndless(url, chain)) return false;
+  #isWanted({ url, level, origin, isListed }: Target, chain: number): boolean {
+    if (level === 0 && isListed !== true && this.#findings.isEndless(url, chain)) return false;
     const captured = "SELECT 1 FROM entries WHERE key = ?";
     return origin !== "entry" || prepared(this.#database, captured).get(withoutSession(url)) === undefined;
   }

@@ -45,7 +45,7 @@ export interface Target {
    * `unused`: an icon or a font that a browser did not need for its page. `iiif`: a IIIF document declares it.
    */
   readonly origin?: "sitemap" | "entry" | "linked" | "unused" | "iiif" | undefined;
-  /** A sitemap that robots.txt or an index names, so it should exist. For a page: no group of junk may skip it. */
+  /** A sitemap that robots.txt or an index names, so it should exist. For a page: no trap may skip it. */
   readonly isListed?: boolean | undefined;
   /** Only while it is added to the queue, like `via`. */
   readonly hint?: (typeof HINTS)[keyof typeof HINTS] | undefined;

@@ -10,6 +10,7 @@ const LINK_CHARS = 200;
 export class LinkSet {
   readonly #maxLinks: number;
   readonly #maxChars: number;
+  readonly #isSitemap: boolean;
   readonly #links = new Set<string>();
   #chars = 0;
   #surplus = 0;
@@ -18,7 +19,9 @@ export class LinkSet {
   /** The first link that was left out because parts of its path repeat. */
   repeating: string | undefined;
 
-  constructor(maxLinks: number = MAX_LINKS, maxChars: number = maxLinks * LINK_CHARS) {
+  /** @param isSitemap - its absolute URLs are kept even if parts of their paths repeat */
+  constructor(maxLinks: number = MAX_LINKS, maxChars: number = maxLinks * LINK_CHARS, isSitemap = false) {
+    this.#isSitemap = isSitemap;
     this.#maxChars = maxChars;
     this.#maxLinks = maxLinks;
   }
@@ -44,7 +47,7 @@ export class LinkSet {
 
   /** The URL of a link, which is not added. One that a limit refuses counts as left out. */
   resolve(link: string, base: string): string | undefined {
-    const url = crawlableUrl(link, base);
+    const url = crawlableUrl(link, base, this.#isSitemap && URL.canParse(link));
     if (url !== undefined) return url;
     if (isTooLong(link, base)) this.#tooLong += 1;
     this.repeating ??= repeatingUrl(link, base);

@@ -28,6 +28,12 @@ test("a sitemap may be a text with a URL in each line", async () => {
   expect(await read(`\uFEFF${urls.join("\r\n")}\n\n`)).toMatchObject({ kind: "sitemap", pages: urls });
 });
 
+test("a sitemap keeps an address whose path repeats, unless it is relative", async () => {
+  const repeating = "https://example.org/0/0/0/0/0/0/0/0/page";
+  const entries = [repeating, "a/b/a/b/a/b/a/b/a/b/"].map((url) => `<url><loc>${url}</loc></url>`);
+  expect((await read(`<urlset>${entries.join("")}</urlset>`)).pages).toEqual([repeating]);
+});
+
 test("an index names sitemaps", async () => {
   const text =
     "<sitemapindex><sitemap><loc>/one.xml.gz</loc></sitemap><sitemap><loc>/two.xml</loc></sitemap></sitemapindex>";

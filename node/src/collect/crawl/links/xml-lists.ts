@@ -38,10 +38,10 @@ export async function readPageList(
   const list = await listTextOf(body, hints);
   if (list === undefined) return { kind: undefined, pages: [], sitemaps: [], omissions: [] };
   const { format, text } = list;
-  const pages = new LinkSet(MAX_URLS, MAX_CHARS);
+  const isSitemap = format === "lines" || /^<(?:[\w.-]+:)?(?:urlset|sitemapindex)/i.test(text);
+  const pages = new LinkSet(MAX_URLS, MAX_CHARS, isSitemap);
   const sitemaps = new LinkSet(MAX_SITEMAPS);
   const isRead = READERS[format](text, url, { pages, sitemaps });
-  const isSitemap = format === "lines" || /^<(?:[\w.-]+:)?(?:urlset|sitemapindex)/i.test(text);
   return {
     kind: isSitemap ? "sitemap" : "feed",
     pages: pages.list,

@@ -157,7 +157,7 @@ export const CrawlReportSchema = Type.Object({
           minimum: 0,
           description:
             "Only for a group of addresses without content: how many marked pages, copies and login forms it has " +
-            "yielded. Continuing the finished crawl fetches the skipped links.",
+            "yielded. Continuing the crawl fetches the skipped links.",
         }),
       ),
     }),
@@ -249,12 +249,12 @@ export function reportLines({ problems, traps, omissions = [] }: CrawlReport): r
   ];
 }
 
-function trapLine({ kind, place, example, skipped, fetched }: CrawlReport["traps"][number]): ReportLine {
+export function trapLine({ kind, place, example, skipped, fetched }: CrawlReport["traps"][number]): ReportLine {
   const detail = skipped === 0 ? undefined : `${skipped} links not followed in all`;
   if (fetched === undefined) return { text: `${TRAP_TEXTS[kind]}: ${place}`, example, detail };
   return {
-    text: `${fetched} × noindex page, copy or login form: ${place}`,
+    text: `${fetched} × noindex page, copy or login form fetched: ${place}`,
     example,
-    detail: `${detail}; to fetch them, continue the crawl when it has finished`,
+    detail,
   };
 }

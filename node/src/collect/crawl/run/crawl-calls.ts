@@ -84,6 +84,8 @@ export interface CrawlTask extends Omit<CrawlConfig, "campaign"> {
   readonly campaign?: { readonly id: string; readonly name: string; readonly run: string };
   /** Present for the run of a site's record. The site replaces `scope`, so no redirect widens the crawl. */
   readonly site?: Site;
+  /** Groups of junk are fetched last, instead of being skipped. */
+  readonly withTraps?: boolean;
   /** In a shared crawl, the sites to start now. In a campaign, all that it works on. */
   readonly orders?: readonly SiteTask[];
   /** The last one that was requested for this run. */

@@ -234,6 +234,8 @@ export class Crawler {
     // The pages of a prefix may be the share of another archive.
     if ((config.share ?? config.campaign) === undefined)
       frontier.expectSteps(config.steps?.map(({ url }) => url) ?? []);
+    // The results of a campaign name no traps, so a site with a wrong one would look complete.
+    frontier.skipJunk(config.campaign === undefined && config.withTraps !== true);
     const run = new CrawlRun(config, {
       folder,
       frontier,

@@ -16,13 +16,17 @@ const MAX_REPETITIONS = 3;
 /**
  * The URL in the form in which a crawl remembers it, without fragment.
  *
+ * @param mayRepeat - parts of its path may repeat
  * @returns `undefined` when it is not a web URL, or looks like one of an endless series
  */
-export function crawlableUrl(link: string, base?: string): string | undefined {
+export function crawlableUrl(link: string, base?: string, mayRepeat = false): string | undefined {
   const url = URL.parse(link, base);
   if (url === null || !/^https?:$/.test(url.protocol) || url.username !== "" || url.password !== "") return undefined;
   url.hash = "";
-  return url.href.length > MAX_URL_CHARS || isEndless(url.pathname) ? undefined : url.href;
+  const isRefused = mayRepeat
+    ? isTooLong(url.href, url.href)
+    : url.href.length > MAX_URL_CHARS || isEndless(url.pathname);
+  return isRefused ? undefined : url.href;
 }
 
 /** The URL of a link that `crawlableUrl` refuses because parts of its path repeat. */

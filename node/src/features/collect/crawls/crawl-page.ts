@@ -9,6 +9,7 @@ import {
   isCutShort,
   isLimit,
   isSinglePage,
+  needsBudget,
   retriedCount,
 } from "../../../model/crawls/crawl-requests.ts";
 import { omissionDetail } from "../../../model/crawls/omission-detail.ts";
@@ -114,8 +115,9 @@ function controls({ crawl, mayRun, formToken }: CrawlPage, language: Language): 
 function retries({ crawl, mayRun, formToken }: CrawlPage, language: Language): Html | undefined {
   const t = CRAWL_TEXTS[language].results;
   const [failures, plain] = [retriedCount(crawl.report, "failures"), retriedCount(crawl.report, "browser")];
+  const withJunk = needsBudget(crawl) ? t.continueWithSkipped : t.fetchSkipped;
   const offered = [
-    { action: "continue", text: t.continue, isOffered: isCutShort(crawl) },
+    { action: "continue", text: continuesJunk(crawl) ? withJunk : t.continue, isOffered: isCutShort(crawl) },
     { action: "retry", text: t.retry(failures), isOffered: failures > 0 },
     {
       action: "retry-in-browser",

@@ -252,7 +252,11 @@ export const CRAWL_OPERATIONS = {
       changed("repeat-crawl", crawl, onlyChanges === true ? "only changes" : undefined),
     http: `POST ${PATH}/:id/repeat`,
   }),
-  "crawl-continue": command("continue", "continue-crawl", "Capture what the last run cut short, with a larger budget"),
+  "crawl-continue": command(
+    "continue",
+    "continue-crawl",
+    "Capture what the last run cut short, with a larger budget, and the links of its traps",
+  ),
   "crawl-retry": command("retry", "retry-crawl", "Fetch the URLs again that failed in the last run"),
   "crawl-retry-in-browser": command(
     "retry-in-browser",

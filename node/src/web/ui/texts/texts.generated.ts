@@ -1733,6 +1733,8 @@ export interface Texts {
       readonly otherHost: string;
       readonly cutShort: string;
       readonly continue: string;
+      readonly continueWithSkipped: string;
+      readonly fetchSkipped: string;
       readonly continuesPages: (pages: number) => string;
       readonly continuesJunk: string;
       readonly continuesHosts: string;
@@ -3879,6 +3881,7 @@ export interface Texts {
     readonly dublinCore: string;
     readonly report: string;
     readonly crawlNow: string;
+    readonly crawlWithTraps: string;
     readonly remove: string;
     readonly onlyAddresses: Html;
     readonly columns: {

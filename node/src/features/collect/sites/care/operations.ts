@@ -44,6 +44,7 @@ type Records = readonly SiteRecord[];
 interface Selection {
   readonly collection: string;
   readonly records: Records;
+  readonly withTraps?: boolean | undefined;
 }
 
 interface SiteAction {
@@ -62,21 +63,28 @@ interface SiteAction {
 
 const addresses = (description: string) => Type.Array(Type.String(), { description });
 
+const SELECTED = {
+  collection: TypedName,
+  sites: Type.Array(Type.String(SITE_URL), { minItems: 1, maxItems: MAX_SITES, description: "Their addresses" }),
+};
+const CrawlRequest = Type.Object({
+  ...SELECTED,
+  withTraps: Type.Optional(Type.Boolean({ description: "This run also fetches the tool pages that runs skip" })),
+});
+
 function onSites({ name, summary, description, loggedAs: action, run }: SiteAction) {
   return operation({
     summary,
     description,
-    input: Type.Object({
-      collection: TypedName,
-      sites: Type.Array(Type.String(SITE_URL), { minItems: 1, maxItems: MAX_SITES, description: "Their addresses" }),
-    }),
+    // Only a crawl takes the optional field.
+    input: (name === "crawl" ? CrawlRequest : Type.Object(SELECTED)) as typeof CrawlRequest,
     output: Type.Object({ sites: addresses("The addresses of the sites that were changed or added") }),
     ...contributorOf("collection"),
     maxInputBytes: 8 * 1024 ** 2,
-    run: async (needs, { collection, sites }, call) => {
+    run: async (needs, { collection, sites, withTraps }, call) => {
       const found = sites.map((address, at) => recordAt(needs, collection, address, `/sites/${at}`));
       const records = [...new Map(found.map((record) => [record.address, record])).values()];
-      const changed = await run(needs, { collection, records }, call);
+      const changed = await run(needs, { collection, records, withTraps }, call);
       return { sites: [...new Set(changed.map(({ address }) => address))] };
     },
     audit: ({ collection }, { sites: [first, ...more] }) =>
@@ -105,10 +113,14 @@ async function save(
 
 const onAll = (records: Records, set: SitePatch): readonly SiteChange[] => records.map((site) => ({ site, set }));
 
-async function requestRuns(needs: Needs, { collection, records }: Selection, call: Call): Promise<Records> {
+async function requestRuns(needs: Needs, { collection, records, withTraps }: Selection, call: Call): Promise<Records> {
   if (!needs.siteRuns.crawlsInto(collection)) throw new CrawlError("COLLECTION_UNKNOWN", { collection });
   if (records.some(needsAdministrator)) requireRole(call.caller, "administrator");
-  return needs.siteHistories.update(records, (history) => ({ ...history, requestedMs: Date.now() }), call.author);
+  return needs.siteHistories.update(
+    records,
+    (history) => ({ ...history, requestedMs: Date.now(), withTraps }),
+    call.author,
+  );
 }
 
 const isCrawled = (histories: Needs["siteHistories"], record: SiteRecord | undefined): boolean =>

@@ -78,11 +78,19 @@ function stateSection(page: SiteForm, status: SiteStatus, language: Language): H
   const copy = `${packagePath(collection)}?${new URLSearchParams({ site: record.address }).toString()}`;
   const isInDoubt = status.state === "replaced" || status.state === "incomplete";
   const buttons = html`${remediesFor(site, page).map((remedy) => remedyButton(remedy, site, page, language))}
-<button class="minor" name="do" value="crawl">${t.crawlNow}</button><button class="minor danger" formaction="${REMOVE_PATH}${REVIEW}">${t.remove}</button>`;
-  return html`<section aria-label="${t.columns.state}">${stateWithEvidence(site, page, language)}
+<button class="minor" name="do" value="crawl">${t.crawlNow}</button>${status.lastRun?.traps && html`<button class="minor" name="do" value="traps">${t.crawlWithTraps}</button>`}<button class="minor danger" formaction="${REMOVE_PATH}${REVIEW}">${t.remove}</button>`;
+  return html`<section aria-label="${t.columns.state}">${stateWithEvidence(site, page, language)}${trapLines(status, language)}
 <p class="actions">${capture(t.columns["last-good"], status.lastGoodMs)}${capture(t.form.lastCapture, isInDoubt ? status.lastRun?.begunMs : undefined)}
 ${status.lastRun && html`<a href="${calendarPath(collection, url)}">${t.form.allDates}</a>`}<a href="${url}" rel="noreferrer">${t.form.live}</a>${targetLink(status, language)}${status.lastGoodMs ? html`<a href="${copy}">${SITE_TEXTS[language].site.downloadFile}</a>` : undefined}</p>
 ${siteActions(record.address, page, buttons)}</section>`;
+}
+
+function trapLines({ lastRun }: SiteStatus, language: Language): readonly Html[] {
+  const t = CRAWL_TEXTS[language];
+  return (lastRun?.traps ?? []).map(
+    ({ form, fetched, skipped }) =>
+      html`<p class="facts site-evidence">${t.junk(fetched)}: <code>${form}</code> (${t.notFollowed(skipped)})</p>`,
+  );
 }
 
 function limited(name: Exclude<keyof typeof SITE_LIMITS, "subject" | "subjects">, language: Language, hint?: Part) {

@@ -73,7 +73,7 @@ const Selection = Type.Object({
   sites: Type.Optional(Type.String()),
   all: Type.Optional(Type.Boolean()),
 });
-const Action = Type.Enum([...SITE_ACTIONS, ...SITE_FREQUENCIES, ...SHOWN]);
+const Action = Type.Enum([...SITE_ACTIONS, "traps", ...SITE_FREQUENCIES, ...SHOWN]);
 const Change = Type.Object({ ...Selection.properties, do: Action, confirmed: Type.Optional(Type.Boolean()) });
 /**
  * The form that edits one site. This schema does not limit the length of the edited texts. The operation that saves them does,
@@ -111,7 +111,7 @@ const backTo = (form: Static<typeof View>, done?: number, action?: Static<typeof
     ...viewOf(form),
     page: form.page,
     done,
-    after: SITE_ACTIONS.find((one) => one === action),
+    after: action === "traps" ? "crawl" : SITE_ACTIONS.find((one) => one === action),
   });
 
 /**
@@ -274,6 +274,8 @@ async function changeSites(
   selection: { readonly collection: string; readonly sites: readonly string[] },
 ): Promise<number> {
   if (action === "crawl") return (await call(options, request, "site-crawl", selection)).sites.length;
+  if (action === "traps")
+    return (await call(options, request, "site-crawl", { ...selection, withTraps: true })).sites.length;
   if (action === "browser") return (await call(options, request, "site-use-browser", selection)).sites.length;
   if (action === "follow") return (await call(options, request, "site-follow", selection)).sites.length;
   if (action === "accept") return (await call(options, request, "site-accept", selection)).sites.length;
