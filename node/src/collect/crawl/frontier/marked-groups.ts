@@ -33,6 +33,8 @@ interface TrapRecords {
   takeBackSkipped(kind: TrapKind, place: string): void;
 }
 
+type Verdict = ReturnType<typeof verdictOf> | "only-copy";
+
 interface Group {
   readonly run: number;
   readonly content: number;
@@ -65,9 +67,7 @@ export class MarkedGroups {
     if (settled.marks === undefined || target.level > 0 || target.origin === "linked") return settled;
     const marks = this.#heeded(settled, this.#withoutFaultyCanonical(target, settled.marks));
     const verdict = isStart(target) ? undefined : this.#judge(settled, marks, isCopy);
-    if (verdict === "junk") this.#countJunk(target);
-    if (verdict === "content" || verdict === "data") this.#countContent(target);
-    if (verdict === "content" || verdict === "only-copy") this.#credit(target);
+    this.#count(target, verdict);
     const isMarkedPage = marks.kind === "page" && isMarked(marks);
     const via = verdict === "junk" ? target.id : undefined;
     const hinted = (link: Target): Target => {
@@ -76,8 +76,7 @@ export class MarkedGroups {
       return { ...link, via, hint: isNofollow ? HINTS.nofollow : isMarkedPage ? HINTS.ofMarkedPage : HINTS.ordinary };
     };
     const links = settled.links.map(hinted);
-    const next = verdict === "junk" && !isCopy ? this.#nextLists(target, links) : [];
-    return { ...settled, links: links.map((link) => (next.includes(link) ? { ...link, isListed: true } : link)) };
+    return { ...settled, links: via === undefined || isCopy ? links : this.#withNextLists(target, links) };
   }
 
   /**
@@ -170,18 +169,19 @@ export class MarkedGroups {
    * A chain of lists cannot be sampled, because a skipped list has no successor. So it is followed for as long as each list
    * names a page with content that no earlier one of its form has named. The number of such pages bounds the chain.
    */
-  #nextLists({ url }: Target, links: readonly Target[]): readonly Target[] {
+  #withNextLists({ url }: Target, links: readonly Target[]): readonly Target[] {
     const followed = links.filter(({ hint, origin }) => hint !== undefined && hint < HINTS.nofollow && !origin);
     const { form } = formsOf(url);
     const settled = this.#sql("SELECT 1 FROM urls WHERE key = ? AND (listed OR state NOT IN ('waiting', 'absent'))");
     const next = followed.filter((link) => !settled.get(withoutSession(link.url)) && formsOf(link.url).form === form);
-    if (next.length === 0) return [];
+    if (next.length === 0) return links;
     const name = this.#sql(
       `INSERT OR IGNORE INTO named_pages SELECT :form, id FROM urls
        WHERE key = :key AND status = 200 AND level = 0 AND id NOT IN (SELECT id FROM junk_urls)`,
     );
     const named = followed.filter((link) => name.run({ form, key: withoutSession(link.url) }).changes > 0);
-    return named.length > 0 ? next.slice(0, NEXT_LISTS) : [];
+    const spared = next.slice(0, named.length > 0 ? NEXT_LISTS : 0);
+    return links.map((link) => (spared.includes(link) ? { ...link, isListed: true } : link));
   }
 
   /** Faulty templates name the start page everywhere. */
@@ -192,7 +192,7 @@ export class MarkedGroups {
     return isOfStart ? { ...marks, original: undefined } : marks;
   }
 
-  #judge(settled: Settled, marks: PageMarks, isCopy: boolean): ReturnType<typeof verdictOf> | "only-copy" {
+  #judge(settled: Settled, marks: PageMarks, isCopy: boolean): Verdict {
     const own = verdictOf(settled, marks, isCopy);
     if (own === "junk" && !isCopy && this.#isOnlyCopy(settled, marks)) return "only-copy";
     return own === "data" && this.#belongsToJunk(settled.target.id) ? "junk" : own;
@@ -232,6 +232,12 @@ export class MarkedGroups {
     const isNear = this.#junkBefore(id, MAX_TRIED_STEPS + 1).length <= MAX_TRIED_STEPS;
     const isTried = isNear && traits.some((trait) => this.#group(trait).run < TRAIT_TRIES);
     return isTried ? undefined : { form, place: combinations };
+  }
+
+  #count(target: QueuedTarget, verdict: Verdict): void {
+    if (verdict === "junk") this.#countJunk(target);
+    if (verdict === "content" || verdict === "data") this.#countContent(target);
+    if (verdict === "content" || verdict === "only-copy") this.#credit(target);
   }
 
   /** A page that is fetched again counts once. */

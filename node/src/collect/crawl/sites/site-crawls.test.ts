@@ -104,6 +104,19 @@ async function setUp(initial: Partial<SiteCrawlSettings> = {}) {
   return place;
 }
 
+test("a group of junk is not skipped, but fetched after the pages that are found later", async () => {
+  const tools = Array.from({ length: 70 }, (_, at) => `<a href="/tool?of=${at}">tool</a>`).join("");
+  const tool = (path: string) => `<meta name="robots" content="noindex">${page(hash("sha256", path, "base64"))}`;
+  await using site = await startWebsite((path) =>
+    path.includes("?")
+      ? tool(path)
+      : { "/": page("fern", `${tools}<a href="/ivy">ivy</a>`), "/ivy": page("ivy") }[path],
+  );
+  await using place = await setUp();
+  expect(await place.until([orderOf(site)])).toMatchObject([{ result: "stored", pages: 72 }]);
+  expect(site.asked.slice(site.asked.indexOf("/ivy")).filter((path) => path.includes("?"))).toHaveLength(20);
+});
+
 test("each site has its own result and files, and links to other sites are not followed", async () => {
   await using other = await startWebsite({ "/": page("moss"), "/deep": page("lichen") }, "127.0.0.2");
   const links = `<a href="/more">more</a><a href="${other.url}/deep">other</a>`;
