@@ -80,7 +80,7 @@ export function siteRunOf(site: Site, progress: CrawlProgress, differs: boolean)
 }
 
 /** Sums up the groups of junk by their nameless forms, the largest first. Those beyond the limit are summed up as `*`. */
-export function siteTrapsOf(traps: CrawlReport["traps"]): readonly SiteTrap[] {
+export function siteTrapsOf(traps: CrawlReport["traps"]): SiteTrap[] {
   const sum = (form: string, all: readonly Pick<CrawlReport["traps"][number], "fetched" | "skipped">[]): SiteTrap => ({
     form,
     fetched: all.reduce((total, { fetched = 0 }) => total + fetched, 0),

@@ -38,7 +38,12 @@ async function verdictAfter(problem: Problem, change = "") {
   database.close();
   const seed = listSeeds(file, { begunMs: 1, limit: 1 })?.[0]?.result;
   const frontier = new Frontier(file);
-  const progress = { begunMs: 1, state: "running", findings: frontier.siteFindings() } as CrawlProgress;
+  const progress = {
+    begunMs: 1,
+    state: "running",
+    findings: frontier.siteFindings(),
+    report: frontier.report(),
+  } as CrawlProgress;
   const run = siteRunOf(SITE, progress, false);
   const { hasSkippedStart } = frontier;
   const ofCampaign = frontier.sites.totalsOf(HOST).connection;
