@@ -17,8 +17,8 @@ export interface PageRequest {
   /** The value of the `Cookie` header; empty: none is sent. */
   readonly cookies: string;
   readonly headers: RequestHeaders;
-  /** Sees the head of the response. If it throws, the body is not read. */
-  readonly checkHead?: ((head: Pick<FetchedPage, "status" | "headers">) => void) | undefined;
+  /** Sees the head of the response, at once and after each chunk. If it throws, the response is discarded. */
+  readonly checkHead?: ((head: Pick<FetchedPage, "status" | "headers">, receivedBytes: number) => void) | undefined;
 }
 
 /** Returns how many bytes of the next chunk to accept. Accepting less than all of it ends the body. */
@@ -84,9 +84,13 @@ export async function fetchPage(
   const head = headOf(response, storedHeaders(headers, requestHeaders));
   const path = join(folder, `${randomUUID()}${BODY}`);
   try {
-    checkHead?.({ status: response.status, headers });
-    const received = await receive(response.body, path, head, allowance);
     const { status, transport } = response;
+    let receivedBytes = 0;
+    checkHead?.({ status, headers }, receivedBytes);
+    const received = await receive(response.body, path, head, allowance, async ({ length }) => {
+      receivedBytes += length;
+      checkHead?.({ status, headers }, receivedBytes);
+    });
     const { body } = received;
     const stored = {
       connection: "keep-alive",

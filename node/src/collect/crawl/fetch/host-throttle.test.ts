@@ -91,3 +91,17 @@ test("hosts with one IP address share eight requests, and crawls take turns at t
   nowMs = 1_000;
   expect(turns.mayStart("a", large)).toBe(true);
 });
+
+test("a lookup without a result binds only its crawl, until the host fails, and keeps the known address", () => {
+  const turns = new HostThrottle(() => 0);
+  const free = { delayMs: 0, perHost: 16 };
+  turns.start("a", free);
+  turns.locate("a", undefined, "proxied");
+  expect([turns.isLocated("a", "proxied"), turns.isLocated("a", "direct")]).toEqual([true, false]);
+  turns.failed("a");
+  expect(turns.isLocated("a", "proxied")).toBe(false);
+  for (let open = 0; open < 8; open += 1) turns.start("b", free);
+  turns.locate("b", "192.0.2.1");
+  turns.locate("b", undefined);
+  expect(turns.mayStart("b", free)).toBe(false);
+});

@@ -11,6 +11,8 @@ const BACKOFF = { firstMs: 2_000, maxMs: 10 * 60_000 };
 const MAX_SHARED_DELAY_MS = 60_000;
 /** After this time, the address of a host is looked up again. */
 const ADDRESS_KEPT_MS = 10 * 60_000;
+/** The same for a crawl that could not learn it. */
+const UNKNOWN_KEPT_MS = 60_000;
 
 export interface Politeness {
   /** Of the crawl that asks. */
@@ -29,6 +31,8 @@ interface HostState {
   /** Shared by all hosts with its IP address, if that is known. */
   address?: AddressTurns | undefined;
   locatedMs?: number;
+  /** The last lookup without a result. That of another crawl may have one, for example without a proxy. */
+  unknown?: { readonly crawl: string; readonly ms: number } | undefined;
 }
 
 export class HostThrottle {
@@ -49,23 +53,33 @@ export class HostThrottle {
     return isReady && (state.address?.mayStart(name, nowMs) ?? true);
   }
 
+  /** How long the host is still left alone because it has failed, or has asked for a pause. */
+  backOffMs(host: string): number {
+    const { failures, nextMs, pausedUntilMs = 0 } = this.#of(host);
+    return Math.max(0, (failures > 0 ? nextMs : pausedUntilMs) - this.#nowMs());
+  }
+
   /** Whether the address of the host was looked up recently. */
-  isLocated(host: string): boolean {
-    return Math.abs(this.#nowMs() - (this.#of(host).locatedMs ?? Number.NEGATIVE_INFINITY)) < ADDRESS_KEPT_MS;
+  isLocated(host: string, crawl: string): boolean {
+    const { locatedMs = Number.NEGATIVE_INFINITY, unknown } = this.#of(host);
+    const ageOf = (ms: number) => Math.abs(this.#nowMs() - ms);
+    return ageOf(locatedMs) < ADDRESS_KEPT_MS || (unknown?.crawl === crawl && ageOf(unknown.ms) < UNKNOWN_KEPT_MS);
   }
 
   /**
    * Call it within a turn, before the request. The turns of the host then also count for its IP address.
    *
-   * @param address - `undefined` if it is unknown
+   * @param address - `undefined` if it is unknown; the host then keeps the one that it had
    * @returns false if the address has too many requests, so that the turn must be returned unused
    */
-  locate(host: string, address: string | undefined): boolean {
+  locate(host: string, address: string | undefined, crawl = ""): boolean {
     const state = this.#of(host);
+    if (address === undefined) {
+      state.unknown = { crawl, ms: this.#nowMs() };
+      return true;
+    }
     if (state.address !== undefined) state.address.open -= state.running;
     state.locatedMs = this.#nowMs();
-    state.address = undefined;
-    if (address === undefined) return true;
     state.address = this.#turnsAt(address);
     state.address.open += state.running;
     return !state.address.isOverLimit;
@@ -139,6 +153,7 @@ export class HostThrottle {
     this.postponed(host, delayMs);
     const state = this.#of(host);
     state.failures += 1;
+    state.unknown = undefined;
     if (retryAfterMs > 0) this.pause(host, retryAfterMs);
     const pause = backoffMs(BACKOFF, state.failures);
     state.nextMs = Math.max(state.nextMs, this.#nowMs() + Math.max(retryAfterMs, pause));

@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 
 export const MAX_REQUESTS = 256;
-/** Of responses that have arrived and are not stored yet. Those that are still arriving must not hold up others. */
+/** Of responses that have arrived and are not stored yet. One that is still arriving holds less than 1 MiB in memory. */
 const MAX_BYTES = 64 * 1024 ** 2;
 /** A large response waits on the volume, and must not use up the budget by itself. */
 const MAX_BYTES_OF_RESPONSE = MAX_BYTES / 8;
@@ -44,10 +44,16 @@ interface Amounts {
 }
 
 export class RequestBudget {
+  readonly #requests: number;
   readonly #free: Amounts;
 
   constructor(requests = requestLimit()) {
+    this.#requests = requests;
     this.#free = { requests, bytes: MAX_BYTES };
+  }
+
+  get openRequests(): number {
+    return this.#requests - this.#free.requests;
   }
 
   share(): BudgetShare {

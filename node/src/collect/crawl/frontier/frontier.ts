@@ -19,6 +19,7 @@ import { OrderedSites } from "./ordered-sites.ts";
 import type { Problem } from "./problem-facts.ts";
 import { openProblemFacts } from "./problem-facts.ts";
 import { QueueOrder, STAGES, type Stage } from "./queue-order.ts";
+import { reportQueuedDownloads } from "./queued-downloads.ts";
 import { QueuedLinks } from "./queued-links.ts";
 import { RunClock } from "./run-clock.ts";
 import type { SeedList } from "./seed-list.ts";
@@ -130,6 +131,7 @@ export class Frontier {
 
   /** Requeues the URLs that were in progress when the volume failed. */
   resume(): void {
+    this.#findings.omissions.removeAll("downloads");
     this.order.returnTurns();
     this.#database.exec("UPDATE urls SET state = 'waiting' WHERE state = 'running'");
     // Earlier versions queued a search of the site for each page.
@@ -237,6 +239,9 @@ export class Frontier {
   end(state: CrawlState, nowMs: number): void {
     this.resume();
     this.clock.stop();
+    if (isLimit(state) || state === "stopped") {
+      inTransaction(this.#database, () => reportQueuedDownloads(this.#database, this.#findings.omissions));
+    }
     this.#database
       .prepare("UPDATE run SET state = :state, halted_ms = :nowMs, file = NULL, file_bytes = NULL")
       .run({ state, nowMs });

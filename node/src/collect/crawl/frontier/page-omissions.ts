@@ -86,6 +86,19 @@ export class PageOmissions {
     }
   }
 
+  /** Adds a kind that the URL does not have yet, and keeps its others. */
+  add({ id, url }: { readonly id: number; readonly url: string }, kind: OmissionKind, detail: string): void {
+    this.#count({ kind, example: url, documents: 1, links: 0 });
+    this.#sql(
+      `INSERT INTO page_omissions SELECT :id, :kind, :url, 1, 0, :detail,
+       coalesce((SELECT max(continued) FROM page_omissions WHERE page = :id), 0), begun_ms FROM run`,
+    ).run({ id, kind, url, detail });
+  }
+
+  removeAll(kind: OmissionKind): void {
+    for (const table of ["omissions", "page_omissions"]) this.#sql(`DELETE FROM ${table} WHERE kind = ?`).run(kind);
+  }
+
   /** Takes back one name of a recorded omission. @param rest - absent: nothing is left of it */
   narrow(page: number, kind: OmissionKind, name: string, rest: Omission | undefined): void {
     const where = "WHERE page = :page AND kind = :kind";

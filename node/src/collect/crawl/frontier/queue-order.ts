@@ -92,9 +92,9 @@ export class QueueOrder {
     return this.#sql("SELECT hint FROM urls WHERE id = ?").get(id)?.["hint"] === HINTS.download;
   }
 
-  /** Returns a URL to the queue as a download. */
-  defer({ id }: QueuedTarget): void {
-    this.#sql(`UPDATE urls SET state = 'waiting', hint = ${HINTS.download} WHERE id = ?`).run(id);
+  /** Returns a URL to the queue as a download, or as an ordinary link. */
+  requeueAs({ id }: QueuedTarget, hint: "download" | "ordinary"): void {
+    this.#sql("UPDATE urls SET state = 'waiting', hint = ? WHERE id = ?").run(HINTS[hint], id);
   }
 
   /** Passes the turn on its host to the next seed. The target of a redirect belongs to the turn of its link. */

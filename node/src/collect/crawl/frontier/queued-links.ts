@@ -3,7 +3,7 @@ import { hash } from "node:crypto";
 import type { DatabaseSync } from "node:sqlite";
 import { withoutSession } from "../../../archive/captures/session-ids.ts";
 import { prepared } from "../../../archive/storage/database.ts";
-import { isEmbeddedFilm } from "../links/downloads.ts";
+import { seemsDownload } from "../links/downloads.ts";
 import type { ImportMap } from "../links/import-map.ts";
 import { omitted } from "../report/omissions.ts";
 import type { Findings } from "./findings.ts";
@@ -182,7 +182,7 @@ export class QueuedLinks {
 function optionalColumns(target: Target, { site, seed, isInBrowser }: Target) {
   const { origin, isListed, hint = HINTS.ordinary, via } = target;
   return {
-    hint: isEmbeddedFilm(target) ? HINTS.download : hint,
+    hint: seemsDownload(target) ? HINTS.download : hint,
     via: via ?? null,
     origin: origin ?? null,
     listed: isListed === true ? 1 : null,

@@ -11,6 +11,7 @@ import type { Logger } from "../../../platform/observability/logging.ts";
 import { WorkerCalls } from "../../../platform/threads/worker-calls.ts";
 import type { SiteRuns } from "../../site-care/site-runs.ts";
 import type { CrawlStatus } from "../crawl-service.ts";
+import { MAX_REQUESTS, requestLimit } from "../fetch/request-budget.ts";
 import type { CrawlCalls, CrawlPollResult, CrawlProgress, CrawlTask, RetiredCrawl } from "../run/crawl-calls.ts";
 import { HEADROOM_BYTES } from "../run/free-space.ts";
 import type { SharedCrawls } from "../sharing/shared-crawls.ts";
@@ -59,6 +60,7 @@ export class CrawlPoller {
   /** When retained crawls are removed, epoch milliseconds. */
   #removalMs = Number.POSITIVE_INFINITY;
   #lingersUntilMs = 0;
+  #hasCheckedBudget = false;
   /** The folders of campaigns. */
   #campaigns: ReadonlySet<string> = new Set();
   /** The folders of the sites that are being crawled. */
@@ -144,6 +146,7 @@ export class CrawlPoller {
   async close(): Promise<void> {
     await this.#thread?.close();
     this.#thread = undefined;
+    this.#parts.metrics.setOpenRequests(0);
   }
 
   /** @returns when to poll it again, milliseconds; `undefined`: it has nothing to do */
@@ -154,6 +157,7 @@ export class CrawlPoller {
   ): Promise<number | undefined> {
     const { intake, sharing, siteCrawls, siteRuns } = this.#parts;
     const polled = await this.#openThread().call("poll", { crawls: tasks, retired }, signal);
+    this.#parts.metrics.setOpenRequests(polled.openRequests);
     await this.#noteLogins(polled, tasks);
     await siteRuns.noteDoubts(polled.crawls);
     // Nobody learns of progress, neither users nor peers, before its files are in the archive.
@@ -270,8 +274,16 @@ export class CrawlPoller {
     return Number.isFinite(pauseMs) ? Math.max(0, pauseMs) : undefined;
   }
 
+  #checkBudget(): void {
+    this.#hasCheckedBudget = true;
+    const requests = requestLimit();
+    if (requests === MAX_REQUESTS) return;
+    this.#parts.logger.warn({ requests, usual: MAX_REQUESTS }, "the limit of open files lowers the requests of crawls");
+  }
+
   #openThread(): WorkerCalls<CrawlCalls> {
     const { folder, reserveBytes } = this.#parts;
+    if (!this.#hasCheckedBudget) this.#checkBudget();
     this.#thread ??= new WorkerCalls<CrawlCalls>({
       url: new URL("../run/crawl.worker.ts", import.meta.url),
       name: "crawl",

@@ -1,8 +1,10 @@
 /** Metrics of crawls, as of the last poll. */
 import { Gauge, type Registry } from "prom-client";
 import type { CrawlStatus } from "../crawl-service.ts";
+import { requestLimit } from "../fetch/request-budget.ts";
 
 export interface CrawlMetrics {
+  readonly setOpenRequests: (count: number) => void;
   readonly set: (crawls: readonly CrawlStatus[]) => void;
 }
 
@@ -22,6 +24,10 @@ export function createCrawlMetrics(registry: Registry): CrawlMetrics {
     "URLs of the current or last run: pages fetched, excluded by robots.txt or settings, or failed",
     "outcome",
   );
+  const ofNode = (name: string, help: string) =>
+    new Gauge({ name: `archivestream_crawl_${name}`, help, registers: [registry] });
+  const open = ofNode("open_requests", "Requests that all crawls, campaigns and listed sites have open");
+  ofNode("open_requests_limit", "Budget of open requests, which a low limit of open files reduces").set(requestLimit());
   const record = ({ id: crawl, state, begunMs, pages, bytes: received, excluded, failed }: CrawlStatus): void => {
     running.set({ crawl }, state === "running" ? 1 : 0);
     if (begunMs !== undefined) begun.set({ crawl }, begunMs / 1_000);
@@ -31,6 +37,7 @@ export function createCrawlMetrics(registry: Registry): CrawlMetrics {
     }
   };
   return {
+    setOpenRequests: (count) => open.set(count),
     set: (crawls) => {
       for (const one of [running, begun, bytes, urls]) one.reset();
       for (const crawl of crawls) record(crawl);

@@ -3,7 +3,13 @@ import { fieldOf } from "../../../model/captures/header-field.ts";
 import type { FetchedPage } from "../fetch/fetched-page.ts";
 import type { LinkSource, Target } from "../frontier/targets.ts";
 
-const MEDIA_FILE = /^[^?]*\.(?:mp4|m4[av]|webm|og[agv]|mov|mkv|avi|wmv|flv|mpe?g|mp3|flac|wav|opus)(?:\?|$)/i;
+/** Not the extensions that broadcasts have too. A name with a colon is probably the page of a wiki about that file. */
+const LARGE_FILE =
+  /\/[^/:]*\.(?:mp4|m4[av]|webm|ogv|mov|mkv|avi|wmv|mpe?g|wav|zip|7z|rar|tar|tgz|tar\.\w{2,3}|iso|dmg)$/i;
+const FILE_OR_BROADCAST = /\.(?:mp3|og[ag]|opus|flac|flv)$/i;
+/** A response of such a type is live if it has no length. */
+const BROADCAST = /^\s*(?:audio\/|multipart\/|application\/ogg|video\/(?:mp2t|x-flv|ogg)|text\/event-stream)/i;
+const DOCUMENT = /mpegurl|[/+](?:html|xml|json)\b/i;
 /** A signature or an expiry time, in the query or in the path. */
 const SIGNED = /[?&/~;](?:[\w-]{0,20}(?:signature|token|expires?|hmac)_{0,2}|sig|exp|policy|hdn\w{2}|md5|auth_?key)=/i;
 /** A file is large if it takes this share of the crawl's size limit, within these bounds. */
@@ -28,19 +34,32 @@ export function streamKind(
   return isRecorded && "recorded";
 }
 
-/** Whether a resource is known to be a download without a request. */
-export const isEmbeddedFilm = (target: Target): boolean =>
-  target.level > 0 && (target.source?.stream === "recorded" || MEDIA_FILE.test(target.url)) && canWait(target);
+type Head = Pick<FetchedPage, "status" | "headers">;
 
-/** Whether the head of a response announces a download. A broadcast has no length. */
-export function isLargeDownload(
-  target: Target,
-  { status, headers }: Pick<FetchedPage, "status" | "headers">,
-  limitBytes: number,
-): boolean {
-  const largeBytes = Math.min(LARGE.mostBytes, Math.max(LARGE.leastBytes, limitBytes * LARGE.share));
-  if (status !== 200 || !(Number(fieldOf(headers, "content-length")) >= largeBytes) || !canWait(target)) return false;
-  const type = fieldOf(headers, "content-type") ?? "text/html";
-  if (/mpegurl|[/+](?:html|xml|json)\b/i.test(type)) return false;
-  return target.level === 0 || /^\s*(?:video|audio)\//i.test(type);
+const typeOf = ({ headers }: Head): string => fieldOf(headers, "content-type") ?? "text/html";
+const lengthOf = ({ headers }: Head): number => Number(fieldOf(headers, "content-length"));
+
+/** Whether a URL is taken for a download without a request. */
+export function seemsDownload(target: Target): boolean {
+  const isSegment = target.level > 0 && target.source?.stream === "recorded";
+  return (isSegment || LARGE_FILE.test(new URL(target.url).pathname)) && canWait(target);
 }
+
+/** Whether a link that seemed to be a download leads to a page, to which the page limit applies. */
+export const isPageAfterAll = ({ level }: Target, head: Head): boolean =>
+  level === 0 && head.status === 200 && /[/+]x?html\b/i.test(fieldOf(head.headers, "content-type") ?? "");
+
+/** Whether a response is a download, by its announced length or else by the bytes that have arrived. */
+export function isLargeDownload(target: Target, head: Head, receivedBytes: number, limitBytes: number): boolean {
+  const largeBytes = Math.min(LARGE.mostBytes, Math.max(LARGE.leastBytes, limitBytes * LARGE.share));
+  const type = typeOf(head);
+  const bytes = lengthOf(head) || (BROADCAST.test(type) ? 0 : receivedBytes);
+  if (head.status !== 200 || bytes < largeBytes || DOCUMENT.test(type) || !canWait(target)) return false;
+  return (
+    target.level === 0 || /^\s*(?:video|audio)\//i.test(type) || FILE_OR_BROADCAST.test(new URL(target.url).pathname)
+  );
+}
+
+/** Whether a response announces more than a whole run may receive. */
+export const exceedsLimit = (head: Head, limitBytes: number): boolean =>
+  head.status === 200 && lengthOf(head) > limitBytes;

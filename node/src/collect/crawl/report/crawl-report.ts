@@ -50,6 +50,8 @@ export const OMISSION_TEXTS = {
   stream: "stream or IIIF image that is live, too large, or has parts whose URLs are unknown",
   "queue-full": "document whose links did not fit into the queue",
   truncated: "response that was truncated by a limit or a broken connection",
+  "too-large": "file that is larger than the size limit, which must be raised to get all of it",
+  downloads: "page with films or large files that were left in the queue",
   "rate-limited": "request of a page that the site refused as too frequent",
   loading: "page that was still loading when its time ran out",
   scrolling: "page that was not scrolled or extended to its end",

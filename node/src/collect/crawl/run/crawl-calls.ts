@@ -125,6 +125,8 @@ export interface RenewedLogin {
 }
 
 export interface CrawlPollResult {
+  /** Of all runs together. */
+  readonly openRequests: number;
   readonly renewed: readonly RenewedLogin[];
   readonly crawls: readonly CrawlProgress[];
   readonly campaigns: readonly CampaignRunProgress[];

@@ -6,7 +6,7 @@ import { type StorageError, storageErrorOf } from "../../../archive/storage/erro
 import { hostMatcher } from "../../../contract/input/host-matcher.ts";
 import { isLimit } from "../../../model/crawls/crawl-requests.ts";
 import { urlMatcher } from "../../../platform/config/url-patterns.ts";
-import type { Semaphore } from "../../../platform/limits/semaphore.ts";
+import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { PeerError } from "../../../platform/outgoing/errors.ts";
 import type { PoolsInUse } from "../../browser/tab-pool.ts";
 import { mayRequest, UNSAFE_REQUEST } from "../../safety/request-rule.ts";
@@ -47,6 +47,10 @@ const MAX_EXAMINED = 1_000;
 const MAX_ROBOTS_REDIRECTS = 5;
 /** Before the second and the third attempt. */
 const GATEWAY_PAUSES_MS = [2_000, 8_000];
+/** Later stages do not wait for hosts whose back-off is longer than this, or than this share of the time limit. */
+const PATIENCE = { mostMs: 60_000, share: 0.1 };
+/** Of one run, which leaves the node's other lookups to other runs. */
+const MAX_OWN_LOOKUPS = 4;
 const BY_ROBOTS: Problem = { kind: "robots" };
 
 export interface RunParts extends RunOriginalsParts {
@@ -72,11 +76,15 @@ export class CrawlRun {
   readonly #open: OpenRequests;
   /** Hosts whose turn is being used for their robots.txt, and how the URL that waits for it is crawled. */
   readonly #robotsTurns = new Map<string, "plain" | "browser">();
+  readonly #lookups = new Semaphore(MAX_OWN_LOOKUPS);
   readonly #siteTurns: SiteTurns;
   readonly #seeds: RunSeeds;
   readonly #isSkipped: (url: string) => boolean;
   #exclusions: Exclusions;
+  readonly #firstStages: readonly Stage[];
   #stages: readonly Stage[];
+  /** When the first host returns that later stages have passed. */
+  #returnMs = Number.POSITIVE_INFINITY;
   #failure: StorageError | undefined;
   #signal = AbortSignal.abort();
 
@@ -108,7 +116,8 @@ export class CrawlRun {
     // A run that is handed sites must finish each one, whatever is left of the others.
     const hasAllSeeds = config.campaign === undefined && config.share === undefined;
     const firstStages = config.linkedPages === true ? WITHIN_SCOPE : BEFORE_DOWNLOADS;
-    this.#stages = hasAllSeeds ? firstStages : STAGES;
+    this.#firstStages = hasAllSeeds ? firstStages : STAGES;
+    this.#stages = this.#firstStages;
     this.#hosts.load(this.#stages);
     this.#exclusions = exclusionsOf(config.exclude ?? []);
     this.#isSkipped = skippedMatcher(config.withdrawn ?? []);
@@ -238,7 +247,7 @@ export class CrawlRun {
       const target = this.#end(false) === undefined && this.#hasRoom() ? this.#next() : undefined;
       if (target === undefined) return;
       const kind = { isPage: target.level === 0, isInBrowser: this.#pages.isInBrowser(target) };
-      this.#open.add(this.#visit(target), kind);
+      this.#open.add(this.#visit(target), { ...kind, hasArrived: () => this.#pages.hasArrived(target) });
     }
   }
 
@@ -264,9 +273,22 @@ export class CrawlRun {
       this.#hosts.dropFinished();
       return;
     }
-    const isDone = () => isIdle && this.#hosts.isEmpty;
+    if (this.#parts.nowMs() >= this.#returnMs) {
+      this.#returnMs = Number.POSITIVE_INFINITY;
+      this.#useStages(this.#firstStages);
+    }
+    const isDone = () => isIdle && this.#stages !== STAGES && this.#passWaitingHosts();
     if (this.#stages === WITHIN_SCOPE && isDone()) this.#useStages(BEFORE_DOWNLOADS);
     if (this.#stages === AT_PAGE_LIMIT || isDone()) this.#useStages(STAGES);
+  }
+
+  /** @returns whether the current stages have no hosts left, or only such with a long back-off */
+  #passWaitingHosts(): boolean {
+    const { turns, nowMs } = this.#parts;
+    const patienceMs = Math.min(PATIENCE.mostMs, this.#config.limits.seconds * 1_000 * PATIENCE.share);
+    const waitMs = this.#hosts.shortestWaitMs((host) => turns.backOffMs(host), patienceMs);
+    if (waitMs > 0) this.#returnMs = Math.min(this.#returnMs, nowMs() + waitMs);
+    return waitMs > 0;
   }
 
   #useStages(stages: readonly Stage[]): void {
@@ -385,7 +407,8 @@ export class CrawlRun {
   /** Learns the host's IP address. @returns whether the target is queued again, because other hosts keep that address busy */
   async #returnIfCrowded(target: QueuedTarget, host: string): Promise<boolean> {
     const { frontier, turns } = this.#parts;
-    if (turns.isLocated(host) || turns.locate(host, await this.#addressOf(target.url))) return false;
+    const { name } = this.#config;
+    if (turns.isLocated(host, name) || turns.locate(host, await this.#addressOf(target.url), name)) return false;
     frontier.requeue(target, 0);
     this.#hosts.add(host);
     turns.unused(host);
@@ -393,6 +416,7 @@ export class CrawlRun {
   }
 
   async #addressOf(url: string): Promise<string | undefined> {
+    using _own = await this.#lookups.acquire("", this.#signal);
     using _permit = await this.#parts.lookups.acquire("", this.#signal);
     const address = await this.#fetcher.addressOf(url, this.#signal);
     this.#signal.throwIfAborted();

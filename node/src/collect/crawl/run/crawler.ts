@@ -119,7 +119,7 @@ export class Crawler {
     await Promise.all(Array.from(this.#crawls.values(), ({ frontier }) => frontier.commits.commit()));
     const renewed = this.#renewed;
     this.#renewed = [];
-    return { crawls: progress, campaigns, renewed, files };
+    return { crawls: progress, campaigns, renewed, files, openRequests: this.#budget.openRequests };
   };
 
   readonly storedRun: CrawlCalls["storedRun"] = async (task) => {

@@ -45,6 +45,18 @@ export class HostRotation {
     return LANES.every((lane) => this.#hosts[lane].size === 0);
   }
 
+  /** The shortest wait of any host, or 0 if one waits no longer than `leastMs`. Infinite without hosts. */
+  shortestWaitMs(waitMsOf: (host: string) => number, leastMs: number): number {
+    let shortestMs = Number.POSITIVE_INFINITY;
+    for (const lane of LANES) {
+      for (const host of this.#hosts[lane]) {
+        shortestMs = Math.min(shortestMs, waitMsOf(host));
+        if (shortestMs <= leastMs) return 0;
+      }
+    }
+    return shortestMs;
+  }
+
   /**
    * Rebuilds the lists of hosts from the crawl's queue. From now on, only URLs of the given `stages` are fetched. A stage is a
    * class of queued URLs, such as start pages, resources or ordinary pages.

@@ -234,3 +234,79 @@ test("downloads also wait for linked pages on other hosts", async () => {
   const ended = await place.crawl({ seeds, scope: "Prefix", linkedPages: true, limits });
   expect([ended.state, paths.filter((path) => !other.asked.includes(path))]).toEqual(["byte-limit", []]);
 });
+
+const withoutLength =
+  (type: string): SiteHandler =>
+  (_request, response) => {
+    response.writeHead(200, { "content-type": type }).write(LARGE);
+    response.end();
+  };
+const limited = (limits: Partial<CrawlTask["limits"]>) => ({ limits: { ...DEFAULT_CRAWL_LIMITS, ...limits } });
+
+test("downloads that were not requested before the page limit are fetched, but no pages with such names", async () => {
+  await using place = await setUp({
+    "/": linksTo("/second", "/a.zip", "/b.mp4", "/blob/c.zip", "/wiki/File:d.webm"),
+    "/second": text("second"),
+    "/a.zip": sent("application/zip", LARGE),
+    "/b.mp4": sent("video/mp4", LARGE),
+    "/blob/c.zip": text("blob") + linksTo("/blob/next.zip"),
+  });
+  const { state, bytes, pages } = await place.crawl(limited({ pages: 2 }));
+  expect([state, pages, bytes > 2 * LARGE.length]).toEqual(["page-limit", 4, true]);
+  expect([place.count("File:"), place.count("next")]).toEqual([0, 0]);
+  await place.crawl({ ...limited({ pages: 2 }), retry: { number: 1, kind: "cut-short" } });
+  expect(place.count("/blob/c.zip")).toBe(2);
+});
+
+test("downloads without a length wait too, and broadcasts do not", async () => {
+  await using place = await setUp({
+    "/": `<audio src="/radio.mp3"></audio><audio src="/talk.mp3"></audio>${linksTo("/data", "/film", "/live", "/last")}`,
+    "/radio.mp3": withoutLength("audio/mpeg"),
+    "/talk.mp3": sent("application/octet-stream", LARGE),
+    "/data": withoutLength("application/zip"),
+    "/film": withoutLength("video/mp4"),
+    "/live": withoutLength("audio/aac"),
+    "/last": text("last"),
+  });
+  await place.crawl(limited({ bytes: 10_000_000 }));
+  const { asked } = place.site;
+  expect(asked.slice(asked.indexOf("/last") + 1).toSorted()).toEqual(["/data", "/film", "/talk.mp3"]);
+});
+
+test("downloads do not wait for a host with a long back-off, whose pages are fetched afterwards", async () => {
+  let filmsAtReturn: number | undefined;
+  const busy: SiteHandler = (request, response) => {
+    if (other.asked.filter((path) => path === "/").length === 1) {
+      response.writeHead(429, { "retry-after": "4" }).end();
+      return;
+    }
+    filmsAtReturn = place.count("/film.mp4");
+    sent("text/html", text("back"))(request, response);
+  };
+  await using other = await startWebsite({ "/": busy }, "127.0.0.2");
+  await using place = await setUp({
+    "/": `${text("home")}<video src="/film.mp4"></video>`,
+    "/film.mp4": sent("video/mp4", LARGE),
+  });
+  const { state } = await place.crawl({ seeds: [`${place.site.url}/`, `${other.url}/`], ...limited({ seconds: 20 }) });
+  expect([state, filmsAtReturn]).toEqual(["finished", 1]);
+});
+
+test("downloads that a limit leaves out are reported, and one beyond the limit blocks no continuation", async () => {
+  await using place = await setUp({
+    "/": `${text("home")}<video src="/long.mp4"></video>${linksTo("/second")}`,
+    "/second": `${text("second")}<video src="/short.mp4"></video>`,
+    "/long.mp4": sent("video/mp4", LARGE),
+    "/short.mp4": sent("video/mp4", "x".repeat(300_000)),
+  });
+  const [limit, { url }] = [limited({ bytes: 500_000 }), place.site];
+  const tooLarge = ["too-large", "truncated"].map((kind) => ({ kind, documents: 1, example: `${url}/long.mp4` }));
+  expect((await place.crawl(limit)).report).toMatchObject({
+    incomplete: 2,
+    omissions: [{ kind: "downloads", example: `${url}/second`, detail: `${url}/short.mp4` }, ...tooLarge],
+  });
+  for (const number of [1, 2]) {
+    const { state, bytes, report } = await place.crawl({ ...limit, retry: { number, kind: "cut-short" } });
+    expect([state, bytes, report]).toMatchObject(["finished", 800_000, { incomplete: 1, omissions: tooLarge }]);
+  }
+});

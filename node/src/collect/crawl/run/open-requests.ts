@@ -10,10 +10,13 @@ const NEAR_LIMIT = 8;
 const EXPECTED_BYTES = 1024 ** 2;
 /** Pages wait for the few tabs of a browser after they are fetched. A campaign may have one for each site, up to `most`. */
 const IN_BROWSER = { usual: 8, most: 64 };
+/** A page whose site takes longer than this leaves its place in the browser to another, until it arrives. */
+const SLOW_MS = 2_000;
 
 interface RequestKind {
   readonly isPage: boolean;
   readonly isInBrowser: boolean;
+  readonly hasArrived: () => boolean;
 }
 
 export class OpenRequests {
@@ -23,7 +26,8 @@ export class OpenRequests {
   readonly #limits: CrawlConfig["limits"];
   readonly #open = new Set<Promise<void>>();
   #pages = 0;
-  #inBrowser = 0;
+  /** For each page, whether it has a place in the browser. */
+  readonly #inBrowser = new Set<() => boolean>();
   #wake: (() => void) | undefined;
   #failure: { readonly error: unknown } | undefined;
 
@@ -43,21 +47,22 @@ export class OpenRequests {
       this.#share.hasRoom() &&
       this.#pages < Math.max(NEAR_LIMIT, pages - visited) &&
       this.size < Math.max(NEAR_LIMIT, (bytes - limitedBytes) / expectedBytes) &&
-      this.#inBrowser < Math.min(IN_BROWSER.most, Math.max(IN_BROWSER.usual, this.sites))
+      this.#inBrowser.size < IN_BROWSER.most &&
+      [...this.#inBrowser].filter((hasPlace) => hasPlace()).length < Math.max(IN_BROWSER.usual, this.sites)
     );
   }
 
   /** Counts a request until its visit has ended. */
-  add(visit: Promise<void>, { isPage, isInBrowser }: RequestKind): void {
+  add(visit: Promise<void>, { isPage, isInBrowser, hasArrived }: RequestKind): void {
     const request = this.#share.request();
-    const count = (change: 1 | -1) => {
-      if (isPage) this.#pages += change;
-      if (isPage && isInBrowser) this.#inBrowser += change;
-    };
-    count(1);
+    const slowAtMs = performance.now() + SLOW_MS;
+    const hasPlace = () => hasArrived() || performance.now() < slowAtMs;
+    if (isPage) this.#pages += 1;
+    if (isPage && isInBrowser) this.#inBrowser.add(hasPlace);
     const ended = visit.finally(() => {
       request[Symbol.dispose]();
-      count(-1);
+      if (isPage) this.#pages -= 1;
+      this.#inBrowser.delete(hasPlace);
       this.#open.delete(ended);
       this.#wake?.();
     });

@@ -27,7 +27,7 @@ import {
   type Settled,
   type Target,
 } from "../frontier/targets.ts";
-import { isLargeDownload } from "../links/downloads.ts";
+import { exceedsLimit, isLargeDownload, isPageAfterAll } from "../links/downloads.ts";
 import {
   decodedBody,
   type FollowRules,
@@ -56,7 +56,17 @@ import { isOutOfTime } from "./run-limits.ts";
 import type { RunRecords } from "./run-records.ts";
 import { busy, isBusy, isLastAttempt, missingList } from "./site-failures.ts";
 
-const DEFERRED = new Error("the download waits for the pages");
+/** Ends a request whose body is not wanted now. */
+class Unwanted extends Error {
+  readonly verdict: "download" | "ordinary" | "too-large";
+
+  constructor(verdict: Unwanted["verdict"]) {
+    super(verdict);
+    this.verdict = verdict;
+  }
+}
+
+const TOO_LARGE = [...unread("truncated", true), ...unread("too-large", true)];
 
 export interface PageCapturesParts {
   readonly folder: string;
@@ -98,6 +108,7 @@ export class PageCaptures {
   readonly #session: SessionWatch | undefined;
   readonly #tried: TriedControls;
   readonly #scopes = new WeakMap<Target, LinkScope>();
+  readonly #arrived = new WeakSet<Target>();
   /** Hosts whose sitemaps were already tried. */
   readonly #sitemapHosts = new Set<string>();
 
@@ -176,6 +187,7 @@ export class PageCaptures {
     this.#scopes.set(target, this.#parts.scopeOf(target));
     await using page = await this.#fetch(target, signal);
     if (page === undefined) return;
+    this.#arrived.add(target);
     if (isBusy(page) && !isLastAttempt(target)) throw busy(page);
     const found = await this.#parts.reader.read(page, target, this.#following(target));
     if (found.isMissing) {
@@ -192,22 +204,31 @@ export class PageCaptures {
     await this.#parts.records.finishFileIfDue();
   }
 
-  /** @returns `undefined` if it turns out to be a download, which returns to the queue */
+  /** Whether the site has answered the request for a target. */
+  hasArrived(target: Target): boolean {
+    return this.#arrived.has(target);
+  }
+
+  /** @returns `undefined` if it belongs to another part of the queue, or would only be truncated once more */
   async #fetch(target: QueuedTarget, signal: AbortSignal): Promise<TriedPage | undefined> {
-    const { fetcher, frontier, rules, hosts } = this.#parts;
+    const { fetcher, frontier, rules, hosts, records } = this.#parts;
     const { limits, delayMs } = this.#config;
     const isPage = target.level === 0 && target.origin !== "sitemap";
     const userAgent = this.isInBrowser(target) ? browserAgentOf(this.#config) : undefined;
-    const checkHead = (head: Pick<FetchedPage, "status" | "headers">) => {
-      if (isLargeDownload(target, head, limits.bytes) && !frontier.order.isDeferred(target)) throw DEFERRED;
+    const isDeferred = frontier.order.isDeferred(target);
+    const checkHead = (head: Pick<FetchedPage, "status" | "headers">, receivedBytes: number) => {
+      if (exceedsLimit(head, limits.bytes) && frontier.budgetOf(target) > 1) throw new Unwanted("too-large");
+      if (isDeferred && isPageAfterAll(target, head)) throw new Unwanted("ordinary");
+      if (!isDeferred && isLargeDownload(target, head, receivedBytes, limits.bytes)) throw new Unwanted("download");
     };
     const cause = { referer: refererFor(target.url, target.source), isPage, userAgent, checkHead };
     const get = () => fetcher.get(withoutRoute(target.url), limits.bytes, signal, cause);
     try {
       return await withSecondTry(get, Math.max(delayMs, rules.known(target.url)?.delayMs ?? 0), signal);
     } catch (error) {
-      if (error !== DEFERRED) throw error;
-      frontier.order.defer(target);
+      if (!(error instanceof Unwanted)) throw error;
+      if (error.verdict === "too-large") records.settle(target, "fetched", { status: 200, omissions: TOO_LARGE });
+      else frontier.order.requeueAs(target, error.verdict);
       hosts.add(new URL(target.url).host);
       return undefined;
     }
@@ -303,9 +324,11 @@ export class PageCaptures {
   }
 
   /** @param sitemaps - those that are queued with this page */
-  #omissions({ url, isCut }: FetchedPage, sitemaps: readonly Target[]): readonly Omission[] {
+  #omissions(page: FetchedPage, sitemaps: readonly Target[]): readonly Omission[] {
+    const [{ url, isCut, body }, { bytes }] = [page, this.#config.limits];
+    const isTooLarge = isCut && (exceedsLimit(page, bytes) || body.size >= bytes);
     const ofRobots = sitemaps.length === 0 ? undefined : this.#parts.rules.known(url)?.omissions;
-    return [...(ofRobots ?? []), ...unread("truncated", isCut)];
+    return [...(ofRobots ?? []), ...(isTooLarge ? TOO_LARGE : unread("truncated", isCut))];
   }
 
   #skippedForms({ forms = [], wasExplored = false }: Rendered): readonly Omission[] {

@@ -6,19 +6,21 @@
  * @module-tag system
  */
 import { setTimeout as delay } from "node:timers/promises";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { type SiteHandler, startWebsite } from "../../../../../test/testkit/servers/website.ts";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import { DEFAULT_CRAWL_LIMITS } from "../../../contract/settings/crawls.ts";
 import type { CrawlProgress, CrawlTask } from "./crawl-calls.ts";
 import { Crawler } from "./crawler.ts";
 
+vi.mock("node:dns/promises", () => ({ lookup: () => new Promise(() => undefined) }));
+
 async function setUp() {
   const stack = new AsyncDisposableStack();
   const folder = stack.use(await tempDir("slow-hosts"));
   const crawler = new Crawler({ folder: folder.path, reserveBytes: 0, nowMs: () => Date.now() });
   stack.defer(() => crawler.stop());
-  const open = { now: 0, most: 0 };
+  const open = { now: 0, most: 0, reported: 0 };
   /** Each page links to two more. @param answerMs - `undefined`: never */
   const sites = (addresses: readonly string[], answerMs?: number) => {
     const page: SiteHandler = ({ url, socket }, response) => {
@@ -39,6 +41,7 @@ async function setUp() {
     const crawls = tasks.map((task, at): CrawlTask => ({ ...common, name: `c${at}`, scope: "Page", ...task }));
     for (; ; await delay(50)) {
       const polled = await crawler.poll({ crawls });
+      open.reported = polled.openRequests;
       if (polled.crawls.every(isReached)) return polled.crawls;
     }
   };
@@ -90,3 +93,23 @@ test("many open requests exceed the page limit by less than eight, and the size 
   expect(byBytes?.bytes).toBeLessThanOrEqual(205_000);
   expect(byBytes?.pages).toBeLessThanOrEqual(28);
 });
+
+test("hosts that do not answer leave their places in the browser to others, and count as open requests", async () => {
+  await using web = await setUp();
+  const [silent, quick] = [await web.sites(addresses(2, 8)), await web.sites(addresses(50, 2), 0)];
+  const tasks = [{ seeds: [...silent, ...quick], browser: true }];
+  expect(await web.until(tasks, ({ pages }) => pages === 2)).toMatchObject([{ failed: 0 }]);
+  await expect.poll(() => web.open.now).toBe(8);
+  await web.until(tasks, () => true);
+  expect(web.open.reported).toBe(8);
+}, 20_000);
+
+test("names that get no answer leave lookups to other crawls", async () => {
+  await using web = await setUp();
+  const names = Array.from({ length: 20 }, (_, at) => `http://silent${at}.localhost/`);
+  const tasks = [{ seeds: names }, { seeds: await web.sites(addresses(2, 2), 0) }];
+  await web.until(tasks.slice(0, 1), () => true);
+  await delay(300);
+  const progress = await web.until(tasks, ({ name, pages }) => name === "c0" || pages === 2);
+  expect(progress).toMatchObject([{ state: "running" }, { pages: 2 }]);
+}, 10_000);

@@ -15,8 +15,8 @@ import {
 } from "./exchange.ts";
 import { endedFailure, siteFailure } from "./site-failure.ts";
 
-/** The default of 64 KiB would limit a download to that much per round trip. */
-const WINDOW_BYTES = { stream: 2 * 1024 ** 2, connection: 16 * 1024 ** 2 };
+/** A download gets one window per round trip. But each of hundreds of responses may also hold that much in memory. */
+const WINDOW_BYTES = { stream: 256 * 1024, connection: 16 * 1024 ** 2 };
 const MAX_FIELDS = 2_000;
 const HTTP1_ONLY = /^(?:host|connection|keep-alive|proxy-connection|transfer-encoding|upgrade|te|http2-settings)$/;
 /** With these codes, the server states that it has not processed the request. */
