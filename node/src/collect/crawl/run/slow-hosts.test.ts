@@ -5,15 +5,15 @@
  *
  * @module-tag system
  */
+import dns from "node:dns/promises";
+import { syncBuiltinESMExports } from "node:module";
 import { setTimeout as delay } from "node:timers/promises";
-import { expect, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { type SiteHandler, startWebsite } from "../../../../../test/testkit/servers/website.ts";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import { DEFAULT_CRAWL_LIMITS } from "../../../contract/settings/crawls.ts";
 import type { CrawlProgress, CrawlTask } from "./crawl-calls.ts";
 import { Crawler } from "./crawler.ts";
-
-vi.mock("node:dns/promises", () => ({ lookup: () => new Promise(() => undefined) }));
 
 async function setUp() {
   const stack = new AsyncDisposableStack();
@@ -106,10 +106,17 @@ test("hosts that do not answer leave their places in the browser to others, and 
 
 test("names that get no answer leave lookups to other crawls", async () => {
   await using web = await setUp();
+  const lookup = vi.spyOn(dns, "lookup").mockReturnValue(new Promise(() => undefined));
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    lookup.mockRestore();
+    syncBuiltinESMExports();
+  });
   const names = Array.from({ length: 20 }, (_, at) => `http://silent${at}.localhost/`);
   const tasks = [{ seeds: names }, { seeds: await web.sites(addresses(2, 2), 0) }];
   await web.until(tasks.slice(0, 1), () => true);
   await delay(300);
   const progress = await web.until(tasks, ({ name, pages }) => name === "c0" || pages === 2);
   expect(progress).toMatchObject([{ state: "running" }, { pages: 2 }]);
+  expect(lookup).toHaveBeenCalledTimes(4);
 }, 10_000);

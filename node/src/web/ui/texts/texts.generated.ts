@@ -1538,6 +1538,8 @@ export interface Texts {
       readonly "long-url": string;
       readonly nesting: string;
       readonly "queue-full": string;
+      readonly "too-large": string;
+      readonly downloads: string;
       readonly truncated: string;
       readonly "rate-limited": string;
       readonly loading: string;
