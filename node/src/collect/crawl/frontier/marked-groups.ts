@@ -217,7 +217,9 @@ export class MarkedGroups {
       ).run({ host, heeded: Number(!isNoindex) });
     }
     if (!isNoindex || this.#sql("SELECT 1 FROM marking_hosts WHERE host = ? AND is_heeded").get(host)) return marks;
-    return { ...marks, isNoindex: false, isNofollow: false };
+    // On a start page that says `nofollow`, all links rank alike, or deeper junk would pass those with their own mark.
+    const nofollowLinks = marks.isNofollow && isStart(target) ? new Set<string>() : marks.nofollowLinks;
+    return { ...marks, isNoindex: false, isNofollow: false, nofollowLinks };
   }
 
   #trapOf(id: number, url: string): { readonly form: string; readonly place: string } | undefined {

@@ -159,6 +159,22 @@ test.each([
 });
 
 test.each([
+  ["a meta element", '<meta name="robots" content="noindex,nofollow">', {}],
+  ["a header", "", { "x-robots-tag": "none" }],
+])("where %s says nofollow throughout, all links of the start page come first", async (_name, mark, headers) => {
+  const page = (body: string) => sent("text/html", mark + body, headers);
+  const searches = range(20).map((at) => `/search/${word(at)}`);
+  await using place = await setUp({
+    ...Object.fromEntries(searches.map((path, at) => [path, page(text(word(at)))])),
+    "/": page(`<a rel="nofollow" href="/revisions">old</a>${linksTo("/search")}`),
+    "/revisions": page(text("revised")),
+    "/search": page(text("found") + linksTo(...searches)),
+  });
+  const { state } = await place.crawl({ limits: { ...DEFAULT_CRAWL_LIMITS, pages: 10 } });
+  expect([state, place.count("/revisions")]).toEqual(["page-limit", 1]);
+});
+
+test.each([
   ["noindex lists in a chain", NOINDEX, 1],
   ["lists that the first one links to and that name it as canonical", '<link rel="canonical" href="/">', 70],
 ])("a blog has all posts that are reached only through %s", async (_name, mark, linked) => {
