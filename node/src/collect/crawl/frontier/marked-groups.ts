@@ -72,6 +72,8 @@ export class MarkedGroups {
     const via = verdict === "junk" ? target.id : undefined;
     const hinted = (link: Target): Target => {
       if (link.level > 0 || link.origin === "sitemap") return link;
+      // Readers try the links of a start page first.
+      if (isStart(target)) return { ...link, hint: HINTS.ordinary };
       const isNofollow = marks.isNofollow || marks.nofollowLinks.has(link.url);
       return { ...link, via, hint: isNofollow ? HINTS.nofollow : isMarkedPage ? HINTS.ofMarkedPage : HINTS.ordinary };
     };
@@ -217,9 +219,7 @@ export class MarkedGroups {
       ).run({ host, heeded: Number(!isNoindex) });
     }
     if (!isNoindex || this.#sql("SELECT 1 FROM marking_hosts WHERE host = ? AND is_heeded").get(host)) return marks;
-    // On a start page that says `nofollow`, all links rank alike, or deeper junk would pass those with their own mark.
-    const nofollowLinks = marks.isNofollow && isStart(target) ? new Set<string>() : marks.nofollowLinks;
-    return { ...marks, isNoindex: false, isNofollow: false, nofollowLinks };
+    return { ...marks, isNoindex: false, isNofollow: false };
   }
 
   #trapOf(id: number, url: string): { readonly form: string; readonly place: string } | undefined {

@@ -63,7 +63,8 @@ test.each(WAYS)(
       .join("");
     await using place = await setUp({
       ...Object.fromEntries(leaves.map((path, at) => [path, text(word(at))])),
-      "/": `<script>document.title = 1</script>${nofollow}${linksTo("/both", "/1", "/2", "/3", "/4", "/5", "/6")}`,
+      "/": linksTo("/home"),
+      "/home": `<script>document.title = 1</script>${nofollow}${linksTo("/both", "/1", "/2", "/3", "/4", "/5", "/6")}`,
       "/1": `<meta name="ROBOTS" content="NOFOLLOW">${text("meta") + linksTo("/meta")}`,
       "/2": sent("text/html", text("tag") + linksTo("/tag"), { "x-robots-tag": "none" }),
       "/3": NOINDEX + text("of-noindex") + linksTo("/of-noindex"),
@@ -139,7 +140,8 @@ test("a trap keeps the entries of a sitemap, also of one that is found late", as
   await using place = await setUp(pages);
   const listed = `/w.php?title=${word(70)}&action=history`;
   const entry = `<url><loc>${place.site.url}${listed.replace("&", "&amp;")}</loc></url>`;
-  pages["/"] = `${String(pages["/"])}<a rel="nofollow" href="/late.xml">map</a>`;
+  const article = `/wiki/${word(0)}`;
+  pages[article] = `${String(pages[article])}<a rel="nofollow" href="/late.xml">map</a>`;
   pages["/late.xml"] = sent(
     "text/xml",
     `<urlset xmlns="http://www.sitemaps.org/schemas/sitemap/0.9">${entry}</urlset>`,
@@ -161,7 +163,8 @@ test.each([
 test.each([
   ["a meta element", '<meta name="robots" content="noindex,nofollow">', {}],
   ["a header", "", { "x-robots-tag": "none" }],
-])("where %s says nofollow throughout, all links of the start page come first", async (_name, mark, headers) => {
+  ["only the link", "", {}],
+])("where %s says nofollow, all links of the start page come first", async (_name, mark, headers) => {
   const page = (body: string) => sent("text/html", mark + body, headers);
   const searches = range(20).map((at) => `/search/${word(at)}`);
   await using place = await setUp({
