@@ -17,6 +17,8 @@ export const SITES = defineFeature({
   pages: async () => [
     (await import("./report/routes.ts")).siteReportPageRoutes,
     (await import("./table/routes.ts")).siteTableRoutes,
+    (await import("./table/record-routes.ts")).siteFormRoutes,
+    (await import("./table/change-routes.ts")).siteChangeRoutes,
     (await import("./table/import-routes.ts")).siteImportRoutes,
   ],
   decisions: { sites: async () => (await import("./care/attention.ts")).siteDecisions },

@@ -1,11 +1,10 @@
 /** The staff's page of one site: what its last crawl found, and the form that edits its description and crawl settings. Pure. */
 
 import { isSinglePage } from "../../../../contract/collections/site-address.ts";
-import { type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
+import type { SiteRecord } from "../../../../contract/collections/site-record.ts";
 import { CAPTURE_BOUNDS, CAPTURE_OPTIONS, CAPTURE_SWITCHES } from "../../../../contract/settings/capture-options.ts";
 import type { SettingOwner } from "../../../../contract/settings/kinds.ts";
 import { SITE_LIMITS } from "../../../../contract/settings/sites.ts";
-import { timestampOf } from "../../../../model/captures/timestamp.ts";
 import type { SiteStatus } from "../../../../model/sites/site-status.ts";
 import { formTokenField } from "../../../../web/ui/elements.ts";
 import { notSavedNotice, ownerNote } from "../../../../web/ui/entries.ts";
@@ -13,26 +12,15 @@ import { hiddenFields, inputField, linesField, selectField } from "../../../../w
 import { type Html, html, type Part } from "../../../../web/ui/html.ts";
 import type { Language } from "../../../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../../../web/ui/layout.ts";
-import { calendarPath, pagePath } from "../../../../web/ui/paths.ts";
 import { REVIEW } from "../../../curate/change-previews/pages.ts";
-import { NOTES_PATH, notesPath, packagePath } from "../../../read/site-list/paths.ts";
+import { NOTES_PATH, notesPath } from "../../../read/site-list/paths.ts";
 import { SITE_TEXTS, shownAddress } from "../../../read/site-list/site-items.ts";
 import { exclusionsField, foldedFields } from "../../crawls/forms.ts";
 import { CRAWL_TEXTS } from "../../crawls/pages.ts";
 import type { Cells, Column } from "./cells.ts";
 import { SHOWN } from "./limits.ts";
-import { REMOVE_PATH } from "./paths.ts";
-import {
-  dayOf,
-  frequencyOptions,
-  remediesFor,
-  remedyButton,
-  type StaffPlace,
-  siteActions,
-  stateWithEvidence,
-  TABLE_TEXTS,
-  targetLink,
-} from "./state-items.ts";
+import { frequencyOptions, type StaffPlace, TABLE_TEXTS } from "./state-items.ts";
+import { stateSection } from "./state-section.ts";
 
 const RARE = [...CAPTURE_OPTIONS, "exclude", "maxPages", "maxSize", "maxTime", "ignoreRobots", "step"] as const;
 
@@ -66,31 +54,6 @@ export function siteFormPage(page: SiteForm, language: Language): string {
 ${part("sites", t.form.public, publicFields(page, language))}${part("siteCare", t.form.private, privateFields(page, language))}
 <p class="actions"><button name="do" value="save">${notes.save}</button>${owners.sites === "user" && record.path === undefined ? reset : undefined}</p></form>${unsavedInputGuard(language)}`;
   return pageOf({ language, title, main, query: "" });
-}
-
-function stateSection(page: SiteForm, status: SiteStatus, language: Language): Html {
-  const t = TABLE_TEXTS[language];
-  const { collection, record } = page;
-  const site = { address: record.address, frequency: record.frequency ?? "never", status };
-  const url = startUrlOf(record);
-  const capture = (text: string, ms: number | undefined) =>
-    ms && html`<a href="${pagePath(collection, timestampOf(new Date(ms)), url)}">${text}: ${dayOf(ms, language)}</a>`;
-  const copy = `${packagePath(collection)}?${new URLSearchParams({ site: record.address }).toString()}`;
-  const isInDoubt = status.state === "replaced" || status.state === "incomplete";
-  const buttons = html`${remediesFor(site, page).map((remedy) => remedyButton(remedy, site, page, language))}
-<button class="minor" name="do" value="crawl">${t.crawlNow}</button>${status.lastRun?.traps && html`<button class="minor" name="do" value="traps">${t.crawlWithTraps}</button>`}<button class="minor danger" formaction="${REMOVE_PATH}${REVIEW}">${t.remove}</button>`;
-  return html`<section aria-label="${t.columns.state}">${stateWithEvidence(site, page, language)}${trapLines(status, language)}
-<p class="actions">${capture(t.columns["last-good"], status.lastGoodMs)}${capture(t.form.lastCapture, isInDoubt ? status.lastRun?.begunMs : undefined)}
-${status.lastRun && html`<a href="${calendarPath(collection, url)}">${t.form.allDates}</a>`}<a href="${url}" rel="noreferrer">${t.form.live}</a>${targetLink(status, language)}${status.lastGoodMs ? html`<a href="${copy}">${SITE_TEXTS[language].site.downloadFile}</a>` : undefined}</p>
-${siteActions(record.address, page, buttons)}</section>`;
-}
-
-function trapLines({ lastRun }: SiteStatus, language: Language): readonly Html[] {
-  const t = CRAWL_TEXTS[language];
-  return (lastRun?.traps ?? []).map(
-    ({ form, fetched, skipped }) =>
-      html`<p class="facts site-evidence">${t.junk(fetched)}: <code>${form}</code> (${t.notFollowed(skipped)})</p>`,
-  );
 }
 
 function limited(name: Exclude<keyof typeof SITE_LIMITS, "subject" | "subjects">, language: Language, hint?: Part) {

@@ -1,0 +1,50 @@
+/** Gathers and sends the staff's page of one site. */
+import type { FastifyReply } from "fastify";
+import { hasRole } from "../../../../archive/caller.ts";
+import { addressOfSite, parseSite } from "../../../../contract/collections/site-address.ts";
+import { type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
+import { siteEntryKey } from "../../../../contract/settings/sites.ts";
+import { sendPage } from "../../../../web/responses/send-page.ts";
+import type { FeatureNeeds } from "../needs.ts";
+import { type Cells, cellsOf } from "./cells.ts";
+import { siteFormPage } from "./record-page.ts";
+
+import { placeOf } from "./staff-place.ts";
+
+/**
+ * The texts for the inputs of a site's form. Unlike a CSV export, the form shows the start page even if it is the default one.
+ */
+export const formValuesOf = (record: SiteRecord): Cells => ({ ...cellsOf(record), startPage: startUrlOf(record) });
+
+/**
+ * Looks up the record of the site whose address the user has typed.
+ *
+ * @returns the stored record; a blank, unsaved one if the collection does not have the site; or an error message if the text is
+ *   not a valid address
+ */
+export function recordAt({ siteRecords }: FeatureNeeds, collection: string, typed: string): SiteRecord | string {
+  const { site, url, problem } = parseSite(typed);
+  if (site === undefined) return problem;
+  return siteRecords.get(collection, site) ?? { ...site, collection, address: addressOfSite(site), url };
+}
+
+export function sendForm(
+  options: FeatureNeeds,
+  reply: FastifyReply,
+  record: SiteRecord,
+  typed: Cells = {},
+  refusal?: string,
+): FastifyReply {
+  const { settings, siteHistories, callerOf } = options;
+  const { collection, host, path, address } = record;
+  const key = siteEntryKey(collection, host, path);
+  const owners = { sites: settings.get("sites", key)?.owner, siteCare: settings.get("siteCare", key)?.owner };
+  const status = (owners.sites ?? owners.siteCare) && siteHistories.statusOf(record);
+  const page = {
+    ...placeOf(options, reply.request, collection, status ? [{ address, status }] : []),
+    ...{ record, status, owners, refusal, view: {} },
+    values: { ...formValuesOf(record), ...typed },
+    isAdministrator: hasRole(callerOf(reply.request), "administrator"),
+  };
+  return sendPage(reply, (language) => siteFormPage(page, language));
+}
