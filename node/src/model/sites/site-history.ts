@@ -36,6 +36,13 @@ export const SiteRunSchema = Type.Object({
   resources: count("Styles, pictures and other resources of the pages"),
   failedResources: count("Resources on the site's host with a server error or without a response"),
   missingResources: count("Other resources that could not be captured"),
+  contentPages: Type.Optional(
+    count("Distinct pages and documents with real content: no errors, logins, copies or empty pages"),
+  ),
+  contentPagesBefore: Type.Optional(count("The same in the last good run before this one")),
+  widerAddress: Type.Optional(
+    Type.String({ description: "The address that would cover the start page's menu, if the run left that out" }),
+  ),
   traps: Type.Optional(
     Type.Array(SiteTrapSchema, {
       description: "Groups of tool pages whose links were skipped. Absent if there were none",
@@ -54,7 +61,9 @@ export const SiteHistorySchema = Type.Object({
    * URL of an ordinary crawl, that crawl counts until the site has had its own.
    */
   crawled: Type.Optional(Type.Object({ atMs: Type.Number(), frequency: Type.String() })),
-  lastGood: Type.Optional(Type.Object({ begunMs: Type.Number(), endedMs: Type.Number() })),
+  lastGood: Type.Optional(
+    Type.Object({ begunMs: Type.Number(), endedMs: Type.Number(), contentPages: Type.Optional(Type.Integer()) }),
+  ),
   /**
    * A sketch is a list of hashes of a page's words and links. Each crawl compares the start page with `goodSketch`, to notice
    * that other content has replaced the site. If the last crawl found such content, `otherSketch` is its sketch.
@@ -264,5 +273,7 @@ function withLastGood(history: SiteHistory): SiteHistory {
   const { state, cause } = findingOf(run);
   const isAccepted = state === "incomplete" && history.accepted === findingKey(run);
   const isGood = state === "fine" || cause === "limit" || isAccepted;
-  return isGood ? { ...history, lastGood: { begunMs: run.begunMs, endedMs: run.endedMs } } : history;
+  const { begunMs, endedMs, contentPages } = run;
+  const lastGood = { begunMs, endedMs, ...(contentPages !== undefined && { contentPages }) };
+  return isGood ? { ...history, lastGood } : history;
 }

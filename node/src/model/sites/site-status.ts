@@ -24,9 +24,17 @@ export type SiteRemedy = (typeof SITE_REMEDIES)[number];
 
 const time = (description: string) => Type.Optional(Type.Number({ description: `${description}, epoch milliseconds` }));
 
+const CAUSE = Type.Optional(Type.Enum(STATE_CAUSES, { type: "string", description: "Why the state is not `fine`" }));
+
+const JudgedRunSchema = Type.Object({
+  state: Type.Enum(SITE_STATES, { type: "string", description: "What the run found" }),
+  cause: CAUSE,
+  run: SiteRunSchema,
+});
+
 export const SiteStatusSchema = Type.Object({
   state: Type.Enum(SITE_STATES, { type: "string", description: "What the last run found. `new`: there was none" }),
-  cause: Type.Optional(Type.Enum(STATE_CAUSES, { type: "string", description: "Why the state is not `fine`" })),
+  cause: CAUSE,
   isConfirmed: Type.Boolean({ description: "More than one run has found trouble" }),
   isAccepted: Type.Boolean({ description: "A curator has accepted the state" }),
   needsPerson: Type.Boolean({ description: "The state is confirmed and not accepted, and the site is still crawled" }),
@@ -35,6 +43,7 @@ export const SiteStatusSchema = Type.Object({
   lastGoodMs: time("Start of the last run that captured the site well"),
   nextCrawlMs: time("When the next run is due. It is in the past while the site waits or is crawled"),
   lastRun: Type.Optional(SiteRunSchema),
+  recentRuns: Type.Optional(Type.Array(JudgedRunSchema, { description: "The last runs, the newest first" })),
 });
 export type SiteStatus = Static<typeof SiteStatusSchema>;
 
@@ -87,7 +96,7 @@ export function siteStatusOf(site: Cared, history: SiteHistory, nowMs: number): 
     ...(sinceMs !== undefined && { sinceMs }),
     ...(lastGood && { lastGoodMs: lastGood.begunMs }),
     ...(dueMs !== undefined && { nextCrawlMs: dueMs }),
-    ...(lastRun && { lastRun }),
+    ...(lastRun && { lastRun, recentRuns: history.runs.map((run) => ({ ...findingOf(run), run })) }),
   };
 }
 
