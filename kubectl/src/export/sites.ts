@@ -93,6 +93,7 @@ function openCare(draft: Draft, collection: string) {
 function obstacleOf({ archive: { spec } }: Draft, care: SiteCareSetting): string | undefined {
   const { networks: allowed = [], ignoreRobots = [] } = spec.allowInCrawls ?? {};
   const { networks } = care;
+  if (care.draft !== undefined) return "it is on trial; keep its trial first";
   if (looksSecret(startUrlOf(care))) return "its URL may have a secret";
   if (care.frequency && spec.capabilities?.includes("crawl") === false)
     return "spec.capabilities of the ArchiveNode lacks crawl";

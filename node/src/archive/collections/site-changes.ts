@@ -23,6 +23,8 @@ import type { SiteSetting } from "../../contract/settings/sites.ts";
 export interface SiteChange {
   readonly site: Site;
   readonly set: SitePatch;
+  /** `true` adds a new site as a trial, and does nothing to a listed one. `false` publishes a site that is on trial. */
+  readonly isOnTrial?: boolean | undefined;
 }
 
 export interface SiteEffect {
@@ -43,7 +45,7 @@ const FIELDS = [...PUBLIC_SITE_FIELDS, ...PRIVATE_SITE_FIELDS];
 
 export function effectOf(
   collection: string,
-  { site, set }: SiteChange,
+  { site, set, isOnTrial }: SiteChange,
   before: SiteRecord | undefined,
   now: Date,
 ): SiteEffect {
@@ -64,9 +66,10 @@ export function effectOf(
   const values = FIELDS.filter((field) => wanted[field] !== undefined)
     .map((field) => [field, storedAs(field, wanted[field])] as const)
     .filter(([field, value]) => !isDeepStrictEqual(value, storedAs(field, before?.[field])));
+  const staysOnTrial = before === undefined ? isOnTrial === true : before.isOnTrial === true && isOnTrial !== false;
   return {
     before,
-    after: defined({ ...base, ...Object.fromEntries(values) }),
+    after: defined({ ...base, ...Object.fromEntries(values), isOnTrial: staysOnTrial || undefined }) as SiteRecord,
     changed: values.map(([field]) => field),
   };
 }
@@ -110,7 +113,11 @@ export function joinedRecord(note: SiteSetting | undefined, care: SiteCareSettin
   const site = care ?? note;
   if (site === undefined) return undefined;
   const record = Object.assign(partOf(site, []), { address: addressOfSite(site) });
-  return Object.assign(record, note && partOf(note, PUBLIC_SITE_FIELDS), care && partOf(care, CARE_MEMBERS));
+  Object.assign(record, note && partOf(note, PUBLIC_SITE_FIELDS), care && partOf(care, CARE_MEMBERS));
+  if (care?.draft === undefined) return record;
+  return Object.assign(record, partOf({ ...care.draft, ...partOf(site, []) }, PUBLIC_SITE_FIELDS), {
+    isOnTrial: true as const,
+  });
 }
 
 export interface SitePart {
@@ -120,10 +127,16 @@ export interface SitePart {
 
 /**
  * The settings that must be written for a change of a site: `sites` if a public field has changed, `siteCare` if a private one
- * has, and both for a new site.
+ * has, and both for a new site. A site on trial has its public fields in `siteCare` too, so that nothing that serves readers or
+ * peers can find it.
  */
 export function changedParts({ before, after, changed }: SiteEffect): readonly SitePart[] {
-  const touches = (fields: readonly SiteField[]) => before === undefined || changed.some((one) => fields.includes(one));
+  const isNew = before === undefined || before.isOnTrial !== after.isOnTrial;
+  const touches = (fields: readonly SiteField[]) => isNew || changed.some((one) => fields.includes(one));
+  if (after.isOnTrial === true) {
+    const { collection: _collection, host: _host, path: _path, ...draft } = partOf(after, PUBLIC_SITE_FIELDS);
+    return touches(FIELDS) ? [{ kind: "siteCare", value: { ...partOf(after, CARE_MEMBERS), draft } }] : [];
+  }
   const parts: SitePart[] = [];
   if (touches(PUBLIC_SITE_FIELDS)) parts.push({ kind: "sites", value: partOf(after, PUBLIC_SITE_FIELDS) });
   if (touches(PRIVATE_SITE_FIELDS)) parts.push({ kind: "siteCare", value: partOf(after, CARE_MEMBERS) });

@@ -131,7 +131,7 @@ export class SiteRecords {
         const where = changes.length > 1 ? ` (${refused.after.address})` : "";
         throw new SettingsError("INVALID", { kind: "sites", path, problem: problem + where });
       }
-      const effective = planned.filter(({ before, changed }) => before === undefined || changed.length > 0);
+      const effective = planned.filter((effect) => changedParts(effect).length > 0);
       const entries = effective.flatMap((one) =>
         changedParts(one).map((part) => ({ ...part, key: recordKey(one.after) })),
       );

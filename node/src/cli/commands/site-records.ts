@@ -90,10 +90,15 @@ export const SITE_RECORD_COMMANDS: Commands = {
     description:
       "Adds sites to the list, or changes their records. A site is a host or a URL prefix. What is not given stays as it is, and an empty value restores the default. Needs a running node.",
     operands: ["SITE..."],
-    options: { ...COLLECTION, ...FIELDS },
+    options: {
+      ...COLLECTION,
+      "--trial": "Add new sites as a trial. Readers see nothing of them until you keep it.",
+      ...FIELDS,
+    },
     run: async (input, { call, show }) => {
       const sites = input.site.map((address) => ({ address, ...descriptionOf(input), ...crawlingOf(input, address) }));
-      const counts = await call("site-record-change", { collection: input.collection ?? "default", sites });
+      const { collection = "default", trial } = input;
+      const counts = await call("site-record-change", { collection, sites, ...(trial && { trial }) });
       const { added, changed, unchanged, notForMirrors } = counts;
       const note = notForMirrors === 0 ? "" : `; descriptions that exceed the limit for mirrors: ${notForMirrors}`;
       return show(counts, `${added} added, ${changed} changed, ${unchanged} unchanged${note}`);

@@ -81,16 +81,21 @@ export const SITE_TABLE_COMMANDS: Commands = {
       ...COLLECTION,
       "--frequency WORD": "For new sites whose row has none, such as `monthly`. Default: `never`.",
       "--private-networks": "New sites may be in private networks. Only for administrators.",
+      "--trial": "Add new sites as a trial. Readers see nothing of them until you keep it.",
       "--skip-invalid": "Import the other rows if some are invalid.",
       "--dry-run": "Only show what is new, what changes and what is ignored.",
     },
-    run: async ({ collection = "default", file, frequency, privateNetworks, skipInvalid, dryRun }, { call, show }) => {
+    run: async (
+      { collection = "default", file, frequency, privateNetworks, skipInvalid, dryRun, trial },
+      { call, show },
+    ) => {
       const bytes = await readInput(file);
       if (bytes.length > MAX_IMPORT_BYTES) throw badUsage(IMPORT_TOO_LARGE);
       const input = {
         collection,
         file: bytes.toString("base64"),
         privateNetworks,
+        ...(trial && { trial }),
         ...given({ frequency: frequencyIn(frequency) }),
       };
       const report = await (dryRun ? call("site-import-plan", input) : call("site-import", { ...input, skipInvalid }));

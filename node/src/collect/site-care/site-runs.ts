@@ -218,6 +218,7 @@ export class SiteRuns {
     if (nowMs < this.#plannedMs) this.changed();
     this.#plannedMs = nowMs;
     this.#plan ??= this.sites()
+      .filter(({ isOnTrial }) => !isOnTrial)
       .flatMap((site) => {
         const history = this.#parts.services.siteHistories.of(site);
         const dueMs = history.requestedMs === undefined ? nextCrawlMs(site, history, nowMs) : 0;

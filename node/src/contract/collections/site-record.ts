@@ -18,9 +18,11 @@ export const PRIVATE_SITE_FIELDS = Object.keys(SiteCareSchema.properties) as rea
 export const SITE_CRAWL_FIELDS = Object.keys(SiteCrawlSchema.properties) as readonly SiteField[];
 
 /** An absent field has its default: `frequency` is `never`, and `networks` is `public`. */
-export interface SiteRecord extends SiteSetting, SiteCareSetting {
+export interface SiteRecord extends SiteSetting, Omit<SiteCareSetting, "draft"> {
   /** Identifies the site in its collection: its host without `www.`, and its path if it has one. See `addressOfSite`. */
   readonly address: string;
+  /** The site was added as a trial, and none of its trials has been kept. It has no ordinary runs, and only the staff knows it. */
+  readonly isOnTrial?: true;
 }
 
 type Patch<T> = { readonly [K in keyof T]?: T[K] | null | undefined };

@@ -10,7 +10,7 @@ import { patternsProblem } from "./crawl-patterns.ts";
 import { CrawlConfigSchema, CrawlNetworksSchema } from "./crawls.ts";
 import type { EntryKind, FieldProblem } from "./entry-kind.ts";
 import { urlProblem } from "./fields.ts";
-import { SITE_LIMITS, SITES, SiteIdSchema, sitePathProblem } from "./sites.ts";
+import { SITE_LIMITS, SITES, SiteIdSchema, SiteNoteSchema, sitePathProblem } from "./sites.ts";
 
 export const SITE_FREQUENCIES = ["never", "once", "daily", "weekly", "monthly", "quarterly", "yearly"] as const;
 export type SiteFrequency = (typeof SITE_FREQUENCIES)[number];
@@ -84,6 +84,13 @@ export const SiteCareSettingSchema = Type.Object({
       pattern: "^\\d{4}-\\d\\d-\\d\\dT[0-9:.]{8,12}Z$",
       description: "When the site was added to the list, for reports. RFC 3339, in UTC.",
       "x-absent": "unknown",
+    }),
+  ),
+  draft: Type.Optional(
+    Type.Object(SiteNoteSchema.properties, {
+      description:
+        "Set by the archive for a new site on trial: its public fields, which readers get only when a trial is kept.",
+      "x-absent": "the site is not on trial",
     }),
   ),
 });

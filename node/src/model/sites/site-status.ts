@@ -47,7 +47,7 @@ export const SiteStatusSchema = Type.Object({
 });
 export type SiteStatus = Static<typeof SiteStatusSchema>;
 
-type Cared = Pick<SiteRecord, "frequency" | "browser" | "addedAt">;
+type Cared = Pick<SiteRecord, "frequency" | "browser" | "addedAt" | "isOnTrial">;
 
 /**
  * When a run first finds trouble, the site is crawled again after this time at the latest, to see whether the trouble lasts.
@@ -120,8 +120,9 @@ function hasLastingTrouble({ runs, accepted }: SiteHistory): boolean {
 }
 
 /** When the next crawl of a site is due, in epoch milliseconds, or `undefined` if none is planned. */
-export function nextCrawlMs({ frequency = "never", addedAt }: Cared, history: SiteHistory, nowMs: number) {
+export function nextCrawlMs({ frequency = "never", addedAt, isOnTrial }: Cared, history: SiteHistory, nowMs: number) {
   const { requestedMs, crawled, sinceMs } = history;
+  if (isOnTrial) return undefined;
   if (requestedMs !== undefined) return Math.min(requestedMs, nowMs);
   if (frequency === "never") return undefined;
   // The site is due if it was never crawled, or if its last run lies in the future because the clock was ahead then.

@@ -49,7 +49,13 @@ export class ViewInputs {
 
   #entriesIn(kind: "sites" | "siteCare", name: string): readonly SiteSetting[] {
     const all: readonly SiteSetting[] = this.#sources.settings.list(kind);
-    const grouped = this.#byCollection.get(all) ?? Map.groupBy(all, ({ collection }) => collection);
+    // A site on trial must not divide its host, because its address would appear on a card.
+    const grouped =
+      this.#byCollection.get(all) ??
+      Map.groupBy(
+        all.filter((site) => !("draft" in site)),
+        ({ collection }) => collection,
+      );
     this.#byCollection.set(all, grouped);
     return grouped.get(name) ?? NONE;
   }

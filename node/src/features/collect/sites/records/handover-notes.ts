@@ -10,7 +10,7 @@ import { wireSites } from "../../../../protocol/record-sites.ts";
 export function siteHandoverNotes(settings: Pick<SettingsView, "list">, collection: string): readonly EffectNote[] {
   const notes: EffectNote[] = [];
   const cared = settings.list("siteCare").filter((site) => site.collection === collection);
-  if (cared.some((site) => PRIVATE_SITE_FIELDS.some((field) => field in site)))
+  if (cared.some((site) => site.draft !== undefined || PRIVATE_SITE_FIELDS.some((field) => field in site)))
     notes.push({ code: "site-care-ends", subject: collection });
   const { sites = [], more_sites: more, omitted_sites: omitted } = wireSites(settings.list("sites"), collection);
   if (omitted !== undefined) notes.push({ code: "site-descriptions-lost", subject: collection });

@@ -69,17 +69,18 @@ export const SITE_RECORD_OPERATIONS = {
     input: Type.Object({
       collection: TypedName,
       sites: Type.Array(RecordChange, { ...MANY, description: "One item for each site" }),
+      trial: Type.Optional(Type.Boolean({ description: "New sites are added as a trial" })),
     }),
     output: ChangeCounts,
     ...contributorOf("collection"),
     ...IN_BULK,
-    run: async ({ siteRecords, settings, changes }, { collection, sites }, { author, caller }) => {
-      const wanted = sites.map(({ address, ...set }, at): SiteChange => {
+    run: async ({ siteRecords, settings, changes }, { collection, sites, trial }, { author, caller }) => {
+      const wanted = sites.map(({ address, isOnTrial: _isOnTrial, ...set }, at): SiteChange => {
         const { site, url } = typedSite(address, `/sites/${at}/address`);
         const before = siteRecords.get(collection, site);
         const isFirstCrawl = (before?.url ?? before?.frequency) === undefined && (set.frequency ?? "never") !== "never";
         const namesStart = before === undefined || (isFirstCrawl && address !== before.address);
-        return { site, set: namesStart ? { url, ...set } : set };
+        return { site, set: namesStart ? { url, ...set } : set, ...(trial && { isOnTrial: true }) };
       });
       const effects = await siteRecords.change(collection, wanted, { author, caller, changes });
       const known = effects.filter(({ before }) => before !== undefined);

@@ -23,6 +23,7 @@ export const ShownRecord = Type.Object({
   address: Address,
   ...SiteFieldsSchema.properties,
   addedAt: Type.Optional(Type.String({ description: "When the site was added, if that is known. Read-only" })),
+  isOnTrial: Type.Optional(Type.Boolean({ description: "No trial of this new site has been kept yet. Read-only" })),
 });
 
 /**

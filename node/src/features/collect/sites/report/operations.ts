@@ -27,7 +27,9 @@ const show = operation.readOnly({
       throw new OperationError("BAD_PARAMETERS", { field: "/from", problem: `use a day up to ${dashedDay(to)}` });
     await unrestricted.siteList.settled(collection, signal);
     const usage = await unrestricted.siteList.usage(collection, { from, to }, signal);
-    const known = siteRecords.list(collection).map((record) => ({ record, status: siteHistories.statusOf(record) }));
+    const known = siteRecords
+      .list(collection)
+      .flatMap((record) => (record.isOnTrial ? [] : { record, status: siteHistories.statusOf(record) }));
     const map = access.isOverseeable(caller, collection) ? await copies.map(collection, signal) : undefined;
     const holders = map?.holders.map(({ name, isSelf, verified }) => ({ name, isSelf, ...verified })) ?? [];
     return {

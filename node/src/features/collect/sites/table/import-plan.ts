@@ -22,6 +22,7 @@ import type { ImportedRow, ImportReport } from "./schemas.ts";
 export interface ImportDefaults {
   readonly frequency?: SiteFrequency | undefined;
   readonly privateNetworks?: boolean | undefined;
+  readonly trial?: boolean | undefined;
 }
 
 export interface ImportTarget {
@@ -131,7 +132,8 @@ function changeOf(
   if (typeof patch === "string") return patch;
   if (before === undefined) {
     const networks: TypedPatch["networks"] = defaults.privateNetworks === true ? "private" : "public";
-    return { site, set: { url, frequency: defaults.frequency, networks, ...patch } };
+    const set = { url, frequency: defaults.frequency, networks, ...patch };
+    return { site, set, ...(defaults.trial && { isOnTrial: true }) };
   }
   const isNewStart = /^https?:/i.test(typed) && typed !== siteUrlOf(before) && shown?.startPage === "";
   return { site, set: { ...(isNewStart && { url }), ...patch } };

@@ -60,6 +60,7 @@ export const ImportInput = Type.Object({
   privateNetworks: Type.Optional(
     Type.Boolean({ description: "New sites may be in private networks. Only for administrators" }),
   ),
+  trial: Type.Optional(Type.Boolean({ description: "New sites are added as a trial" })),
 });
 
 const FieldName = Type.Enum(["url", ...COLUMNS], { type: "string" });
