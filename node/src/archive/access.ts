@@ -5,6 +5,8 @@
  * A mirror belongs to another archive. It shows what its owner shows to the public, whatever the caller's role here, and
  * nobody changes it. Custodians copy whole files, and read no more than other peers. Enforcers are trusted holders that
  * apply the rules of a restricted collection. Unless it is private, they copy the files without hidden captures.
+ *
+ * The companion collection of a trial is in no list, and unknown to all methods but `view` and those that name trials.
  */
 
 import { isDeepStrictEqual } from "node:util";
@@ -14,10 +16,11 @@ import { type PresentId, sameId } from "../contract/identity/present-id.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
 import type { FileOrigin } from "../model/files/file-origin.ts";
 import { type AddressTest, inNetworks } from "../platform/config/networks.ts";
-import { type Caller, type ClientAddress, hasRole, hasRoleInAnyCollection, type Role } from "./caller.ts";
+import { type Caller, type ClientAddress, grantsOf, hasRole, hasRoleInAnyCollection, type Role } from "./caller.ts";
 import { AccessError } from "./errors.ts";
 import { storedName } from "./history/stored-names.ts";
-import type { Audience, View } from "./services/view.ts";
+import { type Audience, localView, type View } from "./services/view.ts";
+import { isCompanionName } from "./trials/companion-name.ts";
 
 interface KnownCollections {
   readonly list: readonly CollectionConfig[];
@@ -38,6 +41,7 @@ export class AccessPolicy {
   readonly #withdrawalsIn: (collection: string) => unknown;
   readonly #presentId: PresentId;
   readonly #opening: () => readonly CollectionConfig[];
+  readonly #parentOfTrial: (name: string) => string | undefined;
   /** Whether a public name is also the name of a declared collection, which therefore has no effect. */
   readonly isDisplaced: (name: string) => boolean;
   #known: KnownCollections = knownOf([]);
@@ -46,6 +50,7 @@ export class AccessPolicy {
    * @param collections - a function if users can add collections; it must return the same array until the list changes
    * @param withdrawalsIn - returns another value after each file or page that is withdrawn from a collection
    * @param opening - see `CollectionList.opening`
+   * @param parentOfTrial - see `TrialList.shownIn`
    */
   constructor(
     collections: readonly CollectionConfig[] | (() => readonly CollectionConfig[]),
@@ -53,7 +58,9 @@ export class AccessPolicy {
     presentId: PresentId = sameId,
     isDisplaced: (name: string) => boolean = () => false,
     opening: () => readonly CollectionConfig[] = () => [],
+    parentOfTrial: (name: string) => string | undefined = () => undefined,
   ) {
+    this.#parentOfTrial = parentOfTrial;
     this.#opening = opening;
     this.isDisplaced = isDisplaced;
     this.#presentId = presentId;
@@ -110,14 +117,41 @@ export class AccessPolicy {
    * collection has: otherwise the error would confirm a guessed name.
    */
   isRefused(caller: Caller, name: string): boolean {
-    if (this.isReadable(caller, name) || hasRole(caller, "reader", name)) return false;
-    return this.#list().some((collection) => !mayRead(caller, collection));
+    if (this.isViewable(caller, name) || hasRole(caller, "reader", name)) return false;
+    return isCompanionName(name) || this.#list().some((collection) => !mayRead(caller, collection));
   }
 
   /** Whether `readable` would allow it. */
   isReadable(caller: Caller, name: string): boolean {
     const collection = this.#collections.get(name);
     return collection !== undefined && mayRead(caller, collection);
+  }
+
+  /** The collection to which the waiting trial of this name belongs, regardless of who may read it. */
+  parentOfTrial(name: string): string | undefined {
+    return this.has(name) ? undefined : this.#parentOfTrial(name);
+  }
+
+  /** Whether the name is that of a waiting trial, and the caller a contributor or administrator of its parent. */
+  isReadableTrial(caller: Caller, name: string): boolean {
+    const parent = this.parentOfTrial(name);
+    return parent !== undefined && this.isWritable(caller, parent);
+  }
+
+  /** The caller for whom the pages of a restricted collection or a trial load their resources, after a reader has opened them. */
+  pageLoader(name: string): Caller {
+    const parent = this.parentOfTrial(name);
+    return { kind: "token", grants: parent === undefined ? grantsOf("reader", name) : grantsOf("contributor", parent) };
+  }
+
+  /** For what shows single captures: the name of a collection or a trial that the caller may read. @throws as `readable` */
+  viewable(caller: Caller, name: string): string {
+    return this.isReadableTrial(caller, name) ? name : this.readable(caller, name).name;
+  }
+
+  /** Whether `viewable` would allow it. */
+  isViewable(caller: Caller, name: string): boolean {
+    return this.isReadable(caller, name) || this.isReadableTrial(caller, name);
   }
 
   /**
@@ -178,7 +212,8 @@ export class AccessPolicy {
 
   /** @returns a function that tells whether these collections may hide more than when it was last called, or now */
   watchRestrictions(names: readonly string[]): () => boolean {
-    const read = () => names.map((name) => ({ rules: this.#collections.get(name), count: this.#withdrawalsIn(name) }));
+    const ruling = names.flatMap((name) => [name, this.parentOfTrial(name) ?? []].flat());
+    const read = () => ruling.map((name) => ({ rules: this.#collections.get(name), count: this.#withdrawalsIn(name) }));
     let before = read();
     return () => {
       const earlier = before;
@@ -190,11 +225,12 @@ export class AccessPolicy {
   }
 
   /**
-   * What a path shows this caller: the collection of this name, or all captures that it may see.
+   * What a path shows this caller: the collection or trial of this name, or all captures that it may see.
    *
    * @throws {AccessError} `AUTH_REQUIRED`, `COLLECTION_UNKNOWN`
    */
   view(caller: Caller, name: string): View {
+    if (this.isReadableTrial(caller, name)) return localView(name);
     if (!this.spansArchives(name)) return { ...viewOf([this.readable(caller, name)]), name, ...holdersFor(caller) };
     const audience = audienceOf(caller);
     const all = { ...viewOf(this.allReadable(caller)), audience };

@@ -68,6 +68,7 @@ import type { InvitationStore } from "./settings/invitation-store.ts";
 import type { PeerMarks } from "./settings/peer-marks.ts";
 import type { Settings } from "./settings/settings.ts";
 import type { Trash } from "./trash-and-expiry/trash.ts";
+import type { Trials } from "./trials/trials.ts";
 
 export type UploadOptions = Omit<IngestRequest, "onlySound" | "sameName">;
 
@@ -330,6 +331,7 @@ export interface ArchiveServices extends CaptureServices {
   readonly withdrawals: WithdrawalService;
   readonly history: FileHistory;
   readonly trash: Trash;
+  readonly trials: Trials;
   readonly erasureStore: ErasureStore;
   readonly pageFiles: PageFiles;
   readonly comparedFiles: ComparedFiles;

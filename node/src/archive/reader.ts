@@ -92,9 +92,9 @@ export class Reader {
     return new ViewReader(this.#sources, this, view);
   }
 
-  /** What this archive itself holds of a collection. */
+  /** What this archive itself holds of a collection or a trial. */
   local(name: string): ViewReader {
-    return new ViewReader(this.#sources, this, localView(this.#readable(name)));
+    return new ViewReader(this.#sources, this, localView(this.#sources.access.viewable(this.#caller, name)));
   }
 
   /** A named collection that the caller may not read is treated like one that does not exist, so that it stays secret. */

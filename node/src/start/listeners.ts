@@ -44,7 +44,7 @@ export async function probeListener({
   return [new Listener("metrics", app, parseHostPort(address, "listen.metrics"))];
 }
 
-interface AccessParts extends Pick<ArchiveServices, "collectionList" | "withdrawals"> {
+interface AccessParts extends Pick<ArchiveServices, "collectionList" | "withdrawals" | "trials"> {
   /** Absent on a read replica, which serves no peers. */
   readonly presentId?: (nodeId: string) => string;
 }
@@ -53,7 +53,7 @@ interface AccessParts extends Pick<ArchiveServices, "collectionList" | "withdraw
 export function admission(
   { limits }: NodeConfig,
   work: RunningWork,
-  { collectionList, withdrawals, presentId }: AccessParts,
+  { collectionList, withdrawals, trials, presentId }: AccessParts,
   counter?: SharedCounter,
 ): Pick<PublicAppOptions, "access" | "slots" | "untrusted" | "body"> {
   return {
@@ -63,6 +63,7 @@ export function admission(
       presentId,
       collectionList.publicNames.isDisplaced,
       collectionList.opening,
+      trials.shownIn,
     ),
     slots: new UploadSlots(limits.concurrentUploads, work),
     untrusted: createUntrustedLimits(() => performance.now(), counter),

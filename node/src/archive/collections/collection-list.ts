@@ -45,6 +45,7 @@ import { CollectionHandovers } from "../lifecycle/stored-handovers.ts";
 import type { MirrorState } from "../lifecycle/stored-mirror.ts";
 import type { Settings } from "../settings/settings.ts";
 import { editOf } from "../settings/user-entries.ts";
+import { isCompanionName } from "../trials/companion-name.ts";
 import type { Hiding } from "../withdrawals/hidden-captures.ts";
 import { CollectionImages } from "./collection-images.ts";
 import { CollectionOverrides } from "./collection-overrides.ts";
@@ -174,8 +175,9 @@ export class CollectionList {
     return [...this.#settings.reserved("collections")];
   }
 
-  /** Whether no new collection or mirror can have the name: it is that of a deleted one, or a public name. */
+  /** Whether no new collection or mirror can have the name: it is that of a deleted one or a trial, or a public name. */
   isReserved(name: string): boolean {
+    if (isCompanionName(name)) return true;
     return this.#settings.reserved("collections").has(name) || this.publicNames.collectionOf(name) !== undefined;
   }
 

@@ -2,10 +2,12 @@
  * Lists the collections that have files but are neither declared nor in the trash, so that copies at peers do not show
  * what is hidden here. The catalog names them: a restored archive may never have seen their entries.
  */
+
 import { isDeepStrictEqual } from "node:util";
 import { CLOSED_RULES, type CollectionRules, stricterRules } from "../../contract/collections/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { isShelf } from "../history/listed-names.ts";
+import { isCompanionName } from "../trials/companion-name.ts";
 
 interface HiddenParts {
   /** With those in the trash. */
@@ -63,8 +65,8 @@ export class HiddenCollections {
   }
 }
 
-/** Files in the trash or in quarantine were withdrawn from their collection, which decides about them. */
+/** Files in the trash or in quarantine were withdrawn from their collection, which decides about them. No peer has those of trials. */
 function hiddenAmong(names: readonly string[], known: readonly CollectionConfig[]): readonly string[] {
   const listed = new Set(known.map(({ name }) => name));
-  return names.filter((name) => !listed.has(name) && !isShelf(name));
+  return names.filter((name) => !listed.has(name) && !isShelf(name) && !isCompanionName(name));
 }

@@ -1,10 +1,12 @@
 /**
- * Decides which collections are left out of the full-text index: those whose settings switch it off, and mirrors that nobody
- * can search here. Their files stay in the indexer's list of waiting files, so they are indexed automatically once the reason
+ * Decides which collections are left out of the full-text index: those whose settings switch it off, trials, and mirrors that
+ * nobody can search here. Their files stay in the indexer's list of waiting files, so they are indexed automatically once the reason
  * ends.
  */
+
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { Settings } from "../settings/settings.ts";
+import type { TrialList } from "../trials/trial-list.ts";
 import type { CollectionList } from "./collection-list.ts";
 import { isClosedBriefly, type MirrorStates } from "./mirror-states.ts";
 
@@ -27,6 +29,7 @@ interface TextPlanParts {
   readonly settings: Pick<Settings, "get" | "onChange">;
   readonly collectionList: Pick<CollectionList, "all" | "trashed" | "withTrashed">;
   readonly mirrorStates: Pick<MirrorStates, "all" | "onChange">;
+  readonly trialList: Pick<TrialList, "all" | "onChange">;
 }
 
 interface Plan {
@@ -70,7 +73,7 @@ export class TextPlan {
    * @returns a function that removes the listener
    */
   onChange(call: () => void): () => void {
-    const { settings, mirrorStates } = this.#parts();
+    const { settings, mirrorStates, trialList } = this.#parts();
     let before = this.list().join();
     const compare = (): void => {
       const now = this.list().join();
@@ -78,15 +81,19 @@ export class TextPlan {
       before = now;
       call();
     };
-    const ends = [settings.onChange("collections", compare), mirrorStates.onChange(compare)];
+    const ends = [
+      settings.onChange("collections", compare),
+      mirrorStates.onChange(compare),
+      trialList.onChange(compare),
+    ];
     return () => {
       for (const end of ends) end();
     };
   }
 
   #current(): Plan {
-    const { settings, collectionList, mirrorStates } = this.#parts();
-    const inputs = [collectionList.all(), collectionList.trashed(), mirrorStates.all];
+    const { settings, collectionList, mirrorStates, trialList } = this.#parts();
+    const inputs = [collectionList.all(), collectionList.trashed(), mirrorStates.all, trialList.all()];
     if (this.#known?.inputs.every((one, at) => one === inputs[at])) return this.#known;
     const reasons = new Map<string, NoTextReason>();
     const indexedMirrors: string[] = [];
@@ -97,6 +104,7 @@ export class TextPlan {
       if (reason !== undefined) reasons.set(name, reason);
       else if (collection.mirror !== undefined) indexedMirrors.push(name);
     }
+    for (const { id } of trialList.all()) reasons.set(id, "unsearchable");
     this.#known = { inputs, reasons, names: [...reasons.keys()], indexedMirrors };
     return this.#known;
   }

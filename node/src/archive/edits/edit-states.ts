@@ -224,6 +224,13 @@ export const EDIT_STATES: readonly EditState[] = [
   }),
   defineState({ kind: "crawl", merge: latestWins, liveRestore: "skipped", contents: "the state of each crawl" }),
   defineState({ kind: "crawl-run", merge: latestWins, liveRestore: "skipped", contents: "earlier runs of crawls" }),
+  // The withdrawals of its files tell another history that it was discarded.
+  defineState({
+    kind: "trial",
+    merge: latestWins,
+    liveRestore: "content",
+    contents: "trials of sites and crawls, and the decisions about them",
+  }),
   defineState({
     kind: "participation",
     merge: stricterParticipation,

@@ -162,6 +162,12 @@ export class FileHistory {
     await store(storedName(collection, shelf));
   }
 
+  /** Runs `add` unless the collection has withdrawn the file. No withdrawal comes in between. */
+  async unlessWithdrawn(file: FileName, add: () => Promise<unknown>): Promise<void> {
+    using _turn = await this.#locks.acquire(file.hash);
+    if ((await this.state(file)).mayCopyHere) await add();
+  }
+
   /** Moves a file from a shelf into its collection, or into another. @returns false if it is not on the shelf */
   async bringBack(file: FileName, shelf: Shelf, to = file.collection): Promise<boolean> {
     const { ingest, write } = this.#parts;

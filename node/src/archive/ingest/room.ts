@@ -1,4 +1,5 @@
 /** Decides whether there is room for a new file: within the quota of its collection, and for a copy also on the volume. */
+
 import { statfs } from "node:fs/promises";
 import type { NodeConfig } from "../../contract/config/config-schema.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
@@ -7,12 +8,15 @@ import type { Shelf } from "../history/file-state.ts";
 import { storedName } from "../history/stored-names.ts";
 import type { SettingsView } from "../settings/settings.ts";
 import { StorageError } from "../storage/errors.ts";
+import type { Trial } from "../trials/trial-list.ts";
 import type { NewFile } from "./new-file.ts";
 
 export interface RoomParts {
   readonly config: Pick<NodeConfig, "dataDir" | "limits" | "objectStore">;
   readonly index: Pick<CaptureIndex, "read">;
   readonly settings: Pick<SettingsView, "get">;
+  /** They share the quota of their parent. */
+  readonly trials?: () => readonly Trial[];
 }
 
 /** Copies leave this much to the archive's own files, in addition to the reserve. */
@@ -27,17 +31,22 @@ export class Room {
   }
 
   /** Bytes; infinite if there is no quota. */
-  quotaOf(collection: string): number {
+  quotaOf(name: string): number {
+    const collection = this.#parentOf(name);
     const { settings } = this.#parts;
     const entries = [settings.get("collections", collection), settings.get("mirrors", collection)];
     return Math.min(...entries.flatMap((entry) => entry?.value.quota ?? []));
   }
 
   /** Bytes that the collection may still take. Negative if it has more than its quota. */
-  async quotaLeft(collection: string): Promise<number> {
+  async quotaLeft(name: string): Promise<number> {
+    const collection = this.#parentOf(name);
     const quota = this.quotaOf(collection);
     if (!Number.isFinite(quota)) return quota;
-    return quota - (await this.bytesOf(collection)) - (await this.bytesOf(collection, "quarantine"));
+    let left = quota - (await this.bytesOf(collection)) - (await this.bytesOf(collection, "quarantine"));
+    for (const trial of this.#parts.trials?.() ?? [])
+      if (trial.collection === collection && trial.state !== "kept") left -= await this.bytesOf(trial.id);
+    return left;
   }
 
   /** Unlike the totals of collections, this is never out of date. */
@@ -69,14 +78,20 @@ export class Room {
    */
   async admit(file: NewFile & { readonly sizeBytes: number }): Promise<Disposable> {
     using turn = new DisposableStack();
-    if (Number.isFinite(this.quotaOf(file.collection))) turn.use(await this.#turns.acquire(file.collection));
+    if (Number.isFinite(this.quotaOf(file.collection)))
+      turn.use(await this.#turns.acquire(this.#parentOf(file.collection)));
     const refusal = await this.#refusal(0, file);
     if (refusal !== undefined) throw refusal;
     return turn.move();
   }
 
+  #parentOf(name: string): string {
+    return this.#parts.trials?.().find(({ id }) => id === name)?.collection ?? name;
+  }
+
   async #refusal(bytes: number, file: NewFile): Promise<StorageError | undefined> {
-    const { collection, origin, sizeBytes = 0 } = file;
+    const { origin, sizeBytes = 0 } = file;
+    const collection = this.#parentOf(file.collection);
     const via = origin?.kind === "peer" ? origin.via : undefined;
     // An owner gets a collection back from its mirrors.
     const isRestored = via === "mirror" && this.#parts.settings.get("mirrors", collection) === undefined;

@@ -17,6 +17,7 @@ import { ruleSetOf } from "../catalog/rule-set.ts";
 import type { FileHistory } from "../history/file-history.ts";
 import { collectionOf } from "../history/listed-names.ts";
 import type { Audience } from "../services/view.ts";
+import { isCompanionName } from "../trials/companion-name.ts";
 import type { Hiding } from "./hidden-captures.ts";
 
 export interface CheckedCapture extends CaptureOfPeer {
@@ -179,11 +180,14 @@ async function withdrawnAmong(
     asked.map(([, capture]) => identityOf(capture)),
     signal,
   );
-  return found.map((one) => ({
-    ...one,
-    collection: collectionOf(one.collection),
-    place: asked[one.place]?.[0] ?? one.place,
-  }));
+  // A peer can have the captures of a trial only from its parent, which decides about them.
+  return found
+    .filter((one) => !isCompanionName(collectionOf(one.collection)))
+    .map((one) => ({
+      ...one,
+      collection: collectionOf(one.collection),
+      place: asked[one.place]?.[0] ?? one.place,
+    }));
 }
 
 /** Whether any rule or page withdrawal can hide captures of peers from the audience. Withdrawn files do not count. */

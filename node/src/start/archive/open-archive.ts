@@ -43,6 +43,7 @@ import { FileEvents } from "../../archive/storage/file-events.ts";
 import { LostObjects } from "../../archive/storage/lost-objects.ts";
 import { createVolumeMetrics } from "../../archive/storage/metrics.ts";
 import { splitVolumeProblem } from "../../archive/storage/split-volume.ts";
+import { TrialList } from "../../archive/trials/trial-list.ts";
 import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
 import { noteVersions } from "../../archive/withdrawals/known-versions.ts";
 import { RecordIds } from "../../archive/withdrawals/record-ids.ts";
@@ -173,6 +174,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   const scopes = scopesOf(
     () => collectionList.all(),
     (collection) => withdrawnPages.hiddenIn(collection),
+    (name) => trialList.parentOf(name),
   );
   const fileIndex = new FileIndex({
     index,
@@ -182,7 +184,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     publicScopeOf: (name) =>
       collectionList.all().some((one) => one.name === name && one.access === "Public") ? scopes(name) : undefined,
   });
-  const switchedOff: TextPlan = new TextPlan(() => ({ settings, collectionList, mirrorStates }));
+  const switchedOff: TextPlan = new TextPlan(() => ({ settings, collectionList, mirrorStates, trialList }));
   const fullText = createFullText(
     { ...parts, switchedOff, catalog: index, suspect: integrity.suspect, onFailure: (error) => volume.failed(error) },
     scopes,
@@ -190,7 +192,12 @@ export function openArchive(parts: ArchiveParts): Archive {
   );
   const totals = (signal?: AbortSignal) => index.read("totals", undefined as never, signal);
   const withdrawalCounts = new WithdrawalCounts();
-  const room = new Room({ config, index, settings: { get: (kind, key) => settings.get(kind, key) } });
+  const room = new Room({
+    config,
+    index,
+    settings: { get: (kind, key) => settings.get(kind, key) },
+    trials: () => trialList.all(),
+  });
   const ingest = createIngest(
     parts,
     { blobs, room, index, integrity, parser, fullText, fileEvents, withdrawalCounts },
@@ -225,6 +232,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   const recordIds = new RecordIds({ index, parser, edits, withdrawnPages, collections, fileEvents, logger });
   for (const kind of LOGIN_KINDS) edits.cached(kind);
   const tags = new Tags(edits);
+  const trialList: TrialList = new TrialList(edits);
   const settings: Settings = new Settings({
     edits,
     failed: (err) => logger.error({ err }, "could not apply a changed setting"),
@@ -271,7 +279,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   const missing = new Set<string>();
   const report = (event: RecoveryEvent) => reportRecovery(parts, missing, event);
   const knownCollections = (): readonly { readonly name: string }[] => {
-    const hidden = collectionList.deleted();
+    const hidden = [...collectionList.deleted(), ...trialList.all().map(({ id }) => id)];
     return [...collectionList.all(), ...hidden.map((name) => ({ name }))];
   };
   const reportUndeclared = async (signal?: AbortSignal): Promise<void> => {
@@ -375,6 +383,7 @@ export function openArchive(parts: ArchiveParts): Archive {
       peerMarks: new PeerMarks(edits),
       invitationStore: new InvitationStore(edits, config.dataDir),
       collectionList,
+      trialList,
       inheritedRules: collectionHistory.inheritedRules,
       hiddenCollections: new HiddenCollections({
         known: collectionList.withTrashed,
@@ -418,10 +427,12 @@ async function beginEpoch(epochs: FeedEpochs, index: CaptureIndex, logger: Logge
 function scopesOf(
   collections: () => readonly CollectionConfig[],
   withdrawnIn: (collection: string) => Hiding | undefined,
+  parentOf: (name: string) => string,
 ) {
   return (name: string) => {
-    const collection = collections().find((one) => one.name === name);
-    return collection && scopeOf(collection, new Date(), withdrawnIn(name));
+    const ruling = parentOf(name);
+    const collection = collections().find((one) => one.name === ruling);
+    return collection && { ...scopeOf(collection, new Date(), withdrawnIn(ruling)), name };
   };
 }
 

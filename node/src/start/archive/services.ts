@@ -38,6 +38,9 @@ import type { FileEvents } from "../../archive/storage/file-events.ts";
 import type { LostObjects } from "../../archive/storage/lost-objects.ts";
 import { hadPage } from "../../archive/trash-and-expiry/missed-withdrawals.ts";
 import { Trash } from "../../archive/trash-and-expiry/trash.ts";
+import { TrialFiles } from "../../archive/trials/trial-files.ts";
+import type { TrialList } from "../../archive/trials/trial-list.ts";
+import { Trials } from "../../archive/trials/trials.ts";
 import { createPrefixCheck } from "../../archive/withdrawals/file-prefixes.ts";
 import { FileReasons } from "../../archive/withdrawals/file-reasons.ts";
 import {
@@ -106,6 +109,7 @@ export interface Engines extends FileEngines {
   readonly peerMarks: PeerMarks;
   readonly invitationStore: InvitationStore;
   readonly collectionList: CollectionList;
+  readonly trialList: TrialList;
   readonly hiddenCollections: HiddenCollections;
   readonly inheritedRules: InheritedRules;
   readonly mirrorStates: MirrorStates;
@@ -150,20 +154,29 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     titles: fullText.titles,
     signer: engines.signer,
   };
+  const pageFiles = new PageFiles({
+    ...withHistory,
+    ...{ stored, scopeOf, incoming: files.incoming },
+    isDamaged: (hash) => engines.integrity.damaged.has(hash),
+    onAttached: () => engines.fileEvents.notify(),
+    lossOf: (...change) => previewLoss({ captures: index, open: engines.integrity.open }, ...change),
+  });
+  const { uploads, intake } = createUploads(engines);
+  const trials = new Trials({
+    list: engines.trialList,
+    files: new TrialFiles({ ...withHistory, intake, erasureStore, pageFiles }),
+    collectionList: engines.collectionList,
+  });
   return {
-    ...createUploads(engines),
-    withdrawals: withdrawalService(withHistory, others),
+    uploads,
+    intake,
+    withdrawals: withdrawalService({ ...withHistory, trials }, others),
+    trials,
     history,
     trash,
     erasureStore,
     comparedFiles: new ComparedFiles({ ...engines, stored }),
-    pageFiles: new PageFiles({
-      ...withHistory,
-      ...{ stored, scopeOf, incoming: files.incoming },
-      isDamaged: (hash) => engines.integrity.damaged.has(hash),
-      onAttached: () => engines.fileEvents.notify(),
-      lossOf: (...change) => previewLoss({ captures: index, open: engines.integrity.open }, ...change),
-    }),
+    pageFiles,
     withdrawnPages: pageWithdrawalService(engines, others, erasureStore),
     blobs,
     collections: createTotals(
@@ -252,7 +265,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
 const TEXT_REMOVAL_MS = 20_000;
 
 function withdrawalService(
-  engines: Engines & Pick<VersionParts, "history" | "beginsWith">,
+  engines: Engines & Pick<VersionParts, "history" | "beginsWith"> & Pick<ArchiveServices, "trials">,
   others: OtherCollections,
 ): WithdrawalService {
   const { index, fullText } = engines;
@@ -270,6 +283,7 @@ function withdrawalService(
         const remainsAt = await sourceOf(engines, hash);
         const withdrawn = await takeDown(engines, { collection, hash }, options);
         if (withdrawn === undefined) return undefined;
+        if (options.cause === "takedown") await engines.trials.followTakedown(collection, hash);
         const { sequence, withdrawnAt, isDateUnknown } = withdrawn;
         return {
           withdrawnAt,

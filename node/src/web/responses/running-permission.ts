@@ -9,7 +9,7 @@ import { type CallerOf, currentCaller } from "../requests/authenticate.ts";
 import { requestState } from "../requests/request-state.ts";
 
 export interface Permission {
-  readonly access: Pick<AccessPolicy, "isReadable" | "isCopyable" | "watchRestrictions">;
+  readonly access: Pick<AccessPolicy, "isViewable" | "isCopyable" | "watchRestrictions">;
   readonly callerOf: CallerOf;
   /** The collections whose content the response has. */
   readonly collections: readonly string[];
@@ -55,7 +55,7 @@ export function permissionCheck(
   return async (confirm) => {
     const caller = current();
     if (caller === undefined) return false;
-    const isOpen = (name: string) => (isWholeFiles ? access.isCopyable(caller, name) : access.isReadable(caller, name));
+    const isOpen = (name: string) => (isWholeFiles ? access.isCopyable(caller, name) : access.isViewable(caller, name));
     if (!collections.every(isOpen)) return false;
     const hasLoggedOut = caller.kind !== kind;
     ({ kind } = caller);

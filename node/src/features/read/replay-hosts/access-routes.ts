@@ -11,7 +11,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { AccessPolicy } from "../../../archive/access.ts";
-import { ANONYMOUS, grantsOf } from "../../../archive/caller.ts";
+import { ANONYMOUS } from "../../../archive/caller.ts";
 import { archivedPath } from "../../../contract/collections/replay-path.ts";
 import { archiveUrl, labelOrigin } from "../../../model/replay/site-host.ts";
 import type { SiteAccess } from "../../../web/login/site-access.ts";
@@ -48,7 +48,7 @@ const Enter = Type.Object({ code: Type.Optional(Type.String()), path: Type.Strin
  * nothing there by itself. The cookie counts for requests of the host's own pages only: browsers also send it when another archived site
  * loads an image or a script from this host. On the replay host everybody is anonymous, because all sites share its origin.
  */
-export function siteCallers({ sites, siteAccess, callerOf }: Omit<SiteAccessOptions, "access">): CallerOf {
+export function siteCallers({ access, sites, siteAccess, callerOf }: SiteAccessOptions): CallerOf {
   const onOwnHost: CallerOf = (request) => {
     const caller = callerOf(request);
     if (caller.kind !== "anonymous") return caller;
@@ -56,7 +56,7 @@ export function siteCallers({ sites, siteAccess, callerOf }: Omit<SiteAccessOpti
     const requested = from === "same-origin" || WINDOWS.has(destination) ? sites.requested(host) : undefined;
     const reader = requested && siteAccess.readerOf(request, requested.label);
     if (requested === undefined || reader === undefined) return ANONYMOUS;
-    if ("login" in reader) return { kind: "token", grants: grantsOf("reader", requested.site.collection) };
+    if ("login" in reader) return access.pageLoader(requested.site.collection);
     return { kind: "anonymous", ...clientAddressOf(request) };
   };
   return (request) => (sites.spaceOf(request.headers.host)?.isShared ? ANONYMOUS : onOwnHost(request));

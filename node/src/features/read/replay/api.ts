@@ -10,7 +10,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
-import { ANONYMOUS, type Caller, grantsOf } from "../../../archive/caller.ts";
+import { ANONYMOUS } from "../../../archive/caller.ts";
 import type { ViewReader } from "../../../archive/reader.ts";
 import type { PageService } from "../../../archive/services/page-service.ts";
 import type { RawCapture } from "../../../archive/services/raw-capture-service.ts";
@@ -131,14 +131,14 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
     const { timestamp, purpose } = parseStamp(stamp);
     if (purpose === undefined) return refuseStamp(reply, stamp);
     const collection = options.logins?.collectionOf(ticket);
-    if (collection === undefined || !options.access.has(collection)) {
+    if (collection === undefined || !options.access.has(options.access.parentOfTrial(collection) ?? collection)) {
       throw new HttpProblem("auth-required", "this page has been open for too long: reload it");
     }
     const url = archivedUrl(request.originalUrl, slashes + 2);
     // Opened in its own window, for example from a link: redirect to the reader's view, which needs a login.
     if (request.headers["sec-fetch-dest"] === "document")
       return sendRedirect(reply, pagePath(collection, timestamp, url));
-    const holder: Caller = { kind: "token", grants: grantsOf("reader", collection) };
+    const holder = options.access.pageLoader(collection);
     // URLs in the page also carry the ticket.
     const view = requestedView(request, collection, { ...options, callerOf: () => holder }).narrowed({
       name: `~${ticket}`,

@@ -23,11 +23,11 @@ export const thumbnailRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, op
 
   app.get(`${THUMBNAILS_PATH}/:collection/:timestamp`, route, async (request, reply) => {
     const page = { ...request.params, url: request.query.url };
-    access.readable(callerOf(request), page.collection);
+    access.viewable(callerOf(request), page.collection);
     const signal = deadlineSignal(request, deadlineMs);
     const image = await primary?.thumbnails.of(page, signal, () => releaseShare(reply.raw));
     // Access may have changed during the wait.
-    access.readable(callerOf(request), page.collection);
+    access.viewable(callerOf(request), page.collection);
     if (image === undefined) return reply.header("cache-control", "no-store").type("image/gif").send(NO_THUMBNAIL);
     const etag = `"${hash("sha256", image, "base64url")}"`;
     reply.headers({ etag, "cache-control": "private, no-cache", "x-robots-tag": "noindex" });
