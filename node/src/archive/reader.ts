@@ -5,6 +5,7 @@
 
 import { withoutFullText } from "../contract/collections/collection-costs.ts";
 import { ALL_ARCHIVES } from "../contract/collections/replay-path.ts";
+import { addressOfSite, parseSite } from "../contract/collections/site-address.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
 import { searchNamesOf } from "../model/collections/copy-name.ts";
 import { type AccessPolicy, audienceOf, holdersFor } from "./access.ts";
@@ -33,7 +34,7 @@ import type {
   RecordFile,
   SharedCaptureService,
 } from "./services/raw-capture-service.ts";
-import type { SiteMatches, SiteQuery } from "./services/site-list.ts";
+import type { ListedSite, SiteListing, SiteMatches, SiteQuery } from "./services/site-list.ts";
 import { type Audience, localView, type View } from "./services/view.ts";
 import type { ChangeSelection, WatchedSearch } from "./services/watch-service.ts";
 
@@ -154,16 +155,41 @@ export class Reader {
     return exports.ofCollection(this.#readable(collection), selection, content, this.#originals(currentCaller), signal);
   }
 
-  sites(collection: string, query: SiteQuery, signal: AbortSignal) {
-    return this.#sources.services.siteList.list(this.#readable(collection), query, signal);
+  async sites(collection: string, query: SiteQuery, signal: AbortSignal): Promise<SiteListing> {
+    const listing = await this.#sources.services.siteList.list(this.#readable(collection), query, signal);
+    return { ...listing, sites: await this.#connected(collection, listing.sites, signal) };
   }
 
-  describedSites(collection: string, signal: AbortSignal) {
-    return this.#sources.services.siteList.described(this.#readable(collection), signal);
+  async describedSites(collection: string, signal: AbortSignal) {
+    const sites = await this.#sources.services.siteList.described(this.#readable(collection), signal);
+    return sites && this.#connected(collection, sites, signal);
   }
 
-  site(collection: string, address: string, signal: AbortSignal) {
-    return this.#sources.services.siteList.find(this.#readable(collection), address, signal);
+  /** `continuesAt` is also given for a site that is not listed, so that its permanent link can lead on. */
+  async site(collection: string, address: string, signal: AbortSignal) {
+    const { site, isUpdating } = await this.#sources.services.siteList.find(
+      this.#readable(collection),
+      address,
+      signal,
+    );
+    const wanted = parseSite(`http://${address}`).site ?? { host: address };
+    const [relations] = await this.#relations(collection, [addressOfSite(wanted)], signal);
+    return { site: site && { ...site, ...relations }, isUpdating, continuesAt: relations?.continuesAt };
+  }
+
+  async #connected(
+    collection: string,
+    sites: readonly ListedSite[],
+    signal: AbortSignal,
+  ): Promise<readonly ListedSite[]> {
+    const relations = await this.#relations(collection, sites.map(addressOfSite), signal);
+    return sites.map((site, at) => ({ ...site, ...relations[at] }));
+  }
+
+  #relations(collection: string, addresses: readonly string[], signal: AbortSignal) {
+    const { access, services } = this.#sources;
+    const isReadable = (name: string) => access.isReadable(this.#caller, name);
+    return services.siteList.relations(this.#readable(collection), addresses, isReadable, signal);
   }
 
   /** Those of these URLs of which the collection shows a capture. */

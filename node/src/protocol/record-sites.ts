@@ -5,7 +5,13 @@
  */
 import Type, { type Static } from "typebox";
 import { addressOfSite, SITE_HOST, SITE_PATH } from "../contract/collections/site-address.ts";
-import { type SiteNote, SiteNoteSchema, type SiteSetting, sitePathProblem } from "../contract/settings/sites.ts";
+import {
+  continuationProblem,
+  type SiteNote,
+  SiteNoteSchema,
+  type SiteSetting,
+  sitePathProblem,
+} from "../contract/settings/sites.ts";
 
 /**
  * The largest number and total size of the site notes in each of the two lists of a collection record. They are limited because
@@ -44,6 +50,9 @@ function publicFields(note: SiteNote): SiteNote {
     if (text) fields[name] = text.toWellFormed();
   }
   if (note.subjects?.length) fields.subjects = note.subjects.map((subject) => subject.toWellFormed());
+  const next = note.continuesAt;
+  if (next !== undefined && continuationProblem(next) === undefined)
+    fields.continuesAt = { address: next.address, ...(next.collection && { collection: next.collection }) };
   return fields;
 }
 
@@ -57,11 +66,21 @@ const derived = new WeakMap<readonly SiteSetting[], Map<string, RecordSites>>();
  * The fields of a collection record that carry the public notes on the collection's sites.
  *
  * @param notes - the site notes of all collections of this archive
+ * @param open - the collections that anybody may mirror. A relation to a site of any other collection is left out
  */
-export function wireSites(notes: readonly SiteSetting[], collection: string): RecordSites {
+export function wireSites(
+  notes: readonly SiteSetting[],
+  collection: string,
+  open: readonly string[] = [],
+): RecordSites {
+  const key = [collection, ...open].join(" ");
+  const sendable = ({ continuesAt, ...note }: SiteSetting): SiteSetting =>
+    continuesAt && (continuesAt.collection === undefined || open.includes(continuesAt.collection))
+      ? { ...note, continuesAt }
+      : note;
   const known = derived.get(notes) ?? new Map<string, RecordSites>();
-  const members = known.get(collection) ?? fittingNotes(notes.filter((note) => note.collection === collection));
-  derived.set(notes, known.set(collection, members));
+  const members = known.get(key) ?? fittingNotes(notes.filter((note) => note.collection === collection).map(sendable));
+  derived.set(notes, known.set(key, members));
   return members;
 }
 

@@ -84,6 +84,7 @@ test("a site that has moved is captured at its new address only after the curato
   await run(`site follow ${url}/old/`);
   expect(await crawled(`${url}/new/`)).toMatchObject({ state: "fine" });
   expect(await run(`site show ${url}/new/`)).toMatch(/Singers.*weekly/s);
+  expect(await run(`site show ${url}/old/`)).toMatch(/continuesAt.*\/new\//);
   expect(await archive.shows("default", `${url}/new/history`)).toBe(true);
   expect(await stateOf(`${url}/old/`)).not.toHaveProperty("nextCrawlMs");
 });

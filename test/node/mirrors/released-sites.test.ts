@@ -21,7 +21,12 @@ test("a released mirror never takes a prefix for its host, and lists it after an
       return sites?.map(({ title }) => title).join() === expected;
     });
   const sites = [
-    { address: "http://town.example/", title: "Town hall", subjects: ["Politics"] },
+    {
+      address: "http://town.example/",
+      title: "Town hall",
+      subjects: ["Politics"],
+      continuesAt: { address: "city.example" },
+    },
     { address: "http://town.example/choir/", title: "Choir", featured: true },
   ];
   const block = httpResponse({ body: "<title>Welcome</title><p>News" });

@@ -75,6 +75,11 @@ test("the calls on a host's note neither change nor return the other fields", as
 test("declared records are read-only, and sending the list back changes nothing", async () => {
   expect(await recordOf("declared.example/club")).toMatchObject({ creator: "Club", privateNote: "asked" });
   expect((await change([{ address: "declared.example/club", browser: true }])).json.detail).toContain("configuration");
+  const moved = await send("POST", "default/site-records/change-address", {
+    address: "declared.example/club",
+    to: "b.example",
+  });
+  expect(moved.json.detail).toContain("configuration");
   const { sites } = (await send("GET", "default/site-records")).json;
   expect((await change(sites)).json).toMatchObject({ added: 0, changed: 0, unchanged: sites.length });
 });

@@ -2,8 +2,10 @@
  * Computes how a change affects the record of a site: what a collection stores about one website, such as its title and how
  * often it is crawled. Pure.
  */
+
 import { isDeepStrictEqual } from "node:util";
 import { addressOfSite, type Site } from "../../contract/collections/site-address.ts";
+import { usualContinuation } from "../../contract/collections/site-continuation.ts";
 import {
   needsAdministrator,
   PRIVATE_SITE_FIELDS,
@@ -62,7 +64,11 @@ export function effectOf(
     const tidy = field === "steps" && Array.isArray(value) && value.length > 0 ? value : tidied(value);
     return tidy === defaults[field] ? undefined : tidy;
   };
-  const wanted = { ...set, limits: set.limits && { ...before?.limits, ...defined(set.limits) } };
+  const wanted = {
+    ...set,
+    limits: set.limits && { ...before?.limits, ...defined(set.limits) },
+    continuesAt: set.continuesAt && usualContinuation(collection, set.continuesAt),
+  };
   const values = FIELDS.filter((field) => wanted[field] !== undefined)
     .map((field) => [field, storedAs(field, wanted[field])] as const)
     .filter(([field, value]) => !isDeepStrictEqual(value, storedAs(field, before?.[field])));

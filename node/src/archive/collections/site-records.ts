@@ -6,10 +6,22 @@
  */
 
 import { addressOfSite, type Site } from "../../contract/collections/site-address.ts";
-import { MAX_SITES, PRIVATE_SITE_FIELDS, type SiteRecord } from "../../contract/collections/site-record.ts";
+import {
+  chainFrom,
+  refKey,
+  type SiteRef,
+  targetOf,
+  usualContinuation,
+} from "../../contract/collections/site-continuation.ts";
+import {
+  MAX_SITES,
+  needsAdministrator,
+  PRIVATE_SITE_FIELDS,
+  type SiteRecord,
+} from "../../contract/collections/site-record.ts";
 import type { FieldProblem } from "../../contract/settings/entry-kind.ts";
-import { siteEntryKey } from "../../contract/settings/sites.ts";
-import { requireRole } from "../access.ts";
+import { type Continuation, siteEntryKey } from "../../contract/settings/sites.ts";
+import { AccessPolicy, requireRole } from "../access.ts";
 import { type Caller, hasRole } from "../caller.ts";
 import type { AuditLogService, ChangeAction } from "../edits/audit-log.ts";
 import { SettingsError } from "../errors.ts";
@@ -22,6 +34,7 @@ import {
   partProblem,
   type SiteChange,
   type SiteEffect,
+  type SitePart,
 } from "./site-changes.ts";
 
 export interface Curator {
@@ -40,6 +53,7 @@ export interface PlannedSite extends SiteEffect {
 }
 
 const KINDS = ["sites", "siteCare"] as const;
+type SiteEntry = { readonly kind: SitePart["kind"]; readonly key: string; readonly value: SitePart["value"] | null };
 /** The limit for the total size of one collection's site records, as JSON. It is needed because they are all kept in memory. */
 const MAX_LIST_BYTES = 32 * 1024 ** 2;
 const sizeOf = (value: object = {}): number => Buffer.byteLength(JSON.stringify(value));
@@ -49,12 +63,14 @@ const NONE: readonly SiteRecord[] = [];
 export class SiteRecords {
   readonly #settings: Settings;
   readonly #now: () => Date;
+  readonly #access: AccessPolicy;
   #joined: { readonly of: readonly unknown[]; readonly lists: ReadonlyMap<string, readonly SiteRecord[]> } | undefined;
   #writing: Promise<unknown> = Promise.resolve();
 
   constructor(settings: Settings, now: () => Date) {
     this.#settings = settings;
     this.#now = now;
+    this.#access = new AccessPolicy(() => settings.list("collections"));
   }
 
   get(collection: string, site: Site): SiteRecord | undefined {
@@ -80,6 +96,34 @@ export class SiteRecords {
     return this.#joined.lists.get(collection) ?? NONE;
   }
 
+  /** The record without its relation to a collection that the caller may not read. Use it for every record that is shown. */
+  shownTo(caller: Caller, record: SiteRecord): SiteRecord {
+    const { continuesAt, ...rest } = record;
+    return this.#maySee(caller, continuesAt) ? record : rest;
+  }
+
+  #maySee(caller: Caller, next: Continuation | undefined): boolean {
+    return next?.collection === undefined || this.#access.isReadable(caller, next.collection);
+  }
+
+  mayCrawl(record: SiteRecord, caller: Caller): boolean {
+    return !needsAdministrator(record) || hasRole(caller, "administrator");
+  }
+
+  /** Whether one site continues at the other, directly or through further sites. */
+  leadsTo(from: SiteRef, to: SiteRef): boolean {
+    const nextOf = (site: SiteRef) => targetOf(site.collection, this.#recordAt(refKey(site))?.continuesAt);
+    return chainFrom(from, nextOf).later.some((site) => refKey(site) === refKey(to));
+  }
+
+  /** Whether a site continues at this one whose record `replace` cannot change: it is declared, or in another collection. */
+  isFixedTarget(site: SiteRef): boolean {
+    return this.#settings.entries("sites").some(({ value: { collection, continuesAt }, owner }) => {
+      const target = targetOf(collection, continuesAt);
+      return target && refKey(target) === refKey(site) && (owner !== "user" || collection !== site.collection);
+    });
+  }
+
   onChange(listener: () => void): void {
     for (const kind of KINDS) this.#settings.onChange(kind, listener);
   }
@@ -89,12 +133,13 @@ export class SiteRecords {
     const [seen, now] = [new Set<string>(), this.#now()];
     let count = this.list(collection).length;
     let bytes = sizeOf(this.list(collection));
-    return changes.map((change) => {
-      const effect = effectOf(collection, change, this.get(collection, change.site), now);
+    const effects = changes.map((change) => effectOf(collection, change, this.get(collection, change.site), now));
+    const planned = new Map(effects.map(({ after }) => [refKey(after), after]));
+    return effects.map((effect) => {
       const refused = (problem: string): PlannedSite => ({ ...effect, problem: { path: "", problem } });
       if (seen.has(effect.after.address)) return refused("the site is listed twice");
       seen.add(effect.after.address);
-      const problem = this.#problemOf(effect, caller);
+      const problem = this.#problemOf(effect, caller) ?? this.#relationProblem(effect, planned, caller);
       if (problem !== undefined) return { ...effect, problem };
       const growth = sizeOf(effect.after) - sizeOf(effect.before);
       bytes += growth;
@@ -104,6 +149,15 @@ export class SiteRecords {
         return refused(`a collection has at most ${MAX_SITES.toLocaleString("en")} sites: use another collection`);
       return { ...effect, problem };
     });
+  }
+
+  /** The result of `plan`, as the caller may see it. */
+  preview(collection: string, changes: readonly SiteChange[], caller: Caller): readonly PlannedSite[] {
+    return this.plan(collection, changes, caller).map(({ before, after, ...rest }) => ({
+      ...rest,
+      before: before && this.shownTo(caller, before),
+      after: this.shownTo(caller, after),
+    }));
   }
 
   #problemOf(effect: SiteEffect, caller: Caller): FieldProblem | undefined {
@@ -119,30 +173,75 @@ export class SiteRecords {
     return { path: "", problem: "a crawl with private networks, steps or ignoreRobots needs an administrator" };
   }
 
+  /** @param planned - the records that are changed together with this one, by `refKey` */
+  #relationProblem({ after, changed }: SiteEffect, planned: ReadonlyMap<string, SiteRecord>, caller: Caller) {
+    if (!changed.includes("continuesAt")) return undefined;
+    const path = "/continuesAt";
+    if (!this.#maySee(caller, after.continuesAt)) return { path, problem: "use a collection that you may read" };
+    const target = targetOf(after.collection, after.continuesAt);
+    if (target && this.#recordAt(refKey(target))?.isOnTrial && !after.isOnTrial)
+      return { path, problem: `${target.address} is on trial: keep its trial or remove it first` };
+    const { isLoop } = chainFrom(after, (site) => {
+      const next = (planned.get(refKey(site)) ?? this.#recordAt(refKey(site)))?.continuesAt;
+      return this.#maySee(caller, next) ? targetOf(site.collection, next) : undefined;
+    });
+    return isLoop ? { path, problem: "this leads back to the site itself: use a site that does not" } : undefined;
+  }
+
   /** Stores all changes to sites in one write. If any is refused, none is stored. Changes without an effect write nothing. */
   change(collection: string, changes: readonly SiteChange[], curator: Curator): Promise<readonly SiteEffect[]> {
-    return this.#inTurn(async () => {
-      const planned = this.plan(collection, changes, curator.caller);
-      const refused = planned.find(({ problem }) => problem !== undefined);
-      if (refused?.problem !== undefined) {
-        for (const { kind } of changedParts(refused)) this.#settings.checkOwner(kind, recordKey(refused.after));
-        if (isForAdministrators(refused)) requireRole(curator.caller, "administrator");
-        const { path, problem } = refused.problem;
-        const where = changes.length > 1 ? ` (${refused.after.address})` : "";
-        throw new SettingsError("INVALID", { kind: "sites", path, problem: problem + where });
-      }
-      const effective = planned.filter((effect) => changedParts(effect).length > 0);
-      const entries = effective.flatMap((one) =>
-        changedParts(one).map((part) => ({ ...part, key: recordKey(one.after) })),
-      );
-      await this.#settings.write(entries, curator.author);
-      await log(
-        curator,
-        "describe-site",
-        effective.map(({ after }) => after),
-      );
-      return planned;
+    return this.#inTurn(() => this.#store(collection, changes, curator, []));
+  }
+
+  /** Removes a site and stores its successor in one write. Sites that continued at it then continue at the successor. */
+  async replace(old: SiteRecord, next: SiteChange, curator: Curator): Promise<void> {
+    const successor = addressOfSite(next.site);
+    await this.#inTurn(async () => {
+      const forwarded = { ...old, continuesAt: { address: successor } };
+      const bridges = this.#bridgesOver([forwarded]).filter(({ value }) => addressOfSite(value) !== successor);
+      await this.#store(old.collection, [next], curator, [...removals([old], KINDS), ...bridges]);
+      await log(curator, "remove-site", [old]);
     });
+  }
+
+  /** The notes that keep a chain whole when these sites of one collection are removed from its middle. */
+  #bridgesOver(removed: readonly SiteRecord[]) {
+    const gone = new Map(removed.map((record) => [refKey(record), record]));
+    const collection = removed[0]?.collection ?? "";
+    return this.#settings.entries("sites").flatMap(({ key, value, owner }) => {
+      if (value.collection !== collection || !value.continuesAt || owner !== "user" || gone.has(key)) return [];
+      const start = { collection, address: addressOfSite(value) };
+      const nextOf = (site: SiteRef) =>
+        targetOf(collection, (site === start ? value : gone.get(refKey(site)))?.continuesAt);
+      const [, ...beyond] = chainFrom(start, nextOf).later;
+      const end = beyond.at(-1);
+      return end
+        ? { kind: "sites" as const, key, value: { ...value, continuesAt: usualContinuation(collection, end) } }
+        : [];
+    });
+  }
+
+  async #store(collection: string, changes: readonly SiteChange[], curator: Curator, further: readonly SiteEntry[]) {
+    const planned = this.plan(collection, changes, curator.caller);
+    const refused = planned.find(({ problem }) => problem !== undefined);
+    if (refused?.problem !== undefined) {
+      for (const { kind } of changedParts(refused)) this.#settings.checkOwner(kind, recordKey(refused.after));
+      if (isForAdministrators(refused)) requireRole(curator.caller, "administrator");
+      const { path, problem } = refused.problem;
+      const where = changes.length > 1 ? ` (${refused.after.address})` : "";
+      throw new SettingsError("INVALID", { kind: "sites", path, problem: problem + where });
+    }
+    const effective = planned.filter((effect) => changedParts(effect).length > 0);
+    const entries = effective.flatMap((one) =>
+      changedParts(one).map((part) => ({ ...part, key: recordKey(one.after) })),
+    );
+    await this.#settings.write([...further, ...entries], curator.author);
+    await log(
+      curator,
+      "describe-site",
+      effective.map(({ after }) => after),
+    );
+    return planned;
   }
 
   /** Removes the records of the sites, and keeps their captures. @returns the records that existed */
@@ -150,7 +249,7 @@ export class SiteRecords {
     return this.#inTurn(async () => {
       const distinct = new Map(sites.map((site) => [addressOfSite(site), site]));
       const records = [...distinct.values()].flatMap((site) => this.get(collection, site) ?? []);
-      await this.#removeParts(records, KINDS, curator);
+      await this.#settings.write([...removals(records, KINDS), ...this.#bridgesOver(records)], curator.author);
       await log(curator, "remove-site", records);
       return records;
     });
@@ -168,15 +267,10 @@ export class SiteRecords {
       if (record === undefined || this.#settings.get("sites", recordKey(record)) === undefined) return false;
       const isDeclared = (this.#settings.get("siteCare", recordKey(record))?.owner ?? "user") !== "user";
       const stays = isDeclared || PRIVATE_SITE_FIELDS.some((field) => field in record);
-      await this.#removeParts([record], stays ? ["sites"] : KINDS, curator);
+      await this.#settings.write(removals([record], stays ? ["sites"] : KINDS), curator.author);
       await log(curator, "reset-site", [record]);
       return true;
     });
-  }
-
-  #removeParts(records: readonly SiteRecord[], kinds: readonly (typeof KINDS)[number][], { author }: Curator) {
-    const entries = records.flatMap((record) => kinds.map((kind) => ({ kind, key: recordKey(record), value: null })));
-    return this.#settings.write(entries, author);
   }
 
   /** Runs writes one after another, because each builds on the record that the previous one has stored. */
@@ -191,6 +285,9 @@ export class SiteRecords {
 }
 
 const recordKey = ({ collection, host, path }: SiteRecord): string => siteEntryKey(collection, host, path);
+
+const removals = (records: readonly SiteRecord[], kinds: readonly (typeof KINDS)[number][]): readonly SiteEntry[] =>
+  records.flatMap((record) => kinds.map((kind) => ({ kind, key: recordKey(record), value: null })));
 
 async function log({ author, changes }: Curator, action: ChangeAction, records: readonly SiteRecord[]): Promise<void> {
   const [first] = records;

@@ -1,6 +1,6 @@
 /**
  * The interface for listing the sites of a collection: the hosts and prefixes of which it shows pages. Apart from
- * `usage`, results describe only visible captures, and are the same for everyone who may read the collection.
+ * `usage` and `relations`, results describe only visible captures, and are the same for everyone who may read the collection.
  * Callers check that permission.
  */
 import Type, { type Static } from "typebox";
@@ -14,6 +14,15 @@ const Page = Type.Object({
   timestamp: time("Time of the capture"),
 });
 export type SitePage = ValueOf<typeof Page>;
+
+const RelatedSiteSchema = Type.Object({
+  collection: Type.String({ description: "The collection that lists it" }),
+  address: Type.String({ description: "Its host, and the path of a prefix" }),
+  title: Type.String({ description: "It can be empty" }),
+  first: time("Time of the first capture of a page"),
+  last: time("Time of the last one"),
+});
+export type RelatedSite = Static<typeof RelatedSiteSchema>;
 
 export const ListedSiteSchema = Type.Object({
   host: Type.String({ description: "With the port, if its URLs have one" }),
@@ -36,8 +45,15 @@ export const ListedSiteSchema = Type.Object({
   last: time("Time of the last one"),
   pages: Type.Integer({ description: "Distinct URLs of HTML pages and PDF files" }),
   captures: Type.Integer({ description: "Successful captures of these pages" }),
+  continuesAt: Type.Optional(
+    Type.Object(RelatedSiteSchema.properties, {
+      description: "Its latest address that you may read, if that is another",
+    }),
+  ),
+  continues: Type.Optional(Type.Array(RelatedSiteSchema, { description: "Its earlier addresses that you may read" })),
 });
 export type ListedSite = Static<typeof ListedSiteSchema>;
+export type SiteRelations = Pick<ListedSite, "continuesAt" | "continues">;
 
 export const MatchingSiteSchema = Type.Object({
   collection: Type.String({ description: "The collection that lists it" }),
@@ -121,6 +137,13 @@ export interface SiteListService {
   matching(collections: readonly string[], q: string, limit: number, signal: AbortSignal): Promise<SiteMatches>;
   /** The listed sites that have a record. `undefined` if some may be missing because the list is being updated. */
   described(collection: string, signal: AbortSignal): Promise<readonly ListedSite[] | undefined>;
+  /** The earlier and later addresses of each of these sites, for one reader. Empty if no site has any. */
+  relations(
+    collection: string,
+    addresses: readonly string[],
+    isReadable: (collection: string) => boolean,
+    signal: AbortSignal,
+  ): Promise<readonly SiteRelations[]>;
   /** Waits a few seconds at most for the list to be up to date. */
   settled(collection: string, signal: AbortSignal): Promise<void>;
   /** For the staff: captures of any type, also hidden ones. @param days - on which their files arrived */

@@ -1,6 +1,7 @@
 /** The commands of `archive-node site` that read and change the records of sites. */
 
 import { parseSite } from "../../contract/collections/site-address.ts";
+import { typedContinuation } from "../../contract/collections/site-continuation.ts";
 import {
   byOption,
   CAPTURE_BOUNDS,
@@ -24,6 +25,7 @@ const FIELDS = {
   "--language CODE": "Such as `de`.",
   "--rights TEXT": "A statement of rights, or a licence.",
   "--show HOW": "`featured` lists it first, `unlisted` not at all, `listed` like any other site.",
+  "--continues-at SITE": 'The site at which it continues. For another collection: `"SITE in NAME"`.',
   "--private-note TEXT": "Only for the staff.",
   "--frequency WORD": "`never` (default), `once`, `daily`, `weekly`, `monthly`, `quarterly` or `yearly`.",
   "--url URL": "The page of the site at which crawls start. Default: the address with which it was added.",
@@ -50,11 +52,22 @@ function ifTyped<T>(text: string | readonly string[] | undefined, value: T): T |
   return text === undefined || (typeof text === "object" && text.length === 0) ? undefined : value;
 }
 
-function descriptionOf({ title, description, creator, subject, language, rights, privateNote, show }: Typed) {
+function descriptionOf({
+  title,
+  description,
+  creator,
+  subject,
+  language,
+  rights,
+  privateNote,
+  show,
+  continuesAt,
+}: Typed) {
   const how = oneOf("--show", ["featured", "listed", "unlisted"], show || "listed");
   const subjects = ifTyped(subject, subject.filter(Boolean));
   return {
     ...given({ title, description, creator, subjects, language, rights, privateNote }),
+    ...ifTyped(continuesAt, { continuesAt: typedContinuation(continuesAt ?? "") }),
     ...ifTyped(show, { featured: how === "featured", unlisted: how === "unlisted" }),
   };
 }
@@ -117,6 +130,20 @@ export const SITE_RECORD_COMMANDS: Commands = {
           `${field.padEnd(14)}${printable(typeof value === "string" ? value : JSON.stringify(value))}`,
       );
       return show(record, lines.join("\n"));
+    },
+  }),
+  "site change-address": archiveCommand({
+    description: "Gives a site another address. Its permanent link keeps working. Needs a running node.",
+    operands: ["SITE", "ADDRESS"],
+    options: COLLECTION,
+    run: async ({ collection = "default", site, address: to }, { call, show }) => {
+      const change = await call("site-change-address", { collection, address: site, to });
+      const text = {
+        continued: `${printable(site)} continues at ${change.address}`,
+        replaced: `${change.address} replaces ${printable(site)}, of which nothing was published`,
+        "same-site": `${change.address} is the same site: its crawls now start at ${printable(to)}`,
+      };
+      return show(change, text[change.result]);
     },
   }),
   "site remove": archiveCommand({

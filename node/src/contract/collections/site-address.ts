@@ -82,6 +82,12 @@ export function parseSite(typed: string): ParsedSite {
   return { site: path === "/" ? { host } : { host, path }, url: url.href };
 }
 
+/** Whether a site is a part of a host and the URL names that whole host, as when a deleted folder redirects to the home page. */
+export function leadsToOwnRoot({ host = "", path }: Partial<Site>, url = ""): boolean {
+  const target = path === undefined ? undefined : parseSite(url).site;
+  return target !== undefined && addressOfSite(target) === plainHost(host);
+}
+
 function hostOf({ host }: URL): string {
   return host.replace(/\.(?=(?::\d+)?$)/, "");
 }

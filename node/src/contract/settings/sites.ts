@@ -1,6 +1,14 @@
 /** Entries of the kind `sites`: the public part of a site's record. */
 import Type, { type Static } from "typebox";
-import { parseSite, plainHost, SITE_HOST, SITE_PATH, type Site } from "../collections/site-address.ts";
+import {
+  addressOfSite,
+  parseSite,
+  plainHost,
+  SITE_HOST,
+  SITE_PATH,
+  SITE_URL,
+  type Site,
+} from "../collections/site-address.ts";
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
 import { NAME } from "./fields.ts";
 
@@ -16,6 +24,15 @@ export const SITE_LIMITS = {
   rights: { maxLength: 1_000 },
   privateNote: { maxLength: 2_000 },
 } as const;
+
+export const ContinuationSchema = Type.Object(
+  {
+    address: Type.String({ ...SITE_URL, description: "Of that site, such as `town.example/club/`." }),
+    collection: Type.Optional(Type.String({ ...NAME, description: "That has it.", "x-absent": "the same collection" })),
+  },
+  { description: "The site at which this one continues. Shown to those who may read it.", "x-absent": "none" },
+);
+export type Continuation = Static<typeof ContinuationSchema>;
 
 export const SiteNoteSchema = Type.Object({
   title: Type.Optional(
@@ -51,6 +68,7 @@ export const SiteNoteSchema = Type.Object({
       "x-absent": "false",
     }),
   ),
+  continuesAt: Type.Optional(ContinuationSchema),
 });
 export type SiteNote = Static<typeof SiteNoteSchema>;
 
@@ -79,6 +97,14 @@ export function sitePathProblem({ path }: Site): FieldProblem | undefined {
   return { path: "/path", problem: usual === undefined ? "leave it out for the whole host" : `write it as ${usual}` };
 }
 
+export function continuationProblem(next: Continuation | undefined): FieldProblem | undefined {
+  if (next === undefined) return undefined;
+  const { site, problem } = parseSite(next.address);
+  if (site === undefined) return { path: "/continuesAt", problem };
+  const usual = addressOfSite(site);
+  return usual === next.address ? undefined : { path: "/continuesAt", problem: `write it as ${usual}` };
+}
+
 export const SITES: EntryKind<SiteSetting> = {
   schema: SiteSettingSchema,
   editKind: "site",
@@ -95,5 +121,5 @@ export const SITES: EntryKind<SiteSetting> = {
     },
   },
   collectionOf: ({ collection }) => collection,
-  problemOf: sitePathProblem,
+  problemOf: (note) => sitePathProblem(note) ?? continuationProblem(note.continuesAt),
 };

@@ -2,7 +2,9 @@
  * Derives from the past crawls of a site, called runs, its state, whether a curator must look at it, and when it is crawled
  * next. Pure.
  */
+
 import Type, { type Static } from "typebox";
+import { leadsToOwnRoot, type Site } from "../../contract/collections/site-address.ts";
 import type { SiteRecord } from "../../contract/collections/site-record.ts";
 import type { SiteFrequency } from "../../contract/settings/site-care.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
@@ -47,7 +49,7 @@ export const SiteStatusSchema = Type.Object({
 });
 export type SiteStatus = Static<typeof SiteStatusSchema>;
 
-type Cared = Pick<SiteRecord, "frequency" | "browser" | "addedAt" | "isOnTrial">;
+type Cared = Pick<SiteRecord, "frequency" | "browser" | "addedAt" | "isOnTrial"> & Partial<Site>;
 
 /**
  * When a run first finds trouble, the site is crawled again after this time at the latest, to see whether the trouble lasts.
@@ -85,14 +87,19 @@ export function siteStatusOf(site: Cared, history: SiteHistory, nowMs: number): 
   const isAccepted = hasAcceptedState(history);
   const isConfirmed = hasLastingTrouble(history);
   const isStopped = (site.frequency ?? "never") === "never";
-  const isDone: Partial<Record<SiteRemedy, boolean>> = { browser: !!site.browser, stop: isStopped, accept: isAccepted };
+  const isLeftOut: Partial<Record<SiteRemedy, boolean>> = {
+    browser: !!site.browser,
+    stop: isStopped,
+    accept: isAccepted,
+    follow: leadsToOwnRoot(site, lastRun?.movedTo),
+  };
   const dueMs = nextCrawlMs(site, history, nowMs);
   return {
     ...finding,
     isConfirmed,
     isAccepted,
     needsPerson: isConfirmed && !isAccepted && !isStopped,
-    remedies: finding.cause === undefined ? [] : REMEDIES[finding.cause].filter((one) => isDone[one] !== true),
+    remedies: finding.cause === undefined ? [] : REMEDIES[finding.cause].filter((one) => isLeftOut[one] !== true),
     ...(sinceMs !== undefined && { sinceMs }),
     ...(lastGood && { lastGoodMs: lastGood.begunMs }),
     ...(dueMs !== undefined && { nextCrawlMs: dueMs }),

@@ -24,6 +24,7 @@ import { background } from "../../platform/scheduling/background.ts";
 import { THREAD_IDLE_MS, WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import { removeDatabase } from "../index/schema.ts";
 import { bestSites, type PickedSites } from "./best-sites.ts";
+import { siteRelations } from "./site-relations.ts";
 import type { ViewInput } from "./site-view.ts";
 import { ViewInputs, type ViewSources } from "./view-inputs.ts";
 
@@ -147,6 +148,17 @@ export class SiteList implements SiteListService {
   async described(collection: string, signal: AbortSignal): Promise<readonly ListedSite[] | undefined> {
     await this.settled(collection, signal);
     return this.#read(collection, (view) => this.#thread.call("described", view, signal));
+  }
+
+  relations(
+    collection: string,
+    addresses: readonly string[],
+    isReadable: (name: string) => boolean,
+    signal: AbortSignal,
+  ) {
+    const listed = async (name: string, sites: readonly Site[]) =>
+      (await this.#pick(name, sites, sites.length, signal)).sites.map(({ site }) => site);
+    return siteRelations({ settings: this.#parts.settings, isReadable, listed }, collection, addresses);
   }
 
   async settled(collection: string, signal: AbortSignal): Promise<void> {

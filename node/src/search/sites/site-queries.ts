@@ -1,4 +1,5 @@
 /** Sorts, filters and pages through the stored sites of a collection. */
+
 import type { DatabaseSync } from "node:sqlite";
 import type { SiteListing, SiteQuery } from "../../archive/services/site-list.ts";
 import { prepared } from "../../archive/storage/database.ts";
@@ -6,6 +7,7 @@ import type { Site } from "../../contract/collections/site-address.ts";
 import { plainHost, type SiteNote } from "../../contract/settings/sites.ts";
 import type { SiteOrder } from "../../model/sites/site-orders.ts";
 import type { PickedSite } from "./best-sites.ts";
+import { continuedSites } from "./continued-sites.ts";
 import { rowKeyOf } from "./site-layout.ts";
 import { folded, listedSite, type SiteId, type StoredSummary, summaryOf } from "./site-rows.ts";
 
@@ -19,6 +21,7 @@ const ORDERS: Readonly<Record<SiteOrder, string>> = {
 /** Further words share one slower test, so that there are few different statements. */
 const SEPARATE_WORDS = 4;
 const HAS_ALL_WORDS = " AND NOT EXISTS (SELECT 1 FROM json_each(?) WHERE instr(words, value) = 0)";
+const IS_NOT_AMONG = " AND site NOT IN (SELECT value FROM json_each(?))";
 const MAX_TOTALS = 1_000;
 
 const listedIn = (order: SiteOrder): string =>
@@ -35,8 +38,12 @@ export function listSites(
   const further = all.length > words.length ? [JSON.stringify(all.slice(words.length))] : [];
   const years = year === undefined ? [] : [String(year)];
   const filters = [...words.map(() => " AND instr(words, ?)"), ...years.map(() => " AND instr(years, ?)")];
-  const from = listedIn(sort) + [...filters, ...further.map(() => HAS_ALL_WORDS)].join("");
-  const values = [collection, ...words, ...years, ...further];
+  // A filter may match only the earlier address or its years, so it shows that address as a card of its own.
+  const continued = filters.length > 0 ? [] : continuedSites(notes, (site) => isListed(database, { collection, site }));
+  const merged = continued.length > 0 ? [JSON.stringify(continued)] : [];
+  const from =
+    listedIn(sort) + [...merged.map(() => IS_NOT_AMONG), ...filters, ...further.map(() => HAS_ALL_WORDS)].join("");
+  const values = [collection, ...merged, ...words, ...years, ...further];
   const { keys, total } = pageOf(database, { from, values, order: `${ORDERS[sort]}, site`, offset, limit });
   const sites = keys.flatMap((site) => {
     const summary = summaryOf(database, { collection, site });
@@ -123,7 +130,11 @@ export function pickSites(
   return picked;
 }
 
-export function listedSummary(database: DatabaseSync, id: SiteId): StoredSummary | undefined {
+function isListed(database: DatabaseSync, id: SiteId): boolean {
   const sql = "SELECT 1 FROM sites WHERE collection = :collection AND site = :site AND listed = 1";
-  return prepared(database, sql).get(id) && summaryOf(database, id);
+  return prepared(database, sql).get(id) !== undefined;
+}
+
+export function listedSummary(database: DatabaseSync, id: SiteId): StoredSummary | undefined {
+  return isListed(database, id) ? summaryOf(database, id) : undefined;
 }

@@ -19,6 +19,7 @@ export const SITES = defineFeature({
     (await import("./table/routes.ts")).siteTableRoutes,
     (await import("./table/record-routes.ts")).siteFormRoutes,
     (await import("./table/change-routes.ts")).siteChangeRoutes,
+    (await import("./records/address-routes.ts")).siteAddressRoutes,
     (await import("./table/import-routes.ts")).siteImportRoutes,
   ],
   decisions: { sites: async () => (await import("./care/attention.ts")).siteDecisions },

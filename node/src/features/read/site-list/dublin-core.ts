@@ -44,6 +44,7 @@ export async function* dublinCore(sites: readonly ListedSite[], catalogue: Catal
 function record(site: ListedSite, { collection, origin, created }: Catalogue): Html {
   const link = origin + sitePath(collection, addressOfSite(site));
   const days = new Set([site.first, site.last].map(dashedDay));
+  const related = [site.continuesAt ?? [], site.continues ?? []].flat();
   const fields = {
     title: siteTitle(site),
     creator: site.creator,
@@ -54,7 +55,9 @@ function record(site: ListedSite, { collection, origin, created }: Catalogue): H
     identifier: link,
     source: site.front.url,
     language: site.language,
-    relation: origin + collectionPath(collection),
+    relation: [collectionPath(collection), ...related.map((one) => sitePath(one.collection, one.address))].map(
+      (path) => origin + path,
+    ),
     rights: site.rights,
   };
   const elements = Object.entries(fields).flatMap(([name, values]) =>

@@ -34,7 +34,10 @@ export const siteListPageRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app,
         return sendRedirect(reply, searchPath({ q: `${filter} ${q}`, collection: [name] }));
       }
       const path = parseSite(request.query.host).site?.path ?? "";
-      const { site, isUpdating } = await readerFor(caller).site(name, host + path, deadlineSignal(request, deadlineMs));
+      const signal = deadlineSignal(request, deadlineMs);
+      const { site, isUpdating, continuesAt } = await readerFor(caller).site(name, host + path, signal);
+      if (site === undefined && continuesAt !== undefined && !isUpdating)
+        return sendRedirect(reply, sitePath(continuesAt.collection, continuesAt.address));
       // A whole URL may be any page of a host. The permanent link of a prefix has no scheme, and leads to no other site.
       if (site === undefined && path !== "" && /^https?:\/\//i.test(request.query.host))
         return sendRedirect(reply, sitePath(name, host));

@@ -2,7 +2,7 @@
 
 import { domainToUnicode } from "node:url";
 import type { ListedSite, SiteListing } from "../../../archive/services/site-list.ts";
-import { addressOfSite, type Site } from "../../../contract/collections/site-address.ts";
+import { addressOfSite, parseSite, type Site } from "../../../contract/collections/site-address.ts";
 import { plainHost } from "../../../contract/settings/sites.ts";
 import { SITE_ORDERS } from "../../../model/sites/site-orders.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
@@ -12,6 +12,7 @@ import type { Language } from "../../../web/ui/language.ts";
 import { collectionPath, searchPath } from "../../../web/ui/paths.ts";
 import { thumbnail } from "../thumbnails/pages.ts";
 import { type SitesLink, sitePath, sitesPath } from "./paths.ts";
+import { relationLines } from "./relation-items.ts";
 
 export const SITE_TEXTS = catalog("siteList");
 export const SITES_PER_PAGE = 24;
@@ -36,6 +37,9 @@ export function decodedPath(path: string): string {
 }
 
 export const shownAddress = ({ host, path = "" }: Site): string => shownHost(host) + decodedPath(path);
+
+export const siteRelationLines = (collection: string, site: ListedSite, language: Language): Html =>
+  relationLines(collection, site, (address) => shownAddress(parseSite(address).site ?? { host: address }), language);
 
 export const siteTitle = (site: ListedSite): string => (site.title === "" ? shownAddress(site) : site.title);
 
@@ -95,7 +99,7 @@ function card(collection: string, site: ListedSite, language: Language): Html {
 ${featured ? html`<span class="site-featured">${t.featured}</span>` : undefined}
 ${site.title === "" ? undefined : html`<p class="site-host">${shownAddress(site)}</p>`}
 ${description === "" ? undefined : html`<p class="site-description" dir="auto">${description}</p>`}
-<p class="site-figures"><span>${period}</span> <span>${t.pageCaptures(captures)}</span></p></div></li>`;
+${siteRelationLines(collection, site, language)}<p class="site-figures"><span>${period}</span> <span>${t.pageCaptures(captures)}</span></p></div></li>`;
 }
 
 export function pageLinks(

@@ -11,7 +11,15 @@ import { calendarPath, collectionPath, latestPath, pagePath } from "../../../web
 import { shownName } from "../../../web/ui/slots.ts";
 import { thumbnail } from "../thumbnails/pages.ts";
 import { notesPath, packagePath, SITE_PATH, sitePath, sitesPath } from "./paths.ts";
-import { decodedPath, SITE_TEXTS, shownAddress, shownHost, sitePicture, siteTitle } from "./site-items.ts";
+import {
+  decodedPath,
+  SITE_TEXTS,
+  shownAddress,
+  shownHost,
+  sitePicture,
+  siteRelationLines,
+  siteTitle,
+} from "./site-items.ts";
 import { shortTitles } from "./title-items.ts";
 
 export interface SitePlace {
@@ -41,7 +49,7 @@ export function sitePage(page: ShownSite, language: Language): string {
   const main = html`${trail(page, language)}<div class="site-head"><div>
 <h1 dir="auto">${siteTitle(site)}</h1>
 <p class="site-host">${shownAddress(site)}${site.featured ? html` <span class="site-featured">${SITE_TEXTS[language].featured}</span>` : undefined}</p>
-${paragraphs.map((text) => html`<p class="site-paragraph" dir="auto">${text}</p>`)}
+${siteRelationLines(collection, site, language)}${paragraphs.map((text) => html`<p class="site-paragraph" dir="auto">${text}</p>`)}
 ${catalogueFields(page, language)}${frontState && html`<p class="notice">${t.mayDiffer}</p>`}
 <dl class="site-facts">${figure(t.first, date(site.first))}${figure(t.last, date(site.last))}${figure(t.pages, number(site.pages))}${figure(t.captures, number(site.captures))}</dl>
 <p class="actions"><a class="button" href="${latest}">${frontState === "kept" ? t.openOf(day(front.timestamp)) : t.open}</a><a rel="bookmark" href="${sitePath(collection, addressOfSite(site))}">${t.permalink}</a>${page.isWritable ? html`<a href="${notesPath(collection, host + path)}">${t.edit}</a>` : undefined}</p>

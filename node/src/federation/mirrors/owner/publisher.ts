@@ -11,6 +11,7 @@ import { PAGE_ERASURE } from "../../../archive/erasure/erasure-store.ts";
 import { handoverEdit } from "../../../archive/lifecycle/stored-handovers.ts";
 import { WITHDRAWN_PAGE } from "../../../archive/withdrawals/withdrawn-pages.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
+import { isRestricted } from "../../../contract/collections/collection-rules.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { FenceError } from "../../../platform/lifecycle/write-fence.ts";
@@ -344,6 +345,10 @@ export class Publisher implements Component {
       description: collectionList.descriptionOf(name),
       image: collectionList.images.hashOf(name),
       siteNotes: settings.list("sites"),
+      openCollections: settings
+        .list("collections")
+        .filter((one) => one.mirror === undefined && one.holders === undefined && !isRestricted(one))
+        .flatMap((one) => (services.withdrawnPages.of(one.name).length === 0 ? one.name : [])),
       policies: settings.list("policies"),
       contributors: contributorsOf(settings, name, peers),
       enforcers: nextEnforcers((before?.enforcers ?? []).map(peers.current), needsCustody(entry), options),

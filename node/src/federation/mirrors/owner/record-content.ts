@@ -40,6 +40,8 @@ export interface CollectionState {
   readonly image: string | undefined;
   /** Of all collections. */
   readonly siteNotes?: readonly SiteSetting[];
+  /** The collections of this archive that hide nothing from anybody. */
+  readonly openCollections?: readonly string[];
   readonly policies: readonly PolicySetting[];
   /** The archives that campaigns invite to write to it. */
   readonly contributors?: readonly string[];
@@ -78,7 +80,7 @@ export function recordContent(state: CollectionState, peers: OwnerPeers): Record
     },
     silent: isSilent,
     ...(image !== undefined && { image }),
-    ...wireSites(siteNotes, entry.name),
+    ...wireSites(siteNotes, entry.name, state.openCollections),
     rules: wireRules(entry),
     ...(entry.networks && { networks: entry.networks }),
     custodians,

@@ -3736,6 +3736,29 @@ export interface Texts {
     };
     readonly crawling: (sites: number) => string;
   };
+  readonly siteAddress: {
+    readonly title: string;
+    readonly several: string;
+    readonly label: string;
+    readonly hint: string;
+    readonly preview: string;
+    readonly cancel: string;
+    readonly effects: string;
+    readonly open: string;
+    readonly coversHost: (address: string) => string;
+    readonly coversFolder: (address: string) => string;
+    readonly coversPage: (address: string) => string;
+    readonly ownHost: string;
+    readonly otherHost: string;
+    readonly continued: string;
+    readonly replaced: string;
+    readonly sameSite: string;
+    readonly known: string;
+    readonly losesPermissions: string;
+    readonly losesNetworks: string;
+    readonly declared: string;
+    readonly noProposal: string;
+  };
   readonly siteReport: {
     readonly title: string;
     readonly period: (from: string, to: string) => string;
@@ -3811,6 +3834,8 @@ export interface Texts {
       readonly openOf: (day: string) => string;
       readonly mayDiffer: string;
       readonly permalink: string;
+      readonly continuesAt: string;
+      readonly earlierAt: string;
       readonly download: string;
       readonly downloadHint: string;
       readonly downloadFrom: string;
@@ -3937,6 +3962,7 @@ export interface Texts {
       readonly subjects: string;
       readonly language: string;
       readonly rights: string;
+      readonly continuesAt: string;
       readonly privateNote: string;
       readonly frequency: string;
       readonly show: string;
@@ -3964,6 +3990,8 @@ export interface Texts {
       readonly allDates: string;
       readonly live: string;
       readonly subjectsHint: string;
+      readonly continuesAtHint: string;
+      readonly changeAddress: string;
       readonly languageHint: string;
       readonly limitHint: (example: string) => string;
       readonly frequencyHint: string;

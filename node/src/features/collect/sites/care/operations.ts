@@ -8,13 +8,7 @@ import { requireRole } from "../../../../archive/access.ts";
 import type { SiteChange } from "../../../../archive/collections/site-changes.ts";
 import type { ChangeAction } from "../../../../archive/edits/audit-log.ts";
 import { CrawlError } from "../../../../collect/crawl/errors.ts";
-import {
-  addressOfSite,
-  parseSite,
-  plainHost,
-  SITE_URL,
-  siteFinder,
-} from "../../../../contract/collections/site-address.ts";
+import { addressOfSite, parseSite, SITE_URL, siteFinder } from "../../../../contract/collections/site-address.ts";
 import {
   MAX_SITES,
   needsAdministrator,
@@ -22,6 +16,7 @@ import {
   type SiteRecord,
 } from "../../../../contract/collections/site-record.ts";
 import { SITE_FREQUENCIES } from "../../../../contract/settings/site-care.ts";
+import { siteEntryKey } from "../../../../contract/settings/sites.ts";
 import { crawlName } from "../../../../model/crawls/crawl-requests.ts";
 import { lastFindingOf, withAcceptance } from "../../../../model/sites/site-history.ts";
 import { SiteStatusSchema, staysCrawled } from "../../../../model/sites/site-status.ts";
@@ -32,13 +27,14 @@ import type { Services } from "../../../services.ts";
 import { changeableCrawl, OF_CONTRIBUTORS } from "../../crawls/permissions.ts";
 import { CrawlId } from "../../crawls/schemas.ts";
 import type { FeatureNeeds } from "../needs.ts";
+import { successorOf } from "../records/address-change.ts";
 import { adoptionRefusal, frequencyOf, sitesOfSeeds } from "./crawl-seeds.ts";
 import { evidenceOf } from "./evidence-items.ts";
 import { browserSeeds } from "./remembered-browser.ts";
 
 const operation = operationsWith<FeatureNeeds>();
 
-type Needs = Pick<Services, "siteRecords" | "siteHistories" | "siteRuns" | "changes">;
+type Needs = Pick<Services, "siteRecords" | "siteHistories" | "siteRuns" | "changes" | "settings">;
 type Records = readonly SiteRecord[];
 
 interface Selection {
@@ -126,26 +122,21 @@ async function requestRuns(needs: Needs, { collection, records, withTraps }: Sel
 const isCrawled = (histories: Needs["siteHistories"], record: SiteRecord | undefined): boolean =>
   record !== undefined && staysCrawled(record, histories.of(record));
 
-/**
- * For a site that has moved, returns the change that adds a site at the new address, with the old site's description and
- * crawl settings. Ignoring robots.txt and scripted browser steps are not carried over, because an administrator allowed them
- * only for the old site.
- */
-function successorOf({ siteRecords, siteHistories }: Needs, record: SiteRecord): SiteChange {
-  const history = siteHistories.of(record);
-  const { site, url, problem } = parseSite(history.runs[0]?.movedTo ?? "");
+/** For a site that has moved: the changes that stop its crawls, and that add a site at the new address. */
+function followed(needs: Needs, record: SiteRecord): readonly [SiteChange, SiteChange] {
+  const history = needs.siteHistories.of(record);
+  const target = parseSite(history.runs[0]?.movedTo ?? "");
   const hasMoved = lastFindingOf(history).state === "moved";
-  if (!hasMoved || site === undefined) {
-    const reason = hasMoved ? problem : "its last crawl found no new address";
+  if (!hasMoved || target.site === undefined) {
+    const reason = hasMoved ? target.problem : "its last crawl found no new address";
     throw new OperationError("BAD_ADDRESS", { problem: `${record.address} cannot be followed: ${reason}` });
   }
-  const known = siteRecords.get(record.collection, site);
-  if (isCrawled(siteHistories, known)) return { site, set: {} };
-  const { ignoreRobots: _ignoreRobots, steps: _steps, networks, ...kept } = record;
-  // Private networks stay allowed only on the same host, because whoever controls the old site chooses the new address, and
-  // could point it into the archive's own network.
-  const allowed = plainHost(site.host) === plainHost(record.host) ? { networks } : {};
-  return { site, set: { ...kept, ...allowed, url, ...known, frequency: record.frequency ?? "once" } };
+  const owner = needs.settings.get("sites", siteEntryKey(record.collection, record.host, record.path))?.owner ?? "user";
+  const relation = owner === "user" && { continuesAt: { address: addressOfSite(target.site) } };
+  return [
+    { site: record, set: { frequency: "never", ...relation } },
+    successorOf(needs, record, target, record.frequency ?? "once"),
+  ];
 }
 
 export const SITE_CARE_OPERATIONS = {
@@ -181,9 +172,11 @@ export const SITE_CARE_OPERATIONS = {
   "site-follow": onSites({
     name: "follow",
     summary: "Follow sites that have moved",
-    description: "Each new address becomes a site with the same description. The old one is no longer crawled.",
+    description:
+      "Each new address becomes a site with the same description. The old one continues at it, and is no longer crawled.",
     run: (needs, { collection, records }, call) => {
-      const wanted = [...onAll(records, { frequency: "never" }), ...records.map((one) => successorOf(needs, one))];
+      const pairs = records.map((one) => followed(needs, one));
+      const wanted = [...pairs.map(([old]) => old), ...pairs.map(([, next]) => next)];
       const distinct = [...Map.groupBy(wanted, ({ site }) => addressOfSite(site)).values()];
       return save(
         needs,

@@ -7,14 +7,16 @@ import Type, { type Static } from "typebox";
 import { hasRole } from "../../../../archive/caller.ts";
 import type { SiteChange } from "../../../../archive/collections/site-changes.ts";
 import { SettingsError } from "../../../../archive/errors.ts";
-import { parseSite, type Site } from "../../../../contract/collections/site-address.ts";
+import { addressOfSite, parseSite, SITE_URL, type Site } from "../../../../contract/collections/site-address.ts";
 import { MAX_SITES, type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
 import { siteEntryKey } from "../../../../contract/settings/sites.ts";
+import { OperationError } from "../../../../operations/errors.ts";
 import { type Call, contributorOf, operationsWith } from "../../../../operations/operation.ts";
 import { entryRemoved } from "../../../../operations/preview.ts";
 import { wireSites } from "../../../../protocol/record-sites.ts";
 import { TypedName } from "../../../curate/collection-settings/schemas.ts";
 import type { FeatureNeeds } from "../needs.ts";
+import { changeAddress } from "./address-change.ts";
 import { Address, ChangeCounts, RecordChange, ShownRecord } from "./schemas.ts";
 
 const operation = operationsWith<FeatureNeeds>();
@@ -37,6 +39,13 @@ function typedSite(text: string, path: string): { readonly site: Site; readonly 
 
 const sitesAt = (addresses: readonly string[]) => addresses.map((one, at) => typedSite(one, `/addresses/${at}`).site);
 
+export function knownRecord({ siteRecords }: FeatureNeeds, collection: string, address: string): SiteRecord {
+  const { site } = typedSite(address, "/address");
+  const record = siteRecords.get(collection, site);
+  if (record === undefined) throw new OperationError("ENTRY_UNKNOWN", { noun: "site", name: addressOfSite(site) });
+  return record;
+}
+
 function shownRecord(record: SiteRecord, { caller }: Call): Static<typeof ShownRecord> {
   const { collection: _a, host: _b, path: _c, delayMs: _d, contact: _e, steps, ...fields } = record;
   return {
@@ -56,16 +65,17 @@ export const SITE_RECORD_OPERATIONS = {
     output: Type.Array(ShownRecord),
     ...contributorOf("collection"),
     run: async ({ siteRecords }, { collection, address }, call) => {
-      if (address === undefined) return siteRecords.list(collection).map((record) => shownRecord(record, call));
+      const shown = (record: SiteRecord) => shownRecord(siteRecords.shownTo(call.caller, record), call);
+      if (address === undefined) return siteRecords.list(collection).map(shown);
       const record = siteRecords.get(collection, typedSite(address, "/address").site);
-      return record === undefined ? [] : [shownRecord(record, call)];
+      return record === undefined ? [] : [shown(record)];
     },
     http: { route: `GET ${PATH}`, list: { name: "sites", keyOf: ({ address }: { address: string }) => address } },
   }),
   "site-record-change": operation({
     summary: "Add sites, or change fields of their records",
     description:
-      "Makes all changes or none. An absent field stays as it is. An empty text or list clears a field, and `null` clears a number.",
+      "Makes all changes or none. An absent field stays as it is. An empty text or list clears a field, and `null` clears a number or `continuesAt`.",
     input: Type.Object({
       collection: TypedName,
       sites: Type.Array(RecordChange, { ...MANY, description: "One item for each site" }),
@@ -90,6 +100,28 @@ export const SITE_RECORD_OPERATIONS = {
     },
     audit: "by-service",
     http: `PATCH ${PATH}`,
+  }),
+  "site-change-address": operation({
+    summary: "Change the address of a site",
+    description:
+      "The old address keeps its permanent link, and continues at the new one. If nothing was published under it, it is removed.",
+    input: Type.Object({
+      collection: TypedName,
+      address: Address,
+      to: Type.String({ ...SITE_URL, description: "The new address" }),
+    }),
+    output: Type.Object({
+      address: Type.String({ description: "The site's address now" }),
+      result: Type.Enum(["continued", "replaced", "same-site"], {
+        type: "string",
+        description: "`replaced`: the old record was removed. `same-site`: only the start page has changed",
+      }),
+    }),
+    ...contributorOf("collection"),
+    run: (needs, { collection, address, to }, call) =>
+      changeAddress(needs, knownRecord(needs, collection, address), typedSite(to, "/to"), call),
+    audit: "by-service",
+    http: `POST ${PATH}/change-address`,
   }),
   "site-record-remove": operation({
     summary: "Remove sites from the list",

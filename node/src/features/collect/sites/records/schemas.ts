@@ -4,6 +4,7 @@ import Type, { type TNull, type TOptional, type TProperties, type TUnion } from 
 import { SITE_URL } from "../../../../contract/collections/site-address.ts";
 import { SiteFieldsSchema } from "../../../../contract/collections/site-record.ts";
 import { BOUND_SCHEMAS } from "../../../../contract/settings/capture-options.ts";
+import { ContinuationSchema } from "../../../../contract/settings/sites.ts";
 
 export const Address = Type.String({ ...SITE_URL, description: "A host or a URL prefix, such as `example.org/club/`" });
 
@@ -32,7 +33,7 @@ export const ShownRecord = Type.Object({
  */
 export const RecordChange = Type.Object({
   ...ShownRecord.properties,
-  ...clearable(BOUND_SCHEMAS),
+  ...clearable({ ...BOUND_SCHEMAS, continuesAt: ContinuationSchema }),
   limits: Type.Optional(Type.Object(clearable(limits.properties), { description: "Limits for one crawl of the site" })),
 });
 

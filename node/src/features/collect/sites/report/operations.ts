@@ -29,7 +29,9 @@ const show = operation.readOnly({
     const usage = await unrestricted.siteList.usage(collection, { from, to }, signal);
     const known = siteRecords
       .list(collection)
-      .flatMap((record) => (record.isOnTrial ? [] : { record, status: siteHistories.statusOf(record) }));
+      .flatMap((record) =>
+        record.isOnTrial ? [] : { record: siteRecords.shownTo(caller, record), status: siteHistories.statusOf(record) },
+      );
     const map = access.isOverseeable(caller, collection) ? await copies.map(collection, signal) : undefined;
     const holders = map?.holders.map(({ name, isSelf, verified }) => ({ name, isSelf, ...verified })) ?? [];
     return {

@@ -10,7 +10,7 @@ import { pageOf } from "../../../../web/ui/layout.ts";
 import { shownName } from "../../../../web/ui/slots.ts";
 import { findingOf } from "../../../federate/copies/map-items.ts";
 import { SITE_REPORT_PATH, siteReportPath } from "../../../read/site-list/paths.ts";
-import { shownAddress } from "../../../read/site-list/site-items.ts";
+import { SITE_TEXTS, shownAddress } from "../../../read/site-list/site-items.ts";
 import { trail } from "../../../read/site-list/site-page.ts";
 import { SITE_CARE_TEXTS } from "../care/evidence-items.ts";
 import type { ReportedSite, SiteReport } from "./schemas.ts";
@@ -45,9 +45,9 @@ function periodForm({ collection, from, to, created }: SiteReport, language: Lan
 <a href="/api/v1/collections/${collection}/site-report.csv?from=${from}&amp;to=${to}">${t.csv}</a></form>`;
 }
 
-function nameCell({ title, address }: ReportedSite): Html {
+function nameCell({ title, address, continuesAt }: ReportedSite, language: Language): Html {
   const shown = urlText(shownAddress(parseSite(address).site ?? { host: address }));
-  return html`<td><bdi>${title || shown}</bdi>${title && html`<br><span class="facts">${shown}</span>`}</td>`;
+  return html`<td><bdi>${title || shown}</bdi>${title && html`<br><span class="facts">${shown}</span>`}${continuesAt && html`<br><span class="facts">${SITE_TEXTS[language].site.continuesAt} ${urlText(continuesAt)}</span>`}</td>`;
 }
 
 function goneSites({ sites }: SiteReport, language: Language): Html | undefined {
@@ -55,7 +55,7 @@ function goneSites({ sites }: SiteReport, language: Language): Html | undefined 
   const { states } = SITE_CARE_TEXTS[language];
   const rows = sites.flatMap(({ goneSince, ...site }) =>
     goneSince
-      ? html`<tr>${nameCell(site)}<td>${states[site.state]}</td><td>${dayText(goneSince, language)}</td></tr>`
+      ? html`<tr>${nameCell(site, language)}<td>${states[site.state]}</td><td>${dayText(goneSince, language)}</td></tr>`
       : [],
   );
   return rows.length === 0 ? undefined : html`<h2>${t.gone}</h2>${table(t.gone, [t.site, t.state, t.since], rows)}`;
@@ -77,6 +77,9 @@ function amounts({ sites, other }: SiteReport, language: Language): Html {
   const { number, size } = FORMATS[language];
   const row = (name: Html, { captures, bytes }: StoredAmount, addedOn?: string) =>
     html`<tr>${name}<td>${number(captures)}</td><td>${size(bytes)}</td><td>${addedOn && dayText(addedOn, language)}</td></tr>`;
-  const rows = [...sites.map((site) => row(nameCell(site), site, site.addedOn)), row(html`<td>${t.other}</td>`, other)];
+  const rows = [
+    ...sites.map((site) => row(nameCell(site, language), site, site.addedOn)),
+    row(html`<td>${t.other}</td>`, other),
+  ];
   return table(t.bySite, [t.site, t.captures, t.bytes, t.addedOn], rows);
 }

@@ -27,6 +27,7 @@ export async function* siteReportCsv(report: SiteReport, start: string): AsyncGe
       type: "site",
       name: site.address,
       new_bytes: site.bytes,
+      detail: site.continuesAt && `continues at ${site.continuesAt}`,
       added: site.addedOn,
       gone: site.goneSince,
     })),

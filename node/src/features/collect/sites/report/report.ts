@@ -2,14 +2,16 @@
  * Computes the figures of the report about a collection's sites: which sites were added or lost in a period, and how many
  * captures and bytes each site got. Pure.
  */
+
 import type { SiteUsage, StoredAmount } from "../../../../archive/services/site-list.ts";
+import { continuationText } from "../../../../contract/collections/site-continuation.ts";
 import type { SiteRecord } from "../../../../contract/collections/site-record.ts";
 import { isLost } from "../../../../model/sites/site-history.ts";
 import type { SiteStatus } from "../../../../model/sites/site-status.ts";
 import type { ReportedSite, SiteReport } from "./schemas.ts";
 
 export interface KnownSite {
-  readonly record: Pick<SiteRecord, "address" | "title" | "addedAt" | "frequency">;
+  readonly record: Pick<SiteRecord, "address" | "title" | "addedAt" | "frequency" | "continuesAt">;
   readonly status: Pick<SiteStatus, "state" | "isConfirmed" | "sinceMs">;
 }
 
@@ -27,7 +29,8 @@ export function siteFigures(
     const amount = amounts.get(address) ?? NOTHING;
     if (addedOn > to && amount.captures === 0) return [];
     const events = { ...(isInPeriod(addedOn) && { addedOn }), ...(isInPeriod(goneSince) && { goneSince }) };
-    return [{ address, title, ...amount, state: status.state, ...events }];
+    const relation = record.continuesAt && { continuesAt: continuationText(record.continuesAt) };
+    return [{ address, title, ...relation, ...amount, state: status.state, ...events }];
   });
   const rest = (of: keyof StoredAmount) => sites.reduce((left, site) => Math.max(0, left - site[of]), total[of]);
   return {

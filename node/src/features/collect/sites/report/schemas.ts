@@ -19,6 +19,7 @@ const Site = Type.Object({
   title: text("The curator's. It can be empty"),
   ...AMOUNT,
   state: Type.Enum(SITE_STATES, { type: "string", description: "Its present state" }),
+  continuesAt: optionalText("The address at which it continues, followed by ` in NAME` for another collection"),
   addedOn: optionalText("The day on which it was added, if that is in the period"),
   goneSince: optionalText("The day since which it cannot be captured, if that is in the period"),
 });

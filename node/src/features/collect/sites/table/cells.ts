@@ -4,6 +4,7 @@
  */
 
 import { addressOfSite, parseSite } from "../../../../contract/collections/site-address.ts";
+import { continuationText, typedContinuation } from "../../../../contract/collections/site-continuation.ts";
 import { type SiteFields, type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
 import {
   byOption,
@@ -17,6 +18,7 @@ import {
 } from "../../../../contract/settings/capture-options.ts";
 import { type CrawlOptions, crawlFieldsOf, withCrawlFields } from "../../../../contract/settings/crawl-fields.ts";
 import type { SiteFrequency } from "../../../../contract/settings/site-care.ts";
+import type { Continuation } from "../../../../contract/settings/sites.ts";
 import { tidied } from "../../../../platform/url-lists/url-list.ts";
 import { csvLine } from "../../../../web/responses/csv.ts";
 import { SHOWN } from "./limits.ts";
@@ -46,7 +48,7 @@ const FIRST_COLUMNS = [
  * The columns of the CSV export of sites, after the first column `url`. Further capture options come last, because scripts read
  * columns by position. A site's browser steps (scripted clicks and typing) are not exported, because they may contain a password.
  */
-export const COLUMNS = [...new Set([...FIRST_COLUMNS, ...CAPTURE_OPTIONS])];
+export const COLUMNS = [...new Set([...FIRST_COLUMNS, ...CAPTURE_OPTIONS, "continuesAt" as const])];
 export type Column = (typeof COLUMNS)[number];
 type Field = Column | "step";
 export type Cells = Readonly<Partial<Record<Field, string>>>;
@@ -55,7 +57,10 @@ export type Cells = Readonly<Partial<Record<Field, string>>>;
  * A change to some fields of a site's record. An absent field keeps its value, and `null` restores the default. The type fits
  * both of its uses: as a `SitePatch` in an import, and as input of the operation `site-record-change` when the form is saved.
  */
-export type TypedPatch = Omit<SiteFields, CaptureBound | "limits"> & { [B in CaptureBound]?: number | null } & {
+export type TypedPatch = Omit<SiteFields, CaptureBound | "limits" | "continuesAt"> & {
+  [B in CaptureBound]?: number | null;
+} & {
+  continuesAt?: Continuation | null;
   limits?: Partial<Record<"pages" | "bytes" | "seconds", number | null>>;
 };
 
@@ -102,6 +107,7 @@ export function cellsOf(record: SiteRecord): Required<Cells> {
   return {
     ...{ title, description, creator, language, rights, privateNote },
     ...byOption([...CAPTURE_BOUNDS, "exclude", "maxPages", "maxSize", "maxTime", "step"], (name) => texts[name] ?? ""),
+    continuesAt: continuationText(record.continuesAt),
     subjects: record.subjects?.join("; ") ?? "",
     frequency: record.frequency ?? "never",
     show: record.unlisted === true ? "unlisted" : record.featured === true ? "featured" : "listed",
@@ -170,6 +176,8 @@ function readCell(field: Field, text: string, url: string): TypedPatch | string 
     case "rights":
     case "privateNote":
       return { [field]: text };
+    case "continuesAt":
+      return { continuesAt: typedContinuation(text) };
     case "subjects":
       return { subjects: text.split(/[;|\n]/).flatMap((subject) => subject.trim() || []) };
     case "frequency": {

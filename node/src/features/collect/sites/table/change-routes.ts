@@ -1,4 +1,5 @@
 /** The routes of the buttons that act on sites: those of one site, and those for the selected rows of the table. */
+
 import type { FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
 import { addressOfSite, parseSite } from "../../../../contract/collections/site-address.ts";
@@ -13,6 +14,7 @@ import { sendReview } from "../../../curate/change-previews/send-review.ts";
 import { onPrimary } from "../../../member-routes.ts";
 import { SITE_CARE_OPERATIONS } from "../care/operations.ts";
 import type { FeatureNeeds } from "../needs.ts";
+import { sendFollowPreview } from "../records/address-routes.ts";
 import { SITE_RECORD_OPERATIONS } from "../records/operations.ts";
 import { acceptancePage } from "./acceptance-page.ts";
 import { SHOWN } from "./limits.ts";
@@ -66,6 +68,7 @@ export const siteChangeRoutes = onPrimary<FeatureNeeds>(async (app, options) => 
     access.writable(callerOf(request), body.collection);
     const sites = await selectedSites(options, request, body);
     if (sites.length === 0) return sendTable(options, reply.code(400), body, { lacksChoice: true });
+    if (body.do === "follow") return sendFollowPreview(options, reply, body.collection, sites);
     const replaced =
       body.do === "accept" && body.confirmed !== true ? replacedAmong(options, body.collection, sites) : [];
     if (replaced.length > 0) {
@@ -150,7 +153,6 @@ async function changeSites(
   if (action === "traps")
     return (await call(options, request, "site-crawl", { ...selection, withTraps: true })).sites.length;
   if (action === "browser") return (await call(options, request, "site-use-browser", selection)).sites.length;
-  if (action === "follow") return (await call(options, request, "site-follow", selection)).sites.length;
   if (action === "accept") return (await call(options, request, "site-accept", selection)).sites.length;
   if (action === "stop") return (await call(options, request, "site-stop", selection)).sites.length;
   const { collection } = selection;

@@ -49,8 +49,8 @@ function planned(
   if (!tables.some((table) => table.urlColumn !== undefined || isOnlyHeader(table)))
     throw refusal("the list has no web addresses: put them in a column with the heading URL");
   return planImport(tables, defaults, {
-    records: siteRecords.list(collection),
-    plan: (changes) => siteRecords.plan(collection, changes, caller),
+    records: siteRecords.list(collection).map((record) => siteRecords.shownTo(caller, record)),
+    plan: (changes) => siteRecords.preview(collection, changes, caller),
   });
 }
 
@@ -142,13 +142,14 @@ export const SITE_TABLE_OPERATIONS = {
     input: Type.Object({ collection: TypedName }),
     ...contributorOf("collection"),
     allowsMirrors: true,
-    open: async ({ siteRecords, settings }, { collection }, _call, csvStart?: string) => {
+    open: async ({ siteRecords, settings }, { collection }, { caller }, csvStart?: string) => {
       // A mirror may hold descriptions of sites that its owner has restricted, so it does not export them all. It exports only
       // the sites whose private fields (the setting `siteCare`) this archive still has from the time when it owned the
       // collection.
       const isMirror = settings.get("collections", collection)?.value.mirror !== undefined;
       const sites = siteRecords
         .list(collection)
+        .map((record) => siteRecords.shownTo(caller, record))
         .filter(({ host, path }) => !isMirror || settings.get("siteCare", siteEntryKey(collection, host, path)));
       return { fileName: `${collection}-sites.csv`, parts: csvParts(sites, csvStart ?? "") };
     },

@@ -74,6 +74,7 @@ ${inputField(limited("creator", language), values)}
 ${inputField({ name: "subjects", label: t.fields.subjects, hint: t.form.subjectsHint }, values)}
 ${inputField({ ...limited("language", language, t.form.languageHint), id: "site-language" }, values)}
 ${(values.rights?.includes("\n") ? linesField : inputField)(limited("rights", language), values)}
+${inputField({ name: "continuesAt", label: t.fields.continuesAt, hint: t.form.continuesAtHint }, values)}
 ${selectField({ name: "show", label: notes.show, hint: notes.showHint }, shown, values)}`;
 }
 

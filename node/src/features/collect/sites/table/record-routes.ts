@@ -48,7 +48,11 @@ export const siteFormRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
     if (typeof record === "string") throw invalidField("sites", "/host", record);
     const refusal = await refusalOf(request, async () => {
       if (action === "reset") return call(options, request, "site-reset", { collection, host });
-      const patch = patchOf(typed, formValuesOf(record), siteUrlOf(record));
+      const patch = patchOf(
+        typed,
+        formValuesOf(options.siteRecords.shownTo(options.callerOf(request), record)),
+        siteUrlOf(record),
+      );
       if (typeof patch === "string") throw invalidField("sites", "", patch);
       return call(options, request, "site-record-change", {
         collection,

@@ -1,4 +1,5 @@
 /** The staff's pages about sites: the list of collections, and at `/_site/notes` the table of sites or the page of one site. */
+
 import Type from "typebox";
 import { contributorIn } from "../../../../web/requests/declarations.ts";
 import { pageRoute } from "../../../../web/requests/page-routes.ts";

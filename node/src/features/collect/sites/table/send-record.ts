@@ -43,7 +43,7 @@ export function sendForm(
   const page = {
     ...placeOf(options, reply.request, collection, status ? [{ address, status }] : []),
     ...{ record, status, owners, refusal, view: {} },
-    values: { ...formValuesOf(record), ...typed },
+    values: { ...formValuesOf(options.siteRecords.shownTo(callerOf(reply.request), record)), ...typed },
     isAdministrator: hasRole(callerOf(reply.request), "administrator"),
   };
   return sendPage(reply, (language) => siteFormPage(page, language));

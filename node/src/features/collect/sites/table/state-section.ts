@@ -1,4 +1,5 @@
 /** The top of the staff's page of one site: its state, the links to its captures, and its buttons. Pure. */
+
 import { type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
 import { timestampOf } from "../../../../model/captures/timestamp.ts";
 import type { SiteStatus } from "../../../../model/sites/site-status.ts";
@@ -9,6 +10,7 @@ import { REVIEW } from "../../../curate/change-previews/pages.ts";
 import { packagePath } from "../../../read/site-list/paths.ts";
 import { SITE_TEXTS } from "../../../read/site-list/site-items.ts";
 import { CRAWL_TEXTS } from "../../crawls/pages.ts";
+import { addressPath } from "../records/paths.ts";
 import { REMOVE_PATH } from "./paths.ts";
 import {
   dayOf,
@@ -35,7 +37,7 @@ export function stateSection(
   const copy = `${packagePath(collection)}?${new URLSearchParams({ site: record.address }).toString()}`;
   const isInDoubt = status.state === "replaced" || status.state === "incomplete";
   const buttons = html`${remediesFor(site, page).map((remedy) => remedyButton(remedy, site, page, language))}
-<button class="minor" name="do" value="crawl">${t.crawlNow}</button>${status.lastRun?.traps && html`<button class="minor" name="do" value="traps">${t.crawlWithTraps}</button>`}<button class="minor danger" formaction="${REMOVE_PATH}${REVIEW}">${t.remove}</button>`;
+<button class="minor" name="do" value="crawl">${t.crawlNow}</button>${status.lastRun?.traps && html`<button class="minor" name="do" value="traps">${t.crawlWithTraps}</button>`}<a class="button minor" href="${addressPath(collection, record.address)}">${t.form.changeAddress}</a><button class="minor danger" formaction="${REMOVE_PATH}${REVIEW}">${t.remove}</button>`;
   return html`<section aria-label="${t.columns.state}">${stateWithEvidence(site, page, language)}${trapLines(status, language)}
 <p class="actions">${capture(t.columns["last-good"], status.lastGoodMs)}${capture(t.form.lastCapture, isInDoubt ? status.lastRun?.begunMs : undefined)}
 ${status.lastRun && html`<a href="${calendarPath(collection, url)}">${t.form.allDates}</a>`}<a href="${url}" rel="noreferrer">${t.form.live}</a>${targetLink(status, language)}${status.lastGoodMs ? html`<a href="${copy}">${SITE_TEXTS[language].site.downloadFile}</a>` : undefined}</p>

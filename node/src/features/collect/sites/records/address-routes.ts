@@ -1,0 +1,90 @@
+/** `/_site/address`: changes the address of a site, after a preview of the address as it was last typed. */
+import type { FastifyReply } from "fastify";
+import Type from "typebox";
+import { parseSite } from "../../../../contract/collections/site-address.ts";
+import { type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
+import { siteEntryKey } from "../../../../contract/settings/sites.ts";
+import { contributorIn } from "../../../../web/requests/declarations.ts";
+import { refusalOf } from "../../../../web/requests/entry-forms.ts";
+import { formRoute, pageRoute } from "../../../../web/requests/page-routes.ts";
+import { deadlineSignal } from "../../../../web/requests/request-signal.ts";
+import { CollectionName } from "../../../../web/responses/schemas.ts";
+import { sendPage } from "../../../../web/responses/send-page.ts";
+import { callsOf } from "../../../calls.ts";
+import { onPrimary } from "../../../member-routes.ts";
+import { notesPath } from "../../../read/site-list/paths.ts";
+import type { FeatureNeeds } from "../needs.ts";
+import { plannedResult } from "./address-change.ts";
+import { type AddressPreview, addressPage, movedSitesPage } from "./address-page.ts";
+import { knownRecord, SITE_RECORD_OPERATIONS } from "./operations.ts";
+import { ADDRESS_PATH, addressPath } from "./paths.ts";
+import { Address } from "./schemas.ts";
+
+const { call } = callsOf(SITE_RECORD_OPERATIONS);
+
+const Query = Type.Object({ collection: CollectionName, host: Address });
+const Form = Type.Object({ ...Query.properties, to: Address, shown: Type.Optional(Address) });
+
+export const siteAddressRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
+  app.get(ADDRESS_PATH, pageRoute(contributorIn("query.collection"), { querystring: Query }), ({ query }, reply) => {
+    const record = knownRecord(options, query.collection, query.host);
+    return sendForm(options, reply, record, proposedUrl(options, record));
+  });
+
+  app.post(ADDRESS_PATH, formRoute(contributorIn("body.collection"), { body: Form }), async (request, reply) => {
+    const { collection, host: address, to, shown } = request.body;
+    const record = knownRecord(options, collection, address);
+    if (to !== shown) return sendForm(options, reply, record, to);
+    let next = address;
+    const refusal = await refusalOf(request, async () => {
+      next = (await call(options, request, "site-change-address", { collection, address, to })).address;
+    });
+    if (refusal !== undefined) return sendForm(options, reply.code(400), record, to, refusal);
+    return reply.redirect(notesPath(collection, next), 303);
+  });
+});
+
+/** Responds to "Follow the new address" with a preview. */
+export function sendFollowPreview(
+  options: FeatureNeeds,
+  reply: FastifyReply,
+  collection: string,
+  addresses: readonly string[],
+) {
+  const [first, second] = addresses;
+  if (first !== undefined && second === undefined) return reply.redirect(addressPath(collection, first), 303);
+  const sites = addresses
+    .map((address) => knownRecord(options, collection, address))
+    .map((record) => ({ record, proposed: parseSite(proposedUrl(options, record) ?? "").site }));
+  return sendPage(reply, (language) => movedSitesPage(collection, sites, language));
+}
+
+function proposedUrl({ siteHistories }: FeatureNeeds, record: SiteRecord): string | undefined {
+  const status = siteHistories.statusOf(record);
+  return status.state === "moved" ? status.lastRun?.movedTo : status.lastRun?.widerAddress;
+}
+
+async function sendForm(options: FeatureNeeds, reply: FastifyReply, record: SiteRecord, to?: string, failure?: string) {
+  const { request } = reply;
+  const key = siteEntryKey(record.collection, record.host, record.path);
+  const owners = (["sites", "siteCare"] as const).map((kind) => options.settings.get(kind, key)?.owner ?? "user");
+  const parsed = to === undefined ? undefined : parseSite(to);
+  let preview: AddressPreview | undefined;
+  let refusal = failure ?? parsed?.problem;
+  if (parsed?.site !== undefined) {
+    refusal ??= await refusalOf(request, async () => {
+      const result = await plannedResult(options, record, parsed, deadlineSignal(request, options.deadlineMs));
+      preview = { ...parsed, result, isKnown: options.siteRecords.get(record.collection, parsed.site) !== undefined };
+    });
+  }
+  const page = {
+    record,
+    formToken: request.formToken,
+    typed: to ?? startUrlOf(record),
+    preview,
+    isDeclared: owners.some((owner) => owner !== "user"),
+    refusal: refusal?.replace(/^\/to: /, ""),
+  };
+  if (refusal !== undefined && request.method === "POST") reply.code(400);
+  return sendPage(reply, (language) => addressPage(page, language));
+}

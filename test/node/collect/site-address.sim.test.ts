@@ -1,0 +1,160 @@
+/** A curator changes the address of a site, and readers find its earlier and later addresses. */
+import { readdir, readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import type { SiteListing } from "../../../node/src/archive/services/site-list.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { Administrator } from "../../testkit/federation/group-administrator.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
+import { Club } from "../../testkit/servers/club-sites.ts";
+import { startWebsite } from "../../testkit/servers/website.ts";
+
+const SYSTEM = { tags: "system" };
+const cleanUp = new AsyncDisposableStack();
+let owner: MirrorArchive;
+let holder: MirrorArchive;
+beforeAll(async () => {
+  ({ owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder"));
+});
+afterAll(() => cleanUp.disposeAsync());
+
+async function get(path: string, token?: string, archive = owner) {
+  const response = await fetch(archive.node.webUrl + path, {
+    headers: token ? { authorization: `Bearer ${token}` } : {},
+  });
+  return { status: response.status, url: decodeURIComponent(response.url), text: await response.text() };
+}
+/** Each card as its host, followed by its earlier (`<`) and later (`>`) addresses. */
+const untilCards = (collection: string, expected: readonly string[], archive = owner) =>
+  archive.until(`the cards ${expected.join()}`, async () => {
+    const { text } = await get(`/api/v1/collections/${collection}/sites`, undefined, archive);
+    const cards = (JSON.parse(text) as Partial<SiteListing>).sites?.map(({ host, continues = [], continuesAt: next }) =>
+      [host, ...continues.map(({ address }) => `<${address}`), next && `>${next.collection}/${next.address}`].join(""),
+    );
+    return cards?.sort().join() === expected.join();
+  });
+async function addCollection(name: string, hosts: readonly string[], access: "Public" | "Private" = "Public") {
+  const block = httpResponse({ body: "<title>Welcome</title><p>News" });
+  await owner.place.ask("collection-add", { name, access });
+  await owner.api.upload(Buffer.concat(hosts.map((host) => warcRecord({ uri: `http://${host}/`, block }))), name);
+}
+async function site(line: string, collection: string, ...more: string[]): Promise<string> {
+  const words = [...line.split(" "), ...more, "--collection", collection, "--data", owner.place.dataDir];
+  const { stdout, stderr } = await runCommandInProcess("site", ...words);
+  return stdout || stderr;
+}
+async function holderStores(text: string): Promise<boolean> {
+  const entries = await readdir(holder.place.dataDir, { recursive: true, withFileTypes: true });
+  const files = entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
+  return (await Promise.all(files.map((file) => readFile(file, "latin1")))).some((bytes) => bytes.includes(text));
+}
+const records = (collection: string) => owner.place.ask("site-record-list", { collection });
+
+test("a chain of addresses is one card, survives a removal, and can be changed back", async () => {
+  await addCollection("chain", ["a.test", "b.test", "c.test"]);
+  await site("save a.test --title Choir --ignore-robots true --private-networks true", "chain");
+  expect(await site("change-address a.test b.test", "chain")).toContain("a.test continues at b.test");
+  expect(await site("show b.test", "chain")).toContain("Choir");
+  expect(await site("show b.test", "chain")).not.toMatch(/ignoreRobots|networks/);
+  expect(await site("change-address a.test c.test", "chain")).toContain("change the address of that site");
+  await site("change-address b.test c.test", "chain");
+  await untilCards("chain", ["c.test<b.test<a.test"]);
+  expect((await get("/_site?collection=chain&host=a.test")).text).toMatch(/Continues at <a[^>]*>c\.test/);
+  expect((await get("/api/v1/collections/chain/sites.xml")).text).toMatch(/host=c\.test<\/dc:relation>/);
+  expect(await site("report", "chain")).toContain("continues at b.test");
+  expect(await site("save c.test --continues-at a.test", "chain")).toContain("leads back");
+
+  await site("save c.test --title Singers", "chain");
+  await site("change-address c.test a.test", "chain");
+  await untilCards("chain", ["a.test<c.test<b.test"]);
+  expect(await site("show a.test", "chain")).toContain("Singers");
+  await site("remove c.test", "chain");
+  await untilCards("chain", ["a.test<b.test", "c.test"]);
+  await site("save a.test --show unlisted", "chain");
+  await untilCards("chain", ["b.test", "c.test"]);
+  await site("save b.test --show unlisted --continues-at c.test", "chain");
+  expect((await get("/_site?collection=chain&host=b.test")).url).toContain("host=c.test");
+});
+
+test("an address without published pages is replaced, also as the target of another site", async () => {
+  await addCollection("typo", ["old.test"]);
+  await site("save old.test --title Choir", "typo");
+  await site("change-address old.test nwe.test", "typo");
+  await untilCards("typo", ["old.test"]);
+  expect(await site("change-address nwe.test new.test", "typo")).toContain("nothing was published");
+  expect(await records("typo")).toMatchObject([
+    { address: "new.test", title: "Choir" },
+    { address: "old.test", continuesAt: { address: "new.test" } },
+  ]);
+  await site("change-address new.test old.test", "typo");
+  expect(await records("typo")).toMatchObject([{ address: "old.test" }]);
+  expect(await site("show old.test", "typo")).not.toContain("continuesAt");
+});
+
+test("only those who may read another collection learn of it, also at a mirror", SYSTEM, async () => {
+  await addCollection("first", ["one.test"]);
+  await addCollection("second", ["secret.test"], "Private");
+  await site("save one.test --title Anglers --continues-at", "first", "http://www.secret.test/ in second");
+  const token = await owner.place.ask("token-create", {
+    name: "t",
+    role: "contributor",
+    collection: "first",
+    days: 1,
+  });
+  await holder.addMirror("first", owner);
+  await untilCards("first", ["one.test"], holder);
+  await owner.until("the relation", async () =>
+    (await get("/_site?collection=first&host=one.test", owner.node.token)).text.includes("secret.test"),
+  );
+  const api = ["sites", "sites.xml", "sites/one.test", "site-records", "site-records.csv", "site-report"];
+  const pages = ["/_site?collection=first&host=one.test", "/_site/notes?collection=first&host=one.test"];
+  for (const path of [...api.map((one) => `/api/v1/collections/first/${one}`), ...pages]) {
+    const { status, text } = await get(path, token);
+    expect([path, status, text.includes("secret")]).toEqual([path, 200, false]);
+  }
+  expect((await get("/api/v1/collections/first/site-records.csv", owner.node.token)).text).toContain(
+    "secret.test in second",
+  );
+  expect([await holderStores("Anglers"), await holderStores("secret.test")]).toEqual([true, false]);
+
+  await owner.saveCollection("second", { access: "Public" });
+  await untilCards("first", ["one.test>second/secret.test"]);
+  await holder.addMirror("later", owner, { collection: "second" });
+  await untilCards("first", ["one.test>later/secret.test"], holder);
+  await owner.saveCollection("second", { access: "Private" });
+  await untilCards("first", ["one.test"]);
+  await untilCards("first", ["one.test"], holder);
+});
+
+test("the page shows what a redirect's target covers, and crawls only the confirmed address", SYSTEM, async () => {
+  const [old, next] = [new Club(0), new Club(0)];
+  await using town = await startWebsite((path) =>
+    path === "/"
+      ? "<title>Town</title><p>Town hall"
+      : { "/old/": old, "/new/": next }[path.slice(0, 5)]?.page(path.slice(5)),
+  );
+  const collection = "default";
+  const crawled = (address: string) =>
+    owner.until(`the run of ${address}`, async () => {
+      const status = await owner.place.ask("site-state", { collection, address });
+      return (status.nextCrawlMs ?? Number.POSITIVE_INFINITY) > Date.now() && status;
+    });
+  await site(`save ${town.url}/odl/ --frequency weekly --private-networks true`, collection);
+  await crawled(`${town.url}/odl/`);
+  expect(await site(`change-address ${town.url}/odl/ ${town.url}/old/`, collection)).toContain("nothing was published");
+  expect(await crawled(`${town.url}/old/`)).toMatchObject({ state: "fine" });
+  old.fate = { movedTo: `${town.url}/` };
+  await site(`crawl ${town.url}/old/`, collection);
+  const moved = await crawled(`${town.url}/old/`);
+  expect([moved.state, moved.remedies.includes("follow")]).toEqual(["moved", false]);
+
+  const user = new Administrator(owner);
+  expect(await user.open(`/_site/address?collection=default&host=${town.url}/old/`)).toContain("will cover all of");
+  expect(await user.press("Change the address", { to: "no address" }, 400)).toContain("use a host");
+  expect(await user.press("Show what it covers", { to: `${town.url}/new/` })).toContain("/new/ and everything below");
+  expect(await records(collection)).toHaveLength(1);
+  await user.press("Change the address");
+  expect(await crawled(`${town.url}/new/`)).toMatchObject({ state: "fine" });
+  expect(await site(`show ${town.url}/old/`, collection)).toMatch(/continuesAt.*\/new\/.*never/s);
+});
