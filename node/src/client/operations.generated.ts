@@ -388,6 +388,8 @@ export type Operations = {
   "settings-list": { input: Record<string, never>; result: ReadonlyArray<{ kind: string; key: string; value?: unknown; state?: "invalid" | "secret" | "ineffective" | "changing" | "tightened" | "paused" }> };
   /** Accept the state of sites. */
   "site-accept": { input: { collection: string; sites: ReadonlyArray<string> }; result: { sites: ReadonlyArray<string> } };
+  /** Stop crawling a site that was taken over, and ask an administrator to hide its captures. */
+  "site-ask-to-hide": { input: { collection: string; address: string; sinceMs?: number; cancel?: boolean }; result: { address: string; isAsked: boolean } };
   /** Change the address of a site. */
   "site-change-address": { input: { collection: string; address: string; to: string }; result: { address: string; result: "continued" | "replaced" | "same-site" } };
   /** Crawl sites now. */
@@ -398,6 +400,8 @@ export type Operations = {
   "site-export": { input: { collection: string }; result: string };
   /** Follow sites that have moved. */
   "site-follow": { input: { collection: string; sites: ReadonlyArray<string> }; result: { sites: ReadonlyArray<string> } };
+  /** Hide the captures of a site since its takeover, and stop crawling it. */
+  "site-hide": { input: { collection: string; address: string; sinceMs?: number; reason?: string }; result: { address: string; sinceMs: number; stillIn: ReadonlyArray<string> } };
   /** Add and change sites from a spreadsheet. */
   "site-import": { input: { collection: string; file: string; frequency?: "never" | "once" | "daily" | "weekly" | "monthly" | "quarterly" | "yearly"; privateNetworks?: boolean; trial?: boolean; skipInvalid?: boolean }; result: { added: number; changed: number; unchanged: number; invalid: number; columns: ReadonlyArray<{ name: string; field?: "url" | "title" | "description" | "creator" | "subjects" | "language" | "rights" | "privateNote" | "frequency" | "show" | "startPage" | "browser" | "linkedPages" | "depth" | "exclude" | "maxPages" | "maxSize" | "maxTime" | "ignoreRobots" | "privateNetworks" | "continuesAt" }>; ignoredSheets: ReadonlyArray<string>; rows: ReadonlyArray<{ sheet?: string; line: number; address: string; result: "added" | "changed" | "invalid"; problem?: string; changes: ReadonlyArray<{ field: "url" | "title" | "description" | "creator" | "subjects" | "language" | "rights" | "privateNote" | "frequency" | "show" | "startPage" | "browser" | "linkedPages" | "depth" | "exclude" | "maxPages" | "maxSize" | "maxTime" | "ignoreRobots" | "privateNetworks" | "continuesAt"; from: string; to: string }> }> } };
   /** What the import of a spreadsheet of sites would add, change and ignore. */

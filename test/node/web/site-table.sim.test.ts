@@ -45,10 +45,12 @@ test("a spreadsheet is imported after its preview, and the table sorts, filters 
   expect(page).toMatch(/150 new.*Ignored:<\/b> Phone.*1 row cannot be imported.*152.*title: /s);
   expect(await recordOf("town.example/c0")).toBeUndefined();
   expect(page + (await user.press("Import the other rows"))).not.toContain("<i>Club");
+  expect(shownRows()).toHaveLength(100);
+  await user.open(`${TABLE}&sort=title&page=9`);
   expect(shownRows()).toHaveLength(50);
 
   await user.open(`${TABLE}&q=chore&state=&frequency=&sort=title&reverse=true&page=9`);
-  expect([shownRows().length, shownRows().at(-2)]).toEqual([25, "town.example/c3/"]);
+  expect([shownRows().length, shownRows().at(-2)]).toEqual([75, "town.example/c3/"]);
   expect(await user.press("Apply", { do: "unlisted" }, 400)).toContain("Select at least one site");
   expect(await user.press("Apply", { do: "unlisted", all: "true" })).toContain("affects 75 sites");
   await user.press("Apply", { do: "featured", "site:town.example/c3/": "on" });
@@ -167,13 +169,21 @@ test("the button of a replaced site hides its new captures, and not those of its
     expect(await user.open(TABLE)).toContain(expected);
   }
   await archive.place.ask("site-record-change", { collection, sites: [{ address: `${host.url}/club/youth/` }] });
-  const hide = /href="([^"]+)"[^>]*>Hide captures/.exec(user.page)?.[1]?.replaceAll("&amp;", "&") ?? "";
-  expect(await user.open(hide)).toContain("This also hides 1 other site");
-  await user.press("Withdraw", { reason: "taken over" });
+  const linkTo = (label: string) =>
+    new RegExp(`href="([^"]+)"[^>]*>${label}`).exec(user.page)?.[1]?.replaceAll("&amp;", "&") ?? "";
+  const [hide, compare] = [linkTo("Hide captures and stop"), linkTo("Compare the captures")];
+  expect(await user.open(hide)).toMatch(/no longer crawled.*This also hides 1 other site/s);
+  expect(await user.press("Hide captures and stop crawling")).toContain("hidden, and crawling has stopped");
   expect(await archive.api.cdx(`${host.url}/club/`)).toHaveLength(1);
   expect(await archive.api.cdx(`${host.url}/club2/`)).toHaveLength(3);
-  expect(await user.open(`${TABLE}&state=attention`)).toContain("The captures since then are hidden");
-  expect(await user.press("Stop crawling")).toMatch(/Crawling has stopped.*No site matches/s);
+  expect(await recordOf(`${host.url}/club/`)).toMatchObject({ frequency: "never" });
+  expect(await user.open(`${TABLE}&state=attention`)).toContain("No site matches");
+  expect(await user.open(compare)).toContain("no two captures");
+  const page = await user.open(`${TABLE}&host=${host.url}/club/`);
+  expect(page).toContain("The captures since then are hidden");
+  expect([page.match(/Open the capture/g)?.length, page.match(/No capture of the start page/g)?.length]).toEqual([
+    1, 2,
+  ]);
 });
 
 test("other content is accepted only after a question, and a new address can be seen first", SYSTEM, async () => {

@@ -115,6 +115,8 @@ export type ChangeAction =
   | "remove-site"
   | "crawl-site"
   | "stop-site"
+  | "ask-to-hide-site"
+  | "keep-site-visible"
   | "accept-site"
   | "crawl-to-sites"
   | "save-notification"

@@ -63,6 +63,28 @@ export const SITE_CARE_COMMANDS: Commands = {
   "site follow": onSites("site-follow", "Adds the new addresses of moved sites, and stops the old ones.", "saved"),
   "site stop": onSites("site-stop", "Stops crawling sites. Their records and captures stay.", "no longer crawled"),
   "site accept": onSites("site-accept", "Accepts what the last crawl of sites has found.", "accepted"),
+  "site hide": archiveCommand({
+    hasPreview: true,
+    description: "Hides the captures of a site since its takeover, and stops crawling it. Needs a running node.",
+    operands: ["SITE"],
+    options: { "--collection NAME": "Default: `default`.", "--reason TEXT": "A note for the staff." },
+    run: async ({ collection = "default", site: address, reason }, { call, show }) => {
+      const result = await call("site-hide", { collection, address, ...(reason && { reason }) });
+      const done = `${result.address}: hidden since ${wholeSeconds(new Date(result.sinceMs))}, no longer crawled`;
+      return show(result, [done, ...result.stillIn.map((name) => `the collection ${name} still shows it`)].join("\n"));
+    },
+  }),
+  "site ask-to-hide": archiveCommand({
+    description:
+      "Stops crawling a site that was taken over, and asks an administrator to hide its captures. Needs a running node.",
+    operands: ["SITE"],
+    options: { "--collection NAME": "Default: `default`.", "--cancel": "End the request instead." },
+    run: async ({ collection = "default", site: address, cancel }, { call, show }) => {
+      const result = await call("site-ask-to-hide", { collection, address, ...(cancel && { cancel }) });
+      const request = result.isAsked ? "its captures are visible until an administrator decides" : "no request waits";
+      return show(result, `${result.address}: ${cancel ? "" : "no longer crawled; "}${request}`);
+    },
+  }),
   "site from-crawl": archiveCommand({
     description: "Turns the seeds of a crawl into sites, and removes its schedule. Needs a running node.",
     operands: ["ID"],

@@ -2,8 +2,7 @@
  * Lists the addresses of a site that answered a run with an error. They are read from the run's captures and are not kept in the
  * site's history, so that a takedown hides them and an erasure removes them.
  */
-import type { CdxService } from "../../archive/services/cdx-service.ts";
-import type { View } from "../../archive/services/view.ts";
+import type { ViewReader } from "../../archive/reader.ts";
 import { type Site, siteFinder } from "../../contract/collections/site-address.ts";
 import { timestampOf } from "../../model/captures/timestamp.ts";
 import type { SiteRun } from "../../model/sites/site-history.ts";
@@ -23,8 +22,7 @@ export interface FailedAddress {
 
 /** The first failed addresses of a run, in the order of their keys. A request without a response has no capture, and is missing. */
 export async function failedAddresses(
-  cdx: CdxService,
-  view: View,
+  view: Pick<ViewReader, "cdx">,
   site: Site,
   { begunMs, endedMs }: Pick<SiteRun, "begunMs" | "endedMs">,
   signal: AbortSignal,
@@ -38,7 +36,7 @@ export async function failedAddresses(
     output: "json",
     limit: String(MAX_ROWS),
   });
-  const { lines } = await cdx.query(view, query, signal);
+  const { lines } = await view.cdx(query, signal);
   const rows: string[] = [];
   for await (const text of lines) rows.push(...text.split("\n").filter(Boolean));
   const siteOf = siteFinder([site]);

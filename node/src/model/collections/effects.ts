@@ -78,6 +78,7 @@ const NoteSchema = Type.Object({
     "handed-over",
     "becomes-mirror",
     "site-care-ends",
+    "site-stopped",
     "site-descriptions-lost",
     "site-descriptions-need-release",
     "settings-apply",

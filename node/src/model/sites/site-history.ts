@@ -94,6 +94,8 @@ export const SiteHistorySchema = Type.Object({
    * `findingKey`.
    */
   accepted: Type.Optional(Type.String()),
+  /** A contributor has asked an administrator to hide the captures of the trouble that began at this time. See `sinceMs`. */
+  hidingAskedMs: Type.Optional(Type.Number()),
   /** The state of the site, such as `moved`, of which the staff were last notified. It is cleared when the site is fine again. */
   announced: Type.Optional(Type.String()),
 });

@@ -6,7 +6,7 @@ import type { Catalog, Language } from "./language.ts";
 export const NAVIGATION_TEXTS = catalog("navigation");
 
 /** The main tasks, in the order of the navigation. */
-const SECTIONS = ["crawl", "import", "collections", "partners", "monitoring", "settings"] as const;
+const SECTIONS = ["sites", "crawl", "import", "collections", "partners", "monitoring", "settings"] as const;
 export type Section = (typeof SECTIONS)[number];
 
 const OVERVIEW_PATH = "/manage";
@@ -92,6 +92,7 @@ function item(path: string | undefined, label: Html | string, current: "page" | 
 /** Outlines on a grid of 24 by 24. */
 const ICONS = {
   overview: "M4 4h6v6H4zM14 4h6v6h-6zM4 14h6v6H4zM14 14h6v6h-6z",
+  sites: "M3 5h18v14H3zM3 9h18M7 13h10M7 16h6",
   crawl: "M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18c-5 5-5 13 0 18 5-5 5-13 0-18M3 12h18",
   import: "M12 15V4M7 9l5-5 5 5M4 15v5h16v-5",
   collections: "M3 4h18v5H3zM5 9v11h14V9M10 13h4",

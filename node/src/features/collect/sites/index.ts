@@ -7,6 +7,7 @@ export const SITES = defineFeature({
   operations: {
     "site-care": async () => (await import("./care/operations.ts")).SITE_CARE_OPERATIONS,
     "site-report": async () => (await import("./report/operations.ts")).SITE_REPORT_OPERATIONS,
+    "site-takeover": async () => (await import("./takeover/operations.ts")).SITE_TAKEOVER_OPERATIONS,
     "site-table": async () => (await import("./table/operations.ts")).SITE_TABLE_OPERATIONS,
     "site-record": async () => (await import("./records/operations.ts")).SITE_RECORD_OPERATIONS,
   },
@@ -20,7 +21,11 @@ export const SITES = defineFeature({
     (await import("./table/record-routes.ts")).siteFormRoutes,
     (await import("./table/change-routes.ts")).siteChangeRoutes,
     (await import("./records/address-routes.ts")).siteAddressRoutes,
+    (await import("./takeover/routes.ts")).takeoverRoutes,
     (await import("./table/import-routes.ts")).siteImportRoutes,
   ],
-  decisions: { sites: async () => (await import("./care/attention.ts")).siteDecisions },
+  decisions: {
+    "site-takeovers": async () => (await import("./takeover/decisions.ts")).takeoverDecisions,
+    sites: async () => (await import("./care/attention.ts")).siteDecisions,
+  },
 });

@@ -340,6 +340,8 @@ export interface Texts {
       readonly "save-source": string;
       readonly "crawl-site": string;
       readonly "stop-site": string;
+      readonly "ask-to-hide-site": string;
+      readonly "keep-site-visible": string;
       readonly "accept-site": string;
       readonly "crawl-to-sites": string;
       readonly "remove-site": string;
@@ -2932,6 +2934,7 @@ export interface Texts {
     readonly advanced: string;
     readonly more: string;
     readonly sections: {
+      readonly sites: string;
       readonly crawl: string;
       readonly import: string;
       readonly collections: string;
@@ -3392,6 +3395,7 @@ export interface Texts {
       readonly "taken-from-group": (name: string) => string;
       readonly "becomes-mirror": (name: string) => string;
       readonly "site-care-ends": (name: string) => string;
+      readonly "site-stopped": (name: string) => string;
       readonly "site-descriptions-lost": (name: string) => string;
       readonly "site-descriptions-need-release": (name: string) => string;
       readonly "handed-over": (name: string) => string;
@@ -3864,7 +3868,6 @@ export interface Texts {
     };
     readonly notes: {
       readonly host: string;
-      readonly next: string;
       readonly heading: (host: string) => string;
       readonly siteTitle: string;
       readonly titleHint: string;
@@ -3888,6 +3891,7 @@ export interface Texts {
     readonly matching: (count: number) => string;
     readonly count: (count: number) => string;
     readonly none: string;
+    readonly legend: string;
     readonly done: (count: number) => string;
     readonly unchanged: string;
     readonly after: {
@@ -3897,6 +3901,8 @@ export interface Texts {
       readonly follow: string;
       readonly accept: string;
       readonly stop: string;
+      readonly hide: string;
+      readonly ask: string;
     };
     readonly singlePage: {
       readonly note: string;
@@ -3914,6 +3920,7 @@ export interface Texts {
     readonly columns: {
       readonly title: string;
       readonly state: string;
+      readonly pages: string;
       readonly "last-good": string;
       readonly frequency: string;
       readonly "next-crawl": string;
@@ -3943,8 +3950,21 @@ export interface Texts {
       readonly accepted: string;
       readonly unconfirmed: string;
       readonly hidden: string;
+      readonly closed: string;
+      readonly withdrawals: string;
+      readonly asked: string;
       readonly waiting: string;
       readonly running: string;
+    };
+    readonly runs: {
+      readonly heading: string;
+      readonly hint: string;
+      readonly before: (pages: number) => string;
+      readonly counts: (pages: number, failedPages: number, files: number, failedFiles: number) => string;
+      readonly open: string;
+      readonly noCapture: string;
+      readonly failed: string;
+      readonly noComparison: string;
     };
     readonly bulk: {
       readonly tick: (site: string) => string;
@@ -3983,10 +4003,19 @@ export interface Texts {
       readonly confirm: string;
       readonly cancel: string;
     };
+    readonly takeover: {
+      readonly ask: string;
+      readonly askEffect: string;
+      readonly caution: string;
+      readonly reason: string;
+      readonly defaultReason: string;
+      readonly happened: (site: string, collection: string) => string;
+      readonly follows: string;
+      readonly keep: string;
+    };
     readonly form: {
       readonly public: string;
       readonly private: string;
-      readonly lastCapture: string;
       readonly allDates: string;
       readonly live: string;
       readonly subjectsHint: string;

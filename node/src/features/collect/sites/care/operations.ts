@@ -89,7 +89,7 @@ function onSites({ name, summary, description, loggedAs: action, run }: SiteActi
   });
 }
 
-function recordAt({ siteRecords }: Needs, collection: string, address: string, field: string): SiteRecord {
+export function recordAt({ siteRecords }: Needs, collection: string, address: string, field: string): SiteRecord {
   const { site, problem } = parseSite(address);
   if (site === undefined) throw new OperationError("BAD_PARAMETERS", { field, problem });
   const record = siteRecords.get(collection, site);

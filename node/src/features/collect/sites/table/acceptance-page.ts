@@ -8,9 +8,8 @@ import { hiddenFields } from "../../../../web/ui/form-controls.ts";
 import { html } from "../../../../web/ui/html.ts";
 import type { Language } from "../../../../web/ui/language.ts";
 import { pageOf } from "../../../../web/ui/layout.ts";
-import { notesPath } from "../../../read/site-list/paths.ts";
 import { shownAddress } from "../../../read/site-list/site-items.ts";
-import { CHANGE_PATH, tablePath } from "./paths.ts";
+import { aboutSite, CHANGE_PATH, COMPARISON_PATH, tablePath } from "./paths.ts";
 import { type StaffPlace, TABLE_TEXTS } from "./state-items.ts";
 
 export interface Acceptance extends Pick<StaffPlace, "collection" | "formToken" | "view"> {
@@ -24,7 +23,7 @@ export function acceptancePage(page: Acceptance, language: Language): string {
   const { collection, view } = page;
   const items = page.replaced.map(
     (site) =>
-      html`<li class="site-evidence"><bdi>${site.title}</bdi> ${shownAddress(site)} · <a href="${notesPath(collection, site.address)}">${state.compare}</a></li>`,
+      html`<li class="site-evidence"><bdi>${site.title}</bdi> ${shownAddress(site)} · <a href="${aboutSite(COMPARISON_PATH, collection, site.address)}">${state.compare}</a></li>`,
   );
   const fields = { collection, ...view, sites: page.sites.join(" "), do: "accept", confirmed: true };
   const main = html`<h1>${t.title}</h1><p>${t.effect}</p><ul>${items}</ul>

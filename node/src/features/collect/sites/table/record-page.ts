@@ -19,6 +19,7 @@ import { exclusionsField, foldedFields } from "../../crawls/forms.ts";
 import { CRAWL_TEXTS } from "../../crawls/pages.ts";
 import type { Cells, Column } from "./cells.ts";
 import { SHOWN } from "./limits.ts";
+import { runsSection, type ShownRun } from "./run-items.ts";
 import { frequencyOptions, type StaffPlace, TABLE_TEXTS } from "./state-items.ts";
 import { stateSection } from "./state-section.ts";
 
@@ -28,6 +29,7 @@ export interface SiteForm extends StaffPlace {
   readonly record: SiteRecord;
   /** What the site's crawls have found. `undefined` for a new site, which is not in the collection's list yet. */
   readonly status: SiteStatus | undefined;
+  readonly runs: readonly ShownRun[];
   readonly values: Cells;
   /**
    * Who has set the site's public fields (`sites`) and its private fields (`siteCare`), such as a user, the configuration file
@@ -41,7 +43,8 @@ export interface SiteForm extends StaffPlace {
 export function siteFormPage(page: SiteForm, language: Language): string {
   const [t, { notes, site }] = [TABLE_TEXTS[language], SITE_TEXTS[language]];
   const { collection, record, status, owners } = page;
-  const title = notes.heading(record.title ?? shownAddress(record));
+  const name = record.title ?? shownAddress(record);
+  const title = status === undefined ? notes.heading(name) : name;
   const part = (kind: keyof typeof owners, heading: string, fields: Html) => {
     const declared = ownerNote(owners[kind] ?? "user", { file: kind, operator: "siteRecords" }, language);
     return html`<section><h2>${heading}</h2>${declared && html`<p>${declared}</p>`}
@@ -49,7 +52,7 @@ export function siteFormPage(page: SiteForm, language: Language): string {
   };
   const reset = html`<button class="minor" name="do" value="reset" formaction="${NOTES_PATH}${REVIEW}">${notes.reset}</button>`;
   const main = html`<nav class="site-trail" aria-label="${site.path}"><a href="${notesPath(collection)}">← ${t.card.title}</a></nav>
-<h1 class="site-evidence">${title}</h1>${record.title && html`<p class="facts site-evidence">${shownAddress(record)}</p>`}${notSavedNotice(page.refusal, language)}${isSinglePage(record.address) ? html`<p>${t.singlePage.note}</p>` : undefined}${status && stateSection(page, status, language)}
+<h1 class="site-evidence">${title}</h1>${record.title && html`<p class="facts site-evidence">${shownAddress(record)}</p>`}${notSavedNotice(page.refusal, language)}${isSinglePage(record.address) ? html`<p>${t.singlePage.note}</p>` : undefined}${status && stateSection(page, status, language)}${runsSection(record, page.runs, language)}
 <form method="post" action="${NOTES_PATH}">${formTokenField(page.formToken)}${hiddenFields({ collection, host: record.host, path: record.path })}
 ${part("sites", t.form.public, publicFields(page, language))}${part("siteCare", t.form.private, privateFields(page, language))}
 <p class="actions"><button name="do" value="save">${notes.save}</button>${owners.sites === "user" && record.path === undefined ? reset : undefined}</p></form>${unsavedInputGuard(language)}`;

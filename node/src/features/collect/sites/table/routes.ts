@@ -2,12 +2,15 @@
 
 import Type from "typebox";
 import { contributorIn } from "../../../../web/requests/declarations.ts";
+import { invalidField } from "../../../../web/requests/entry-forms.ts";
 import { pageRoute } from "../../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../../web/responses/send-page.ts";
 import { onPrimary } from "../../../member-routes.ts";
-import { NOTES_PATH } from "../../../read/site-list/paths.ts";
+import { NOTES_PATH, SITE_REPORT_PATH } from "../../../read/site-list/paths.ts";
 import type { FeatureNeeds } from "../needs.ts";
-import { CHANGE_PATH, LISTS_PATH, REMOVE_PATH } from "./paths.ts";
+import { CHANGE_PATH, COMPARISON_PATH, HIDE_PATH, LISTS_PATH, REMOVE_PATH } from "./paths.ts";
+import { comparisonOf } from "./run-captures.ts";
+import { noComparisonPage } from "./run-items.ts";
 import { recordAt, sendForm } from "./send-record.ts";
 import { sendTable } from "./send-table.ts";
 import { TABLE_TEXTS } from "./state-items.ts";
@@ -29,9 +32,9 @@ export const siteTableRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
 
   const card = {
     texts: TABLE_TEXTS,
-    section: "crawl",
-    position: 50,
-    related: [NOTES_PATH, CHANGE_PATH, REMOVE_PATH],
+    section: "sites",
+    position: 10,
+    related: [NOTES_PATH, SITE_REPORT_PATH, COMPARISON_PATH, HIDE_PATH, CHANGE_PATH, REMOVE_PATH],
   } as const;
   app.get(LISTS_PATH, pageRoute({ ...ANYWHERE, card }), async (request, reply) => {
     const lists = access.allWritable(callerOf(request)).map(({ name: collection }) => {
@@ -39,6 +42,7 @@ export const siteTableRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
       const waiting = records.filter((record) => options.siteHistories.statusOf(record).needsPerson);
       return { collection, all: records.length, needPerson: waiting.length };
     });
+    lists.sort((one, other) => Number(other.all > 0) - Number(one.all > 0));
     return sendPage(reply, (language) => listsPage(lists, language));
   });
 
@@ -53,4 +57,13 @@ export const siteTableRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
         : sendForm(options, reply, record);
     },
   );
+
+  const querystring = Type.Object({ collection: View.properties.collection, host: Address });
+  app.get(COMPARISON_PATH, pageRoute(contributorIn("query.collection"), { querystring }), async (request, reply) => {
+    const record = recordAt(options, request.query.collection, request.query.host);
+    if (typeof record === "string") throw invalidField("sites", "/host", record);
+    const path = await comparisonOf(options, request, record);
+    if (path !== undefined) return reply.redirect(path, 303);
+    return sendPage(reply.code(404), (language) => noComparisonPage(record, language));
+  });
 });

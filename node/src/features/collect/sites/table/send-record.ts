@@ -9,6 +9,7 @@ import type { FeatureNeeds } from "../needs.ts";
 import { type Cells, cellsOf } from "./cells.ts";
 import { siteFormPage } from "./record-page.ts";
 
+import { shownRuns } from "./run-captures.ts";
 import { placeOf } from "./staff-place.ts";
 
 /**
@@ -28,13 +29,13 @@ export function recordAt({ siteRecords }: FeatureNeeds, collection: string, type
   return siteRecords.get(collection, site) ?? { ...site, collection, address: addressOfSite(site), url };
 }
 
-export function sendForm(
+export async function sendForm(
   options: FeatureNeeds,
   reply: FastifyReply,
   record: SiteRecord,
   typed: Cells = {},
   refusal?: string,
-): FastifyReply {
+): Promise<FastifyReply> {
   const { settings, siteHistories, callerOf } = options;
   const { collection, host, path, address } = record;
   const key = siteEntryKey(collection, host, path);
@@ -43,6 +44,7 @@ export function sendForm(
   const page = {
     ...placeOf(options, reply.request, collection, status ? [{ address, status }] : []),
     ...{ record, status, owners, refusal, view: {} },
+    runs: await shownRuns(options, reply.request, record, status),
     values: { ...formValuesOf(options.siteRecords.shownTo(callerOf(reply.request), record)), ...typed },
     isAdministrator: hasRole(callerOf(reply.request), "administrator"),
   };

@@ -6,7 +6,6 @@
 import { parseSite } from "../../../../contract/collections/site-address.ts";
 import { SITE_FREQUENCIES } from "../../../../contract/settings/site-care.ts";
 import type { SiteRemedy, SiteStatus } from "../../../../model/sites/site-status.ts";
-import { siteWithdrawalAddress } from "../../../../model/takedowns/address-in-time.ts";
 import { catalog } from "../../../../web/ui/catalog.ts";
 import { formTokenField, joined, stateMark } from "../../../../web/ui/elements.ts";
 import { hiddenFields } from "../../../../web/ui/form-controls.ts";
@@ -16,7 +15,7 @@ import type { Language } from "../../../../web/ui/language.ts";
 import { withdrawnPagesPath } from "../../../curate/takedowns/pages/pages.ts";
 import { shownAddress } from "../../../read/site-list/site-items.ts";
 import { evidenceOf, SITE_CARE_TEXTS } from "../care/evidence-items.ts";
-import { CHANGE_PATH } from "./paths.ts";
+import { CHANGE_PATH, HIDE_PATH, tablePath } from "./paths.ts";
 import type { TableRow, TableView } from "./schemas.ts";
 
 export const TABLE_TEXTS = catalog("siteTable");
@@ -28,9 +27,13 @@ export interface StaffPlace {
   readonly mayHide: boolean;
   /**
    * The addresses of the sites for which a withdrawal already hides all captures since the site's present trouble began, such
-   * as the takeover of its domain. Empty if the user may not withdraw pages.
+   * as the takeover of its domain.
    */
   readonly hidden: ReadonlySet<string>;
+  /** The addresses of the sites whose future captures are hidden, also if their trouble is over. */
+  readonly closed: ReadonlySet<string>;
+  /** The addresses of the sites whose captures a contributor has asked to hide. */
+  readonly asked: ReadonlySet<string>;
   /**
    * The filter, order and page number of the table of sites. Forms send them along, so that the user returns to the same view.
    */
@@ -49,27 +52,32 @@ export function readableAddress(address: string): string {
 export const frequencyOptions = (language: Language) =>
   SITE_FREQUENCIES.map((one) => [one, TABLE_TEXTS[language].frequencies[one]] as const);
 
-function markOf({ state, needsPerson }: SiteStatus, language: Language): Html {
+export function markOf({ state, needsPerson }: Pick<SiteStatus, "state" | "needsPerson">, language: Language): Html {
   const text = SITE_CARE_TEXTS[language].states[state];
   if (needsPerson) return stateMark(state === "incomplete" ? "partial" : "attention", text);
   return state === "fine" ? stateMark("good", text) : html`<span class="mark">${text}</span>`;
 }
 
-export function stateWithEvidence(
+/** Since when a site is in trouble, what its last crawl found, and what has been done about it. */
+export function troubleText(
   { address, status, frequency }: SiteState,
-  { hidden }: StaffPlace,
+  { collection, mayHide, hidden, closed, asked }: StaffPlace,
   language: Language,
-): Html {
+): Html | undefined {
   const t = TABLE_TEXTS[language].state;
   const { cause, sinceMs, isAccepted, isConfirmed } = status;
-  if (cause === undefined) return html`<p>${markOf(status, language)}</p>`;
+  const withdrawals = mayHide ? html` <a href="${withdrawnPagesPath(collection)}">${t.withdrawals}</a>` : undefined;
+  const closing = closed.has(address)
+    ? html`${hidden.has(address) && cause ? t.hidden : t.closed}${withdrawals}`
+    : undefined;
+  if (cause === undefined) return closing && html`<p class="site-evidence">${closing}</p>`;
   const notes = [
     isAccepted ? t.accepted : undefined,
     isAccepted || isConfirmed || frequency === "never" ? undefined : t.unconfirmed,
-    hidden.has(address) ? t.hidden : undefined,
+    closing,
+    asked.has(address) ? t.asked : undefined,
   ];
-  return html`<p>${markOf(status, language)} <span class="facts">${sinceMs && t.since(dayOf(sinceMs, language))}</span></p>
-<p class="facts site-evidence">${evidenceOf(status, language)}</p>${notes.some(Boolean) ? html`<p class="facts site-evidence">${joined(notes, " ")}</p>` : undefined}`;
+  return html`<p class="site-evidence">${sinceMs && t.since(dayOf(sinceMs, language))} ${evidenceOf(status, language)} ${joined(notes, " ")}</p>`;
 }
 
 /**
@@ -85,14 +93,15 @@ export function targetLink({ state, lastRun }: SiteStatus, language: Language): 
 
 /**
  * The actions to offer as buttons for a site in trouble, the recommended one first. "hide" (withdraw the captures of foreign
- * content) is left out if the user may not withdraw pages, or if the captures are hidden already. "stop" (end the site's
- * crawls) then moves to the front, so that the first button does not accept the foreign content as the site.
+ * content, or ask for that) is left out if that is done. "stop" (end the site's crawls) then moves to the front, so that the
+ * first button does not accept the foreign content as the site.
  */
 export function remediesFor(
   { address, status: { remedies } }: SiteState,
-  { mayHide, hidden }: StaffPlace,
+  { mayHide, hidden, asked }: StaffPlace,
 ): readonly SiteRemedy[] {
-  if (!remedies.includes("hide") || (mayHide && !hidden.has(address))) return remedies;
+  const isDone = hidden.has(address) || (!mayHide && asked.has(address));
+  if (!remedies.includes("hide") || !isDone) return remedies;
   return remedies
     .filter((one) => one !== "hide")
     .sort((one, other) => Number(other === "stop") - Number(one === "stop"));
@@ -101,15 +110,16 @@ export function remediesFor(
 export function remedyButton(
   remedy: SiteRemedy,
   { address, status }: SiteState,
-  { collection }: StaffPlace,
+  { collection, mayHide, view }: StaffPlace,
   language: Language,
 ): Html {
   const acceptsGaps = remedy === "accept" && status.state === "incomplete";
-  const text = acceptsGaps ? TABLE_TEXTS[language].state.acceptGaps : SITE_CARE_TEXTS[language].remedies[remedy];
+  const { state, takeover } = TABLE_TEXTS[language];
+  const usual = remedy === "hide" && !mayHide ? takeover.ask : SITE_CARE_TEXTS[language].remedies[remedy];
+  const text = acceptsGaps ? state.acceptGaps : usual;
   const label = html`aria-label="${text}: ${readableAddress(address)}"`;
   if (remedy !== "hide") return html`<button class="minor" name="do" value="${remedy}" ${label}>${text}</button>`;
-  const from = new Date(status.sinceMs ?? 0).toISOString().replace(/\.\d+/, "");
-  return html`<a class="button minor" href="${withdrawnPagesPath(collection, siteWithdrawalAddress(address))}&amp;from=${from}" ${label}>${text}</a>`;
+  return html`<a class="button minor" href="${tablePath(collection, { ...view, host: address }, HIDE_PATH)}" ${label}>${text}</a>`;
 }
 
 export function siteActions(address: string, { collection, formToken, view }: StaffPlace, buttons: Part): Html {

@@ -9,18 +9,19 @@ import { calendarPath, pagePath } from "../../../../web/ui/paths.ts";
 import { REVIEW } from "../../../curate/change-previews/pages.ts";
 import { packagePath } from "../../../read/site-list/paths.ts";
 import { SITE_TEXTS } from "../../../read/site-list/site-items.ts";
-import { CRAWL_TEXTS } from "../../crawls/pages.ts";
 import { addressPath } from "../records/paths.ts";
 import { REMOVE_PATH } from "./paths.ts";
+import { comparisonLink } from "./run-items.ts";
 import {
   dayOf,
+  markOf,
   remediesFor,
   remedyButton,
   type StaffPlace,
   siteActions,
-  stateWithEvidence,
   TABLE_TEXTS,
   targetLink,
+  troubleText,
 } from "./state-items.ts";
 
 export function stateSection(
@@ -32,22 +33,17 @@ export function stateSection(
   const { collection, record } = page;
   const site = { address: record.address, frequency: record.frequency ?? "never", status };
   const url = startUrlOf(record);
-  const capture = (text: string, ms: number | undefined) =>
-    ms && html`<a href="${pagePath(collection, timestampOf(new Date(ms)), url)}">${text}: ${dayOf(ms, language)}</a>`;
   const copy = `${packagePath(collection)}?${new URLSearchParams({ site: record.address }).toString()}`;
-  const isInDoubt = status.state === "replaced" || status.state === "incomplete";
   const buttons = html`${remediesFor(site, page).map((remedy) => remedyButton(remedy, site, page, language))}
 <button class="minor" name="do" value="crawl">${t.crawlNow}</button>${status.lastRun?.traps && html`<button class="minor" name="do" value="traps">${t.crawlWithTraps}</button>`}<a class="button minor" href="${addressPath(collection, record.address)}">${t.form.changeAddress}</a><button class="minor danger" formaction="${REMOVE_PATH}${REVIEW}">${t.remove}</button>`;
-  return html`<section aria-label="${t.columns.state}">${stateWithEvidence(site, page, language)}${trapLines(status, language)}
-<p class="actions">${capture(t.columns["last-good"], status.lastGoodMs)}${capture(t.form.lastCapture, isInDoubt ? status.lastRun?.begunMs : undefined)}
+  const { lastGoodMs, nextCrawlMs } = status;
+  const lastGood =
+    lastGoodMs &&
+    html`<a href="${pagePath(collection, timestampOf(new Date(lastGoodMs)), url)}">${t.columns["last-good"]}: ${dayOf(lastGoodMs, language)}</a>`;
+  const next =
+    nextCrawlMs && html`<span class="facts">${t.columns["next-crawl"]}: ${dayOf(nextCrawlMs, language)}</span>`;
+  return html`<section aria-label="${t.columns.state}"><p class="actions">${markOf(status, language)}${next}</p>${troubleText(site, page, language)}
+<p class="actions">${lastGood}${comparisonLink(site, page, language)}
 ${status.lastRun && html`<a href="${calendarPath(collection, url)}">${t.form.allDates}</a>`}<a href="${url}" rel="noreferrer">${t.form.live}</a>${targetLink(status, language)}${status.lastGoodMs ? html`<a href="${copy}">${SITE_TEXTS[language].site.downloadFile}</a>` : undefined}</p>
 ${siteActions(record.address, page, buttons)}</section>`;
-}
-
-function trapLines({ lastRun }: SiteStatus, language: Language): readonly Html[] {
-  const t = CRAWL_TEXTS[language];
-  return (lastRun?.traps ?? []).map(
-    ({ form, fetched, skipped }) =>
-      html`<p class="facts site-evidence">${t.junk(fetched)}: <code>${form}</code> (${t.notFollowed(skipped)})</p>`,
-  );
 }

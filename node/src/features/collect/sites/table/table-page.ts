@@ -17,28 +17,30 @@ import { CRAWL_TEXTS } from "../../crawls/pages.ts";
 import { SITE_CARE_TEXTS } from "../care/evidence-items.ts";
 import { SHOWN } from "./limits.ts";
 import { CHANGE_PATH, exportPath, IMPORT_PATH, importPath, REMOVE_PATH, tablePath } from "./paths.ts";
+import { comparisonLink, pageCount } from "./run-items.ts";
 import type { SiteTable, TableRow, TableView } from "./schemas.ts";
 import {
   dayOf,
   frequencyOptions,
+  markOf,
   readableAddress,
   remediesFor,
   remedyButton,
   type StaffPlace,
   siteActions,
-  stateWithEvidence,
   TABLE_TEXTS,
   targetLink,
+  troubleText,
 } from "./state-items.ts";
 
-export const ROWS_PER_PAGE = 50;
+export const ROWS_PER_PAGE = 100;
 /**
  * The checkbox of a table row is named by this prefix and the site's address, such as `site:a.example`. The checkboxes cannot
  * share one name, because the form parser keeps only one value for each name.
  */
 export const TICKED = "site:";
 export const SITE_ACTIONS = ["crawl", "browser", "follow", "accept", "stop"] as const;
-export const NOTICED_ACTIONS = [...SITE_ACTIONS, "import"] as const;
+export const NOTICED_ACTIONS = [...SITE_ACTIONS, "import", "hide", "ask"] as const;
 
 export interface TableNotices {
   /** For the success notice above the table: how many sites the user's last action has added, changed or removed. */
@@ -82,12 +84,17 @@ export function tablePage(page: TablePage, language: Language): string {
   const list = html`<p class="actions"><b>${t.count(table.all)}</b>${matching}${attentionLink({ collection, ...table }, language)}
 <a href="${exportPath(collection)}">${t.export}</a><a href="${dublinCorePath(collection)}">${t.dublinCore}</a><a href="${siteReportPath(collection)}">${t.report}</a></p>
 ${filters(page, language)}${results(page, language)}`;
-  const main = html`${trail(page, language)}${pageHeading(t.card.title, { path: importPath(collection), label: t.import.title })}
+  const main = html`${trail(page, language)}<div class="page-heading"><h1>${t.card.title}</h1>${addingForm(collection, language)}</div>
 ${done === undefined ? undefined : successNotice(outcome)}${notSavedNotice(page.refusal, language)}${errorNotice(page.lacksChoice ? t.bulk.lacksChoice : undefined)}
-${table.all === 0 ? html`<p class="empty">${t.none}</p>` : list}
-<h2>${t.add}</h2><form class="search" action="${NOTES_PATH}">${hiddenFields({ collection })}<label for="host">${SITE_TEXTS[language].notes.host}</label>
-<input id="host" name="host" inputmode="url" required maxlength="2048" placeholder="example.org/club/" autocapitalize="none" spellcheck="false"><button class="minor">${SITE_TEXTS[language].notes.next}</button></form>`;
+${table.all === 0 ? html`<p class="empty">${t.none}</p>` : list}`;
   return pageOf({ language, title: t.card.title, main, query: "" });
+}
+
+function addingForm(collection: string, language: Language): Html {
+  const t = TABLE_TEXTS[language];
+  return html`<form class="site-adding" action="${NOTES_PATH}">${hiddenFields({ collection })}<label class="unseen" for="host">${SITE_TEXTS[language].notes.host}</label>
+<input id="host" name="host" inputmode="url" required maxlength="2048" placeholder="example.org/club/" autocapitalize="none" spellcheck="false"><button class="minor">${t.add}</button>
+<a class="button" href="${importPath(collection)}">${t.import.title}</a></form>`;
 }
 
 function filters({ collection, view: { sort, reverse, ...values } }: TablePage, language: Language): Html {
@@ -105,13 +112,15 @@ function results(page: TablePage, language: Language): Html {
   const { collection, table, view } = page;
   if (table.sites.length === 0)
     return html`<p class="empty">${t.filter.noMatch} <a href="${notesPath(collection)}">${SITE_TEXTS[language].showAll}</a></p>`;
-  const headings = (["title", "state", "last-good", "frequency", "next-crawl", "bytes"] as const).map((sort) =>
+  const sortable = (["title", "state", "last-good", "frequency", "next-crawl", "bytes"] as const).map((sort) =>
     heading(sort, page, language),
   );
+  const headings = sortable.toSpliced(2, 0, html`<th scope="col">${t.columns.pages}</th>`);
   const pathOf = (to: number) => tablePath(collection, { ...view, page: to });
-  return html`<div class="wide" tabindex="0" role="group" aria-label="${t.card.title}"><table class="list site-table">
-<thead><tr>${headings}</tr></thead><tbody>${table.sites.map((site) => row(site, page, language))}</tbody></table></div>
-${pageLinks(view.page ?? 1, Math.ceil(table.total / ROWS_PER_PAGE), pathOf, language)}${bulkForm(page, language)}`;
+  return html`${bulkForm(page, language)}<p class="hint">${t.legend}</p>
+<div class="wide" tabindex="0" role="group" aria-label="${t.card.title}"><table class="list site-table" data-sort="${view.sort ?? "state"}">
+<thead><tr>${headings}</tr></thead>${table.sites.map((site) => html`<tbody>${row(site, page, language)}${findingRow(site, page, headings.length, language)}</tbody>`)}</table></div>
+${pageLinks(view.page ?? 1, Math.ceil(table.total / ROWS_PER_PAGE), pathOf, language)}`;
 }
 
 function heading(sort: NonNullable<TableView["sort"]>, { collection, view }: TablePage, language: Language): Html {
@@ -125,28 +134,40 @@ function row(site: TableRow, page: TablePage, language: Language): Html {
   const t = TABLE_TEXTS[language];
   const { address, title, status, bytes } = site;
   const shown = readableAddress(address);
-  const [usual] = status.needsPerson ? remediesFor(site, page) : [];
-  // The row does not offer "Accept" (tolerate the site's trouble) while a crawl of the site is due or running, because that
-  // crawl may solve the trouble. For example, after "Use a browser" it may capture what was missing.
-  const remedy = usual === "accept" && (status.nextCrawlMs ?? Infinity) <= page.nowMs ? undefined : usual;
-  const scope = isSinglePage(address) ? html`<p class="facts site-evidence">${t.singlePage.note}</p>` : undefined;
   const cell = (column: keyof typeof t.columns, content: Part) =>
-    html`<td data-label="${t.columns[column]}">${content ?? "–"}</td>`;
+    html`<td data-column="${column}" data-label="${t.columns[column]}">${content ?? "–"}</td>`;
   return html`<tr><th scope="row"><div><input type="checkbox" form="bulk" name="${TICKED}${address}" aria-label="${t.bulk.tick(shown)}">
-<p><a href="${notesPath(page.collection, address)}" dir="auto">${title || shown}</a>${title && html`<span class="facts">${shown}</span>`}</p></div></th>
-<td>${stateWithEvidence(site, page, language)}${scope}${remedy && closerLook(site, page, language)}${remedy && siteActions(address, page, remedyButton(remedy, site, page, language))}</td>
+<p><a href="${notesPath(page.collection, address)}" dir="auto">${title || shown}</a> ${title && html`<span class="facts">${shown}</span>`}</p></div></th>
+<td>${markOf(status, language)}</td>${cell("pages", status.lastRun && pageCount(status.lastRun, language))}
 ${cell("last-good", status.lastGoodMs && dayOf(status.lastGoodMs, language))}${cell("frequency", t.frequencies[site.frequency])}
 ${cell("next-crawl", nextCrawl(site, page.nowMs, language))}${cell("bytes", bytes ? FORMATS[language].size(bytes) : undefined)}</tr>`;
 }
 
+/** A second row across all columns, only for a site about which there is something to say or to decide. */
+function findingRow(site: TableRow, page: TablePage, columns: number, language: Language): Html | undefined {
+  const { address, status } = site;
+  const [first] = status.needsPerson ? remediesFor(site, page) : [];
+  const usual = page.mayHide && page.asked.has(address) ? "hide" : first;
+  // The row does not offer "Accept" (tolerate the site's trouble) while a crawl of the site is due or running, because that
+  // crawl may solve the trouble. For example, after "Use a browser" it may capture what was missing.
+  const remedy = usual === "accept" && (status.nextCrawlMs ?? Infinity) <= page.nowMs ? undefined : usual;
+  const parts = [
+    troubleText(site, page, language),
+    isSinglePage(address) ? html`<p class="site-evidence">${TABLE_TEXTS[language].singlePage.note}</p>` : undefined,
+    remedy && closerLook(site, page, language),
+    remedy && siteActions(address, page, remedyButton(remedy, site, page, language)),
+  ];
+  return parts.some(Boolean)
+    ? html`<tr class="site-finding"><td colspan="${columns}"><div>${parts}</div></td></tr>`
+    : undefined;
+}
+
 /**
- * The link that a curator should follow before pressing a row's button. For a site whose content was replaced, it opens the
- * site's page, which links to the old and the new capture. For a site that has moved, it opens the new address.
+ * The link that a curator should follow before pressing a row's button: the new address of a site that has moved, or else the
+ * comparison of the last good and the latest capture.
  */
-function closerLook({ address, status }: TableRow, { collection }: TablePage, language: Language): Html | undefined {
-  const comparison = html`<a href="${notesPath(collection, address)}">${TABLE_TEXTS[language].state.compare}</a>`;
-  const link = status.state === "replaced" ? comparison : targetLink(status, language);
-  return link && html`<p class="facts">${link}</p>`;
+function closerLook(site: TableRow, page: TablePage, language: Language): Html | undefined {
+  return targetLink(site.status, language) ?? comparisonLink(site, page, language);
 }
 
 function nextCrawl({ run, status: { nextCrawlMs } }: TableRow, nowMs: number, language: Language): Part {

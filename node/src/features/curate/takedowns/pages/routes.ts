@@ -5,16 +5,9 @@ import Type, { type Static } from "typebox";
 import { hasRole } from "../../../../archive/caller.ts";
 import { withoutTracking } from "../../../../archive/captures/tracking-parameters.ts";
 import type { WithdrawnPage } from "../../../../archive/services/withdrawal-service.ts";
-import { addressOfSite, parseSite, siteFinder } from "../../../../contract/collections/site-address.ts";
-import { type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
 import { MAX_DATE_CHARS, parseBounds } from "../../../../contract/input/date-input.ts";
 import { NO_EFFECTS } from "../../../../model/collections/effects.ts";
-import {
-  type AddressInTime,
-  addressProblem,
-  isPrefix,
-  withdrawnSite,
-} from "../../../../model/takedowns/address-in-time.ts";
+import { type AddressInTime, addressProblem, isPrefix } from "../../../../model/takedowns/address-in-time.ts";
 import { adminIn } from "../../../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../../../web/requests/page-routes.ts";
 import { requestSignal } from "../../../../web/requests/request-signal.ts";
@@ -33,6 +26,7 @@ import type { FeatureNeeds } from "../needs.ts";
 import { recordPath } from "../records/pages.ts";
 import { withdrawnBy } from "./api.ts";
 import { tickedIn } from "./checklist-items.ts";
+import { sitesInside } from "./inner-sites.ts";
 import { WITHDRAWN_PAGE_OPERATIONS } from "./operations.ts";
 import {
   ERASE_PATH,
@@ -241,13 +235,6 @@ async function hiddenWith(
     total.isCut ||= isCut;
   }
   return total;
-}
-
-function sitesInside(address: string, records: readonly SiteRecord[]): readonly string[] {
-  const { site } = parseSite(withdrawnSite(address.trim()) ?? "");
-  if (site === undefined) return [];
-  const find = siteFinder([site]);
-  return records.flatMap((one) => (one.address !== addressOfSite(site) && find(startUrlOf(one)) ? one.address : []));
 }
 
 /** Neither is set until an address is typed. */
