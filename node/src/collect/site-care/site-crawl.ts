@@ -10,6 +10,7 @@ import { captureOptionsOf } from "../../contract/settings/capture-options.ts";
 import { DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../contract/settings/crawls.ts";
 import { isLimit } from "../../model/crawls/crawl-requests.ts";
 import { MAX_SITE_TRAPS, type SiteRun, type SiteTrap } from "../../model/sites/site-history.ts";
+import { contentPagesOf } from "../../model/sites/site-losses.ts";
 import type { CrawlSettings } from "../crawl/crawl-service.ts";
 import { firstSeedUrls } from "../crawl/frontier/seed-list.ts";
 import type { StartPage } from "../crawl/frontier/site-findings.ts";
@@ -64,7 +65,10 @@ function seedOf(record: SiteRecord): string {
 
 const NO_COUNTS = { pages: 0, failedPages: 0, scriptPages: 0, resources: 0, failedResources: 0, missingResources: 0 };
 
-export function siteRunOf(site: Site, progress: CrawlProgress, differs: boolean): SiteRun {
+type CrawledSite = Site & Pick<SiteRecord, "limits" | "exclude" | "depth">;
+
+/** What a run found by itself. `withRun` compares it with the site's earlier runs. */
+export function siteRunOf(site: CrawledSite, progress: CrawlProgress, differs: boolean): SiteRun {
   const { begunMs, endedMs, state, findings, report } = progress;
   const traps = siteTrapsOf(report.traps);
   const withoutStart = { problem: isLimit(state) ? "unreachable" : "redirect-loop" };
@@ -76,6 +80,31 @@ export function siteRunOf(site: Site, progress: CrawlProgress, differs: boolean)
     ...(isLimit(state) && { limit: state }),
     ...(findings?.counts ?? NO_COUNTS),
     ...(traps.length > 0 && { traps }),
+    ...contentFacts(site, progress),
+  };
+}
+
+function contentFacts({ limits, exclude, depth }: CrawledSite, progress: CrawlProgress): Partial<SiteRun> {
+  const { measured } = progress.findings ?? {};
+  if (measured === undefined) return {};
+  const { notice, widerAddress, excluded, takenDown } = measured;
+  const isTooDeep = progress.report.omissions?.some(({ kind }) => kind === "depth") === true;
+  const content = {
+    ...measured.content,
+    settings: hash(
+      "sha256",
+      JSON.stringify([limits?.pages, limits?.bytes, limits?.seconds, exclude, depth, takenDown]),
+      "base64url",
+    ).slice(0, 8),
+    isNarrowed: isLimit(progress.state) || excluded > 0 || isTooDeep,
+  };
+  // A curator who allows no second page does not miss the menu.
+  const wantsMenu = depth !== 0 && !isLimit(progress.state);
+  return {
+    content,
+    contentPages: contentPagesOf(content),
+    ...(notice && { notice }),
+    ...(wantsMenu && widerAddress !== undefined && { widerAddress }),
   };
 }
 

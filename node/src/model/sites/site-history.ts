@@ -4,6 +4,7 @@
  */
 import Type, { type Static } from "typebox";
 import { plainHost } from "../../contract/collections/site-address.ts";
+import { isLossCause, LOSS_CAUSES, lossOf, normalAfter, SiteContentSchema, SiteLossSchema } from "./site-losses.ts";
 
 export const SITE_STATES = ["new", "fine", "incomplete", "unreachable", "blocked", "moved", "replaced"] as const;
 export type SiteState = (typeof SITE_STATES)[number];
@@ -40,6 +41,11 @@ export const SiteRunSchema = Type.Object({
     count("Distinct pages and documents with real content: no errors, logins, copies or empty pages"),
   ),
   contentPagesBefore: Type.Optional(count("The same in the last good run before this one")),
+  content: Type.Optional(SiteContentSchema),
+  loss: Type.Optional(SiteLossSchema),
+  notice: Type.Optional(
+    Type.String({ description: "The start page is only a notice, despite its status: `not-found`, `gate` or `other`" }),
+  ),
   widerAddress: Type.Optional(
     Type.String({ description: "The address that would cover the start page's menu, if the run left that out" }),
   ),
@@ -66,10 +72,12 @@ export const SiteHistorySchema = Type.Object({
   ),
   /**
    * A sketch is a list of hashes of a page's words and links. Each crawl compares the start page with `goodSketch`, to notice
-   * that other content has replaced the site. If the last crawl found such content, `otherSketch` is its sketch.
+   * that other content has replaced the site. If the last crawl found such content or a loss, `otherSketch` is its sketch.
    */
   goodSketch: Type.Optional(Type.String()),
   otherSketch: Type.Optional(Type.String()),
+  /** The content with which each crawl is compared. */
+  normalContent: Type.Optional(SiteContentSchema),
   /**
    * When the site's present trouble began; absent while it is fine. This is the start of the first crawl in the current
    * unbroken series of crawls that either all missed the site (see `isLost`), or all were incomplete.
@@ -125,6 +133,11 @@ export const STATE_CAUSES = [
   "failed-pages",
   "limit",
   "taken-down",
+  "not-found-page",
+  "notice",
+  "spam",
+  ...LOSS_CAUSES,
+  "menu-left-out",
 ] as const;
 export type StateCause = (typeof STATE_CAUSES)[number];
 
@@ -160,14 +173,23 @@ export function findingOf(run: SiteRun): Finding {
   const gate = GATES.get(run.problem);
   if (gate !== undefined) return { state: "blocked", cause: gate };
   if (run.movedTo !== undefined) {
-    const isOther = run.differs === true || (run.status ?? 0) >= 400;
+    const isOther = run.differs === true || run.notice !== undefined || (run.status ?? 0) >= 400;
     return { state: "moved", cause: isOther ? "redirect-to-other-content" : "redirect" };
   }
-  const withoutPage = WITHOUT_PAGE.get(run.problem);
-  if (withoutPage !== undefined) return withoutPage;
-  if (run.differs === true) return { state: "replaced", cause: "other-content" };
-  const cause = gapOf(run);
+  const instead = WITHOUT_PAGE.get(run.problem) ?? otherContentOf(run);
+  if (instead !== undefined) return instead;
+  const loss = run.loss?.cause;
+  const cause = isLossCause(loss) ? loss : gapOf(run);
   return cause === undefined ? { state: "fine" } : { state: "incomplete", cause };
+}
+
+/** What a site that answers with status 200 shows in place of its content. */
+function otherContentOf({ notice, differs, loss }: SiteRun): Finding | undefined {
+  if (notice === "not-found") return { state: "unreachable", cause: "not-found-page" };
+  if (differs === true) return { state: "replaced", cause: "other-content" };
+  if (notice === "gate") return { state: "blocked", cause: "login" };
+  if (notice !== undefined) return { state: "unreachable", cause: "notice" };
+  return loss?.cause === "spam" ? { state: "replaced", cause: "spam" } : undefined;
 }
 
 export const lastFindingOf = ({ runs: [last] }: SiteHistory): Finding =>
@@ -184,6 +206,7 @@ function gapOf(run: SiteRun): StateCause | undefined {
   const lacksMost = failedResources + missingResources > Math.max(1, resources / 2);
   if (lacksMost || failedResources > resources / 5) return "failed-resources";
   if (problem !== undefined || failedPages > pages / 5) return "failed-pages";
+  if (run.widerAddress !== undefined) return "menu-left-out";
   return run.limit === undefined ? undefined : "limit";
 }
 
@@ -201,24 +224,48 @@ export function findingKey(run: SiteRun): string {
   return state === "incomplete" ? `${state} ${cause}` : state;
 }
 
+/** Adds to a run what it lacks in comparison with the site's good runs. That of a kept trial is compared anew. */
+function compared(before: SiteHistory, { loss: _loss, contentPagesBefore: _before, ...found }: SiteRun): SiteRun {
+  const { content } = found;
+  const contentPagesBefore = before.lastGood?.contentPages;
+  const run = { ...found, ...(contentPagesBefore !== undefined && { contentPagesBefore }) };
+  // Narrower settings do not explain a loss that the run before them has already found.
+  const isKnown = before.runs[0]?.loss !== undefined;
+  const loss = content && lossOf(before.normalContent, isKnown ? { ...content, isNarrowed: false } : content);
+  const { state, cause } = findingOf(run);
+  if (loss === undefined || isLost(state)) return run;
+  // A gap, such as failed pages, explains the loss and has its own remedy. Once it is accepted, it must not cover a later loss.
+  const isGap = cause !== undefined && cause !== "limit" && before.accepted !== findingKey(run);
+  // How far a run gets in its time depends on the server's speed on that day.
+  const isExplained = isGap || run.limit === "time-limit";
+  return isExplained && loss.cause !== "spam" ? run : { ...run, loss };
+}
+
 /**
  * Returns the site's history with the result of a finished crawl added.
  *
  * @param sketch - the hashes of the start page's words and links, from `pageSketch`; `undefined` if the crawl got no start page
  */
-export function withRun(before: SiteHistory, run: SiteRun, sketch: string | undefined, frequency: string): SiteHistory {
+export function withRun(
+  before: SiteHistory,
+  found: SiteRun,
+  sketch: string | undefined,
+  frequency: string,
+): SiteHistory {
+  const run = compared(before, found);
   const { state } = findingOf(run);
   const isBack = state === "fine" || (!isLost(state) && before.accepted?.startsWith("incomplete") !== true);
   // This start page becomes the model with which later crawls are compared only if it had no problem, or if there is no model
   // yet. For example, a page that is empty until its scripts run says less about the site than an earlier, complete page.
-  const isModel = !isLost(state) && (run.problem === undefined || before.goodSketch === undefined);
+  const isModel =
+    !isLost(state) && run.loss === undefined && (run.problem === undefined || before.goodSketch === undefined);
   return withLastGood({
     ...before,
     round: before.round + 1,
-    runs: [run, ...before.runs].slice(0, KEPT_RUNS),
+    runs: [run, ...before.runs.map(withoutMeasures)].slice(0, KEPT_RUNS),
     crawled: { atMs: run.begunMs, frequency },
     goodSketch: (isModel ? sketch : undefined) ?? before.goodSketch,
-    otherSketch: state === "replaced" ? sketch : undefined,
+    otherSketch: state === "replaced" || run.loss !== undefined ? sketch : undefined,
     sinceMs: troubleSinceMs(before, state, run.begunMs),
     doubtedMs: undefined,
     detours: detoursAfter(before, run),
@@ -226,6 +273,9 @@ export function withRun(before: SiteHistory, run: SiteRun, sketch: string | unde
     announced: state === "fine" ? undefined : before.announced,
   });
 }
+
+/** Only the last run needs its measures, because a curator can make them the normal ones. */
+export const withoutMeasures = ({ content: _content, ...run }: SiteRun): SiteRun => run;
 
 function troubleSinceMs(before: SiteHistory, state: SiteState, begunMs: number): number | undefined {
   if (state === "fine") return undefined;
@@ -247,8 +297,8 @@ function detoursAfter({ detours, accepted }: SiteHistory, run: SiteRun): SiteHis
 }
 
 /**
- * Returns the history after a curator has accepted what the last crawl found. If other content had replaced the site, that
- * content now counts as the site, and later crawls are compared with it. Any other state, such as `unreachable`, stays, but no
+ * Returns the history after a curator has accepted what the last crawl found. If other content had replaced the site, or the
+ * site had become smaller, that now counts as the site, and later crawls are compared with it. Any other state, such as `unreachable`, stays, but no
  * longer asks for a curator's attention.
  */
 export function withAcceptance(before: SiteHistory): SiteHistory {
@@ -256,14 +306,26 @@ export function withAcceptance(before: SiteHistory): SiteHistory {
   if (last === undefined || findingOf(last).state === "fine" || before.accepted === findingKey(last)) return before;
   const agreed = findingOf(last).state === "moved" ? targetHost(last) : undefined;
   const decided = { ...before, announced: undefined, detours: before.detours?.filter(({ host }) => host !== agreed) };
-  if (findingOf(last).state !== "replaced") return withLastGood({ ...decided, accepted: findingKey(last) });
-  const { differs: _differs, ...run } = last;
-  return withLastGood({
+  const { state } = findingOf(last);
+  if (isLost(state) && state !== "replaced") return { ...decided, accepted: findingKey(last) };
+  const { differs: _differs, loss: _loss, ...run } = last;
+  const isFine = findingOf(run).state === "fine";
+  const agreedOn = {
     ...decided,
-    runs: [run],
-    goodSketch: before.otherSketch,
+    goodSketch: before.otherSketch ?? before.goodSketch,
     otherSketch: undefined,
-    sinceMs: findingOf(run).state === "fine" ? undefined : run.begunMs,
+    normalContent: last.content,
+  };
+  if (state === "incomplete") {
+    const rest = isFine ? { sinceMs: undefined, accepted: undefined } : { accepted: findingKey(run) };
+    return withLastGood({ ...agreedOn, ...rest, runs: [run, ...before.runs.slice(1)] });
+  }
+  const { notice: _notice, ...content } = run;
+  return withLastGood({
+    ...agreedOn,
+    runs: [content],
+    goodSketch: before.otherSketch,
+    sinceMs: findingOf(content).state === "fine" ? undefined : run.begunMs,
     doubtedMs: undefined,
     accepted: undefined,
   });
@@ -277,5 +339,8 @@ function withLastGood(history: SiteHistory): SiteHistory {
   const isGood = state === "fine" || cause === "limit" || isAccepted;
   const { begunMs, endedMs, contentPages } = run;
   const lastGood = { begunMs, endedMs, ...(contentPages !== undefined && { contentPages }) };
-  return isGood ? { ...history, lastGood } : history;
+  const { normalContent: normal } = history;
+  return isGood
+    ? { ...history, lastGood, normalContent: run.content ? normalAfter(normal, run.content) : normal }
+    : history;
 }

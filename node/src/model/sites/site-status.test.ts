@@ -108,9 +108,9 @@ test("a run that a wrong clock has dated in the future does not postpone the nex
 
 test("other content dates from an interrupted run that has stored it", () => {
   const doubtedMs = START_MS + DAY_MS;
-  const after = (run: string) => withRun({ ...historyOf("fine"), doubtedMs }, runOn(5, RUNS[run]), run, "daily");
-  expect(after("casino").sinceMs).toBe(doubtedMs);
-  expect(after("bare").sinceMs).toBe(START_MS + 5 * DAY_MS);
+  const ended = (run: string) => withRun({ ...historyOf("fine"), doubtedMs }, runOn(5, RUNS[run]), run, "daily");
+  expect(ended("casino").sinceMs).toBe(doubtedMs);
+  expect(ended("bare").sinceMs).toBe(START_MS + 5 * DAY_MS);
 });
 
 test.each([
@@ -132,4 +132,42 @@ test("a site that has had its one run is no longer crawled", () => {
   expect(staysCrawled({ frequency: "once" }, NO_HISTORY)).toBe(true);
   expect(staysCrawled({ frequency: "once" }, historyOf("fine", "once"))).toBe(false);
   expect(staysCrawled({ frequency: "yearly" }, historyOf("fine", "once"))).toBe(true);
+});
+
+const CONTENT = {
+  documents: 0,
+  pictures: 0,
+  typicalText: 300,
+  deadPages: 0,
+  isSpam: false,
+  sample: [],
+  settings: "",
+  isNarrowed: false,
+};
+const sized = (pages: number, run?: Partial<SiteRun>) =>
+  runOn(0, { contentPages: pages, content: { ...CONTENT, pages, text: pages * 300 }, ...run });
+const after = (history: SiteHistory, ...runs: readonly SiteRun[]) =>
+  runs.reduce((before, run) => withRun(before, run, undefined, "daily"), history);
+
+test("a history without counts gets its measure from the next good run", () => {
+  expect(statusOf(after(historyOf("fine fine"), sized(2))).state).toBe("fine");
+  expect(statusOf(after(historyOf("fine fine"), sized(10), sized(2), sized(2))).needsPerson).toBe(true);
+});
+
+test("a run that is taken from one history into another brings its measures along", () => {
+  const kept = after(NO_HISTORY, ...after(NO_HISTORY, sized(10)).runs);
+  expect(statusOf(after(kept, sized(2))).cause).toBe("fewer-pages");
+});
+
+test("an accepted gap does not cover a later loss", () => {
+  const accepted = withAcceptance(after(NO_HISTORY, sized(10, RUNS["bare"])));
+  const shrunk = after(accepted, sized(2, RUNS["bare"]), sized(2, RUNS["bare"]));
+  expect(statusOf(shrunk)).toMatchObject({ cause: "fewer-pages", needsPerson: true });
+  expect(statusOf(after(withAcceptance(shrunk), sized(2, RUNS["bare"]))).needsPerson).toBe(false);
+});
+
+test("accepted spam is the site's content", () => {
+  const spam = sized(10, { content: { ...CONTENT, pages: 10, text: 3_000, isSpam: true } });
+  const found = after(NO_HISTORY, sized(10), spam);
+  expect([statusOf(found).state, statusOf(after(withAcceptance(found), spam)).state]).toEqual(["replaced", "fine"]);
 });

@@ -19,6 +19,7 @@ import {
   SiteRunSchema,
   STATE_CAUSES,
   type StateCause,
+  withoutMeasures,
 } from "./site-history.ts";
 
 const SITE_REMEDIES = ["follow", "browser", "stop", "accept", "hide"] as const;
@@ -78,11 +79,21 @@ const REMEDIES: Readonly<Record<StateCause, readonly SiteRemedy[]>> = {
   "failed-pages": ["accept"],
   limit: ["accept"],
   "taken-down": ["stop", "accept"],
+  "not-found-page": ["stop", "accept"],
+  notice: ["stop", "accept"],
+  spam: ["hide", "accept", "stop"],
+  "fewer-pages": ["accept", "stop", "browser"],
+  "dead-pages": ["accept", "stop"],
+  "less-text": ["accept", "stop", "browser"],
+  "fewer-documents": ["accept"],
+  "fewer-pictures": ["accept", "browser"],
+  "menu-left-out": ["accept"],
 };
 
 export function siteStatusOf(site: Cared, history: SiteHistory, nowMs: number): SiteStatus {
   const { sinceMs, lastGood } = history;
-  const [lastRun] = history.runs;
+  const runs = history.runs.map(withoutMeasures);
+  const [lastRun] = runs;
   const finding = lastFindingOf(history);
   const isAccepted = hasAcceptedState(history);
   const isConfirmed = hasLastingTrouble(history);
@@ -103,7 +114,7 @@ export function siteStatusOf(site: Cared, history: SiteHistory, nowMs: number): 
     ...(sinceMs !== undefined && { sinceMs }),
     ...(lastGood && { lastGoodMs: lastGood.begunMs }),
     ...(dueMs !== undefined && { nextCrawlMs: dueMs }),
-    ...(lastRun && { lastRun, recentRuns: history.runs.map((run) => ({ ...findingOf(run), run })) }),
+    ...(lastRun && { lastRun, recentRuns: runs.map((run) => ({ ...findingOf(run), run })) }),
   };
 }
 
@@ -192,7 +203,7 @@ export function cardDoubts(histories: ReadonlyMap<string, SiteHistory>): Readonl
   const doubts = new Map<string, CardDoubt>();
   for (const [address, history] of histories) {
     const untilMs = trustedUntilMs(history);
-    const isReplaced = history.runs.some(({ differs }) => differs === true);
+    const isReplaced = history.runs.some(({ differs, loss }) => differs === true || loss?.cause === "spam");
     if (untilMs !== undefined) doubts.set(address, { goodUntil: timestampOf(new Date(untilMs)), isReplaced });
   }
   const detours = [...histories.values()].flatMap((history) => history.detours ?? []);

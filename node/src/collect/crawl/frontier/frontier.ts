@@ -7,6 +7,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { withoutSession } from "../../../archive/captures/session-ids.ts";
 import { inTransaction, openForWriting, prepared } from "../../../archive/storage/database.ts";
 import { isLimit, type RetryKind } from "../../../model/crawls/crawl-requests.ts";
+import type { PageParts } from "../../site-care/page-parts.ts";
 import type { CrawlReport } from "../report/crawl-report.ts";
 import type { CrawlState } from "../run/crawl-calls.ts";
 import { hasEnded } from "../run/crawl-calls.ts";
@@ -26,6 +27,7 @@ import type { SeedList } from "./seed-list.ts";
 import { keepSeedResults } from "./seed-results.ts";
 import { seedsWithoutPage } from "./seeds-without-page.ts";
 import { keepSketch, type SiteFindings, siteFindings } from "./site-findings.ts";
+import { keepPageParts } from "./site-pages.ts";
 import { isSkippedStart } from "./skipped-pages.ts";
 import { StoredControls } from "./stored-controls.ts";
 import {
@@ -388,6 +390,10 @@ export class Frontier {
   /** @param sketch - of the page at which the redirects of the only seed end */
   keepSketch(sketch: string): void {
     keepSketch(this.#database, sketch);
+  }
+
+  keepPageParts({ id }: QueuedTarget, parts: PageParts): void {
+    keepPageParts(this.#database, id, parts);
   }
 
   take(host: string, stages: readonly Stage[] = STAGES): QueuedTarget | undefined {

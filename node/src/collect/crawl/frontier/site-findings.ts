@@ -3,9 +3,11 @@
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../../archive/storage/database.ts";
 import type { SiteRun } from "../../../model/sites/site-history.ts";
+import type { MeasuredContent } from "../../site-care/site-content.ts";
 import type { ProblemKind } from "../report/crawl-report.ts";
 import { withoutSessions } from "../report/reported-urls.ts";
-import { factsColumn, factsOf, type ProblemFacts } from "./problem-facts.ts";
+import { factsColumn, factsOf, isSkippedIn, type ProblemFacts } from "./problem-facts.ts";
+import { contentOf } from "./site-pages.ts";
 import { IS_PAGE } from "./url-totals.ts";
 
 /** The result of fetching a crawl's start URL, after following all its redirects. */
@@ -28,6 +30,8 @@ export interface SiteFindings {
   readonly start: StartPage | undefined;
   /** The numbers of pages and resources, and of their failures. `undefined` until the run has ended. */
   readonly counts: SiteCounts | undefined;
+  /** The real content, and how many pages exclusions and takedowns left out. Absent until the run has ended. */
+  readonly measured?: MeasuredContent & { readonly excluded: number; readonly takenDown: number };
 }
 
 /**
@@ -56,7 +60,14 @@ export function siteFindings(database: DatabaseSync, hasEnded: boolean): SiteFin
   return {
     start: start && { ...start, sketch: sketch as string | undefined },
     counts: hasEnded ? countsOf(database, URL.parse(start?.url ?? "")?.host ?? "") : undefined,
+    ...(hasEnded && { measured: { ...contentOf(database), ...exclusionsOf(database) } }),
   };
+}
+
+function exclusionsOf(database: DatabaseSync): { excluded: number; takenDown: number } {
+  const sql = `SELECT count(*) AS excluded, total(${isSkippedIn(database)}) AS takenDown FROM urls WHERE problem = 'pattern'`;
+  const row = prepared(database, sql).get();
+  return { excluded: Number(row?.["excluded"]), takenDown: Number(row?.["takenDown"]) };
 }
 
 /**

@@ -9,6 +9,7 @@ import { stepsFor } from "../../browser/page-steps.ts";
 import { MAX_TABS, type PoolsInUse, TabPool } from "../../browser/tab-pool.ts";
 import { type ControlCounts, TriedControls } from "../../browser/tried-controls.ts";
 import { SessionWatch } from "../../sessions/session-watch.ts";
+import type { ShownText } from "../../site-care/page-parts.ts";
 import { bodySketch } from "../../site-care/page-sketch.ts";
 import { CrawlError } from "../errors.ts";
 import { type FetchedPage, payloadKey } from "../fetch/fetched-page.ts";
@@ -50,6 +51,7 @@ import type { LinkScope } from "../scope/scope.ts";
 import { renderedRecords } from "../warc/records.ts";
 import { gapsIn } from "./browser-gaps.ts";
 import type { CrawlTask } from "./crawl-calls.ts";
+import { isStartPage, partsOf } from "./fetched-parts.ts";
 import type { HostRotation } from "./host-rotation.ts";
 import { LoadedReferences } from "./loaded-references.ts";
 import { isOutOfTime } from "./run-limits.ts";
@@ -73,7 +75,10 @@ export interface PageCapturesParts {
   readonly nowMs: () => number;
   readonly reader: PageReader;
   readonly pools: PoolsInUse;
-  readonly frontier: Pick<Frontier, "controls" | "order" | "budgetOf" | "run" | "keepSketch" | "takeReturnedHosts">;
+  readonly frontier: Pick<
+    Frontier,
+    "controls" | "order" | "budgetOf" | "run" | "keepSketch" | "keepPageParts" | "takeReturnedHosts"
+  >;
   readonly fetcher: PageFetcher;
   readonly records: RunRecords;
   readonly rules: SiteRules;
@@ -200,7 +205,9 @@ export class PageCaptures {
     const files = isInterstitial ? [] : await this.#parts.records.record(page, settings);
     const [recordedIn] = files;
     this.#parts.records.addSiteFiles(target, files);
-    this.#recordResult(page, target, await this.#render(page, target, found, signal), recordedIn);
+    const rendered = await this.#render(page, target, found, signal);
+    await this.#keepPageParts(page, target, rendered);
+    this.#recordResult(page, target, rendered, recordedIn);
     await this.#parts.records.finishFileIfDue();
   }
 
@@ -235,11 +242,20 @@ export class PageCaptures {
   }
 
   /** The source is sketched also in a browser, so that switching the browser on does not look like a takeover. */
-  async #sketchStartPage(page: FetchedPage, { depth, level, origin }: Target, found: PageAnalysis): Promise<void> {
-    const isStart = depth === 0 && level === 0 && origin === undefined && found.redirect === undefined;
+  async #sketchStartPage(page: FetchedPage, target: Target, found: PageAnalysis): Promise<void> {
+    const isStart = isStartPage(target) && found.redirect === undefined;
     if (this.#config.site === undefined || !isStart || page.status >= 300) return;
     const contentType = fieldOf(page.headers, "content-type") ?? "";
     this.#parts.frontier.keepSketch(bodySketch({ url: page.url, contentType, body: await decodedBody(page) }));
+  }
+
+  /** Notes what the pages, frames and documents of a site contain, so that its run can be compared with earlier ones. */
+  async #keepPageParts(page: FetchedPage, target: QueuedTarget, found: Rendered): Promise<void> {
+    const { site } = this.#config;
+    if (site === undefined || page.status !== 200 || found.redirect !== undefined) return;
+    const isOwn = isStartPage(target) || (target.origin !== "sitemap" && this.#following(target).isInScope(target.url));
+    const parts = isOwn ? await partsOf(page, target, found, site) : undefined;
+    if (parts !== undefined) this.#parts.frontier.keepPageParts(target, parts);
   }
 
   isInBrowser({ isInBrowser }: Target): boolean {
@@ -418,6 +434,7 @@ export class PageCaptures {
       ),
       problem: page.status < 400 ? problemAfterRendering(page.url, rendered, problem) : problem,
       steps: rendered.steps,
+      shown: rendered,
       wasExplored: this.#config.interact !== false,
       // Scripts produce different content for each page.
       fingerprint: undefined,
@@ -444,6 +461,7 @@ interface Rendered extends Omit<PageAnalysis, "problem"> {
   readonly loaded: Settled["loaded"];
   readonly steps?: Settled["steps"];
   readonly tried?: ControlCounts;
+  readonly shown?: ShownText;
   /** The browser has tried its controls. */
   readonly wasExplored?: boolean;
 }

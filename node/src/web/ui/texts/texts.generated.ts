@@ -3731,6 +3731,15 @@ export interface Texts {
       readonly "failed-resources": (failed: number, all: number) => string;
       readonly "failed-pages": (failed: number, all: number) => string;
       readonly limit: (pages: number) => string;
+      readonly "not-found-page": string;
+      readonly notice: string;
+      readonly spam: string;
+      readonly "fewer-pages": (now: number, normal: number) => string;
+      readonly "dead-pages": (now: number, normal: number) => string;
+      readonly "less-text": (percent: number) => string;
+      readonly "fewer-documents": (now: number, normal: number) => string;
+      readonly "fewer-pictures": (now: number, normal: number) => string;
+      readonly "menu-left-out": (url: string) => string;
       readonly "taken-down": string;
     };
     readonly decision: {

@@ -1,5 +1,6 @@
 /** Says in one sentence what the last crawl of a site found, as the reason for its state, such as `blocked` or `moved`. Pure. */
 import type { SiteRun, StateCause } from "../../../../model/sites/site-history.ts";
+import { isLossCause, type LossCause } from "../../../../model/sites/site-losses.ts";
 import type { SiteStatus } from "../../../../model/sites/site-status.ts";
 import { catalog } from "../../../../web/ui/catalog.ts";
 import type { Language } from "../../../../web/ui/language.ts";
@@ -17,11 +18,23 @@ export function evidenceOf({ cause, lastRun }: Pick<SiteStatus, "cause" | "lastR
 
 function sentenceOf(cause: StateCause, run: SiteRun, language: Language): string {
   const t = SITE_CARE_TEXTS[language].causes;
-  if (cause === "no-response" && run.connection === "address-filtered") return t.privateAddress;
-  if (cause === "no-response") return t[cause](run.connection ?? run.limit ?? "unreachable");
+  if (cause === "no-response") return silenceSentence(run, language);
   if (cause === "error" || cause === "refused") return t[cause](String(run.status));
   if (cause === "redirect" || cause === "redirect-to-other-content") return t[cause](String(run.movedTo));
   if (cause === "failed-resources") return t[cause](run.failedResources + run.missingResources, run.resources);
   if (cause === "failed-pages") return t[cause](run.failedPages, run.pages);
+  if (cause === "menu-left-out") return t[cause](String(run.widerAddress));
+  if (isLossCause(cause)) return lossSentence(cause, run, language);
   return cause === "limit" ? t[cause](run.pages) : t[cause];
+}
+
+function lossSentence(cause: LossCause, { loss }: SiteRun, language: Language): string {
+  const t = SITE_CARE_TEXTS[language].causes;
+  const { now = 0, normal = 0 } = loss ?? {};
+  return cause === "less-text" ? t[cause](Math.round((100 * now) / Math.max(1, normal))) : t[cause](now, normal);
+}
+
+function silenceSentence({ connection, limit }: SiteRun, language: Language): string {
+  const t = SITE_CARE_TEXTS[language].causes;
+  return connection === "address-filtered" ? t.privateAddress : t["no-response"](connection ?? limit ?? "unreachable");
 }
