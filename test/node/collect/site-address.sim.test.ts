@@ -87,6 +87,10 @@ test("an address without published pages is replaced, also as the target of anot
     { address: "new.test", title: "Choir" },
     { address: "old.test", continuesAt: { address: "new.test" } },
   ]);
+  const file = Buffer.from("url,continues_at\nx.test,https://www.y.test/a\ny.test/a/,\n").toString("base64");
+  await owner.place.ask("site-import", { collection: "typo", file });
+  expect(await site("show x.test", "typo")).toContain('{"address":"y.test/a/"}');
+  await site("remove x.test y.test/a/", "typo");
   await site("change-address new.test old.test", "typo");
   expect(await records("typo")).toMatchObject([{ address: "old.test" }]);
   expect(await site("show old.test", "typo")).not.toContain("continuesAt");
@@ -150,7 +154,11 @@ test("the page shows what a redirect's target covers, and crawls only the confir
   expect([moved.state, moved.remedies.includes("follow")]).toEqual(["moved", false]);
 
   const user = new Administrator(owner);
-  expect(await user.open(`/_site/address?collection=default&host=${town.url}/old/`)).toContain("will cover all of");
+  await user.open(`/_site/notes?collection=default&host=${town.url}/old/`);
+  const twice = `${town.url}/old/ ${town.url}/old/`;
+  expect(await user.press("Crawl now", { do: "follow", sites: twice })).toMatch(/Check each.*will cover all of/s);
+  await user.open(`/_site/notes?collection=default&host=${town.url}/old/`);
+  expect(await user.press("Crawl now", { do: "follow" })).toMatch(/the part was deleted.*will cover all of/s);
   expect(await user.press("Change the address", { to: "no address" }, 400)).toContain("use a host");
   expect(await user.press("Show what it covers", { to: `${town.url}/new/` })).toContain("/new/ and everything below");
   expect(await records(collection)).toHaveLength(1);

@@ -3762,6 +3762,7 @@ export interface Texts {
     readonly coversFolder: (address: string) => string;
     readonly coversPage: (address: string) => string;
     readonly ownHost: string;
+    readonly toHomePage: string;
     readonly otherHost: string;
     readonly continued: string;
     readonly replaced: string;

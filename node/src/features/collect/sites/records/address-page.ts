@@ -27,6 +27,8 @@ export interface AddressForm {
   readonly typed: string;
   readonly preview: AddressPreview | undefined;
   readonly isDeclared: boolean;
+  /** The site is a part of a host, and redirects to the home page of that host. */
+  readonly leadsHome: boolean;
   readonly refusal: string | undefined;
 }
 
@@ -39,7 +41,7 @@ export function addressPage(page: AddressForm, language: Language): string {
 <div class="fields">${textField(field)}</div>${preview && effects(record, preview, language)}
 <p class="actions"><button>${preview ? t.title : t.preview}</button><a href="${notesPath(collection, address)}">${t.cancel}</a></p></form>`;
   const main = html`<h1>${t.title}</h1><p class="site-evidence"><bdi>${record.title}</bdi> <span class="facts">${shownAddress(record)}</span></p>
-${page.isDeclared ? html`<p class="notice">${t.declared}</p>` : html`${notSavedNotice(page.refusal, language)}${form}`}`;
+${page.isDeclared ? html`<p class="notice">${t.declared}</p>` : html`${notSavedNotice(page.refusal, language)}${page.leadsHome ? html`<p class="notice">${t.toHomePage}</p>` : undefined}${form}`}`;
   return pageOf({ language, title: t.title, main, query: "" });
 }
 

@@ -1,7 +1,7 @@
 /** `/_site/address`: changes the address of a site, after a preview of the address as it was last typed. */
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
-import { parseSite } from "../../../../contract/collections/site-address.ts";
+import { leadsToOwnRoot, parseSite } from "../../../../contract/collections/site-address.ts";
 import { type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
 import { siteEntryKey } from "../../../../contract/settings/sites.ts";
 import { contributorIn } from "../../../../web/requests/declarations.ts";
@@ -77,12 +77,14 @@ async function sendForm(options: FeatureNeeds, reply: FastifyReply, record: Site
       preview = { ...parsed, result, isKnown: options.siteRecords.get(record.collection, parsed.site) !== undefined };
     });
   }
+  const { state, lastRun } = options.siteHistories.statusOf(record);
   const page = {
     record,
     formToken: request.formToken,
     typed: to ?? startUrlOf(record),
     preview,
     isDeclared: owners.some((owner) => owner !== "user"),
+    leadsHome: state === "moved" && leadsToOwnRoot(record, lastRun?.movedTo),
     refusal: refusal?.replace(/^\/to: /, ""),
   };
   if (refusal !== undefined && request.method === "POST") reply.code(400);

@@ -8,6 +8,7 @@ import { sendPage } from "../../../../web/responses/send-page.ts";
 import { onPrimary } from "../../../member-routes.ts";
 import { NOTES_PATH, SITE_REPORT_PATH } from "../../../read/site-list/paths.ts";
 import type { FeatureNeeds } from "../needs.ts";
+import { ADDRESS_PATH } from "../records/paths.ts";
 import { CHANGE_PATH, COMPARISON_PATH, HIDE_PATH, LISTS_PATH, REMOVE_PATH } from "./paths.ts";
 import { comparisonOf } from "./run-captures.ts";
 import { noComparisonPage } from "./run-items.ts";
@@ -34,7 +35,7 @@ export const siteTableRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
     texts: TABLE_TEXTS,
     section: "sites",
     position: 10,
-    related: [NOTES_PATH, SITE_REPORT_PATH, COMPARISON_PATH, HIDE_PATH, CHANGE_PATH, REMOVE_PATH],
+    related: [NOTES_PATH, SITE_REPORT_PATH, COMPARISON_PATH, HIDE_PATH, CHANGE_PATH, REMOVE_PATH, ADDRESS_PATH],
   } as const;
   app.get(LISTS_PATH, pageRoute({ ...ANYWHERE, card }), async (request, reply) => {
     const lists = access.allWritable(callerOf(request)).map(({ name: collection }) => {
