@@ -109,8 +109,8 @@ export async function changeAddress(
   const history = siteHistories.of(record);
   if (result === "same-site") await siteRecords.change(collection, [{ site: record, set: { url: to.url } }], curator);
   else {
-    const { site, set } = successorOf(needs, record, to, record.frequency);
-    const next = { site, set: set.url === undefined ? set : { ...set, url: to.url } };
+    const { set, ...successor } = successorOf(needs, record, to, record.frequency);
+    const next = { ...successor, set: set.url === undefined ? set : { ...set, url: to.url } };
     const old: SiteChange = { site: record, set: { frequency: "never", continuesAt: { address } } };
     if (result === "replaced") await siteRecords.replace(record, next, curator);
     else await siteRecords.change(collection, [old, next], curator);
