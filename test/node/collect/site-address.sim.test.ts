@@ -166,3 +166,20 @@ test("the page shows what a redirect's target covers, and crawls only the confir
   expect(await crawled(`${town.url}/new/`)).toMatchObject({ state: "fine" });
   expect(await site(`show ${town.url}/old/`, collection)).toMatch(/continuesAt.*\/new\/.*never/s);
 });
+
+test("the form proposes the wider address of a site whose run left out its menu", SYSTEM, async () => {
+  const names = ["home", "news", "history", "concerts", "members", "contact", "photos"];
+  const menu = `<nav>${names.map((name) => `<a href="/${name}">${name}</a>`).join(" ")}</nav>`;
+  await using choir = await startWebsite((path) =>
+    path.includes(".") ? undefined : `<title>Choir ${path}</title>${menu}<p>All about ${path} of our village choir.`,
+  );
+  const [collection, address] = ["wider", `${choir.url}/home`];
+  await owner.place.ask("collection-add", { name: collection, access: "Public" });
+  await site(`save ${address} --frequency weekly --private-networks true`, collection);
+  await owner.until("the run", async () => (await owner.place.ask("site-state", { collection, address })).lastRun);
+  const user = new Administrator(owner);
+  const page = await user.open(`/_site/address?collection=${collection}&host=${address}`);
+  expect([page.includes(`value="${choir.url}/"`), page.includes("was deleted")]).toEqual([true, false]);
+  await user.press("Change the address");
+  await owner.untilShown(collection, `${choir.url}/photos`);
+});
