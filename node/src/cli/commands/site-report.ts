@@ -13,7 +13,7 @@ const OPTIONS = { "--collection NAME": "Default: `default`.", "--output FILE": "
 export const SITE_REPORT_COMMANDS: Commands = {
   "site report": archiveCommand({
     description:
-      "Writes a report for a period as CSV: sites added and gone, captures, new bytes by site, and copies. Needs a running node.",
+      "Writes a report for a period as CSV: sites added, gone, moved and blocked, captures, new bytes by site, and copies. Needs a running node.",
     options: {
       ...OPTIONS,
       "--from DATE": "The first day. Default: 1 January of the last day's year.",

@@ -14,7 +14,7 @@ const download = downloadsWith<FeatureNeeds>();
 const operation = operationsWith<FeatureNeeds>();
 
 const show = operation.readOnly({
-  summary: "A report for a period: sites added and gone, captures, new bytes by site, and copies",
+  summary: "A report for a period: sites added, gone, moved and blocked, captures, new bytes by site, and copies",
   input: ReportQuery,
   output: SiteReportSchema,
   ...contributorOf("collection"),

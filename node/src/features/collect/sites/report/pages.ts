@@ -13,6 +13,7 @@ import { SITE_REPORT_PATH, siteReportPath } from "../../../read/site-list/paths.
 import { SITE_TEXTS, shownAddress } from "../../../read/site-list/site-items.ts";
 import { trail } from "../../../read/site-list/site-page.ts";
 import { SITE_CARE_TEXTS } from "../care/evidence-items.ts";
+import { LOSSES, type Loss, lossOf } from "./losses.ts";
 import type { ReportedSite, SiteReport } from "./schemas.ts";
 
 const TEXTS = catalog("siteReport");
@@ -28,8 +29,8 @@ export function siteReportPage(report: SiteReport, language: Language, isPeriodR
 <p>${t.period(dayText(from, language), dayText(to, language))}</p>
 ${errorNotice(isPeriodRefused ? t.invalidPeriod : undefined)}${periodForm(report, language)}
 ${report.isUpdating ? html`<p class="notice">${t.updating}</p>` : undefined}
-<dl class="site-facts">${figure(t.sites, number(report.sites.length))}${figure(t.added, number(report.added))}${figure(t.gone, number(report.gone))}${figure(t.captures, number(total.captures))}${figure(t.bytes, size(total.bytes))}</dl>
-${goneSites(report, language)}
+<dl class="site-facts">${figure(t.sites, number(report.sites.length))}${figure(t.added, number(report.added))}${LOSSES.map((loss) => figure(lossName(loss, language), number(report[loss])))}${figure(t.captures, number(total.captures))}${figure(t.bytes, size(total.bytes))}</dl>
+${LOSSES.map((loss) => lostSites(report, loss, language))}
 <h2>${t.copies(day(report.created))}</h2>${copiesOf(report, language)}
 <h2>${t.bySite}</h2>${amounts(report, language)}<p class="hint">${t.method}</p></div>`;
   return pageOf({ language, title: t.title, main, query: "" });
@@ -50,15 +51,18 @@ function nameCell({ title, address, continuesAt }: ReportedSite, language: Langu
   return html`<td><bdi>${title || shown}</bdi>${title && html`<br><span class="facts">${shown}</span>`}${continuesAt && html`<br><span class="facts">${SITE_TEXTS[language].site.continuesAt} ${urlText(continuesAt)}</span>`}</td>`;
 }
 
-function goneSites({ sites }: SiteReport, language: Language): Html | undefined {
+const lossName = (loss: Loss, language: Language): string => TEXTS[language][loss === "disappeared" ? "gone" : loss];
+
+function lostSites({ sites }: SiteReport, loss: Loss, language: Language): Html | undefined {
   const t = TEXTS[language];
   const { states } = SITE_CARE_TEXTS[language];
-  const rows = sites.flatMap(({ goneSince, ...site }) =>
+  const rows = sites.filter((site) => lossOf(site) === loss).flatMap(({ goneSince, ...site }) =>
     goneSince
       ? html`<tr>${nameCell(site, language)}<td>${states[site.state]}</td><td>${dayText(goneSince, language)}</td></tr>`
       : [],
   );
-  return rows.length === 0 ? undefined : html`<h2>${t.gone}</h2>${table(t.gone, [t.site, t.state, t.since], rows)}`;
+  const name = lossName(loss, language);
+  return rows.length === 0 ? undefined : html`<h2>${name}</h2>${table(name, [t.site, t.state, t.since], rows)}`;
 }
 
 function copiesOf({ copies }: SiteReport, language: Language): Html {

@@ -4,9 +4,10 @@
  */
 import { csvLine } from "../../../../web/responses/csv.ts";
 import { findingOf } from "../../../federate/copies/map-items.ts";
+import { LOSSES, lossOf } from "./losses.ts";
 import type { SiteReport } from "./schemas.ts";
 
-const COLUMNS = ["type", "name", "title", "captures", "new_bytes", "added", "gone", "state", "detail"] as const;
+const COLUMNS = ["type", "name", "title", "captures", "new_bytes", "added", "gone", "state", "detail", "loss"] as const;
 type Cells = { readonly [Column in (typeof COLUMNS)[number]]?: string | number | undefined };
 const LINES_PER_PART = 500;
 
@@ -19,6 +20,7 @@ export async function* siteReportCsv(report: SiteReport, start: string): AsyncGe
     created,
     sites_added: report.added,
     sites_gone: report.gone,
+    ...Object.fromEntries(LOSSES.map((loss) => [`sites_${loss}`, report[loss]])),
     fully_counted: report.isUpdating ? "no" : "yes",
   };
   const rows: Cells[] = [
@@ -30,6 +32,7 @@ export async function* siteReportCsv(report: SiteReport, start: string): AsyncGe
       detail: site.continuesAt && `continues at ${site.continuesAt}`,
       added: site.addedOn,
       gone: site.goneSince,
+      loss: lossOf(site),
     })),
     { type: "other", captures: other.captures, new_bytes: other.bytes },
     { type: "total", captures: total.captures, new_bytes: total.bytes },

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { siteReportPage } from "./pages.ts";
 import { type KnownSite, siteFigures } from "./report.ts";
+import { siteReportCsv } from "./report-csv.ts";
 
 const YEAR = { from: "2026-01-01", to: "2026-12-31" };
 const UNUSED = { sites: new Map(), total: undefined, isUpdating: false };
@@ -32,6 +33,22 @@ test.each([
   [{ addedAt: "2027-01-01T00:00:00Z" }, 0, 0],
 ])("a record with %j gives %i sites, %i of them added", (record, length, added) => {
   expect(figuresOf(record)).toMatchObject({ sites: { length }, added });
+});
+
+test.each([
+  ["unreachable", "disappeared", "Sites gone"],
+  ["replaced", "disappeared", "Sites gone"],
+  ["moved", "moved", "Sites that moved"],
+  ["blocked", "blocked", "Sites that block crawls"],
+] as const)("a site that is %s counts only as %s", async (state, loss, heading) => {
+  const report = { collection: "web", created: "2027-01-02T00:00:00Z", ...figuresOf({}, { state }) };
+  expect(report).toMatchObject({ gone: 1, disappeared: 0, moved: 0, blocked: 0, [loss]: 1 });
+  const page = siteReportPage(report, "en");
+  expect(page.match(/(?<=<h2>)Sites [^<]*/g)).toEqual([heading]);
+  expect(page).toContain(`<dt>Sites gone</dt><dd>${Number(loss === "disappeared")}</dd>`);
+  const csv = (await Array.fromAsync(siteReportCsv(report, ""))).join("");
+  expect(csv.match(/sites_\w+(?=,+1)/g)).toEqual(["sites_gone", `sites_${loss}`]);
+  expect(csv).toContain(`2026-12-31,${state},,${loss}`);
 });
 
 test("the page names a lost site with its state and date", () => {

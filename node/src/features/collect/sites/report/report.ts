@@ -8,6 +8,7 @@ import { continuationText } from "../../../../contract/collections/site-continua
 import type { SiteRecord } from "../../../../contract/collections/site-record.ts";
 import { isLost } from "../../../../model/sites/site-history.ts";
 import type { SiteStatus } from "../../../../model/sites/site-status.ts";
+import { type Loss, lossOf } from "./losses.ts";
 import type { ReportedSite, SiteReport } from "./schemas.ts";
 
 export interface KnownSite {
@@ -33,11 +34,15 @@ export function siteFigures(
     return [{ address, title, ...relation, ...amount, state: status.state, ...events }];
   });
   const rest = (of: keyof StoredAmount) => sites.reduce((left, site) => Math.max(0, left - site[of]), total[of]);
+  const count = (loss: Loss) => sites.filter((site) => lossOf(site) === loss).length;
   return {
     from,
     to,
     added: sites.filter(({ addedOn }) => addedOn !== undefined).length,
     gone: sites.filter(({ goneSince }) => goneSince !== undefined).length,
+    disappeared: count("disappeared"),
+    moved: count("moved"),
+    blocked: count("blocked"),
     total,
     sites: sites.sort((one, other) => other.bytes - one.bytes),
     other: { captures: rest("captures"), bytes: rest("bytes") },

@@ -21,7 +21,7 @@ const Site = Type.Object({
   state: Type.Enum(SITE_STATES, { type: "string", description: "Its present state" }),
   continuesAt: optionalText("The address at which it continues, followed by ` in NAME` for another collection"),
   addedOn: optionalText("The day on which it was added, if that is in the period"),
-  goneSince: optionalText("The day since which it cannot be captured, if that is in the period"),
+  goneSince: optionalText("The day since which it cannot be captured, if that is in the period. `state` says why"),
 });
 export type ReportedSite = Static<typeof Site>;
 
@@ -38,7 +38,10 @@ export const SiteReportSchema = Type.Object({
   to: text("The last day"),
   created: text("When the report was made, RFC 3339"),
   added: count("Sites that were added in the period"),
-  gone: count("Sites that were lost in the period, and have not come back"),
+  gone: count("The sum of `disappeared`, `moved` and `blocked`: sites that can no longer be captured at their address"),
+  disappeared: count("Sites that became unreachable or were replaced by other content in the period, and still are"),
+  moved: count("Sites that began to redirect to another address in the period, and still do"),
+  blocked: count("Sites that began to refuse the crawler in the period, and still do"),
   total: Type.Object(AMOUNT, { description: "The files that arrived in the period" }),
   sites: list(Site, "The sites that were in the list at its end, those with the most new bytes first"),
   other: Type.Object(AMOUNT, { description: "The part of `total` that belongs to no site of the list" }),

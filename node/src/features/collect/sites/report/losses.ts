@@ -1,0 +1,11 @@
+/** The ways in which the report says that a site was lost. A site that moved or blocks the crawler still exists. Pure. */
+import type { ReportedSite } from "./schemas.ts";
+
+export const LOSSES = ["disappeared", "moved", "blocked"] as const;
+export type Loss = (typeof LOSSES)[number];
+
+/** @returns `undefined` for a site that was not lost in the report's period */
+export function lossOf({ state, goneSince }: Pick<ReportedSite, "state" | "goneSince">): Loss | undefined {
+  if (goneSince === undefined) return undefined;
+  return state === "moved" || state === "blocked" ? state : "disappeared";
+}
