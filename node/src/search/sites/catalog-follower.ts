@@ -12,7 +12,7 @@ import { inTransaction, prepared } from "../../archive/storage/database.ts";
 import type { FileFacts, HostCapture } from "./host-tally.ts";
 import type { StoredPage } from "./page-starts.ts";
 import { ON_HOST } from "./site-layout.ts";
-import { markHost, markInFile, type SiteId } from "./site-rows.ts";
+import { markHost, markInFile, type SiteId, summaryOf } from "./site-rows.ts";
 import type { TalliedCapture } from "./site-tally.ts";
 import { CLEAR, OUTDATE } from "./site-view.ts";
 
@@ -23,10 +23,12 @@ const MAX_SITE_CHARS = 261;
 
 const KIND = `CASE WHEN method IS NOT NULL OR timestamp = 0 OR url NOT LIKE 'http%' OR length(url) > 2048 THEN NULL
   ELSE tallied_kind(type, url, mime, coalesce(status, 200)) END`;
-const HOSTS_OF_CAPTURES = `SELECT substr(urlkey, 1, instr(urlkey, ')')) AS site, count(${KIND}) AS pages FROM captures
+const IS_REDIRECT = "redirect IS NOT NULL AND status <> 304 AND method IS NULL AND length(redirect) <= 2048";
+const HOSTS_OF_CAPTURES = `SELECT substr(urlkey, 1, instr(urlkey, ')')) AS site, count(${KIND}) AS pages,
+  json_group_array(urlkey) FILTER (WHERE ${IS_REDIRECT}) AS redirects FROM captures
   WHERE id BETWEEN :first AND :last GROUP BY 1`;
 const CAPTURES_OF_HOST = `SELECT id, urlkey, url, timestamp AS time, digest, ${KIND} AS kind, blob AS file,
-  iif(skip = 0, length, 0) AS bytes
+  iif(skip = 0, length, 0) AS bytes, iif(${IS_REDIRECT}, redirect, NULL) AS redirect
   FROM captures INDEXED BY captures_by_key WHERE collection = (SELECT id FROM collections WHERE name = :collection)
   AND (urlkey, timestamp, id) > (:urlkey, :time, :id) AND urlkey < :keyTo AND ${isUnrepeated("blob")}
   ORDER BY urlkey, timestamp, id LIMIT ${STEP}`;
@@ -123,8 +125,10 @@ export class CatalogFollower {
       for (let first = Number(row["first_id"]); first <= end; first += STEP) {
         const sites = prepared(this.#catalog, HOSTS_OF_CAPTURES).all({ first, last: Math.min(end, first + STEP - 1) });
         inTransaction(database, () => {
-          for (const { site, pages } of sites)
-            this.#mark(file, { collection: String(row["name"]), site: String(site) }, pages !== 0);
+          for (const { site, pages, redirects } of sites) {
+            const id = { collection: String(row["name"]), site: String(site) };
+            this.#mark(file, id, pages !== 0 || this.#leadsToHome(id, String(redirects)));
+          }
         });
         yield;
       }
@@ -135,10 +139,16 @@ export class CatalogFollower {
     }
   }
 
-  #mark(file: number, id: SiteId, hasPages: boolean): void {
+  /** Whether one of the redirects lies on the way from the host's root to its home page. @param redirects - keys, as JSON */
+  #leadsToHome(id: SiteId, redirects: string): boolean {
+    const keys = redirects === "[]" ? undefined : summaryOf(this.#database, id)?.way?.keys;
+    return keys !== undefined && (JSON.parse(redirects) as string[]).some((key) => keys.includes(key));
+  }
+
+  #mark(file: number, id: SiteId, changesCard: boolean): void {
     if (id.site === "" || id.site.length > MAX_SITE_CHARS) return;
     // Other captures change only the stored bytes, which are counted for sites with a record.
-    if (!hasPages && prepared(this.#database, HAS_RECORD).get(id) === undefined) return;
+    if (!changesCard && prepared(this.#database, HAS_RECORD).get(id) === undefined) return;
     markInFile(this.#database, id, file);
     markHost(this.#database, id);
   }
@@ -157,9 +167,10 @@ export class CatalogFollower {
     return { captures: Number(captures), bytes: Number(bytes) };
   }
 
-  *capturesOf({ collection, site }: SiteId): Generator<readonly HostCapture[], void> {
-    const range = { collection, keyTo: `${site}\x7f` };
-    for (let after = { urlkey: site, time: 0, id: 0 }; ; ) {
+  /** The captures of a host, or of one key on it. */
+  *capturesOf({ collection, site }: SiteId, key?: string): Generator<readonly HostCapture[], void> {
+    const range = { collection, keyTo: key === undefined ? `${site}\x7f` : `${key} ` };
+    for (let after = { urlkey: key ?? site, time: 0, id: 0 }; ; ) {
       const rows = prepared(this.#catalog, CAPTURES_OF_HOST).all({ ...range, ...after }) as unknown as HostCapture[];
       yield rows.filter(({ file }) => file <= this.#file);
       const last = rows[STEP - 1];

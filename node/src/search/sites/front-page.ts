@@ -16,29 +16,38 @@ const CANDIDATES = 3;
 /** Scripts write the text of some sites. Frames of trackers have no text either, but there are few on one host. */
 const PAGES_OF_APPLICATION = 10;
 
-/** @param read - gives `undefined` for a capture that cannot be read */
+/** Equal for captures with the same content. */
+export const contentKeyOf = ({ id, digest }: TalliedCapture): string => (digest === "-" ? String(id) : digest);
+
+/**
+ * @param read - gives `undefined` for a capture that cannot be read
+ * @param hasHome - the first main page is the one to which the site's root leads
+ */
 export async function frontPageOf(
   { described: { mainPages, pages }, record }: TalliedSite,
   known: FrontPage | undefined,
   read: (capture: TalliedCapture) => Promise<PageStart | undefined>,
+  hasHome = false,
 ): Promise<FrontPage> {
   const candidates = mainPages.slice(0, CANDIDATES).map(({ latest }) => latest);
   const isLarge = pages >= PAGES_OF_APPLICATION;
-  const basis = JSON.stringify([isLarge, ...candidates.map(({ id, digest }) => (digest === "-" ? id : digest))]);
+  const basis = JSON.stringify([isLarge, hasHome, ...candidates.map(contentKeyOf)]);
   if (known?.basis === basis) return known;
   if (candidates[0]?.kind === "pdf") return { at: 0, title: "", isSite: true, basis };
-  let redirect: FrontPage | undefined;
+  let lastResort: FrontPage | undefined;
   for (const [at, capture] of candidates.entries()) {
     const start = await read(capture);
-    const isTitleEnough = isLarge || isRoot(capture.urlkey) || record?.path !== undefined;
-    if (start === undefined) return { at, title: "", isSite: isTitleEnough, ...redirect, basis: "" };
+    const isTitleEnough = isLarge || (hasHome && at === 0) || isRoot(capture.urlkey) || record?.path !== undefined;
+    if (start === undefined) return { at, title: "", isSite: isTitleEnough, ...lastResort, basis: "" };
     if (!hasContent(start, isTitleEnough)) continue;
     const front = { at, title: start.title, isSite: true, basis };
-    if (!start.isRedirect) return front;
-    redirect ??= front;
+    if (!isOnlyOnTheWay(start)) return front;
+    lastResort ??= front;
   }
-  return redirect ?? { at: 0, title: "", isSite: false, basis };
+  return lastResort ?? { at: 0, title: "", isSite: false, basis };
 }
+
+const isOnlyOnTheWay = ({ isRedirect, isLogin = false }: PageStart): boolean => isRedirect || isLogin;
 
 function hasContent({ hasText, title }: PageStart, isTitleEnough: boolean): boolean {
   return hasText || (isTitleEnough && title !== "");

@@ -3,10 +3,12 @@
  * belongs to the site with the longest path that matches its URL, or else to the host as a whole. Captures must be added in
  * the order of the catalog, by normalised URL and then by time. Pure.
  */
+
+import { surt } from "../../archive/captures/surt.ts";
 import type { AccessScope } from "../../archive/catalog/access.ts";
 import type { ListedSite, StoredAmount } from "../../archive/services/site-list.ts";
 import { siteFinder } from "../../contract/collections/site-address.ts";
-import { type RecordedSite, rowKeyOf } from "./site-layout.ts";
+import { hostPart, type RecordedSite, rowKeyOf } from "./site-layout.ts";
 import { SiteTally, type TalliedCapture } from "./site-tally.ts";
 
 export interface HostCapture extends Omit<TalliedCapture, "kind"> {
@@ -16,6 +18,8 @@ export interface HostCapture extends Omit<TalliedCapture, "kind"> {
   readonly file: number;
   /** The stored size of the capture. 0 if that is unknown, because it was compressed together with other records. */
   readonly bytes: number;
+  /** The `Location` of a redirect in response to a GET request, as it was sent. */
+  readonly redirect?: string | null;
 }
 
 export interface FileFacts {
@@ -86,6 +90,11 @@ export class HostTally {
     this.files.set(file, facts);
     const { captures = 0, bytes = 0 } = days.get(facts.day) ?? {};
     days.set(facts.day, { captures: captures + 1, bytes: bytes + (capture.bytes || facts.bytesPerCapture) });
+  }
+
+  /** The key of the site to which a URL belongs; `undefined` if it is on another host. */
+  siteOf(url: string): string | undefined {
+    return hostPart(surt(url)) === this.#rest.key ? (this.#find(url) ?? this.#rest).key : undefined;
   }
 
   /** Returns the totals of the host as a whole, and then of each site with a path. Call this after the last `add`. */

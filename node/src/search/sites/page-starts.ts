@@ -15,6 +15,7 @@ import {
   readRecordAt,
 } from "../../archive/warc/index.ts";
 import { fieldOf } from "../../model/captures/header-field.ts";
+import { LOGIN_TEXT } from "../../model/captures/login-pages.ts";
 import type { IndexedText } from "../../protocol/file-index.ts";
 import { threadCpuMs } from "../index/thread-time.ts";
 import { decodeText } from "../text/charset.ts";
@@ -26,6 +27,9 @@ export interface PageStart {
   readonly hasText: boolean;
   /** It only sends the browser to another page. */
   readonly isRedirect: boolean;
+  /** The address of that page as it is written, if it is known. */
+  readonly target?: string | undefined;
+  readonly isLogin?: boolean;
 }
 
 export interface StoredPage {
@@ -40,6 +44,10 @@ const TITLE_CHARS = 200;
 /** Longer pages have content of their own, and redirect only some readers. */
 const MAX_REDIRECT_CHARS = 2_000;
 const REDIRECT = /http-equiv=["']?refresh\b|\blocation(?:\.href)?\s*=\s*["']|\blocation\.replace\(/i;
+const REFRESH_TAG = /<meta\s[^<>]*http-equiv=["']?refresh\b[^<>]*>/i;
+const REFRESH_TARGET = /\bcontent\s*=\s*["']?\s*[\d.]+\s*[;,]\s*(?:url\s*=\s*)?["']?([^"'>\s]+)/i;
+const SCRIPT_TARGET = /\blocation(?:(?:\.href)?\s*=|\.replace\()\s*["']([^"']+)["'](?!\s*\+)/i;
+const PASSWORD_FIELD = /\btype=["']?password\b/i;
 
 export class PageStarts implements AsyncDisposable {
   readonly #files: FileLocations;
@@ -67,11 +75,16 @@ export class PageStarts implements AsyncDisposable {
     const type = payload.http === undefined ? opened.record.contentType : fieldOf(payload.http.headers, "content-type");
     const bytes = await startOf(decodeContent(payload, Number.MAX_SAFE_INTEGER));
     const { text } = decodeText(bytes, type, true);
-    return {
-      ...titleAndText(extractHtml(text, CAPS, threadCpuMs)),
-      isRedirect: text.length <= MAX_REDIRECT_CHARS && REDIRECT.test(text),
-    };
+    const start = titleAndText(extractHtml(text, CAPS, threadCpuMs));
+    const isRedirect = text.length <= MAX_REDIRECT_CHARS && REDIRECT.test(text);
+    const isLogin = LOGIN_TEXT.test(start.title) && PASSWORD_FIELD.test(text);
+    return { ...start, isRedirect, target: isRedirect ? targetIn(text) : undefined, isLogin };
   }
+}
+
+function targetIn(text: string): string | undefined {
+  const refresh = REFRESH_TARGET.exec(REFRESH_TAG.exec(text)?.[0] ?? "")?.[1];
+  return refresh?.replaceAll("&amp;", "&") ?? SCRIPT_TARGET.exec(text)?.[1];
 }
 
 function titleAndText({

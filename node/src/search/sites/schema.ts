@@ -48,6 +48,9 @@ const MIGRATIONS = [
   // Restrictions now cover tracking parameters. Applying them anew counts the affected sites again.
   `UPDATE sites SET due = ${DUE.outdated} WHERE due = ${DUE.no} AND collection IN (SELECT collection FROM applied WHERE ranges <> '[]');
    UPDATE applied SET ranges = '[]'`,
+  // `has_redirect`: redirects, hidden or not, lie on the way from the root to the home page. Stored cards did not follow them.
+  `ALTER TABLE sites ADD COLUMN has_redirect INTEGER NOT NULL DEFAULT 0;
+   UPDATE sites SET due = ${DUE.outdated} WHERE due = ${DUE.no} AND captures > 0`,
 ];
 
 /**

@@ -7,10 +7,10 @@ import { setImmediate as nextTurn, setTimeout as pause } from "node:timers/promi
 import type { FileLocations } from "../../archive/locations/file-locations.ts";
 import { inTransaction, prepared } from "../../archive/storage/database.ts";
 import type { CatalogFollower } from "./catalog-follower.ts";
-import { frontPageOf } from "./front-page.ts";
-import { HostTally } from "./host-tally.ts";
+import { type HostCapture, HostTally } from "./host-tally.ts";
 import { PageStarts } from "./page-starts.ts";
 import { DUE } from "./schema.ts";
+import { frontOf } from "./site-front.ts";
 import { hostPart, ON_HOST } from "./site-layout.ts";
 import { type CountedSite, markInFile, type SiteId, storeSummary, summaryOf } from "./site-rows.ts";
 import type { SiteView } from "./site-view.ts";
@@ -125,7 +125,7 @@ export class SiteBuilder {
       const ids = due.splice(0, AT_ONCE).map((site) => ({ collection, site }));
       const tallied = await this.#tally(ids, view);
       hosts.push(...tallied);
-      counted.push(...(await this.#withFrontPages(tallied, starts)));
+      counted.push(...(await this.#withFrontPages(tallied, view, starts)));
     } while (due.length > 0 && performance.now() < endMs && this.#wanted.size === 0);
     // Otherwise the sites stay due, and are summed up under the new restrictions.
     if (version === view.version && !view.isClearing && withdrawal === follower.withdrawal) {
@@ -153,21 +153,37 @@ export class SiteBuilder {
     return tallied;
   }
 
-  async #withFrontPages(hosts: readonly TalliedHost[], starts: PageStarts): Promise<CountedSite[]> {
+  async #withFrontPages(
+    hosts: readonly TalliedHost[],
+    { scope }: SiteView,
+    starts: PageStarts,
+  ): Promise<CountedSite[]> {
     const { database, follower } = this.#parts;
     const sites = hosts.flatMap(({ id, tally }) =>
-      tally.finish().map((one) => ({ ...one, id: { ...id, site: one.key } })),
+      tally.finish().map((one) => ({ site: { ...one, id: { ...id, site: one.key } }, host: tally })),
     );
     const counted: CountedSite[] = [];
     while (sites.length > 0) {
-      const reading = sites.splice(0, AT_ONCE).map(async (site) => {
-        const known = summaryOf(database, site.id)?.frontPage;
-        return { ...site, frontPage: await frontPageOf(site, known, (page) => starts.read(follower.placeOf(page))) };
+      const reading = sites.splice(0, AT_ONCE).map(async ({ site, host }) => {
+        const front = await frontOf(site, summaryOf(database, site.id), {
+          scope,
+          isInSite: (url) => host.siteOf(url) === site.key,
+          capturesAt: (key) => this.#capturesAt(site.id, key),
+          read: (page) => starts.read(follower.placeOf(page)),
+        });
+        return { ...site, ...front };
       });
       counted.push(...(await Promise.all(reading)));
       await this.#giveWay();
     }
     return counted;
+  }
+
+  async *#capturesAt(id: SiteId, key: string): AsyncGenerator<HostCapture, void> {
+    for (const captures of this.#parts.follower.capturesOf(id, key)) {
+      yield* captures;
+      await this.#giveWay();
+    }
   }
 
   async #giveWay(isSliceOver = false): Promise<void> {

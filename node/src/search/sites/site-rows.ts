@@ -7,7 +7,9 @@ import { plainHost, type SiteNote } from "../../contract/settings/sites.ts";
 import { timestampText } from "../../model/captures/timestamp.ts";
 import type { FrontPage } from "./front-page.ts";
 import type { TalliedSite } from "./host-tally.ts";
+import type { FollowedRoot } from "./root-redirects.ts";
 import { DUE } from "./schema.ts";
+import { hostPart } from "./site-layout.ts";
 import { pageOf } from "./site-tally.ts";
 import { storeUsage } from "./site-usage.ts";
 
@@ -20,6 +22,8 @@ export interface StoredSummary {
   /** `id` is that of the capture in the catalog. */
   readonly mainPages: readonly (SitePage & { readonly id: number; readonly captures: number })[];
   readonly frontPage: FrontPage;
+  /** The keys on the way from the root to the home page, and the target of each page there by its `contentKeyOf`. */
+  readonly way?: { readonly keys: readonly string[]; readonly refreshes: readonly (readonly [string, string])[] };
   /** The host is in the collection only because a site redirects to it, as to a hosting company. */
   readonly isDetour?: true;
 }
@@ -76,14 +80,17 @@ export function removeRecord(database: DatabaseSync, id: SiteId, isPrefix: boole
     prepared(database, `DELETE FROM ${table} WHERE ${IS_SITE}`).run(id);
 }
 
-export interface CountedSite extends TalliedSite {
+export interface CountedSite extends TalliedSite, Pick<StoredSummary, "way"> {
   readonly id: SiteId;
+  readonly followed?: FollowedRoot;
   readonly frontPage: FrontPage;
 }
 
 /** Call it in a transaction. */
 export function storeSummary(database: DatabaseSync, counted: CountedSite, note: SiteNote | undefined): void {
-  const { id, tally, frontPage } = counted;
+  const { id, tally, frontPage, followed } = counted;
+  const embargoed = Math.min(tally.embargoed.first ?? Infinity, followed?.embargoed ?? Infinity);
+  for (const file of followed?.files ?? []) markInFile(database, { ...id, site: hostPart(id.site) }, file);
   const summary = summarised(counted);
   storeUsage(database, id.collection, counted);
   if (counted.record?.path !== undefined)
@@ -96,7 +103,8 @@ export function storeSummary(database: DatabaseSync, counted: CountedSite, note:
   prepared(
     database,
     `UPDATE sites SET due = ${DUE.no}, is_unread = :isUnread, ${SET_LISTING}, years = :years, captures = :captures,
-     first = :first, last = :last, hidden_first = :hiddenFirst, hidden_last = :hiddenLast, embargoed = :embargoed
+     first = :first, last = :last, hidden_first = :hiddenFirst, hidden_last = :hiddenLast, embargoed = :embargoed,
+     has_redirect = :hasRedirect
      WHERE ${IS_SITE}`,
   ).run({
     ...id,
@@ -107,7 +115,8 @@ export function storeSummary(database: DatabaseSync, counted: CountedSite, note:
     captures: tally.captures,
     hiddenFirst: tally.hidden.first,
     hiddenLast: tally.hidden.last,
-    embargoed: tally.embargoed.first,
+    embargoed: Number.isFinite(embargoed) ? embargoed : null,
+    hasRedirect: Number((followed?.files.size ?? 0) > 0),
   });
 }
 
@@ -118,6 +127,7 @@ function summarised({
   doubt,
   frontState,
   frontPage,
+  way,
 }: CountedSite): StoredSummary | undefined {
   const { pages, captures, years, shown } = tally;
   const front = described.mainPages[frontPage.at];
@@ -133,6 +143,7 @@ function summarised({
     details: { years, versions },
     mainPages: mainPages.map(({ latest, captures }) => ({ ...pageOf(latest), id: latest.id, captures })),
     frontPage,
+    ...(way && { way }),
   };
 }
 

@@ -1,6 +1,7 @@
 /** Sums up the captures of one site, in the order of the catalog. Its memory does not grow with their number. Pure. */
 import { type AccessScope, isVisible } from "../../archive/catalog/access.ts";
 import type { SiteDetails, SitePage } from "../../archive/services/site-list.ts";
+import { LOGIN_URL } from "../../model/captures/login-pages.ts";
 import { timestampText } from "../../model/captures/timestamp.ts";
 
 /** A successful capture of a GET request: a page, or a revisit of anything. */
@@ -91,6 +92,12 @@ export class SiteTally {
     if (this.mainPages.length === 0 && this.#document !== undefined) this.mainPages = [this.#document];
   }
 
+  /** Makes this the first of the main pages. Call it after `finish`. */
+  putFirst(page: TalliedPage): void {
+    const others = this.mainPages.filter(({ latest }) => latest.urlkey !== page.latest.urlkey);
+    this.mainPages = [page, ...others].slice(0, MAIN_PAGES);
+  }
+
   #isShown(urlkey: string, time: number): boolean {
     const timestamp = timestampText(time);
     if (isVisible(this.#scope, { urlkey, timestamp })) return true;
@@ -147,11 +154,19 @@ export const pageOf = ({ url, time }: TalliedCapture): SitePage => ({ url, times
 
 export const isRoot = (urlkey: string): boolean => /^[^)]*\)\/?$/.test(urlkey.replace(START_PAGE, ""));
 
-/** By depth, with a query counting as two levels; then the most captures; then the shortest. */
+/** Whether the key is that of a site's root, or of a start page such as `index.html` there. */
+export const isStartOf = (root: string, urlkey: string): boolean =>
+  [root, `${root}/`].includes(urlkey.replace(START_PAGE, "/"));
+
+export const isLoginKey = (urlkey: string): boolean => LOGIN_URL.test(urlkey.replace(/\?.*/s, ""));
+
+/** By depth, with a query counting as two levels and logins last; then the most captures; then the shortest. */
 function rankOf(urlkey: string, captures: number): number {
   const [path = "", query] = urlkey.split("?", 2);
   const depth = isRoot(urlkey) ? 0 : path.replace(START_PAGE, "").split("/").length + (query === undefined ? 0 : 2);
-  return depth * 1e9 - Math.min(captures, 99_999) * 1e4 + Math.min(urlkey.length, 9_999);
+  return (
+    (isLoginKey(urlkey) ? 1e13 : 0) + depth * 1e9 - Math.min(captures, 99_999) * 1e4 + Math.min(urlkey.length, 9_999)
+  );
 }
 
 function extend(period: Period, time: number): void {

@@ -127,6 +127,7 @@ export class SiteView {
     let limit = CLEAR_STEP;
     for (const [at, range] of change.hidden.entries()) {
       const cleared = prepared(this.#database, CLEAR_RANGE).all({ ...this.#valuesOf(range), limit });
+      this.#outdateRedirected(range);
       limit -= cleared.length;
       if (limit > 0) continue;
       const sites = cleared.map((row) => String(row["site"])).sort();
@@ -139,6 +140,7 @@ export class SiteView {
   #finish({ shown, ranges, notes, notesBefore, layout, layoutBefore }: Change): void {
     const collection = this.#collection;
     for (const range of shown) {
+      this.#outdateRedirected(range);
       const hadHidden = "hidden_first <= :timeTo AND hidden_last >= :timeFrom";
       this.#run(`UPDATE sites ${OUTDATE} WHERE ${IN_KEYS} AND ${hadHidden}`, this.#valuesOf(range));
     }
@@ -147,6 +149,12 @@ export class SiteView {
       applyNote(this.#database, { collection, site }, this.notes.get(site));
     const applied = { collection, ranges, notes, layout };
     this.#run("INSERT OR REPLACE INTO applied VALUES (:collection, :ranges, :notes, :layout)", applied);
+  }
+
+  /** The stored times of a site are those of its pages, so they do not tell whether the range has one of its redirects. */
+  #outdateRedirected(range: HiddenCaptures): void {
+    const { collection, keyFrom, keyTo } = this.#valuesOf(range);
+    this.#run(`UPDATE sites ${OUTDATE} WHERE ${IN_KEYS} AND has_redirect = 1`, { collection, keyFrom, keyTo });
   }
 
   #applyLayout(before: SiteLayout): void {

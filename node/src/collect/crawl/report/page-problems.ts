@@ -4,6 +4,7 @@
 
 import type { HeaderField } from "../../../archive/warc/index.ts";
 import { fieldOf } from "../../../model/captures/header-field.ts";
+import { LOGIN_TEXT, LOGIN_URL } from "../../../model/captures/login-pages.ts";
 import { CONSENT_WORDS, folded } from "../../browser/consent-words.ts";
 import type { ProblemKind } from "./crawl-report.ts";
 import type { PageContent } from "./page-content.ts";
@@ -51,9 +52,6 @@ const BOT_CHECK_SCRIPTS =
   /\/cdn-cgi\/challenge-platform\/|_cf_chl_opt|_incapsula_resource|captcha-delivery\.com|\/\.within\.website\/|px-captcha|awswafcookiedomainlist|sucuri_cloudproxy|ddos-guard|grecaptcha|hcaptcha|turnstile/i;
 const BOT_CHECK_TEXT =
   /just a moment|checking (?:if |that |whether )?(?:your|the site) (?:browser|connection)|(?:verify|verifying|confirm|prove|making sure)(?: that)? (?:you are|you're|you’re) (?:a |not a |an? actual )?(?:human|robot|bot)|are you (?:a )?(?:human|robot)|i(?:'|’)?a?m not a robot|not a (?:robot|bot)\b|unusual traffic|bot (?:check|detection|verification)|captcha|pardon our interruption|attention required|security check|enable (?:javascript and )?cookies to continue|kein roboter|sicherheitsüberprüfung|ungewöhnlichen datenverkehr|pas un robot|no soy un robot|non sono un robot/i;
-const LOGIN_URL = /\/(?:log-?in|sign-?in|sso|saml2?|oauth2?|openid|cas|idp|anmelden|connexion|wp-login)(?:[/.?;]|$)/i;
-const LOGIN_TEXT =
-  /\b(?:log ?in|sign ?in|logon|single sign-on|anmelden|anmeldung|einloggen|se connecter|connexion|iniciar sesión|accedi|inloggen|logga in|zaloguj)\b/i;
 const CONSENT_URL = /^https?:\/\/(?:consent|cookie-?consent|cmp)\.|\/(?:cookie-?(?:wall|consent)|consent)(?:[/.?;]|$)/i;
 const CONSENT_TEXT = new RegExp(`${CONSENT_WORDS.cookies.source}|${CONSENT_WORDS.privacy.source}|\\bpartner`, "gu");
 const CONSENT_TITLE =
