@@ -1,8 +1,8 @@
 /** Reads a list of URLs together with its other columns, from CSV, pasted cells or a workbook. Pure. */
 import { decodeSavedText } from "../../contract/input/saved-text.ts";
-import { type Layout, layoutOf, layoutOfRows, type Row, rowsOf, URL_COLUMN } from "./tables.ts";
+import { type Layout, layoutOf, layoutOfRows, lineBreaksIn, type Row, rowsOf, URL_COLUMN } from "./tables.ts";
 import { isBinary, tidied, withLinks, withoutDelimiterHint } from "./url-list.ts";
-import { isUrl, urlsIn } from "./urls-in-text.ts";
+import { hasUrl } from "./urls-in-text.ts";
 import { type Sheet, sheetsOf } from "./workbooks.ts";
 import { isZip } from "./zip-in-memory.ts";
 
@@ -32,6 +32,8 @@ const SAMPLE = { rows: 200, columns: 256 };
 const COMMENT = /^#(?!N\/?[AV]\b|[A-Z]+[!?])/;
 /** How many rows a file may have beyond `TableLimits.rows`, to leave room for rows without data: titles, headers and comments. */
 const SPARE_ROWS = 1_000;
+/** A cell takes many times its length in memory. These allow 100 filled and 400 columns in all for 10,000 rows. */
+const MAX_CELLS = { filled: 1_000_000, all: 4_000_000 };
 
 /**
  * Reads a file as tables: one for each sheet of an XLSX workbook, or a single one for CSV or pasted cells.
@@ -40,19 +42,28 @@ const SPARE_ROWS = 1_000;
  */
 export function urlTablesOf(bytes: Uint8Array, limits: TableLimits): readonly UrlTable[] {
   const most = limits.rows + SPARE_ROWS;
-  const checkLength = (rows: number): void => {
-    if (rows > most) throw new Error(`the list has more than ${limits.rows.toLocaleString("en")} rows`);
+  const size = { rows: 0, filled: 0, all: 0 };
+  const count = ({ cells }: Pick<Row, "cells">): void => {
+    size.rows += 1;
+    size.all += cells.length;
+    for (const cell of cells) if (cell !== "") size.filled += 1;
+    if (size.rows > most) throw new Error(`the list has more than ${limits.rows.toLocaleString("en")} rows`);
+    if (size.filled > MAX_CELLS.filled || size.all > MAX_CELLS.all)
+      throw new Error("the list has too many cells: remove the columns that are not needed");
   };
   const sheets = isZip(bytes) ? sheetsOf(bytes, limits.unpackedBytes) : undefined;
   if (sheets !== undefined) {
-    checkLength(sheets.reduce((sum, { rows = [] }) => sum + rows.length, 0));
+    for (const { rows = [] } of sheets) for (const row of rows) count(row);
     return sheets.filter(({ rows }) => rows?.length !== 0).map(tableOfSheet);
   }
   const text = withoutDelimiterHint(tidied(decodeSavedText(bytes)));
   if (isBinary(bytes, text)) throw new Error("this is neither CSV nor XLSX: save it in one of these formats");
   const layout = layoutOf(text);
   const rows: Row[] = [];
-  for (const row of rowsOf([text], layout.delimiter, false)) checkLength(rows.push(row));
+  for (const row of rowsOf([text], layout.delimiter, false)) {
+    count(row);
+    rows.push(row);
+  }
   const table = tableOf("", rows, layout);
   const numbers = rowNumbersByLine(rows);
   return [{ ...table, rows: table.rows.map((row) => ({ ...row, line: numbers.get(row.line) ?? row.line })) }];
@@ -67,7 +78,7 @@ function rowNumbersByLine(rows: readonly Row[]): ReadonlyMap<number, number> {
   let breaks = 0;
   for (const { line, text } of rows) {
     numbers.set(line, line - breaks);
-    breaks += text.length - text.replaceAll("\n", "").length;
+    breaks += lineBreaksIn(text);
   }
   return numbers;
 }
@@ -94,9 +105,9 @@ function tableOfSheet({ name, rows = [] }: Sheet): UrlTable {
  */
 function headerOf(all: readonly Row[], { header, columns: [urlColumn] }: Layout): Row | undefined {
   if (header === undefined) return undefined;
-  if (urlColumn === undefined) return header.cells.some((cell) => urlsIn(cell, true).some(isUrl)) ? undefined : header;
+  if (urlColumn === undefined) return header.cells.some((cell) => hasUrl(cell, true)) ? undefined : header;
   const filled = ({ cells }: Row) => cells.filter(Boolean).length;
-  const isHeading = (cell = "") => URL_COLUMN.exec(cell)?.[0] === cell;
+  const isHeading = (cell = "") => cell.length < 40 && URL_COLUMN.exec(cell)?.[0] === cell;
   if (isHeading(header.cells[urlColumn])) return header;
   return (
     all.find((row) => row.line < header.line && isHeading(row.cells[urlColumn]) && filled(row) >= filled(header)) ??
@@ -118,7 +129,7 @@ function columnWithMostUrls(rows: readonly Row[]): number | undefined {
   const [strict = [], lenient = []] = [false, true].map((expectsUrl) =>
     Array.from(
       { length: width },
-      (_none, at) => rows.filter(({ cells }) => urlsIn(cells[at] ?? "", expectsUrl).some(isUrl)).length,
+      (_none, at) => rows.filter(({ cells }) => hasUrl(cells[at] ?? "", expectsUrl)).length,
     ),
   );
   const counts = strict.map((count, at) => count + (lenient[at] ?? 0));

@@ -2,7 +2,8 @@
  * Splits a list into rows and cells, and finds the columns with addresses. Commas and semicolons also occur in URLs, so
  * they separate cells only if the list shows that it is a table. Pure.
  */
-import { isUrl, urlsIn } from "./urls-in-text.ts";
+import { replacedInPieces } from "./replace-in-pieces.ts";
+import { hasUrl } from "./urls-in-text.ts";
 
 export interface Row {
   /** Where it begins, from 1. */
@@ -59,10 +60,16 @@ export function* rowsOf(
       const { cells, end } = cellsOfRow(text, at, delimiter, hasComments);
       const row = text.slice(at, end);
       if (cells.some((cell) => cell !== "")) yield { line, text: row.trim(), cells };
-      line += row.includes("\n") ? row.split("\n").length : 1;
+      line += 1 + lineBreaksIn(row);
       at = end + 1;
     }
   }
+}
+
+export function lineBreaksIn(text: string): number {
+  let count = 0;
+  for (let at = text.indexOf("\n"); at !== -1; at = text.indexOf("\n", at + 1)) count += 1;
+  return count;
 }
 
 /** A comment has no cells. */
@@ -117,7 +124,7 @@ function quotedCell(text: string, from: number, delimiter: string): { cell: stri
   let end = close + 1;
   while (text[end] === " ") end += 1;
   const isWhole = close !== -1 && (end === text.length || text[end] === "\n" || text[end] === delimiter);
-  return isWhole ? { cell: text.slice(open + 1, close).replaceAll('""', '"'), end } : undefined;
+  return isWhole ? { cell: replacedInPieces(text.slice(open + 1, close), /""/g, () => '"'), end } : undefined;
 }
 
 export function layoutOf(text: string): Layout {
@@ -143,8 +150,6 @@ export function layoutOfRows(rows: Iterable<Row>): Layout {
     "\t",
   );
 }
-
-const hasUrl = (cell: string, expectsUrl = false): boolean => urlsIn(cell, expectsUrl).some(isUrl);
 
 function firstRows(all: Iterable<Row>): readonly Row[] {
   const rows: Row[] = [];

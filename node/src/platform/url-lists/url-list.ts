@@ -6,8 +6,18 @@ import { gunzipSync } from "node:zlib";
 import { decodeSavedPieces } from "../../contract/input/saved-text.ts";
 import { type SeedCredentials, splitCredentials } from "../../model/crawls/seed-credentials.ts";
 import { type Bookmark, bookmarksIn, mayHaveBookmarks } from "./bookmarks.ts";
+import { replacedInPieces } from "./replace-in-pieces.ts";
 import { isWrittenAsUrl, type Layout, layoutOf, layoutOfRows, type Row, rowsOf } from "./tables.ts";
-import { type Found, isUrl, type ListedUrl, type Refused, type SkipReason, urlOf, urlsIn } from "./urls-in-text.ts";
+import {
+  type Found,
+  isOverfull,
+  isUrl,
+  type ListedUrl,
+  type Refused,
+  type SkipReason,
+  urlOf,
+  urlsIn,
+} from "./urls-in-text.ts";
 import { type Sheet, type SheetRow, sheetsOf } from "./workbooks.ts";
 import { isZip } from "./zip-in-memory.ts";
 
@@ -104,7 +114,11 @@ function* mapped<From, To>(items: Iterable<From>, convert: (item: From, at: numb
 }
 
 export const tidied = (text: string): string =>
-  text.replace(INVISIBLE, "").replace(/\r\n?|[\u0085\u2028\u2029\f]/g, "\n");
+  replacedInPieces(
+    replacedInPieces(text, INVISIBLE, () => ""),
+    /\r\n?|[\u0085\u2028\u2029\f]/g,
+    () => "\n",
+  );
 
 /**
  * Reads fields that are meant to hold one URL each, such as the items of `seeds`. Spaces and punctuation then belong to
@@ -275,7 +289,9 @@ function flattened(found: readonly (readonly Found[])[]): readonly Found[] {
 }
 
 const inCell = (cell: string, expectsUrl: boolean): readonly Found[] =>
-  cell.includes("\n") ? cell.split("\n").flatMap((line) => urlsIn(line, expectsUrl)) : urlsIn(cell, expectsUrl);
+  cell.includes("\n") && !isOverfull(cell)
+    ? cell.split("\n").flatMap((line) => urlsIn(line, expectsUrl))
+    : urlsIn(cell, expectsUrl);
 
 function inAnyCell(cells: readonly string[]): readonly (readonly Found[])[] {
   const hasScheme = cells.length > 1 && cells.some((cell) => /^https?:/i.test(cell));

@@ -33,6 +33,8 @@ export const isUrl = (found: Found): found is ListedUrl => "url" in found;
 const MAX_URL_CHARS = 2_048;
 /** Longer words are not examined, which bounds the time that the patterns below take. */
 const MAX_WORD_CHARS = 2 * MAX_URL_CHARS;
+/** The most words, list items and lines of one cell. Each takes many times its length in memory. */
+const MAX_PARTS = 300_000;
 
 /** Also with a slash or the colon missing, and after a scheme that a form had filled in. */
 const SCHEME = /(?<![a-z\d])(?:https?:\/\/(?=https?:\/))?(https?)(?::[/\\]{1,3}|\/\/)/i;
@@ -97,11 +99,24 @@ function listed({ href, port }: URL, hasScheme: boolean): ListedUrl {
   return isPlain ? { url: new URL(href.replace("https", "http")).href, hasScheme: true } : { url: href, hasScheme };
 }
 
+/** Whether a line or cell has too many parts to be split. */
+export function isOverfull(text: string): boolean {
+  if (text.length <= MAX_PARTS) return false;
+  const separator = /[\s,;|\]]/g;
+  for (let parts = 0; separator.test(text); parts += 1) if (parts === MAX_PARTS) return true;
+  return false;
+}
+
+/** Whether a cell begins with, or soon has, an address. It is for samples, and reads only the start. */
+export const hasUrl = (cell: string, expectsUrl = false): boolean =>
+  urlsIn(cell.slice(0, MAX_WORD_CHARS), expectsUrl).some(isUrl);
+
 /**
  * @param expectsUrl - the text is meant to be an address, so its first word may be a host of a private network.
  * Elsewhere a name without a scheme needs a public suffix.
  */
 export function urlsIn(text: string, expectsUrl: boolean): readonly Found[] {
+  if (isOverfull(text)) return [{ text, reason: "too-long" }];
   const line = text.trim();
   const plain = plainUrl(line);
   if (plain !== undefined && (plain.hasScheme || (expectsUrl && !FILE_NAME.test(line)))) return [plain];

@@ -1,6 +1,7 @@
 /** Reads the cells of an Excel workbook (Office Open XML), in time and memory that its limit bounds. Pure. */
 import { posix } from "node:path";
 import { decodeSavedText } from "../../contract/input/saved-text.ts";
+import { replacedInPieces } from "./replace-in-pieces.ts";
 import { type ZipPart, zipPartsOf } from "./zip-in-memory.ts";
 
 export interface SheetRow {
@@ -23,6 +24,8 @@ const MAX_BYTES = 64 * 1024 ** 2;
 const COST_BYTES = { cell: 8, part: 4_096 };
 /** Only a literal: the other forms have their address in another cell. */
 const LINK_FORMULA = /^=?\s*HYPERLINK\(\s*"((?:[^"]|""){1,4096})"\s*[,;)]/i;
+/** Up to the column ZZZ. Spreadsheets have fewer. */
+const MAX_COLUMNS = 18_278;
 const TOO_LARGE = "the workbook is too large: save it as CSV";
 const ENTITIES: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
 
@@ -70,7 +73,7 @@ class Workbook {
     if (bytes === undefined) throw new Error(TOO_LARGE);
     this.#spend(bytes.length + COST_BYTES.part);
     return decodeSavedText(bytes).replace(/<!\[CDATA\[([\s\S]*?)(?:\]\]>|$)/g, (_all, text: string) =>
-      text.replace(/[&<]/g, (one) => (one === "&" ? "&amp;" : "&lt;")),
+      replacedInPieces(text, /[&<]/g, ([one]) => (one === "&" ? "&amp;" : "&lt;")),
     );
   }
 
@@ -98,6 +101,7 @@ class Workbook {
   }
 
   #withCell(row: GrowingRow, column: number, text: string, link: string | undefined): GrowingRow {
+    if (column >= MAX_COLUMNS) throw new Error(TOO_LARGE);
     // One long text may be in any number of cells.
     this.#spend(text.length + (link?.length ?? 0) + COST_BYTES.cell * Math.max(1, column - row.cells.length));
     while (row.cells.length < column) row.cells.push("");
@@ -189,9 +193,10 @@ function attribute(tag: string, wanted: string): string {
 
 /** Excel writes control characters as `_x000D_`. */
 function unescaped(text: string): string {
-  return text.replace(
+  return replacedInPieces(
+    text,
     /&(#x[\da-f]{1,6}|#\d{1,7}|amp|lt|gt|quot|apos);|_x([\da-f]{4})_/gi,
-    (all, entity?: string, hex?: string) => {
+    ([all, entity, hex]) => {
       const code = Number(hex === undefined ? `0${entity?.slice(1)}` : `0x${hex}`);
       return ENTITIES[entity ?? ""] ?? (code <= 0x10ffff ? String.fromCodePoint(code) : all);
     },

@@ -21,6 +21,7 @@ import type { SiteFrequency } from "../../../../contract/settings/site-care.ts";
 import type { Continuation } from "../../../../contract/settings/sites.ts";
 import { tidied } from "../../../../platform/url-lists/url-list.ts";
 import { csvLine } from "../../../../web/responses/csv.ts";
+import { lengthProblem } from "./cell-lengths.ts";
 import { SHOWN } from "./limits.ts";
 
 const FIRST_COLUMNS = [
@@ -145,7 +146,10 @@ export function patchOf(cells: Cells, shown: Cells, url: string): TypedPatch | s
   const patch: TypedPatch = {};
   for (const field of [...COLUMNS, "step"] as const) {
     const text = cells[field];
-    if (text === undefined || comparable(text) === comparable(shown[field] ?? "")) continue;
+    if (text === undefined || text === shown[field]) continue;
+    const tooLong = lengthProblem(field, text);
+    if (tooLong !== undefined) return `${headingOf(field)}: ${tooLong}`;
+    if (comparable(text) === comparable(shown[field] ?? "")) continue;
     const part = readCell(field, text.replace(CONTROLS, "").trim(), url);
     if (typeof part === "string") return `${headingOf(field)}: ${part}`;
     Object.assign(patch, part, part.limits && { limits: { ...patch.limits, ...part.limits } });

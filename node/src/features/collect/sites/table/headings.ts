@@ -20,6 +20,8 @@ const OTHER_NAMES: Readonly<Partial<Record<Column, string>>> = {
   frequency: "crawlfrequency howoften schedule interval haufigkeit frequenz intervall turnus",
 };
 
+const HEADING_CHARS = 100;
+
 export interface ReadColumn {
   readonly at: number;
   /** The column's heading. A column without one is named by its position, such as `#3`. */
@@ -36,7 +38,7 @@ export interface ReadColumn {
 export function columnsOf({ headings, urlColumn, rows }: UrlTable): readonly ReadColumn[] {
   const hasUrls = (at: number) => rows.some(({ cells }) => isWrittenAsUrl(cells[at] ?? ""));
   const words = headings.map((heading, at) => {
-    const word = plainWord(heading.replace(/^dc(?:terms)?[.:_ ]/i, "")).replace(/\d{1,2}$/, "");
+    const word = plainWord(heading.slice(0, HEADING_CHARS).replace(/^dc(?:terms)?[.:_ ]/i, "")).replace(/\d{1,2}$/, "");
     return at === urlColumn || (word.endsWith("site") && hasUrls(at)) ? undefined : word;
   });
   const fields = new Map<number | undefined, Column | "url">([[urlColumn, "url"]]);
@@ -47,7 +49,7 @@ export function columnsOf({ headings, urlColumn, rows }: UrlTable): readonly Rea
   }
   return filledColumns([headings, ...rows.map(({ cells }) => cells)]).map((at) => {
     const field = fields.get(at);
-    return { at, name: headings[at]?.slice(0, 100) || `#${at + 1}`, ...(field && { field }) };
+    return { at, name: headings[at]?.slice(0, HEADING_CHARS) || `#${at + 1}`, ...(field && { field }) };
   });
 }
 

@@ -159,3 +159,19 @@ test("rows have the numbers that a spreadsheet program shows", () => {
   expect(rows.map(({ line }) => line)).toEqual([2, 4, 5]);
   expect(rows[2]?.problem).toBe("the same site as in line 4");
 });
+
+test.each([
+  ["title", "a b ".repeat(10_000), "title: the text is too long (39,999 characters)"],
+  ["subjects", "ab;".repeat(31), "subjects: use at most 30 items"],
+  ["private_networks", "10.0.0.0/8 ".repeat(101), "private_networks: use at most 100 items"],
+  ["subjects", "ab; ;".repeat(30), undefined],
+  ["unknown", "a b ".repeat(10_000), undefined],
+])("checks the length of a long cell in the column %s first", (heading, cell, problem) => {
+  expect(imported(`url,${heading}\nhttps://a.example/,"${cell}"`).rows.map((row) => row.problem)).toEqual([problem]);
+});
+
+test("refuses a list with millions of cells", () => {
+  expect(() => imported(`url,title\n${`https://a.example/${",a".repeat(15_000)}\n`.repeat(70)}`)).toThrow(
+    "too many cells",
+  );
+});

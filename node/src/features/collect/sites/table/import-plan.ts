@@ -11,6 +11,7 @@ import type { UrlTable } from "../../../../platform/url-lists/spreadsheets.ts";
 import type { Row } from "../../../../platform/url-lists/tables.ts";
 import { entriesOfField, isUrl, printable, SKIP_REASONS } from "../../../../platform/url-lists/url-list.ts";
 import { unescapedCell } from "../../../../web/responses/csv.ts";
+import { MAX_CELL_CHARS } from "./cell-lengths.ts";
 import { type Cells, COLUMNS, type Column, cellsOf, headingOf, patchOf, siteUrlOf, type TypedPatch } from "./cells.ts";
 import { columnsOf, type ReadColumn } from "./headings.ts";
 import type { ImportedRow, ImportReport } from "./schemas.ts";
@@ -108,6 +109,7 @@ function cellsIn(row: Row, columns: readonly ReadColumn[]): Cells {
 
 function siteIn(cell: string): ParsedSite {
   if (cell === "") return { problem: "the row has no address" };
+  if (cell.length > MAX_CELL_CHARS) return { problem: SKIP_REASONS["too-long"] };
   const [first, second] = entriesOfField(cell);
   if (first === undefined || second !== undefined) return { problem: "use one address for each site" };
   if (!isUrl(first)) return { problem: SKIP_REASONS[first.reason] };
