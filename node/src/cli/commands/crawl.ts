@@ -20,14 +20,14 @@ import {
   skippedText,
   type UrlList,
 } from "../../platform/url-lists/url-list.ts";
-import { type ArchiveIo, archiveCommand, changing, listing, showing } from "../archive-command.ts";
+import { type ArchiveIo, archiveCommand, changing, showing } from "../archive-command.ts";
 import { type CommandIo, redrawLine, warn } from "../command-io.ts";
 import { onNodeOrLocally } from "../data-folder.ts";
 import type { Command, Commands, Input } from "../declaration.ts";
 import { readInput } from "../input-file.ts";
 import { given } from "../option-values.ts";
 import type { StartedCrawl } from "../stopped/stopped-crawls.ts";
-import { columnsOf } from "../table.ts";
+import { columnsOf, tableOf } from "../table.ts";
 import { boundOptions, crawlOptionsOf, requireValues, switchOptions } from "./crawl-options.ts";
 import { showOmissions } from "./omissions.ts";
 
@@ -115,14 +115,27 @@ export const COMMANDS: Commands = {
     },
   }),
   "crawl list": archiveCommand({
-    description: "Lists the crawls with their state. Needs a running node.",
-    run: listing("crawl-list", {
-      ID: "id",
-      STATE: (status) => (status.isPaused ? "paused" : stateOf(status)),
-      ...columnsOf("pages", "bytes", "collection", "seed"),
-      PROBLEM: (status) => lacksOf(status).join(", "),
-      TITLE: ({ settings }) => settings.title ?? "",
-    }),
+    description:
+      "Lists the crawls with their state, and the sites that are being crawled. `--json` has only the crawls. Needs a running node.",
+    run: async (_input, { call, json, show }) => {
+      const crawls = await call("crawl-list", {});
+      const table = tableOf(crawls, {
+        ID: "id",
+        STATE: (status) => (status.isPaused ? "paused" : stateOf(status)),
+        ...columnsOf("pages", "bytes", "collection", "seed"),
+        PROBLEM: (status) => lacksOf(status).join(", "),
+        TITLE: ({ settings }) => settings.title ?? "",
+      });
+      // Older nodes lack this operation.
+      const running = json ? undefined : await call("site-running", {}).catch(() => undefined);
+      if (!running?.sites.length) return show(crawls, table);
+      const sites = tableOf(running.sites, {
+        SITE: "address",
+        STATE: ({ waitsFor }) => (waitsFor === undefined ? "running" : `waiting (${waitsFor})`),
+        ...columnsOf("pages", "collection"),
+      });
+      return show(crawls, crawls.length === 0 ? sites : `${table}\n${sites}`);
+    },
   }),
   "crawl show": onCrawl("crawl-status", "Prints the progress of a crawl."),
   "crawl pause": onCrawl("crawl-pause", "Suspends the run and the schedule of a crawl."),

@@ -3,6 +3,7 @@
 import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import { CrawlError } from "../../../collect/crawl/errors.ts";
+import type { SiteRuns } from "../../../collect/site-care/site-runs.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import type { PerformServices } from "../../../web/requests/perform.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
@@ -13,6 +14,7 @@ import { OF_CONTRIBUTORS } from "./permissions.ts";
 
 export interface CrawlPagesOptions extends CrawlNeeds, Omit<PerformServices, "access" | "changes"> {
   readonly campaigns: CampaignLists;
+  readonly siteRuns: Pick<SiteRuns, "active" | "sites">;
   /** Where the configuration is changed. */
   readonly owner: CollectionOwner;
 }

@@ -10,6 +10,7 @@ import type { Language } from "../../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../../web/ui/layout.ts";
 import { collectionPath } from "../../../web/ui/paths.ts";
 import { shownName } from "../../../web/ui/slots.ts";
+import { type CrawledSites, isUnderWay, siteItems } from "./site-items.ts";
 import { crawlLevel } from "./state-items.ts";
 
 export const CRAWL_TEXTS = catalog("crawls");
@@ -37,9 +38,10 @@ export interface CrawlsPage {
   readonly maySaveLogins: boolean;
   /** Their section of the list, and how many of them are running. */
   readonly campaigns: { readonly section: Html | undefined; readonly running: number };
+  readonly sites: CrawledSites;
 }
 
-export function crawlsPage({ all, maySaveLogins, campaigns }: CrawlsPage, language: Language): string {
+export function crawlsPage({ all, maySaveLogins, campaigns, sites }: CrawlsPage, language: Language): string {
   const { started = [], configured = [] } = Object.groupBy(all, ({ owner }) =>
     owner === "user" ? "started" : "configured",
   );
@@ -48,11 +50,15 @@ export function crawlsPage({ all, maySaveLogins, campaigns }: CrawlsPage, langua
     crawls.length === 0
       ? undefined
       : html`<h2>${heading}</h2><ul class="transfers">${crawls.map((crawl) => crawlItem(crawl, language))}</ul>`;
-  const isEmpty = all.length === 0 && campaigns.section === undefined;
+  const ofSites = siteItems(sites, language);
+  const siteSection =
+    ofSites.length === 0 ? undefined : html`<h2>${t.list.sites}</h2><ul class="transfers">${ofSites}</ul>`;
+  const running = all.filter(isActive).length + campaigns.running + sites.active.filter(isUnderWay).length;
+  const isEmpty = all.length === 0 && siteSection === undefined && campaigns.section === undefined;
   const main = html`${pageHeading(t.list.title, { path: "/crawls/new", label: t.create.title })}
 <p class="crawl-actions"><a class="button minor" href="/save">${t.save.title}</a> ${maySaveLogins ? html`<a class="button minor" href="/crawls/sessions">${t.list.sessions}</a>` : undefined}</p>
-<p role="status" id="status">${t.list.running(all.filter(isActive).length + campaigns.running)}</p>
-<div id="live">${isEmpty ? html`<p class="empty">${t.list.empty}</p>` : campaigns.section}${section(t.list.started, started)}${section(t.list.configured, configured)}</div>
+<p role="status" id="status">${t.list.running(running)}</p>
+<div id="live">${siteSection}${isEmpty ? html`<p class="empty">${t.list.empty}</p>` : campaigns.section}${section(t.list.started, started)}${section(t.list.configured, configured)}</div>
 ${LIVE_SCRIPT}`;
   return pageOf({ language, title: t.list.title, main, query: "" });
 }

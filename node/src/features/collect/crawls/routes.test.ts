@@ -7,6 +7,7 @@ import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import { AccessPolicy } from "../../../archive/access.ts";
 import { grantsOf } from "../../../archive/caller.ts";
 import { SiteRecords } from "../../../archive/collections/site-records.ts";
+import type { ActiveSite } from "../../../collect/site-care/site-runs.ts";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../../contract/settings/crawls.ts";
 import { enforceRoles } from "../../../web/requests/enforce-roles.ts";
 import { trackClient } from "../../../web/requests/request-signal.ts";
@@ -24,7 +25,7 @@ const NIGHTLY: CrawlConfig = {
   ...DEFAULT_POLITENESS,
 };
 
-async function setUp() {
+async function setUp(active: readonly ActiveSite[] = []) {
   const stack = new AsyncDisposableStack();
   const folder = stack.use(await tempDir("crawl-pages"));
   const { crawls, settings } = await crawlLifecycle(folder.path, {
@@ -52,6 +53,7 @@ async function setUp() {
     crawls,
     settings,
     siteRecords: new SiteRecords(settings, () => new Date()),
+    siteRuns: { active: () => active, sites: () => [] },
     webUrl: () => "",
     campaigns: { all: () => [], invitations: async () => undefined },
     owner: { kind: "kubernetes", archive: "library" },
@@ -393,4 +395,16 @@ test("the colour of a state tells success, gaps and failure apart", async () => 
     expect(new RegExp(`${name}.*?class="mark (\\w+)`, "s").exec((await app.inject("/crawls")).body)?.[1]).toBe(level);
     expect((await app.inject(`/crawl?id=${name}`)).body).toContain(`class="mark ${level}" role="status"`);
   }
+});
+
+test("the list of crawls shows and counts the sites that are being crawled, only to their contributors", async () => {
+  await using pages = await setUp([
+    { collection: "books", address: "choir.example", pages: 7, obstacle: undefined },
+    { collection: "books", address: "full.example", pages: 0, obstacle: { kind: "quota", subject: "books" } },
+    { collection: "secret", address: "hidden.example", pages: 1, obstacle: undefined },
+  ]);
+  pages.person.grants = grantsOf("contributor", ["books"]);
+  const text = (await pages.app.inject("/crawls")).body.replace(/<[^>]*>/g, "");
+  expect(text).toMatch(/1 site is being crawled.*choir.example · 7 pages.*full.example · Waiting/s);
+  expect(text).not.toMatch(/No crawl|hidden.example/);
 });

@@ -16,6 +16,7 @@ import { onPrimary } from "../../member-routes.ts";
 import { campaignsSection } from "../campaigns/list-page.ts";
 import { listedFor } from "../campaigns/listed.ts";
 import { adoptionRefusal } from "../sites/care/crawl-seeds.ts";
+import { runningSites } from "../sites/care/running.ts";
 import { type CrawlPage, crawlPage, type ShownList } from "./crawl-page.ts";
 import { scheduleOf } from "./forms.ts";
 import { newCrawlRoutes } from "./new-crawl-routes.ts";
@@ -76,9 +77,15 @@ export const crawlPageRoutes = onPrimary<CrawlPagesOptions>(async (app, options)
       const visible = await visibleCrawls(crawls, caller);
       const listed = await listedFor(options.campaigns, caller, "ofOtherPages");
       const running = listed.campaigns.filter(({ progress }) => progress?.state === "running").length;
+      const crawled = options.siteRuns.sites().filter(({ frequency = "never" }) => frequency !== "never");
+      const collections = [...new Set(crawled.map(({ collection }) => collection))];
+      const sites = {
+        active: runningSites(options, caller),
+        collections: collections.filter((collection) => hasRole(caller, "contributor", collection)),
+      };
       return sendPage(reply, (language) => {
         const campaigns = { section: campaignsSection(listed, language), running };
-        return crawlsPage({ all: visible, maySaveLogins: hasRole(caller, LOGIN_ROLE), campaigns }, language);
+        return crawlsPage({ all: visible, maySaveLogins: hasRole(caller, LOGIN_ROLE), campaigns, sites }, language);
       });
     },
   );

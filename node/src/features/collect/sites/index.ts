@@ -6,6 +6,7 @@ export const SITES = defineFeature({
   needs: NEEDS,
   operations: {
     "site-care": async () => (await import("./care/operations.ts")).SITE_CARE_OPERATIONS,
+    "site-running": async () => (await import("./care/running.ts")).RUNNING_SITE_OPERATIONS,
     "site-report": async () => (await import("./report/operations.ts")).SITE_REPORT_OPERATIONS,
     "site-takeover": async () => (await import("./takeover/operations.ts")).SITE_TAKEOVER_OPERATIONS,
     "site-table": async () => (await import("./table/operations.ts")).SITE_TABLE_OPERATIONS,

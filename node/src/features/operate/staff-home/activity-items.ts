@@ -9,9 +9,8 @@ import type { Language } from "../../../web/ui/language.ts";
 import { isActive } from "../../collect/campaigns/campaign-items.ts";
 import { campaignItems } from "../../collect/campaigns/list-page.ts";
 import { CRAWL_TEXTS, crawlItem } from "../../collect/crawls/pages.ts";
+import { siteItems } from "../../collect/crawls/site-items.ts";
 import { crawlLevel } from "../../collect/crawls/state-items.ts";
-import { SITE_CARE_TEXTS } from "../../collect/sites/care/evidence-items.ts";
-import { notesPath } from "../../read/site-list/paths.ts";
 
 const TEXTS = catalog("manage");
 const SHOWN = { current: 6, others: 3 } as const;
@@ -35,20 +34,11 @@ export function currentCrawls({ crawls, campaigns, sites }: Activity, language: 
     ...campaignItems(active.slice(0, SHOWN.current), language),
   ];
   const more = open.length + active.length - items.length;
-  items.push(...siteItems(sites, language));
+  items.push(...siteItems({ active: sites, collections: [] }, language, SHOWN.others));
   return html`<section id="running"><h2>${TEXTS[language].running}</h2>
 ${items.length === 0 ? html`<p class="facts">${t.list.running(0)}</p>` : html`<ul class="transfers">${items}</ul>`}
 ${more === 0 ? undefined : html`<p class="facts">${t.moreSeeds(more)}</p>`}
 <p class="crawl-actions"><a class="button minor" href="/crawls/new">${t.create.title}</a> <a href="/crawls">${t.crawl.all}</a></p></section>`;
-}
-
-/** Renders the sites that are being crawled: one list item for each collection, with their number and the first addresses. */
-function siteItems(sites: readonly ActiveSite[], language: Language): readonly Html[] {
-  return [...Map.groupBy(sites, ({ collection }) => collection)].map(([collection, own]) => {
-    const named = own.slice(0, SHOWN.others).map(({ address }) => address);
-    return html`<li><b><a href="${notesPath(collection)}">${SITE_CARE_TEXTS[language].crawling(own.length)}</a></b>
-<p class="facts">${[...named, ...(own.length > named.length ? ["…"] : [])].join(", ")}</p></li>`;
-  });
 }
 
 /**

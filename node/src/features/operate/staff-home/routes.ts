@@ -11,6 +11,7 @@ import { viewerOf } from "../../../web/requests/viewer.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { visibleCampaigns } from "../../collect/campaigns/listed.ts";
 import { visibleCrawls } from "../../collect/crawls/permissions.ts";
+import { runningSites } from "../../collect/sites/care/running.ts";
 import { trustedPeers } from "../../curate/collection-settings/trusted-peers.ts";
 import type { OnAnyMember, Routes } from "../../member-routes.ts";
 import { otherProblems } from "../decisions/decision-list.ts";
@@ -56,7 +57,7 @@ export const managePageRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, o
 
 async function readActivity(request: FastifyRequest, { callerOf, crawls, campaigns, siteRuns }: FeatureNeeds) {
   const caller = callerOf(request);
-  const sites = siteRuns.active().filter((site) => !site.obstacle && hasRole(caller, "contributor", site.collection));
+  const sites = runningSites({ siteRuns }, caller);
   return { sites, crawls: await visibleCrawls(crawls, caller), campaigns: visibleCampaigns(campaigns, caller) };
 }
 

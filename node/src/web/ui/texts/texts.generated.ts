@@ -1703,6 +1703,8 @@ export interface Texts {
       readonly sessions: string;
       readonly running: (crawls: number) => string;
       readonly empty: string;
+      readonly sites: string;
+      readonly sitesRunning: (sites: number) => string;
       readonly started: string;
       readonly configured: string;
     };
@@ -3747,7 +3749,6 @@ export interface Texts {
       readonly happened: (sites: number) => string;
       readonly follows: string;
     };
-    readonly crawling: (sites: number) => string;
   };
   readonly siteAddress: {
     readonly title: string;
@@ -3786,6 +3787,8 @@ export interface Texts {
     readonly sites: string;
     readonly added: string;
     readonly gone: string;
+    readonly moved: string;
+    readonly blocked: string;
     readonly captures: string;
     readonly bytes: string;
     readonly site: string;

@@ -56,11 +56,13 @@ const lossName = (loss: Loss, language: Language): string => TEXTS[language][los
 function lostSites({ sites }: SiteReport, loss: Loss, language: Language): Html | undefined {
   const t = TEXTS[language];
   const { states } = SITE_CARE_TEXTS[language];
-  const rows = sites.filter((site) => lossOf(site) === loss).flatMap(({ goneSince, ...site }) =>
-    goneSince
-      ? html`<tr>${nameCell(site, language)}<td>${states[site.state]}</td><td>${dayText(goneSince, language)}</td></tr>`
-      : [],
-  );
+  const rows = sites
+    .filter((site) => lossOf(site) === loss)
+    .flatMap(({ goneSince, ...site }) =>
+      goneSince
+        ? html`<tr>${nameCell(site, language)}<td>${states[site.state]}</td><td>${dayText(goneSince, language)}</td></tr>`
+        : [],
+    );
   const name = lossName(loss, language);
   return rows.length === 0 ? undefined : html`<h2>${name}</h2>${table(name, [t.site, t.state, t.since], rows)}`;
 }
