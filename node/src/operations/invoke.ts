@@ -6,6 +6,7 @@ import { type AccessPolicy, requireRole, requireRoleInAnyCollection } from "../a
 import { authorOf, type Caller, hasRole } from "../archive/caller.ts";
 import type { AuditLogService } from "../archive/edits/audit-log.ts";
 import { patternAdvice } from "../contract/schemas/pattern-advice.ts";
+import { schemaErrors } from "../contract/schemas/schema-errors.ts";
 import type { RemovedCopies } from "../model/collections/effects.ts";
 import { anySignal } from "../platform/lifecycle/any-signal.ts";
 import { FenceError, type WriteFence } from "../platform/lifecycle/write-fence.ts";
@@ -233,7 +234,7 @@ function checkCollection(
 }
 
 export function invalidInput(schema: TObject, input: unknown): OperationError {
-  const errors = [...Value.Errors(schema, input)];
+  const errors = schemaErrors(schema, input);
   const [first] = errors;
   const path = first?.instancePath ?? "";
   const invalid = (field: string, problem: string) => new OperationError("BAD_PARAMETERS", { field, problem });

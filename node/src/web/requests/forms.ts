@@ -3,6 +3,7 @@ import type { FastifyInstance, FastifyRequest } from "fastify";
 import type { Logins } from "../login/logins.ts";
 import { isFromOwnPage } from "../login/session-cookie.ts";
 import { HttpProblem } from "../responses/problem.ts";
+import { checkFormFields } from "./body-parts.ts";
 
 /** Name of the hidden field that holds the token of the session. */
 export const FORM_TOKEN_FIELD = "form";
@@ -10,15 +11,18 @@ export const FORM_TOKEN_FIELD = "form";
 /** Applies to routes that are registered later in the same scope, and checks those whose `config` has `form`. */
 export function addForms(app: FastifyInstance, logins: Pick<Logins, "sessionOf">): void {
   app.removeAllContentTypeParsers();
-  app.addContentTypeParser("application/x-www-form-urlencoded", { parseAs: "string" }, (_request, body, done) =>
-    done(null, Object.fromEntries(new URLSearchParams(String(body)))),
-  );
+  app.addContentTypeParser("application/x-www-form-urlencoded", { parseAs: "string" }, parseForm);
   app.addHook("preValidation", async (request) => {
     const { form } = request.routeOptions.config;
     if (form === undefined || request.method !== "POST") return;
     checkFormOrigin(request);
     if (form === "checked") checkToken(request, logins);
   });
+}
+
+async function parseForm(_request: FastifyRequest, body: string): Promise<object> {
+  checkFormFields(body, "&");
+  return Object.fromEntries(new URLSearchParams(body));
 }
 
 /** @throws {HttpProblem} `cross-site` */

@@ -4,6 +4,7 @@
  */
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import { HttpProblem } from "../responses/problem.ts";
+import { checkJsonValues } from "./body-parts.ts";
 import { isSigned } from "./signed-requests.ts";
 
 const MAX_DEPTH = 16;
@@ -34,6 +35,7 @@ export function admitBeforeParsing(app: FastifyInstance, admit: (request: Fastif
 function parserOf(app: FastifyInstance) {
   const parse = app.getDefaultJsonParser("error", "error");
   return async (request: FastifyRequest, text: string): Promise<unknown> => {
+    checkJsonValues(text);
     const parsed = await new Promise((resolve, reject) => {
       void parse(request, text, (error, value) => (error === null ? resolve(value) : reject(error)));
     });

@@ -47,7 +47,7 @@ test.each([
   const page = siteReportPage(report, "en");
   expect(page.match(/(?<=<h2>)Sites [^<]*/g)).toEqual([heading]);
   expect(page).toContain(`<dt>Sites gone</dt><dd>${Number(loss === "disappeared")}</dd>`);
-  const csv = await text(siteReportCsv(report, ""));
+  const csv = (await text(siteReportCsv(report, ""))).replaceAll('"', "");
   expect(csv.match(/sites_\w+(?=,+1)/g)).toEqual(["sites_gone", `sites_${loss}`]);
   expect(csv).toContain(`2026-12-31,${state},,${loss}`);
 });
