@@ -22,7 +22,16 @@ export function addForms(app: FastifyInstance, logins: Pick<Logins, "sessionOf">
 
 async function parseForm(_request: FastifyRequest, body: string): Promise<object> {
   checkFormFields(body, "&");
-  return Object.fromEntries(new URLSearchParams(body));
+  return Object.fromEntries(new URLSearchParams(withSpaces(body)));
+}
+
+/** `URLSearchParams` keeps about 60 bytes for each `+` that it replaces itself. */
+function withSpaces(body: string): string {
+  if (!body.includes("+")) return body;
+  const [plus, space] = [0x2b, 0x20];
+  const bytes = Buffer.from(body);
+  for (let at = 0; at < bytes.length; at += 1) if (bytes[at] === plus) bytes[at] = space;
+  return bytes.toString();
 }
 
 /** @throws {HttpProblem} `cross-site` */

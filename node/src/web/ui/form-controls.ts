@@ -26,7 +26,7 @@ const VERBATIM = html`autocapitalize="none" spellcheck="false"`;
 export function textField({ value, isMultiline = false, rows = 3, ...field }: TextField): Html {
   return labelled(field, (attributes) =>
     isMultiline
-      ? html`<textarea ${attributes} rows="${rows}" ${VERBATIM}>${value}</textarea>`
+      ? html`<textarea ${attributes} rows="${rows}" ${VERBATIM}>${refilled(String(value ?? ""))}</textarea>`
       : html`<input ${attributes} value="${value}" ${VERBATIM}>`,
   );
 }
@@ -95,4 +95,13 @@ function describedBy(id: string, hint: Part): Html | undefined {
 
 function hintText(id: string, hint: Part): Html | undefined {
   return hint === undefined ? undefined : html`<p class="hint" id="${id}-hint">${hint}</p>`;
+}
+
+const MAX_ESCAPED = 500_000;
+
+/** What a text area shows of a text that was sent. It stays empty if escaping the text would take too much memory. */
+export function refilled(text: string): string {
+  const escaped = /[&<>"']/g;
+  for (let count = 0; escaped.test(text); count += 1) if (count === MAX_ESCAPED) return "";
+  return text;
 }

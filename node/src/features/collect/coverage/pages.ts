@@ -2,7 +2,7 @@
 
 import { catalog } from "../../../web/ui/catalog.ts";
 import { errorNotice, formTokenField } from "../../../web/ui/elements.ts";
-import { checkbox } from "../../../web/ui/form-controls.ts";
+import { checkbox, refilled } from "../../../web/ui/form-controls.ts";
 import { Html, html, type Part } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
@@ -60,7 +60,7 @@ export function listPage(form: ListForm, language: Language): string {
   const main = html`<h1>${title}</h1><p>${t.introduction}</p>${errorNotice(refusalText(refusal, language))}
 <form class="fields" method="post" action="${COVERAGE_PATHS.form}" enctype="multipart/form-data">${formTokenField(formToken)}
 <label for="sites">${t.sites}</label>
-<textarea id="sites" name="sites" rows="10" spellcheck="false" autocapitalize="off" aria-describedby="sites-hint" placeholder="example.org&#10;example.com/blog">${sites}</textarea>
+<textarea id="sites" name="sites" rows="10" spellcheck="false" autocapitalize="off" aria-describedby="sites-hint" placeholder="example.org&#10;example.com/blog">${refilled(sites)}</textarea>
 <p class="hint" id="sites-hint">${t.sitesHint}</p>
 <label for="file">${t.file}</label><input type="file" id="file" name="file" aria-describedby="file-hint">
 <p class="hint" id="file-hint">${t.fileHint(LIST_LIMITS.sites)}</p>
