@@ -403,7 +403,7 @@ test("the list of crawls shows and counts the sites that are being crawled, only
     { collection: "books", address: "full.example", pages: 0, obstacle: { kind: "quota", subject: "books" } },
     { collection: "secret", address: "hidden.example", pages: 1, obstacle: undefined },
   ]);
-  pages.person.grants = grantsOf("contributor", ["books"]);
+  pages.person.grants = grantsOf("contributor", "books");
   const text = (await pages.app.inject("/crawls")).body.replace(/<[^>]*>/g, "");
   expect(text).toMatch(/1 site is being crawled.*choir.example · 7 pages.*full.example · Waiting/s);
   expect(text).not.toMatch(/No crawl|hidden.example/);

@@ -23,6 +23,6 @@ const LIMITS: Readonly<Record<string, CellLimit>> = {
 export function lengthProblem(field: string, text: string): string | undefined {
   const { chars = MAX_CELL_CHARS, list } = LIMITS[field] ?? {};
   if (text.length > chars) return `the text is too long (${text.length.toLocaleString("en")} characters)`;
-  const isOverfull = list !== undefined && text.matchAll(list.item).drop(list.most).next().done !== true;
+  const isOverfull = list !== undefined && (text.match(list.item)?.length ?? 0) > list.most;
   return isOverfull ? `use at most ${list.most} items` : undefined;
 }
