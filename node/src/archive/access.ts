@@ -11,6 +11,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { areAsStrict, hidesCaptures } from "../contract/collections/collection-rules.ts";
+import { isCompanionName } from "../contract/collections/companion-name.ts";
 import { ALL_ARCHIVES, isViewOfArchives, PEER_ARCHIVES, WAYBACK } from "../contract/collections/replay-path.ts";
 import { type PresentId, sameId } from "../contract/identity/present-id.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
@@ -20,7 +21,6 @@ import { type Caller, type ClientAddress, grantsOf, hasRole, hasRoleInAnyCollect
 import { AccessError } from "./errors.ts";
 import { storedName } from "./history/stored-names.ts";
 import { type Audience, localView, type View } from "./services/view.ts";
-import { isCompanionName } from "./trials/companion-name.ts";
 
 interface KnownCollections {
   readonly list: readonly CollectionConfig[];

@@ -2,10 +2,12 @@
  * Creates the primary in stages, each of which adds its parts to those before it, and lists the phases in which the parts
  * start. A read replica is created in `replica.ts`.
  */
+
 import { CollectionUpkeep } from "../archive/collections/collection-upkeep.ts";
 import { Absence } from "../archive/replica/absence.ts";
 import { createMemberRepair } from "../archive/replica/repair-from-member.ts";
 import { TrashExpiry } from "../archive/trash-and-expiry/trash-expiry.ts";
+import { TrialUpkeep } from "../archive/trials/trial-upkeep.ts";
 import { createRestore } from "../buckets/backup/backups.ts";
 import { createMissingFileCheck } from "../buckets/backup/missing-files.ts";
 import { recoveryJournal } from "../buckets/offload/readers/bucket-journal.ts";
@@ -161,6 +163,12 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     new CollectionUpkeep({
       services,
       withdraw: sync.keeping.withdraw,
+      report: state.reporter("collection-change-failed"),
+    }),
+    new TrialUpkeep({
+      fence: state.fence,
+      services,
+      changes: node.changes,
       report: state.reporter("collection-change-failed"),
     }),
     new TrashExpiry({

@@ -18,6 +18,7 @@ import {
   CollectionDescriptionSchema,
   NO_DESCRIPTION,
 } from "../../contract/collections/collection-settings.ts";
+import { isCompanionName } from "../../contract/collections/companion-name.ts";
 import { type Custody, custodyOf } from "../../contract/collections/custody.ts";
 import { canonicalJson } from "../../contract/cryptography/canonical-json.ts";
 import { literalId } from "../../contract/identity/present-id.ts";
@@ -45,7 +46,6 @@ import { CollectionHandovers } from "../lifecycle/stored-handovers.ts";
 import type { MirrorState } from "../lifecycle/stored-mirror.ts";
 import type { Settings } from "../settings/settings.ts";
 import { editOf } from "../settings/user-entries.ts";
-import { isCompanionName } from "../trials/companion-name.ts";
 import type { Hiding } from "../withdrawals/hidden-captures.ts";
 import { CollectionImages } from "./collection-images.ts";
 import { CollectionOverrides } from "./collection-overrides.ts";

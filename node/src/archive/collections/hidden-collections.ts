@@ -5,9 +5,9 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { CLOSED_RULES, type CollectionRules, stricterRules } from "../../contract/collections/collection-rules.ts";
+import { isCompanionName } from "../../contract/collections/companion-name.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { isShelf } from "../history/listed-names.ts";
-import { isCompanionName } from "../trials/companion-name.ts";
 
 interface HiddenParts {
   /** With those in the trash. */

@@ -83,6 +83,7 @@ export class ErasurePass {
     for (const name of new Set(active.map(({ collection }) => collection)))
       unread.set(name, await this.#parts.services.pageFiles.unread.readSome(name, signal));
     await this.#search(active, signal);
+    const ofTrials = await this.#rewriteTrials(signal);
     // The copies without the erased pages are made for all files before any original is taken down, so that one backup can
     // contain all of the copies.
     const refused = await this.#eachOwn((...file) => this.#copy(...file, signal), signal);
@@ -91,6 +92,7 @@ export class ErasurePass {
       async (file, erasures) => refused.get(fileKey(file)) ?? this.#takeDown(file, erasures, signal),
       signal,
     );
+    for (const [key, obstacles] of ofTrials) waiting.set(key, obstacles);
     const findings = await this.#settle(signal);
     await this.#addFiles(findings, waiting, signal);
     for (const one of active) {
@@ -189,6 +191,22 @@ export class ErasurePass {
     return results;
   }
 
+  /** Trials have no holders, so their files are replaced in one step. @returns the failures, by `fileKey` */
+  async #rewriteTrials(signal: AbortSignal): Promise<Findings> {
+    const { trials } = this.#parts.services;
+    const failures: Findings = new Map();
+    for (const [id, files] of Map.groupBy(this.#found.values(), ({ collection }) => collection)) {
+      const parent = trials.get(id)?.collection;
+      const own = files.filter(({ pages }) => pages.some(({ collection }) => collection === parent));
+      if (parent === undefined || own.length === 0) continue;
+      await trials.erasePages(id, signal).catch((err: unknown) => {
+        for (const file of own)
+          failures.set(fileKey(file), [this.#failed({ ...file, collection: parent }, err, signal)]);
+      });
+    }
+    return failures;
+  }
+
   #failed({ collection, hash }: Omit<Found, "pages">, err: unknown, signal: AbortSignal): ErasureObstacle {
     signal.throwIfAborted();
     this.#parts.logger.warn({ err, collection, hash }, "could not erase a page from a file; will retry");
@@ -263,8 +281,13 @@ export class ErasurePass {
       const remaining = pages.filter((one) => state.hasBytes || (state.isShown && one.collection === collection));
       if (remaining.length === 0) this.#found.delete(key);
       for (const erasure of remaining) {
-        const kind = this.#placeOf(state, erasure, unconfirmed);
-        note(findings, erasureKey(erasure), kind ? [{ kind, collection, hash, subject }] : (waiting.get(key) ?? []));
+        const home = this.#parts.services.trials.parentOf(collection);
+        const kind = this.#placeOf({ ...state, collection: home }, erasure, unconfirmed);
+        note(
+          findings,
+          erasureKey(erasure),
+          kind ? [{ kind, collection: home, hash, subject }] : (waiting.get(key) ?? []),
+        );
       }
     }
   }

@@ -41,6 +41,7 @@ export interface StepParts {
     | "edits"
     | "withdrawals"
     | "collectionList"
+    | "trials"
   >;
   readonly intake: Pick<IntakeService, "take">;
   readonly withdraw: WithdrawalService["withdraw"];

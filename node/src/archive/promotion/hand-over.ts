@@ -6,8 +6,10 @@ import { json } from "node:stream/consumers";
 import {
   RETURNED_EDITS_PATH,
   RETURNED_TRASH_PATH,
+  RETURNED_TRIALS_PATH,
   RETURNED_WITHDRAWALS_PATH,
 } from "../../contract/admin/primary-assignment.ts";
+import { isCompanionName } from "../../contract/collections/companion-name.ts";
 import {
   type CrawlFolder,
   MEMBER_PATHS,
@@ -125,7 +127,8 @@ export async function handOver(parts: HandOverParts, start: number, signal: Abor
   const pieces = await piecesAtPrimary(parts, everAdded, start, signal);
   for (const removal of removalsFor(theirs, outcomesOfPieces(everAdded, { outcomes, pieces })))
     await sendWithdrawal(parts, removal, signal);
-  const skipped = await sendFiles(parts, files, { theirs, outcomes, edits, pieces }, signal);
+  const isDiscarded = discardedTrialFiles(outcomes);
+  const skipped = await sendFiles(parts, files, { theirs, outcomes, edits, pieces, isDiscarded }, signal);
   // Last, when the primary has the longer files.
   for (const removal of removals.filter(({ state }) => state === "replaced"))
     await sendWithdrawal(parts, removal, signal);
@@ -253,6 +256,7 @@ async function withdrawalAtPrimary(
 interface Merged {
   readonly theirs: JournalHistory;
   readonly outcomes: Outcomes;
+  readonly isDiscarded: (file: FileName) => boolean;
   /** Those that this member has sent. */
   readonly edits: readonly Edit[];
   /** Of the files of crawls, at the primary. */
@@ -285,13 +289,21 @@ async function sendFiles(
   );
 }
 
+/** If this member has kept a trial that the primary has discarded, its files stay in the primary's trash. */
+function discardedTrialFiles(outcomes: Outcomes): (file: FileName) => boolean {
+  const decisions = Array.from(outcomes.values(), ({ decision }) => decision);
+  const hashes = new Set(decisions.filter(({ collection }) => isCompanionName(collection)).map(({ hash }) => hash));
+  return ({ collection, hash }) => !isCompanionName(collection) && hashes.has(hash);
+}
+
 /** @returns the status; `undefined` if the file is withdrawn or lost */
 async function sendFile(
   parts: HandOverParts,
   file: Added,
-  { theirs, outcomes, pieces }: Merged,
+  { theirs, outcomes, pieces, isDiscarded }: Merged,
   signal: AbortSignal,
 ): Promise<number | undefined> {
+  if (isDiscarded(file)) return undefined;
   const outcome = outcomes.get(subjectKey(file));
   if (outcome !== undefined) {
     const hasExpired =
@@ -307,7 +319,7 @@ async function sendFile(
   if (start > 0 && start === file.size) return 200;
   // 403: the collection is a mirror, which copies the file from its other holders.
   const accepted = [200, 201, 403, 404, 409];
-  return postFile(parts, file, { path: filesPath(file), accepted, start, ...again }, signal);
+  return postFile(parts, file, { path: uploadPath(file), accepted, start, ...again }, signal);
 }
 
 /** @returns the position from which the primary lacks the file. Only that of a crawl can be there in part. */
@@ -359,6 +371,10 @@ async function postFile(
 
 function filesPath({ collection }: FileName): string {
   return `/api/v1/collections/${encodeURIComponent(collection)}/warcs`;
+}
+
+function uploadPath(file: FileName): string {
+  return isCompanionName(file.collection) ? `${RETURNED_TRIALS_PATH}/${file.collection}` : filesPath(file);
 }
 
 function withdrawalPath({ collection, hash }: FileName): string {

@@ -1,4 +1,5 @@
 /** Lists the files and collections in the trash, and restores or erases them. Only the primary changes it. */
+
 import type { CatalogBlob } from "../catalog/blob-row.ts";
 import type { CollectionList } from "../collections/collection-list.ts";
 import type { ChangeDetails } from "../edits/audit-log.ts";
@@ -6,6 +7,7 @@ import type { FileHistory } from "../history/file-history.ts";
 import type { FileName } from "../history/file-state.ts";
 import { reviewEdit, TRASH_REVIEW } from "../history/review-mark.ts";
 import { trashExpiryMs } from "../lifecycle/describe-collection.ts";
+import type { Trials } from "../trials/trials.ts";
 import type { WithdrawnPages } from "../withdrawals/withdrawn-pages.ts";
 import { type DeletedCollection, type MissedParts, missedFiles, missedPages } from "./missed-withdrawals.ts";
 
@@ -14,6 +16,8 @@ export interface TrashItem {
   /** Absent for a whole collection. */
   readonly hash?: string | undefined;
   readonly filename?: string | undefined;
+  /** The id of the trial to which the file belongs. The collection never had it. */
+  readonly trial?: string | undefined;
   readonly files: number;
   readonly bytes: number;
   /** RFC 3339. */
@@ -24,6 +28,7 @@ export interface TrashItem {
 
 type TrashParts = MissedParts & {
   readonly history: FileHistory;
+  readonly trials: Pick<Trials, "parentOf">;
   readonly collectionList: Pick<CollectionList, "trashed" | "restore" | "eraseFromTrash">;
   readonly withdrawnPages: Pick<WithdrawnPages, "withdraw">;
   /** Runs a change if the volume and the index can be written. */
@@ -63,8 +68,11 @@ export class Trash {
     const hasMarks = (await edits.list({ kind: TRASH_REVIEW, limit: 1 }, signal)).length > 0;
     for await (const { collection, hash, filename, size, receivedAt, isBack } of this.#files(signal)) {
       if (isBack) continue;
-      const item = { collection, hash, filename, files: 1, bytes: size, deletedAt: receivedAt };
-      items.push(hasMarks && (await this.#parts.history.isUnreviewed(item)) ? { ...item, isUnreviewed: true } : item);
+      const parent = this.#parts.trials.parentOf(collection);
+      const place = { collection: parent, ...(parent !== collection && { trial: collection }) };
+      const item = { ...place, hash, filename, files: 1, bytes: size, deletedAt: receivedAt };
+      const isUnreviewed = hasMarks && (await this.#parts.history.isUnreviewed({ collection, hash }));
+      items.push(isUnreviewed ? { ...item, isUnreviewed } : item);
     }
     return items;
   }
@@ -74,7 +82,7 @@ export class Trash {
     const files: CatalogBlob[] = [];
     for (const { key, collection = "" } of await this.#parts.edits.list({ kind: TRASH_REVIEW, limit: PAGE }, signal)) {
       const file = await this.file({ collection, hash: key.slice(collection.length + 1) });
-      if (file !== undefined) files.push(file);
+      if (file !== undefined) files.push({ ...file, collection: this.#parts.trials.parentOf(collection) });
     }
     return files;
   }
@@ -142,10 +150,14 @@ export class Trash {
   }
 
   /** @returns false if it was restored or erased since it was listed */
-  async expire({ collection, hash, deletedAt }: TrashItem): Promise<boolean> {
+  async expire({ collection, hash, trial, deletedAt }: TrashItem): Promise<boolean> {
     const { collectionList, history } = this.#parts;
     if (hash === undefined) return collectionList.eraseFromTrash(collection, "", deletedAt);
-    return history.discard({ collection, hash }, "trash", ({ receivedAt }) => receivedAt === deletedAt);
+    return history.discard(
+      { collection: trial ?? collection, hash },
+      "trash",
+      ({ receivedAt }) => receivedAt === deletedAt,
+    );
   }
 
   /** Drops the entries of files that their collection has again: after an upload, or an interrupted move. */

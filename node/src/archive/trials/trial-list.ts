@@ -4,10 +4,10 @@
  */
 import { randomBytes } from "node:crypto";
 import Type, { type Static } from "typebox";
+import { companionName, isCompanionName } from "../../contract/collections/companion-name.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import type { CachedEdits, Edit, EditService } from "../edits/edits.ts";
-import { companionName, isCompanionName } from "./companion-name.ts";
 
 const TRIAL = "trial";
 const TRIAL_DAYS = 60;

@@ -135,34 +135,34 @@ export class Trials {
   async erasePages(id: string, signal: AbortSignal): Promise<void> {
     using _turn = await this.#turns.acquire(id, signal);
     const trial = this.get(id);
-    if (trial?.state === "waiting") await this.#parts.files.erasePages(trial, signal);
+    if (trial?.state === "waiting" || trial?.state === "keeping") await this.#parts.files.erasePages(trial, signal);
   }
 
   /**
    * Does what is due for a trial: the rest of a decision, its expiry, or what follows from the fate of its parent.
    *
-   * @returns the trial if the archive has discarded it just now
+   * @returns whether that has discarded it
    */
-  async settle(id: string, signal: AbortSignal): Promise<Trial | undefined> {
+  async settle(id: string, signal: AbortSignal): Promise<boolean> {
     const { list, files, collectionList } = this.#parts;
     using _turn = await this.#turns.acquire(id, signal);
     const stored = this.get(id);
-    if (stored === undefined) return undefined;
+    if (stored === undefined) return false;
     if (collectionList.isErased(stored.collection)) {
       await files.erase(id, signal);
       await list.remove(stored);
-      return undefined;
+      return false;
     }
     let trial = await this.#withReturnedDiscard(stored);
     if (trial.state === "keeping" && this.#takesFiles(trial.collection))
       trial = await this.#finishKeeping(trial, signal);
     const isUndecided = trial.state === "waiting" || trial.state === "keeping";
     const isOver = Date.now() >= trialExpiryMs(trial) || collectionList.stateOf(trial.collection).role === "holder";
-    if (isUndecided && !isOver) return undefined;
+    if (isUndecided && !isOver) return false;
     if (isUndecided) trial = await this.#enter(trial, "discarded", "");
     await files.trash(trial);
     if (Date.now() >= trashExpiryMs(trial.since) && !(await files.hasTrash(id, signal))) await list.remove(trial);
-    return isUndecided ? trial : undefined;
+    return isUndecided;
   }
 
   async #finishKeeping(trial: Trial, signal: AbortSignal): Promise<Trial> {

@@ -7,6 +7,7 @@
  */
 
 import { hidesCaptures, isRestricted } from "../../contract/collections/collection-rules.ts";
+import { isCompanionName } from "../../contract/collections/companion-name.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { CaptureOfPeer, HoldingQueries } from "../archive.ts";
 import type { PageCapture } from "../captures/attached-records.ts";
@@ -17,7 +18,6 @@ import { ruleSetOf } from "../catalog/rule-set.ts";
 import type { FileHistory } from "../history/file-history.ts";
 import { collectionOf } from "../history/listed-names.ts";
 import type { Audience } from "../services/view.ts";
-import { isCompanionName } from "../trials/companion-name.ts";
 import type { Hiding } from "./hidden-captures.ts";
 
 export interface CheckedCapture extends CaptureOfPeer {

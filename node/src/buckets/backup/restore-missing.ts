@@ -170,8 +170,9 @@ async function prepare(
   const required = await requiredRules(reader, selected, made, doubt !== undefined);
   const refusals = new Map<string, string | undefined>();
   for (const name of new Set(missing.map((entry) => entry.collection))) {
-    const mismatch = mismatched.has(name) ? mismatchMessage(name) : undefined;
-    refusals.set(name, mismatch ?? (await prepareCollection(parts, name, required, [...edits, ...later.edits])));
+    const ruling = parts.services.trials.parentOf(name);
+    const mismatch = mismatched.has(ruling) ? mismatchMessage(ruling) : undefined;
+    refusals.set(name, mismatch ?? (await prepareCollection(parts, ruling, required, [...edits, ...later.edits])));
   }
   return {
     missing,

@@ -31,6 +31,7 @@ export interface RestoreTarget {
     | "edits"
     | "settings"
     | "collectionList"
+    | "trials"
     | "collections"
     | "withdrawals"
     | "mirrorStates"

@@ -61,3 +61,5 @@ export const RETURNED_WITHDRAWALS_PATH = "/api/v1/members/withdrawals";
 
 /** Takes the files of a former primary that have grown from one which was taken down, into the trash of a collection. */
 export const RETURNED_TRASH_PATH = "/api/v1/members/trash";
+/** Where it sends the files of trials. */
+export const RETURNED_TRIALS_PATH = "/api/v1/members/trials";

@@ -13,6 +13,7 @@ import {
   stricterRules,
   trashedIn,
 } from "../collections/collection-rules.ts";
+import { isCompanionName } from "../collections/companion-name.ts";
 import { type Custody, CustodySchema, custodyOf, narrowerCustody, readableCustody } from "../collections/custody.ts";
 import { exclusionProblem } from "../collections/exclusions.ts";
 import type { Placement } from "../collections/placement.ts";
@@ -226,7 +227,8 @@ function withCustodyOf(valid: CollectionConfig | undefined, written: Members): C
 
 const isUsable = (exclusion: string): boolean => exclusionProblem(exclusion) === undefined;
 
-const isReserved = (name: string): boolean => (RESERVED_COLLECTION_NAMES as readonly string[]).includes(name);
+const isReserved = (name: string): boolean =>
+  isCompanionName(name) || (RESERVED_COLLECTION_NAMES as readonly string[]).includes(name);
 
 /**
  * Adds the restrictions of an invalid entry to the last valid one. The collection is private if it has never been

@@ -46,6 +46,7 @@ import { type ProgressRoutesOptions, progressRoutes } from "../../features/opera
 import { type ReplicaReads, readRoutes } from "../../features/operate/replicas/reads-api.ts";
 import { returnedEditRoutes } from "../../features/operate/replicas/returned-edits-api.ts";
 import { returnedTrashRoutes } from "../../features/operate/replicas/returned-trash-api.ts";
+import { returnedTrialRoutes } from "../../features/operate/replicas/returned-trial-api.ts";
 import { returnedWithdrawalRoutes } from "../../features/operate/replicas/returned-withdrawals-api.ts";
 import { secretRoutes } from "../../features/operate/replicas/secrets-api.ts";
 import { type SnapshotRoutesOptions, snapshotRoutes } from "../../features/operate/replicas/snapshots-api.ts";
@@ -277,6 +278,7 @@ async function replicaRoutes(app: FastifyInstance, options: PublicAppOptions): P
   await app.register(commandRoutes, { handleCommand: primaryOnly?.handleCommand, isMemberProof });
   if (options.secrets !== undefined) await app.register(secretRoutes, { secrets: options.secrets, isMemberProof });
   await app.register(returnedTrashRoutes, { services, body: options.body, isMemberProof });
+  await app.register(returnedTrialRoutes, { services, body: options.body, isMemberProof });
   await app.register(returnedEditRoutes, { edits: services.edits, onEdits: returning?.onEdits });
   await app.register(returnedWithdrawalRoutes, {
     withdrawals: services.withdrawals,

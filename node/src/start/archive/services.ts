@@ -134,7 +134,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
   const write = <T>(change: () => Promise<T>): Promise<T> => guardWrite(engines, change);
   const history = new FileHistory({ ...engines, write });
   const withHistory = { ...engines, history, beginsWith };
-  const trash = new Trash({ ...withHistory, write });
+  const trash = new Trash({ ...withHistory, trials: engines.trialList, write });
   const erasureStore = new ErasureStore(engines.edits);
   const others = otherCollections({
     captures: index,

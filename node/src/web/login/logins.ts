@@ -3,7 +3,7 @@
  * because its key is derived from secrets that all of them have. Changing the access token ends all sessions.
  */
 import { createHash, createHmac, hkdfSync, randomBytes, timingSafeEqual } from "node:crypto";
-import { type Grants, hasRole, type TokenCaller } from "../../archive/caller.ts";
+import { type Grants, hasRole, type Role, type TokenCaller } from "../../archive/caller.ts";
 import type { EditService } from "../../archive/edits/edits.ts";
 import { seal, unseal } from "../../contract/cryptography/sealed-text.ts";
 import type { RoleRule } from "../../contract/settings/roles.ts";
@@ -128,9 +128,14 @@ export class Logins {
   }
 
   /** For read access to a collection, which ends with the session or with its role there. */
-  loginOf(connection: Connection, collection: string): Login | undefined {
+  loginOf(connection: Connection, collection: string, role?: Role): Login | undefined {
     const session = this.#storedSession(connection);
-    return session && { ...loginOf(session), account: session.groupIds && { groupIds: session.groupIds, collection } };
+    return (
+      session && {
+        ...loginOf(session),
+        account: session.groupIds && { groupIds: session.groupIds, collection, ...(role && { role }) },
+      }
+    );
   }
 
   #storedSession(connection: Connection): StoredSession | undefined {
@@ -160,7 +165,7 @@ export class Logins {
     if (endsAtMs <= this.#parts.now()) return false;
     if (account !== undefined) {
       const grants = this.#grantsOf(account.groupIds) ?? {};
-      if (!hasRole({ kind: "token", grants }, "reader", account.collection)) return false;
+      if (!hasRole({ kind: "token", grants }, account.role ?? "reader", account.collection)) return false;
     }
     if (tokenId !== undefined && this.tokens.valid(tokenId) === undefined) return false;
     return !this.ended.has({ id, name, identity, beganAtMs: endsAtMs - SESSION_MS });

@@ -1,5 +1,5 @@
 /** The user who logs in, and the state of a login that continues at another site. */
-import type { Grants } from "../../archive/caller.ts";
+import type { Grants, Role } from "../../archive/caller.ts";
 
 export interface Person {
   /** As entered at the login, or as reported by the OpenID provider. */
@@ -20,8 +20,10 @@ export interface Person {
 export interface Login extends Pick<Person, "name" | "identity" | "tokenId"> {
   readonly id: string;
   readonly endsAtMs: number;
-  /** For an account: it must keep a role in the collection. */
-  readonly account?: { readonly groupIds: readonly string[]; readonly collection: string } | undefined;
+  /** For an account: it must keep this role in the collection, by default that of a reader. */
+  readonly account?:
+    | { readonly groupIds: readonly string[]; readonly collection: string; readonly role?: Role }
+    | undefined;
 }
 
 /** The state that is needed when the user returns from the provider. */

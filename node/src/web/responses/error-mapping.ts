@@ -6,6 +6,7 @@
 import { type AccessError, type EditError, SettingsError } from "../../archive/errors.ts";
 import type { IngestError } from "../../archive/ingest/errors.ts";
 import type { StorageError } from "../../archive/storage/errors.ts";
+import type { TrialError } from "../../archive/trials/errors.ts";
 import type { WarcError } from "../../archive/warc/errors.ts";
 import type { CrawlError } from "../../collect/crawl/errors.ts";
 import { CodedError } from "../../contract/coded-error.ts";
@@ -50,6 +51,7 @@ interface Codes {
   readonly SignatureRefusal: SignatureRefusal["code"];
   readonly StorageError: StorageError["code"];
   readonly ThreadError: ThreadError["code"];
+  readonly TrialError: TrialError["code"];
   readonly WarcError: WarcError["code"];
 }
 
@@ -108,6 +110,12 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     SESSION_UNUSABLE: "operation-refused",
     SETTING_INVALID: "bad-request",
     SITE_BUSY: "operation-refused",
+  },
+  TrialError: {
+    UNKNOWN: "not-found",
+    DECIDED: "operation-refused",
+    NO_COLLECTION: "operation-refused",
+    INCOMPLETE: "operation-refused",
   },
   EditError: { TOO_LARGE: "payload-too-large" },
   SettingsError: { INVALID: "bad-request", OTHER_OWNER: "bad-request" },

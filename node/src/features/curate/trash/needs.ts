@@ -13,6 +13,7 @@ export const NEEDS = [
   "recovery",
   "tags",
   "trash",
+  "trials",
   "withdrawals",
   "withdrawnPages",
 ] as const;

@@ -18,7 +18,10 @@ import { deletionEffects, type EffectNeeds } from "../collection-settings/effect
 import { combined } from "../takedowns/content-effects.ts";
 import { erasureEffects } from "./deletions.ts";
 
-type Needs = Pick<Services, "trash" | "edits" | "collectionList" | "withdrawals" | "blobs" | "changes" | "recovery">;
+type Needs = Pick<
+  Services,
+  "trash" | "trials" | "edits" | "collectionList" | "withdrawals" | "blobs" | "changes" | "recovery"
+>;
 const operation = operationsWith<Needs, Needs & EffectNeeds & ReasonNeeds & Pick<Services, "access">>();
 
 const COLLECTION_PATH = "/api/v1/trash/:collection";
@@ -31,6 +34,7 @@ const TrashItemSchema = Type.Object({
   collection: CollectionName,
   hash: Type.Optional(Type.String({ description: "Of the file. Absent for a whole collection" })),
   filename: Type.Optional(Type.String()),
+  trial: Type.Optional(Type.String({ description: "The id of the discarded trial to which the file belongs" })),
   files: Type.Integer(),
   bytes: Type.Integer(),
   deletedAt: Type.String({ description: "RFC 3339" }),
@@ -47,12 +51,14 @@ const notInTrash = (what: "file" | "collection", name: string): OperationError =
 
 /** @returns `undefined` if it is erased already */
 async function erasableFile(
-  { trash, blobs, withdrawals, collectionList }: Needs,
+  { trash, trials, blobs, withdrawals, collectionList }: Needs,
   collection: string,
   hash: string,
   { caller, signal }: Call,
-): Promise<Pick<BlobInfo, "hash" | "filename"> | undefined> {
+): Promise<(Pick<BlobInfo, "hash" | "filename"> & { readonly trial?: string }) | undefined> {
   requireRole(caller, "administrator", collection);
+  const trial = await trials.withTrashed(collection, hash);
+  if (trial !== undefined) return { hash, filename: (await trash.file({ collection: trial.id, hash }))?.filename, trial: trial.id };
   const held = await blobs.blob(collection, hash, signal);
   if (held !== undefined && !collectionList.isTrashed(collection)) throw notInTrash("file", hash);
   const file = held ?? (await trash.file({ collection, hash }));
@@ -100,14 +106,22 @@ export const TRASH_OPERATIONS = {
   }),
   "trash-restore-file": operation({
     summary: "Return a file from the trash to its collection",
-    description: "It is indexed again. Within 30 days, mirrors show it again without consent.",
+    description:
+      "It is indexed again. Within 30 days, mirrors show it again without consent. A file of a discarded trial is not " +
+      "published: the whole trial waits for a decision again.",
     input: OfFile,
     output: Changed,
     role: "administrator",
     in: "collection",
     timeoutMs: 60 * 60_000,
-    run: async ({ trash, blobs, changes }, { collection, hash: typed }, { author, signal }) => {
+    run: async ({ trash, trials, blobs, changes }, { collection, hash: typed }, { author, signal }) => {
       const hash = typed.toLowerCase();
+      const trial = await trials.withTrashed(collection, hash);
+      if (trial !== undefined) {
+        await trials.restore(trial.id, author);
+        await changes.record(author, { action: "restore", collection, subject: `trial of ${trial.of.key}` });
+        return true;
+      }
       const isRestored = await trash.restoreFile({ collection, hash });
       const file = await blobs.blob(collection, hash, signal);
       if (file === undefined) throw notInTrash("file", hash);
@@ -116,6 +130,7 @@ export const TRASH_OPERATIONS = {
     },
     preview: async (needs, { collection, hash: typed }, { caller, signal }) => {
       const hash = typed.toLowerCase();
+      if ((await needs.trials.withTrashed(collection, hash)) !== undefined) return { canUndo: true };
       if ((await needs.blobs.blob(collection, hash, signal)) !== undefined) return { canUndo: true };
       if ((await needs.trash.file({ collection, hash })) === undefined) throw notInTrash("file", hash);
       const entry = needs.access.manageable(caller, collection);
@@ -142,8 +157,8 @@ export const TRASH_OPERATIONS = {
       if (file === undefined) return false;
       const { hash } = file;
       // This is the only way to take down a single file of a collection that is in the trash.
-      const isTakedown = needs.collectionList.isTrashed(collection);
-      const withdrawn = await withdrawals.withdraw(collection, hash, signal, {
+      const isTakedown = file.trial === undefined && needs.collectionList.isTrashed(collection);
+      const withdrawn = await withdrawals.withdraw(file.trial ?? collection, hash, signal, {
         cause: isTakedown ? "takedown" : "deleted",
         unlessRestored: !isTakedown,
         evenIfUnknown: true,
@@ -157,7 +172,7 @@ export const TRASH_OPERATIONS = {
     removes: (_needs, { collection, hash }) => [{ collection, files: [hash.toLowerCase()] }],
     preview: async (needs, { collection, hash }, call) => {
       const file = await erasableFile(needs, collection, hash.toLowerCase(), call);
-      return (file && (await erasureEffects(needs, collection, file.hash, call))) ?? { canUndo: false };
+      return (file && (await erasureEffects(needs, file.trial ?? collection, file.hash, call))) ?? { canUndo: false };
     },
     audit: "by-service",
     http: { route: `DELETE ${FILE_PATH}`, status: 204 },

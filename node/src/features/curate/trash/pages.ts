@@ -50,7 +50,10 @@ function entryOf(item: ListedItem, formToken: string, language: Language): Liste
   const erase = html`<a class="button minor danger" href="${erasePath}" aria-label="${t.erase}: ${name}">${t.erase}</a>`;
   return {
     title: name,
-    facts: [[factsOf(item, language), t.deleted(date(item.deletedAt)), kept]],
+    facts: [
+      [factsOf(item, language), t.deleted(date(item.deletedAt)), kept],
+      ...(item.trial === undefined ? [] : [[t.ofTrial]]),
+    ],
     actions: html`<form class="entry-actions" method="post" action="${TRASH_PATH}${REVIEW}">${itemFields(item, formToken)}${item.mayRestore ? restore : undefined}${item.mayErase ? erase : undefined}</form>`,
   };
 }

@@ -55,7 +55,10 @@ export const trashRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
     const effects = await (hash === undefined
       ? previewCall(options, request, "trash-restore-collection", { collection })
       : previewCall(options, request, "trash-restore-file", { collection, hash }));
-    const subject = hash && ((await options.trash.file({ collection, hash }))?.filename ?? `${hash.slice(0, 16)}…`);
+    const trial = hash === undefined ? undefined : await options.trials.withTrashed(collection, hash);
+    const file =
+      hash === undefined ? undefined : await options.trash.file({ collection: trial?.id ?? collection, hash });
+    const subject = hash && (file?.filename ?? `${hash.slice(0, 16)}…`);
     return sendReview(reply, { effects, question: "restore", subject: subject ?? collection, back: TRASH_PATH });
   });
 

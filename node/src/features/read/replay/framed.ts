@@ -175,10 +175,12 @@ function withCode(
   host: SiteHost | undefined,
   collection: string,
   request: FastifyRequest,
-  { callerOf, logins }: ConsoleRoutesOptions,
+  { access, callerOf, logins }: ConsoleRoutesOptions,
 ): SiteHost | undefined {
   if (host === undefined || request.headers.authorization !== undefined) return undefined;
-  const login = hasRole(callerOf(request), "reader", collection) ? logins.loginOf(request, collection) : undefined;
+  const parent = access.parentOfTrial(collection);
+  const [ruling, role] = parent === undefined ? [collection, "reader" as const] : [parent, "contributor" as const];
+  const login = hasRole(callerOf(request), role, ruling) ? logins.loginOf(request, ruling, role) : undefined;
   const code = logins.sites.newCode(host.label, login === undefined ? { readingRoom: true } : { login });
   return code === undefined ? undefined : { ...host, code };
 }

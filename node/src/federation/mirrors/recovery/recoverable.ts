@@ -36,7 +36,10 @@ export async function listRecoverable(
   const { services, store, returning, nameOf } = parts;
   const deleted = services.collectionList.deleted();
   const collections = [...deleted, ...services.collectionList.own().map(({ name }) => name)].sort();
-  const trash = Map.groupBy(await services.trash.list(signal), ({ collection }) => collection);
+  const trash = Map.groupBy(
+    (await services.trash.list(signal)).filter(({ trial }) => trial === undefined),
+    ({ collection }) => collection,
+  );
   const within = anySignal([signal, AbortSignal.timeout(SEARCH_MS)]);
   const { backedUp, ...problem } = await searchBackups(parts, { collections }, within);
   const found: Omit<Recoverable, "holders">[] = [];

@@ -3,7 +3,8 @@
  * collection with such a name. Earlier releases keep their files as those of an undeclared collection, and hide them. Pure.
  */
 
-const COMPANION = /^trial--[0-9a-f]{16}$/;
+export const COMPANION_PATTERN = "^trial--[0-9a-f]{16}$";
+const COMPANION = new RegExp(COMPANION_PATTERN);
 
 /** @param hex - 16 digits */
 export const companionName = (hex: string): string => `trial--${hex}`;
