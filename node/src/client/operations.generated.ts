@@ -479,7 +479,7 @@ export type Operations = {
   /** Erase a file that is in the trash, or in a collection that is. */
   "trash-erase-file": { input: { collection: string; hash: string }; result: boolean };
   /** The deleted files and collections that can be restored. */
-  "trash-list": { input: Record<string, never>; result: ReadonlyArray<{ collection: string; hash?: string; filename?: string; files: number; bytes: number; deletedAt: string; eraseAt?: string; isUnreviewed?: boolean }> };
+  "trash-list": { input: Record<string, never>; result: ReadonlyArray<{ collection: string; hash?: string; filename?: string; trial?: string; files: number; bytes: number; deletedAt: string; eraseAt?: string; isUnreviewed?: boolean }> };
   /** Restore a collection from the trash, with its rules, tags and settings. */
   "trash-restore-collection": { input: { collection: string }; result: boolean };
   /** Return a file from the trash to its collection. */

@@ -22,6 +22,8 @@ const SECRET = "zqxjkvw";
 const [waiting, discarded, disputed, stranded] = ["waiting", "discarded", "disputed", "stranded"].map((name) =>
   trialFile(SECRET + name),
 ) as [SampleFile, SampleFile, SampleFile, SampleFile];
+/** A holder has no text without the hash of its file, which stays in its journal. */
+const PLAIN = { inCompressedRows: false };
 const kept = trialFile("qvzjxkept");
 
 async function holdersOf(stack: AsyncDisposableStack, owner: SyncNode): Promise<readonly MirrorArchive[]> {
@@ -74,22 +76,21 @@ async function pathsShowing(at: SyncNode, file: SampleFile, ids: readonly string
 }
 
 async function expectUnseen(owner: SyncNode, holders: readonly MirrorArchive[], ids: readonly string[]): Promise<void> {
-  console.log("T start", process.cpuUsage().user/1e6);
   await world.pass("40s");
-  console.log("T paths", process.cpuUsage().user/1e6);
   const secrets = [waiting, discarded, disputed, stranded];
   for (const at of [owner, ...holders.slice(0, 1).map(({ place }) => place)]) {
     for (const file of secrets) expect(await pathsShowing(at, file, ids)).toEqual([]);
   }
-  console.log("T scan", process.cpuUsage().user/1e6);
   const volumes = holders.map(({ place }) => place.dataDir);
-  expect(filesWithWord(volumes, [SECRET, "trial--", ...secrets.map(({ sha256 }) => sha256)].join("|"))).toEqual([]);
+  expect(filesWithWord(volumes, [SECRET, "trial--", ...secrets.map(({ sha256 }) => sha256)].join("|"), PLAIN)).toEqual(
+    [],
+  );
 }
 
 async function expectSeen(owner: SyncNode, holders: readonly MirrorArchive[]): Promise<void> {
   for (const holder of holders) {
     await holder.until("the kept trial", () => holder.stores(kept));
-    expect(filesWithWord([holder.place.dataDir], kept.word)).not.toEqual([]);
+    expect(filesWithWord([holder.place.dataDir], kept.word, PLAIN)).not.toEqual([]);
   }
   expect(await pathsShowing(owner, kept, [])).toContain(`/${PARENT}/cdx?url=${kept.urls[0]}`);
 }

@@ -12,6 +12,7 @@ import { addFile, NEVER, openTrial, PARENT, trialFile, whileStopped } from "./tr
 const [first, second] = [trialFile("first"), trialFile("second")];
 const [page = "", otherPage = ""] = first.urls;
 const collection = PARENT;
+const OPEN = { name: PARENT, access: "Public", embargoSeconds: 0, exclude: [] } as const;
 
 async function archiveWithTrial(stack: AsyncDisposableStack) {
   const { owner } = await MirrorArchive.startAll(stack, "owner");
@@ -27,7 +28,7 @@ const codeOf = (refused: Promise<unknown>) => refused.catch((error: { readonly c
 test("only the contributors and administrators of the parent replay a trial, and only by its name", async () => {
   await using stack = new AsyncDisposableStack();
   const { owner, id } = await archiveWithTrial(stack);
-  await owner.place.ask("collection-set", { name: PARENT, access: "Private", fields: { networks: ["127.0.0.0/8"] } });
+  await owner.place.ask("collection-save", { ...OPEN, access: "Private", networks: ["127.0.0.0/8"] });
   const roles = [
     ["contributor", PARENT, true],
     ["administrator", PARENT, true],
@@ -81,7 +82,7 @@ test("the parent's exclusions and withdrawals apply to the trial, and after Keep
   const { owner, id } = await archiveWithTrial(stack);
   const shown = (name: string) => Promise.all([...first.urls, ...second.urls].map((url) => owner.shows(name, url)));
   await owner.place.ask("withdraw-page", { collection, address: page, reason: "court order" });
-  await owner.place.ask("collection-set", { name: PARENT, fields: { exclude: [second.urls[0] ?? ""] } });
+  await owner.place.ask("collection-save", { ...OPEN, exclude: [second.urls[0] ?? ""] });
   expect(await shown(id)).toEqual([false, true, false, true]);
   await keep(owner, id);
   expect([await shown(PARENT), await shown(id)]).toEqual([

@@ -16,27 +16,32 @@ const SQLITE_START = /^(?:SQLite format 3|7\x7f.[\x82\x83])/;
 
 /**
  * @param word - ASCII letters, found in any case. Choose one that a stemmer does not shorten, such as `zqxjkvw`.
+ * @param options - `inCompressedRows: false` leaves out the compressed values in SQLite's files, which take most of the time
  * @returns the paths of the files that have it, sorted
  * @throws {Error} if a folder does not exist
  */
-export function filesWithWord(folders: readonly string[], word: string): readonly string[] {
+export function filesWithWord(
+  folders: readonly string[],
+  word: string,
+  { inCompressedRows = true } = {},
+): readonly string[] {
   return folders
     .flatMap((folder) => readdirSync(folder, { recursive: true, withFileTypes: true }))
     .flatMap((entry) => (entry.isFile() ? join(entry.parentPath, entry.name) : []))
-    .filter((path) => hasWord(contentOf(path), word))
+    .filter((path) => hasWord(contentOf(path), word, 0, inCompressedRows))
     .sort();
 }
 
 /** The same for the bytes of one file or object. */
-export function hasWord(bytes: Buffer, word: string, depth = 0): boolean {
+export function hasWord(bytes: Buffer, word: string, depth = 0, inCompressedRows = true): boolean {
   const pattern = new RegExp(word, "i");
   const text = bytes.toString("latin1");
   if (pattern.test(text)) return true;
-  if (SQLITE_START.test(text) && isInFragments(bytes, pattern)) return true;
+  if (inCompressedRows && SQLITE_START.test(text) && isInFragments(bytes, pattern)) return true;
   if (depth === MAX_DEPTH) return false;
   return FORMATS.some(({ start, unpack }) =>
     [...text.matchAll(start)].some(({ index }) =>
-      hasWord(unlessInvalid(unpack, bytes.subarray(index)), word, depth + 1),
+      hasWord(unlessInvalid(unpack, bytes.subarray(index)), word, depth + 1, inCompressedRows),
     ),
   );
 }

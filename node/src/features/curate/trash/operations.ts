@@ -58,7 +58,8 @@ async function erasableFile(
 ): Promise<(Pick<BlobInfo, "hash" | "filename"> & { readonly trial?: string }) | undefined> {
   requireRole(caller, "administrator", collection);
   const trial = await trials.withTrashed(collection, hash);
-  if (trial !== undefined) return { hash, filename: (await trash.file({ collection: trial.id, hash }))?.filename, trial: trial.id };
+  if (trial !== undefined)
+    return { hash, filename: (await trash.file({ collection: trial.id, hash }))?.filename, trial: trial.id };
   const held = await blobs.blob(collection, hash, signal);
   if (held !== undefined && !collectionList.isTrashed(collection)) throw notInTrash("file", hash);
   const file = held ?? (await trash.file({ collection, hash }));

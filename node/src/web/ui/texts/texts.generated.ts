@@ -4693,6 +4693,7 @@ export interface Texts {
     readonly file: (collection: string) => string;
     readonly collection: (files: number) => string;
     readonly deleted: (day: Part) => Html;
+    readonly ofTrial: string;
     readonly unreviewed: string;
     readonly decision: {
       readonly happened: (file: string, title: string) => string;
