@@ -355,7 +355,7 @@ test("a dry run leaves the journal, the files and the audit log untouched", asyn
       ["This hides 3 captures.", "withdraw", sha256, "--collection", "dry"],
       ["(dry): hides it too", "withdraw-page", urls[0] ?? "", "--collection", "dry", "--reason", "asked"],
       ["now lose access", "collection", "set", "dry", "--access", "Private", "--custodian", holder.id],
-      ["(dry): closes its mirror", "peer", "block", holder.id],
+      ["(dry): closes its copy", "peer", "block", holder.id],
       ["can no longer connect", "peer", "remove", holder.id],
       ["This removes all.", "policy", "remove", "all"],
       ["stops crawling", "campaign", "uninvite", "rescue", holder.id],
@@ -462,6 +462,6 @@ test("forms ask before they hide or show something, and only then", async () => 
     async () => (await owner.place.ask("copies-show", { collection: "asked" })).summary.holders === 2,
   );
   const { text } = await user.get("/collection/delete?name=asked");
-  expect(text).toContain("closes its mirror");
+  expect(text).toContain("closes its copy");
   expect(text).toMatch(/can be undone[^<]*erase it at once instead, that cannot be undone/);
 });

@@ -83,7 +83,7 @@ test("a site names its traps, and one step crawls it with them, once", async () 
   expect(await toolsAfter(() => command("crawl"))).toBe(54);
   expect(await command("state")).toMatch(/54 × noindex.*: \/\*\/\*\?of=\* \(6 links.*--with-traps/s);
   await user.open(`${TABLE}&host=${site.url}`);
-  expect(user.page).toMatch(/54 pages fetched with noindex.*6 links not followed/s);
+  expect(user.page).toMatch(/Skipped 6 links.*after trying 54: <code>/);
   expect(await toolsAfter(() => user.press("Crawl with the skipped links"))).toBe(60);
   expect(await command("state")).not.toContain("noindex");
   expect(await toolsAfter(() => command("crawl"))).toBe(54);

@@ -3975,6 +3975,7 @@ export interface Texts {
       readonly before: (pages: number) => string;
       readonly counts: (pages: number, failedPages: number, files: number, failedFiles: number) => string;
       readonly open: string;
+      readonly trap: (links: number, pages: number) => string;
       readonly noCapture: string;
       readonly failed: string;
       readonly noComparison: string;
@@ -4031,12 +4032,14 @@ export interface Texts {
       readonly private: string;
       readonly allDates: string;
       readonly live: string;
+      readonly download: string;
       readonly subjectsHint: string;
       readonly continuesAtHint: string;
       readonly changeAddress: string;
       readonly languageHint: string;
       readonly limitHint: (example: string) => string;
       readonly frequencyHint: string;
+      readonly robotsHint: string;
     };
     readonly fromCrawl: {
       readonly frequency: string;

@@ -88,7 +88,7 @@ function privateFields({ values, isAdministrator }: SiteForm, language: Language
   // follows a hidden, empty input of the same name, which turns the setting off unless the box is ticked.
   const box = (name: Column, label: Part) =>
     html`<label class="tick">${hiddenFields({ [name]: "" })}<input type="checkbox" name="${name}" value="${values[name] || "yes"}"${values[name] && html` checked`}> ${label}</label>`;
-  const restricted = html`${box("ignoreRobots", t.fields.ignoreRobots)}${linesField({ name: "step", label: crawl.steps, hint: crawl.stepsHint }, values)}`;
+  const restricted = html`${box("ignoreRobots", t.fields.ignoreRobots)}<p class="hint">${t.form.robotsHint}</p>${linesField({ name: "step", label: crawl.steps, hint: crawl.stepsHint }, values)}`;
   const rare = html`${input("maxPages", t.form.limitHint("500"))}${input("maxSize", t.form.limitHint("2GB"))}${input("maxTime", t.form.limitHint("2h"))}
 ${CAPTURE_BOUNDS.map((name) => input(name, crawl[`${name}Hint`]))}${exclusionsField(values, language)}${CAPTURE_SWITCHES.map((name) => box(name, crawl[name]))}${isAdministrator ? restricted : undefined}`;
   return html`${selectField({ name: "frequency", label: t.fields.frequency, hint: t.form.frequencyHint }, frequencyOptions(language), values)}

@@ -10,7 +10,6 @@ import { pageOf } from "../../../../web/ui/layout.ts";
 import { pagePath } from "../../../../web/ui/paths.ts";
 import { notesPath } from "../../../read/site-list/paths.ts";
 import { shownAddress } from "../../../read/site-list/site-items.ts";
-import { CRAWL_TEXTS } from "../../crawls/pages.ts";
 import { evidenceOf } from "../care/evidence-items.ts";
 import { aboutSite, COMPARISON_PATH } from "./paths.ts";
 import type { TableRow } from "./schemas.ts";
@@ -57,7 +56,7 @@ export function runsSection(record: SiteRecord, runs: readonly ShownRun[], langu
 }
 
 function runItem(record: SiteRecord, { state, cause, run, failed, captured }: ShownRun, language: Language): Html {
-  const [t, crawl] = [TABLE_TEXTS[language].runs, CRAWL_TEXTS[language]];
+  const t = TABLE_TEXTS[language].runs;
   const { collection } = record;
   const when = FORMATS[language].dateTime(new Date(run.begunMs).toISOString());
   const pages = pageCount(run, language);
@@ -66,7 +65,7 @@ function runItem(record: SiteRecord, { state, cause, run, failed, captured }: Sh
     : html`<span class="facts">${t.noCapture}</span>`;
   const traps = (run.traps ?? []).map(
     ({ form, fetched, skipped }) =>
-      html`<p class="facts site-evidence">${crawl.junk(fetched)}: <code>${form}</code> (${crawl.notFollowed(skipped)})</p>`,
+      html`<p class="facts site-evidence">${t.trap(skipped, fetched)} <code>${form}</code></p>`,
   );
   const failures = failed.map(
     ({ url, status, timestamp }) =>

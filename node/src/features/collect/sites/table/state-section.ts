@@ -8,7 +8,6 @@ import type { Language } from "../../../../web/ui/language.ts";
 import { calendarPath, pagePath } from "../../../../web/ui/paths.ts";
 import { REVIEW } from "../../../curate/change-previews/pages.ts";
 import { packagePath } from "../../../read/site-list/paths.ts";
-import { SITE_TEXTS } from "../../../read/site-list/site-items.ts";
 import { addressPath } from "../records/paths.ts";
 import { REMOVE_PATH } from "./paths.ts";
 import { comparisonLink } from "./run-items.ts";
@@ -44,6 +43,6 @@ export function stateSection(
     nextCrawlMs && html`<span class="facts">${t.columns["next-crawl"]}: ${dayOf(nextCrawlMs, language)}</span>`;
   return html`<section aria-label="${t.columns.state}"><p class="actions">${markOf(status, language)}${next}</p>${troubleText(site, page, language)}
 <p class="actions">${lastGood}${comparisonLink(site, page, language)}
-${status.lastRun && html`<a href="${calendarPath(collection, url)}">${t.form.allDates}</a>`}<a href="${url}" rel="noreferrer">${t.form.live}</a>${targetLink(status, language)}${status.lastGoodMs ? html`<a href="${copy}">${SITE_TEXTS[language].site.downloadFile}</a>` : undefined}</p>
+${status.lastRun && html`<a href="${calendarPath(collection, url)}">${t.form.allDates}</a>`}<a href="${url}" rel="noreferrer">${t.form.live}</a>${targetLink(status, language)}${status.lastGoodMs ? html`<a href="${copy}">${t.form.download}</a>` : undefined}</p>
 ${siteActions(record.address, page, buttons)}</section>`;
 }
