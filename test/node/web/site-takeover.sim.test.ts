@@ -70,6 +70,7 @@ test("a site's page has its crawls with their counts, failed addresses and captu
   const links = Array.from(text.matchAll(/href="([^"]+)">Open the capture/g), ([, path = ""]) => path);
   const pages = await Promise.all(links.map((path) => contributor.get(path.replace(/\d{14}/, "$&id_"))));
   expect(pages.map((page) => page.text.includes("casino"))).toEqual([true, true, false]);
+  expect((await contributor.get(`${TABLE}&q=asked`)).text).toMatch(/data-label="Pages">\d <span[^>]*>\(before: 2\)/);
   expect(text).toMatch(/Fine.*Requested: 3 pages.*asked\/lost<\/a> \(404\)/s);
   expect((await contributor.get(`/_site/compare?${query("fine")}`)).status).toBe(404);
 });
