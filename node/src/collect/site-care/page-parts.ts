@@ -7,7 +7,6 @@ import { withoutSession } from "../../archive/captures/session-ids.ts";
 import type { Site } from "../../contract/collections/site-address.ts";
 import { decodeText } from "../../search/text/charset.ts";
 import { type LinkObserver, readHtml } from "../crawl/links/links.ts";
-import type { PageBody } from "../crawl/run/crawl-calls.ts";
 import { isSpam, type Notice, noticeInTitle, noticeOf } from "./page-notices.ts";
 import { type OutsideMenu, outsideMenu } from "./site-menu.ts";
 
@@ -35,6 +34,12 @@ export interface PageDetails {
   readonly links: string;
   /** The addresses of pictures, recordings and frames. */
   readonly pictures: readonly string[];
+}
+
+interface Source {
+  readonly url: string;
+  readonly contentType: string;
+  readonly body: Buffer;
 }
 
 /** What a browser showed after the page's scripts had run. */
@@ -115,7 +120,7 @@ const sentencesOf = (text: string): readonly string[] =>
     .filter((sentence) => /[\p{L}\p{N}]/u.test(sentence));
 
 /** @param startOf - the site, if this is its start page */
-export function pagePartsOf({ url, contentType, body }: PageBody, shown?: ShownText, startOf?: Site): PageParts {
+export function pagePartsOf({ url, contentType, body }: Source, shown?: ShownText, startOf?: Site): PageParts {
   const reader = new PartsReader();
   const { text, charset } = decodeText(body.subarray(0, MAX_HTML_BYTES), contentType, true);
   const { content, pages } = readHtml(text, url, charset, reader);
