@@ -33,6 +33,7 @@ async function holdersOf(stack: AsyncDisposableStack, owner: SyncNode): Promise<
   await owner.ask("collection-add", { name: PARENT, access: "Public", custodians: [custodian.id] });
   for (const { place } of [mirror, custodian])
     await place.ask("mirror-add", { name: PARENT, peer: owner.node.nodeId, collection: PARENT });
+  await copier.declare({ name: PARENT });
   await copier.place.ask("policy-add", { name: "all", intervalSeconds: 5 });
   for (const holder of [mirror, custodian]) await holder.untilMirror(PARENT, { state: "Following" });
   return holders;

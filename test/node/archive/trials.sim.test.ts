@@ -234,3 +234,17 @@ test("a trial is hidden while its parent is in the trash, and is erased with it"
   await world.pass("20s");
   expect(filesWithWord([owner.place.dataDir], first.word)).toEqual([]);
 });
+
+test("a trial is discarded when its parent becomes a mirror, and cannot return into it", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, other } = await MirrorArchive.startAll(stack, "owner", "other");
+  for (const { place } of [owner, other]) await place.ask("collection-add", { name: PARENT, access: "Public" });
+  const id = await whileStopped(owner, (services) => openTrial(services, first));
+  await owner.addMirror(PARENT, other, { takeOver: true });
+  await owner.untilMirror(PARENT, { state: "Following" });
+  await world.pass("10s");
+  expect(await trashOf(owner)).toMatchObject([{ collection, trial: id }]);
+  expect((await (await owner.user()).get("/_trash")).text).toContain("From a discarded trial");
+  await expect(owner.place.ask("trash-restore-file", { collection, hash: first.sha256 })).rejects.toThrow(/mirror/);
+  expect([await owner.shows(id, page), await owner.shows(PARENT, page)]).toEqual([false, false]);
+});

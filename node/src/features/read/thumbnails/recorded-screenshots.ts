@@ -45,7 +45,7 @@ export async function readScreenshot(
     const urls = await resourcesOf(services, page, signal);
     if (urls === undefined) return undefined;
     const rules = ruleSetOf(restrictions.collection, new Date());
-    const withdrawn = services.withdrawnPages.hiddenIn(page.collection);
+    const withdrawn = services.withdrawnPages.hiddenIn(restrictions.collection.name);
     // A crawl fetches a resource once for all its pages, so the time of its capture is not known.
     const isHidden = (key: string) => rules.excludes(key, undefined) || withdrawn?.hides(key, undefined) === true;
     for (const url of urls) {

@@ -7,7 +7,7 @@ import type { ArchiveServices } from "../../../archive/archive.ts";
 import { parseRule } from "../../../contract/collections/visibility-rule.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 
-export type StampServices = Pick<ArchiveServices, "collectionList" | "withdrawals" | "withdrawnPages">;
+export type StampServices = Pick<ArchiveServices, "collectionList" | "trials" | "withdrawals" | "withdrawnPages">;
 
 export interface Restrictions {
   readonly collection: CollectionConfig;
@@ -18,7 +18,7 @@ export interface Restrictions {
 
 const HOUR_MS = 3_600_000;
 
-/** @returns `undefined` if there is no such collection */
+/** @returns `undefined` if there is no such collection. A trial has the rules of its parent */
 export async function restrictionsOf(
   services: StampServices,
   name: string,
@@ -26,10 +26,11 @@ export async function restrictionsOf(
   signal: AbortSignal,
 ): Promise<Restrictions | undefined> {
   const lastFile = await services.withdrawals.lastIn(name, signal);
-  const collection = services.collectionList.all().find((one) => one.name === name);
+  const ruling = services.trials.shownIn(name) ?? name;
+  const collection = services.collectionList.all().find((one) => one.name === ruling);
   if (collection === undefined) return undefined;
   const { embargoSeconds, exclude, visibilityRules = [] } = collection;
-  const pages = services.withdrawnPages.of(name);
+  const pages = services.withdrawnPages.of(ruling);
   const layers = collection.mirror?.layers;
   const isMoving = (layers ?? [collection]).some((rules) => rules.visibilityRules?.some(hidesMoreWithTime));
   const hour = isMoving ? Math.floor(now.getTime() / HOUR_MS) : undefined;
