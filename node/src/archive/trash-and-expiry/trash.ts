@@ -7,7 +7,7 @@ import type { FileHistory } from "../history/file-history.ts";
 import type { FileName } from "../history/file-state.ts";
 import { reviewEdit, TRASH_REVIEW } from "../history/review-mark.ts";
 import { trashExpiryMs } from "../lifecycle/describe-collection.ts";
-import type { Trials } from "../trials/trials.ts";
+import type { TrialList } from "../trials/trial-list.ts";
 import type { WithdrawnPages } from "../withdrawals/withdrawn-pages.ts";
 import { type DeletedCollection, type MissedParts, missedFiles, missedPages } from "./missed-withdrawals.ts";
 
@@ -28,7 +28,7 @@ export interface TrashItem {
 
 type TrashParts = MissedParts & {
   readonly history: FileHistory;
-  readonly trials: Pick<Trials, "parentOf">;
+  readonly trials: Pick<TrialList, "parentOf">;
   readonly collectionList: Pick<CollectionList, "trashed" | "restore" | "eraseFromTrash">;
   readonly withdrawnPages: Pick<WithdrawnPages, "withdraw">;
   /** Runs a change if the volume and the index can be written. */

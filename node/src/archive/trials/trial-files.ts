@@ -1,18 +1,19 @@
 /** Moves the files of a trial between its companion collection, its parent and the trash. Each step may be repeated. */
-import type { IntakeService } from "../archive.ts";
+
 import type { CatalogBlob } from "../catalog/blob-row.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { ErasureStore } from "../erasure/erasure-store.ts";
 import type { PageFiles } from "../erasure/page-files.ts";
 import type { FileHistory, KnownFile } from "../history/file-history.ts";
 import type { IngestService } from "../ingest/ingest-service.ts";
+import type { Room } from "../ingest/room.ts";
 import { StorageError } from "../storage/errors.ts";
 import type { Trial } from "./trial-list.ts";
 
 interface FileParts {
   readonly index: Pick<CaptureIndex, "read">;
   readonly ingest: Pick<IngestService, "withdrawnFiles">;
-  readonly intake: Pick<IntakeService, "take" | "addStored" | "room">;
+  readonly intake: Pick<IngestService, "take" | "addStored"> & { readonly room: Pick<Room, "quotaOf" | "bytesOf"> };
   readonly history: FileHistory;
   readonly erasureStore: Pick<ErasureStore, "all" | "isActive">;
   readonly pageFiles: Pick<PageFiles, "read" | "rewrite">;
