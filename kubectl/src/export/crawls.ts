@@ -21,6 +21,7 @@ export function exportCrawls(draft: Draft): void {
 function obstacleOf({ archive: { spec } }: Draft, crawl: CrawlConfig): string | undefined {
   const { campaign, proxy, seeds, networks = "private" } = crawl;
   if (campaign !== undefined) return CAMPAIGN;
+  if ("trial" in crawl) return "it is on trial; keep its trial first";
   if (proxy !== undefined) return "it uses a proxy, which the ArchiveNode would have to allow for all Crawls";
   if (crawl.ignoreRobots?.every(hostMatcher(spec.allowInCrawls?.ignoreRobots ?? [])) === false) {
     return "it ignores robots.txt; list its hosts in spec.allowInCrawls.ignoreRobots";

@@ -27,6 +27,7 @@ const GROUPS: Readonly<Record<string, () => Promise<{ readonly COMMANDS: Command
   source: () => import("./commands/source.ts"),
   collection: () => import("./commands/collection.ts"),
   site: () => import("./commands/site.ts"),
+  trial: () => import("./commands/trial.ts"),
   import: () => import("./commands/import-pywb.ts"),
   copies: () => import("./commands/copies.ts"),
   relay: () => import("./commands/relay.ts"),

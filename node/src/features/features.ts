@@ -7,6 +7,7 @@ import { COVERAGE } from "./collect/coverage/index.ts";
 import { CRAWLS } from "./collect/crawls/index.ts";
 import { SITES } from "./collect/sites/index.ts";
 import { SOURCES } from "./collect/sources/index.ts";
+import { TRIALS } from "./collect/trials/index.ts";
 import { UPLOADS } from "./collect/uploads/index.ts";
 import { APPEARANCE } from "./curate/appearance/index.ts";
 import { COLLECTION_SETTINGS } from "./curate/collection-settings/index.ts";
@@ -72,6 +73,7 @@ export const FEATURES = [
   CRAWLS,
   SITES,
   SOURCES,
+  TRIALS,
   UPLOADS,
   APPEARANCE,
   COLLECTION_SETTINGS,

@@ -120,7 +120,7 @@ export interface PrimaryServices {
   readonly relayedPeers: () => readonly RelayedPeer[];
   readonly unknownFiles: Pick<UnknownFiles, "list" | "importInto" | "dismiss">;
   readonly restores: Pick<Restores, "begin" | "cancel" | "manual" | "requested" | "atStart">;
-  readonly siteRuns: Pick<SiteRuns, "active" | "sites" | "crawlsInto" | "checkBrowser">;
+  readonly siteRuns: Pick<SiteRuns, "active" | "sites" | "crawlsInto" | "checkBrowser" | "trials">;
   /** Reads all stored files. */
   readonly verify: (signal: AbortSignal) => Promise<Verification>;
   /** The URL of this archive's web pages. */

@@ -24,6 +24,8 @@ export class MemoryJournal {
   }
 }
 
+const noTrials = () => Promise.reject(new Error("trials need an archive"));
+
 /** @param journal - pass the same one again for a restart */
 export async function crawlLifecycle(
   folder: string,
@@ -44,6 +46,7 @@ export async function crawlLifecycle(
   const crawls = new CrawlLifecycle({
     settings,
     store: new CrawlStore(edits, settings),
+    trials: { get: () => undefined, open: noTrials, discard: noTrials },
     collections: () => ["default"],
     sessions: new SavedSessions({ secrets, nowMs, changed: () => {} }),
     passwords: new CrawlPasswords(new SavedSecrets(secrets, "crawl")),

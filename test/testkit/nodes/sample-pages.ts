@@ -45,6 +45,8 @@ export const SAMPLE_PAGES: readonly string[] = [
   "/_site?collection=town&host=unknown.example.org",
   "/_site/lists",
   "/_site/import",
+  "/_trials",
+  "/_trials?collection=town",
   "/_site/notes?collection=town",
   "/_site/notes?collection=town&host=town.example.org",
   "/charts?collection=town",

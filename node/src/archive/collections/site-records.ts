@@ -244,6 +244,21 @@ export class SiteRecords {
     return planned;
   }
 
+  /** Ends the time on trial of those of the sites that are on trial. A public part that is declared elsewhere stays as it is. */
+  publish(collection: string, sites: readonly Site[]): Promise<void> {
+    return this.#inTurn(async () => {
+      const entries = sites.flatMap((site) => {
+        const before = this.get(collection, site);
+        if (before?.isOnTrial !== true) return [];
+        const key = recordKey(before);
+        return changedParts(effectOf(collection, { site, set: {}, isOnTrial: false }, before, this.#now()))
+          .filter(({ kind }) => (this.#settings.get(kind, key)?.owner ?? "user") === "user")
+          .map((part) => ({ ...part, key }));
+      });
+      if (entries.length > 0) await this.#settings.write(entries, "");
+    });
+  }
+
   /** Removes the records of the sites, and keeps their captures. @returns the records that existed */
   remove(collection: string, sites: readonly Site[], curator: Curator): Promise<readonly SiteRecord[]> {
     return this.#inTurn(async () => {

@@ -45,6 +45,7 @@ const CRAWL = {
     "--list FILE":
       "Archive the URLs in this file, up to 1,000: text, CSV, XLSX or a bookmark export. `-` reads standard input.",
     "--dry-run": "Print the URLs that are understood and what is skipped, and fetch nothing. Needs no archive.",
+    "--trial": "Only the staff sees the captures, until you keep them with `archive-node trial keep`.",
     "--title TEXT": "What pages and notifications call the crawl. Default: its URLs.",
     "--browser": "Open pages in Chromium, for sites that are rendered by scripts.",
     "--skip-controls": "With `--browser`: do not try the search, menus, tabs and other controls of pages.",
@@ -105,7 +106,7 @@ export const COMMANDS: Commands = {
       };
       await using started = await start(io, request);
       const status = await followCrawl(started, io);
-      const { collection, seed, timestamp } = status;
+      const { seed, timestamp, trialId: collection = status.collection } = status;
       warn(reportOf(status));
       // The address that a node knows for itself may not work on another machine.
       const webUrl = "url" in named ? named.url.replace(/\/+$/, "") : started.webUrl();
@@ -225,6 +226,11 @@ const trapStep = (status: CrawlStatus): readonly string[] =>
     ? [`to fetch the skipped links: archive-node crawl continue ${status.id}`]
     : [];
 
+const trialStep = ({ id, isOver, collection, settings }: CrawlStatus): readonly string[] =>
+  isOver && settings.trial === true
+    ? [`to keep its trial: archive-node trial keep ${id} --collection ${collection}`]
+    : [];
+
 function reportOf(status: CrawlStatus): string {
   const lines = (status.report === undefined ? [] : reportLines(status.report)).map((line) => `  ${lineText(line)}`);
   const { id, isOver, report } = status;
@@ -234,6 +240,7 @@ function reportOf(status: CrawlStatus): string {
       : [`to list what each page lacks: archive-node crawl omissions ${id}`]),
     ...(isOver && needsBudget(status) ? [`to continue with a larger budget: archive-node crawl continue ${id}`] : []),
     ...trapStep(status),
+    ...trialStep(status),
   ];
   const seeds = report?.seedsWithoutPage ? seedLines(report.seedsWithoutPage, isOver).map((line) => `  ${line}`) : [];
   return [summaryOf(status), ...seeds, ...lines, ...steps].join("\n");
@@ -280,7 +287,11 @@ function settingsOf(input: Input<typeof CRAWL>, seeds: UrlList["urls"]): Omit<Cr
   requireValues(input, CRAWL_FIELDS);
   // The networks depend on how the archive is reached.
   const { networks: _networks, ...options } = crawlOptionsOf({ ...input, step: [] }, { scope: "Page", browser: false });
-  const settings = { ...options, ...given({ collection: input.collection }), ...proxyOf(input) };
+  const settings = {
+    ...options,
+    ...given({ collection: input.collection, trial: input.trial || undefined }),
+    ...proxyOf(input),
+  };
   const read = withCrawlFields({}, { step: input.step }, seeds);
   // Released programs exit with 1 for a malformed step, and not with the code for bad usage.
   if ("problem" in read) throw new CrawlError("SETTING_INVALID", { reason: read.problem });

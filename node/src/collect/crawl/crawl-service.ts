@@ -50,6 +50,11 @@ export const CrawlRequestSchema = Type.Object({
     Type.String({ minLength: 1, maxLength: 63, description: "Default: the first that the caller may write to" }),
   ),
   session: optionalText("Name of a saved login. It needs the role `contributor` in the whole archive"),
+  trial: Type.Optional(
+    Type.Boolean({
+      description: "Runs are trials, and the schedule waits, until one is kept. An edit without it changes nothing",
+    }),
+  ),
   exclude: Type.Optional(Patterns),
   schedule: Schedule,
   timeZone: ScheduleZoneInput,
@@ -99,6 +104,8 @@ export interface CrawlSettings extends CrawlConfig {
   readonly proxy?: ProxySetting;
   /** For the crawls of users: id of the saved credentials of the seeds. */
   readonly credentialsSecret?: string;
+  /** For the crawls of users: each run is a trial, and the schedule waits, until a trial is kept. */
+  readonly trial?: boolean;
 }
 
 /** Applies to the crawls of all owners. */
@@ -109,6 +116,8 @@ export type RetryCommand = "retry" | "retry-in-browser" | "continue";
 export type CrawlChange =
   /** `onlyChanges`: a repeated run refers to what earlier runs stored, as a scheduled one does. */
   | { readonly action: CrawlCommand | RetryCommand | "delete"; readonly onlyChanges?: boolean | undefined }
+  /** Puts the crawl on trial, and starts a run. */
+  | { readonly action: "try" }
   /** Replaces the definition. */
   | { readonly action: "edit"; readonly request: CrawlRequest }
   /** Replaces the schedule and its time zone. */
@@ -141,6 +150,7 @@ export const RunFiguresSchema = Type.Object({
   endedMs: time("End of the run"),
   nextMs: time("Start of the next scheduled run"),
   timestamp: optionalText("Of the first seed's capture, 14 digits"),
+  trialId: optionalText("Present if the run is a trial, or was one"),
   lastRun: Type.Optional(RunSummarySchema),
   report: Type.Optional(CrawlReportSchema),
 });

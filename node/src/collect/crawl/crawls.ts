@@ -89,6 +89,7 @@ export function createCrawls(parts: CrawlsParts): Crawls {
     skippedIn,
     settings,
     store: new CrawlStore(parts.edits, settings),
+    trials: services.trials,
     collections: ownCollections,
     sessions,
     passwords,
@@ -153,6 +154,8 @@ export function createCrawls(parts: CrawlsParts): Crawls {
   settings.onChange("collections", sitesChanged);
   services.siteRecords.onChange(sitesChanged);
   services.siteHistories.onChange(sitesChanged);
+  services.trials.onChange(sitesChanged);
+  services.trials.onChange(changed);
   services.erasureStore.onChange(changed);
   parts.browsers.onChange(changed);
   return {

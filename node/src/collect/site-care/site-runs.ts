@@ -1,7 +1,8 @@
 /**
  * Crawls the sites of the collections when their frequency or a curator's request makes them due. Each site is crawled by the
  * ordinary crawler with its own settings, but is not stored as a crawl: the result goes into the site's history. A site stays
- * due until its result is stored, so its run continues after a restart or a failover.
+ * due until its result is stored, so its run continues after a restart or a failover. The result of a trial goes to the trial
+ * instead, and reaches the history only when it is kept.
  */
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { plainHost } from "../../contract/collections/site-address.ts";
@@ -17,6 +18,7 @@ import { type CrawlCalls, type CrawlProgress, type CrawlTask, hasEnded } from ".
 import { earlierPage } from "./earlier-page.ts";
 import { seemsReplaced } from "./page-likeness.ts";
 import { siteCrawlSettings, siteRunOf } from "./site-crawl.ts";
+import { SiteTrials } from "./site-trials.ts";
 
 /** Each run can always have a request open, so the runs of sites are limited to this part of the node's budget of requests. */
 const PART_OF_BUDGET = 0.5;
@@ -27,7 +29,7 @@ const BEGUN_PER_POLL = 16;
 /** The screenshot of a page can be dated up to this long after the capture of the page itself. */
 const SCREENSHOT_DELAY_MS = 10 * 60_000;
 
-export type SiteServices = Pick<ArchiveServices, "siteRecords" | "siteHistories" | "captures">;
+export type SiteServices = Pick<ArchiveServices, "siteRecords" | "siteHistories" | "captures" | "trials">;
 
 export interface SiteRunsParts extends CrawlTasksParts {
   readonly services: SiteServices;
@@ -37,6 +39,7 @@ export interface SiteRunsParts extends CrawlTasksParts {
 export interface ActiveSite extends Pick<SiteRecord, "collection" | "address"> {
   readonly pages: number;
   readonly obstacle: CrawlObstacle | undefined;
+  readonly trialId?: string | undefined;
 }
 
 interface Run {
@@ -50,6 +53,7 @@ interface Run {
    */
   readonly requestedMs: number | undefined;
   readonly withTraps: boolean;
+  readonly trialId: string | undefined;
   progress?: CrawlProgress | undefined;
   obstacle?: CrawlObstacle | undefined;
 }
@@ -60,6 +64,7 @@ interface PlannedRun {
 }
 
 export class SiteRuns {
+  readonly trials: SiteTrials;
   readonly #parts: SiteRunsParts;
   readonly #tasks: CrawlTasks;
   readonly #places = Math.ceil(requestLimit() * PART_OF_BUDGET);
@@ -69,10 +74,14 @@ export class SiteRuns {
   /** The planned runs: those that a curator has requested first, and then by due time. */
   #plan: readonly PlannedRun[] | undefined;
   #plannedMs = 0;
+  /** Counts the calls of `changed`, and those after which the trials have been settled. */
+  #changes = 1;
+  #settled = 0;
   /** The collections that have reached their storage quota, so that their due sites are not begun. */
   #full: ReadonlySet<string> = new Set();
 
   constructor(parts: SiteRunsParts) {
+    this.trials = new SiteTrials(parts.services);
     this.#parts = parts;
     this.#tasks = new CrawlTasks(parts, "sites");
   }
@@ -80,6 +89,7 @@ export class SiteRuns {
   /** Call this when a site's record, its history or a collection has changed, so that the runs are planned again. */
   changed(): void {
     this.#plan = undefined;
+    this.#changes += 1;
   }
 
   /** The names of the site crawls in progress. Each is also the name of that crawl's working folder. */
@@ -107,8 +117,8 @@ export class SiteRuns {
   }
 
   active(): readonly ActiveSite[] {
-    return [...this.#runs.values()].map(({ site: { collection, address }, progress, obstacle }) => {
-      return { collection, address, pages: progress?.pages ?? 0, obstacle };
+    return [...this.#runs.values()].map(({ site: { collection, address }, progress, obstacle, trialId }) => {
+      return { collection, address, pages: progress?.pages ?? 0, obstacle, trialId };
     });
   }
 
@@ -133,7 +143,8 @@ export class SiteRuns {
    * @returns the runs on which the crawl thread should work now
    */
   async tasks(sketch: CrawlCalls["sketch"], signal: AbortSignal): Promise<readonly CrawlTask[]> {
-    for (const [name, { site }] of this.#runs) if (!this.#isWanted(site)) this.#end(name);
+    await this.#settleTrials();
+    for (const [name, run] of this.#runs) if (!this.#isWanted(run)) this.#end(name);
     const due = this.#dueSites();
     this.#full = await this.#fullCollections(due);
     for (const site of this.#toBegin(due)) {
@@ -141,8 +152,11 @@ export class SiteRuns {
       const value = siteCrawlSettings(site);
       const definition = await readDefinition({ key: value.name, value, owner: "file" }, undefined);
       const { round, requestedMs, withTraps: asksForTraps } = this.#parts.services.siteHistories.of(site);
-      const withTraps = requestedMs !== undefined && asksForTraps === true;
-      this.#runs.set(value.name, { site, definition, round: round + 1, requestedMs, withTraps });
+      const trial = this.trials.isDue(site) ? await this.trials.begin(site) : undefined;
+      // The site may have been due only for a trial, which was discarded while this poll was under way.
+      if (trial === undefined && !this.#isDue(site)) continue;
+      const withTraps = trial?.withTraps ?? (requestedMs !== undefined && asksForTraps === true);
+      this.#runs.set(value.name, { site, definition, round: round + 1, requestedMs, withTraps, trialId: trial?.id });
     }
     const crawls = [...this.#runs.values()].map(({ definition, round, progress }) => ({
       definition,
@@ -153,8 +167,9 @@ export class SiteRuns {
     return tasks.flatMap((task) => {
       const run = this.#runs.get(task.name);
       if (run === undefined) return [];
-      const { site, withTraps } = run;
-      return { ...task, withTraps, site: { host: site.host, ...(site.path && { path: site.path }) } };
+      const { site, withTraps, trialId } = run;
+      const ofTrial = trialId !== undefined && { trialId, isFull: true };
+      return { ...task, ...ofTrial, withTraps, site: { host: site.host, ...(site.path && { path: site.path }) } };
     });
   }
 
@@ -164,7 +179,9 @@ export class SiteRuns {
    * its title or picture from a page that is not the site's.
    */
   async noteDoubts(polled: readonly CrawlProgress[]): Promise<void> {
-    const known = this.#reported(polled).filter(({ progress }) => progress.findings?.start !== undefined);
+    const known = this.#reported(polled).filter(
+      ({ run, progress }) => run.trialId === undefined && progress.findings?.start !== undefined,
+    );
     await this.#parts.services.siteHistories.update(known, (history, site) => {
       const { state } = findingOf(siteRunOf(site, site.progress, differs(history, site.progress)));
       return isLost(state) && history.doubtedMs === undefined
@@ -183,12 +200,25 @@ export class SiteRuns {
     const reported = this.#reported(polled);
     for (const { run, progress } of reported) run.progress = progress;
     const ended = reported.filter(({ progress }) => hasEnded(progress.state));
-    await this.#parts.services.siteHistories.update(ended, (history, { run, progress }) => {
-      const found = siteRunOf(run.site, progress, differs(history, progress));
-      const next = withRun(history, found, progress.findings?.start?.sketch, run.site.frequency ?? "never");
+    const { siteHistories } = this.#parts.services;
+    for (const { run, progress } of ended) {
+      if (run.trialId === undefined) continue;
+      const [found] = historyAfter(siteHistories.of(run.site), run.site, progress).runs;
+      const sketch = progress.findings?.start?.sketch;
+      await this.trials.end(run.trialId, { ...(found && { run: found }), ...(sketch !== undefined && { sketch }) });
+    }
+    const ordinary = ended.filter(({ run }) => run.trialId === undefined);
+    await siteHistories.update(ordinary, (history, { run, progress }) => {
+      const next = historyAfter(history, run.site, progress);
       return history.requestedMs === run.requestedMs ? { ...next, requestedMs: undefined } : next;
     });
     for (const { progress } of ended) this.#end(progress.name);
+  }
+
+  async #settleTrials(): Promise<void> {
+    const [known, all] = [this.#settled, this.#changes];
+    if (known !== all) for (const name of this.#parts.collections()) await this.trials.settle(name);
+    this.#settled = all;
   }
 
   #reported(polled: readonly CrawlProgress[]) {
@@ -204,13 +234,20 @@ export class SiteRuns {
   }
 
   /**
-   * Whether the running crawl of a site should go on. It ends at once if the site was stopped or removed. Other changes of the
-   * site's record apply only to its next crawl.
+   * Whether the running crawl of a site should go on. It ends at once if the site was stopped or removed, or its trial was
+   * discarded or requested again. Other changes of the site's record apply only to its next crawl.
    */
-  #isWanted(site: SiteRecord): boolean {
+  #isWanted({ site, trialId }: Run): boolean {
     const { services, nowMs } = this.#parts;
     const record = this.crawlsInto(site.collection) && services.siteRecords.get(site.collection, site);
+    if (record && trialId !== undefined)
+      return this.trials.isDue(record) && this.trials.latestOf(record)?.id === trialId;
     return !!record && nextCrawlMs(record, services.siteHistories.of(site), nowMs()) !== undefined;
+  }
+
+  #isDue(site: SiteRecord): boolean {
+    const nowMs = this.#parts.nowMs();
+    return (nextCrawlMs(site, this.#parts.services.siteHistories.of(site), nowMs) ?? Infinity) <= nowMs;
   }
 
   #dueSites(): readonly SiteRecord[] {
@@ -218,8 +255,9 @@ export class SiteRuns {
     if (nowMs < this.#plannedMs) this.changed();
     this.#plannedMs = nowMs;
     this.#plan ??= this.sites()
-      .filter(({ isOnTrial }) => !isOnTrial)
       .flatMap((site) => {
+        if (this.trials.isDue(site)) return { site, dueMs: 0 };
+        if (site.isOnTrial) return [];
         const history = this.#parts.services.siteHistories.of(site);
         const dueMs = history.requestedMs === undefined ? nextCrawlMs(site, history, nowMs) : 0;
         return dueMs === undefined ? [] : { site, dueMs };
@@ -266,6 +304,11 @@ export class SiteRuns {
     const lastGood = { begunMs: page.capturedMs, endedMs: page.capturedMs + SCREENSHOT_DELAY_MS };
     await siteHistories.update([site], (history) => ({ ...history, goodSketch, lastGood }));
   }
+}
+
+function historyAfter(history: SiteHistory, site: SiteRecord, progress: CrawlProgress): SiteHistory {
+  const found = siteRunOf(site, progress, differs(history, progress));
+  return withRun(history, found, progress.findings?.start?.sketch, site.frequency ?? "never");
 }
 
 function differs({ goodSketch }: SiteHistory, { findings }: CrawlProgress): boolean {

@@ -97,6 +97,14 @@ export const SiteHistorySchema = Type.Object({
   requestedMs: Type.Optional(Type.Number()),
   /** The requested crawl skips no tool pages. It means nothing without `requestedMs`. */
   withTraps: Type.Optional(Type.Boolean()),
+  /** The last request for a trial of the site. It gets the trial's `id` when the run begins. */
+  trial: Type.Optional(
+    Type.Object({
+      requestedMs: Type.Number(),
+      withTraps: Type.Optional(Type.Boolean()),
+      id: Type.Optional(Type.String()),
+    }),
+  ),
   /**
    * The trouble that a curator has accepted, so that it needs no more attention, such as `unreachable`. A result of
    * `findingKey`.

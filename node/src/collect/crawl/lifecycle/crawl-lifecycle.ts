@@ -35,6 +35,7 @@ import {
 import { generatedName, settingsOf, withExclusions, withKeptLimits, withSchedule } from "./crawl-settings.ts";
 import type { CrawlStore } from "./crawl-store.ts";
 import { type Crawl, CrawlTasks, type CrawlTasksParts, type CrawlWork } from "./crawl-tasks.ts";
+import { discardReplaced, hasWaitingTrial, isJustKept, type TrialStore, withTrial } from "./crawl-trials.ts";
 import type { RunSummary } from "./run-summary.ts";
 
 /** Number of ended, unscheduled crawls of users that are kept. */
@@ -43,6 +44,7 @@ const KEPT = 100;
 export interface CrawlLifecycleParts extends CrawlTasksParts {
   readonly settings: Pick<Settings, "entries" | "get" | "save" | "remove">;
   readonly store: CrawlStore;
+  readonly trials: TrialStore;
   readonly sessions: SavedSessions;
   readonly passwords: CrawlPasswords;
   readonly urls: Pick<CrawlUrls, "list" | "seeds">;
@@ -141,6 +143,14 @@ export class CrawlLifecycle {
     });
   }
 
+  /** Applies the decision about a crawl's trial now, instead of at the next poll. */
+  settleTrial(id: string): Promise<void> {
+    return this.#update(async () => {
+      const entry = this.#entry(id);
+      if (entry !== undefined) await this.#follow(entry);
+    });
+  }
+
   /** Ends the current run, for the command line. @returns false when there is no crawl with this id */
   stop(id: string): Promise<boolean> {
     return this.change(id, { action: "stop" }, "");
@@ -219,12 +229,23 @@ export class CrawlLifecycle {
   }
 
   async #apply({ definition: { entry, runKey }, record }: Crawl, change: CrawlChange, author: string): Promise<void> {
-    const { nowMs, changed } = this.#parts;
+    const { nowMs, changed, trials } = this.#parts;
     const { key: name, value: settings } = entry;
+    const isDecided = record.trial !== undefined && !hasWaitingTrial(trials, record);
+    if (isDecided && REOPENING.has(change.action)) throw refused("its trial has been decided: run the crawl again");
     switch (change.action) {
       case "edit": {
         const request = withKeptLimits(change.request, settings);
         return this.#define(await this.#withPasswords(await this.#validated(request, name), request), author);
+      }
+      case "try": {
+        const next = withCommand(record, "repeat", runKey, nowMs());
+        // The definition comes first, so that no crash can leave an ordinary run.
+        const onTrial: CrawlSettings = { ...settings, trial: true };
+        await this.#parts.settings.save("crawls", onTrial, author).catch(rethrowAsCrawlError);
+        await this.#put(name, next, author);
+        await this.#follow(this.#entry(name) ?? entry);
+        return changed();
       }
       case "exclude":
         return this.#define(withExclusions(settings, change.patterns), author);
@@ -232,6 +253,7 @@ export class CrawlLifecycle {
         return this.#define(withSchedule(settings, change, nowMs()), author);
       case "delete":
         checkDeletable(record);
+        if (hasWaitingTrial(trials, record)) throw refused("keep or discard its trial first");
         await this.#parts.settings.remove("crawls", name, author).catch(rethrowAsCrawlError);
         await this.#retire(name);
         return changed();
@@ -268,19 +290,36 @@ export class CrawlLifecycle {
   }
 
   /** Brings the record of a crawl up to date with its definition and the time. */
-  async #follow(entry: Entry<CrawlSettings>): Promise<Crawl> {
+  async #follow(given: Entry<CrawlSettings>): Promise<Crawl> {
+    const { trials, nowMs } = this.#parts;
+    const entry = await this.#released(given);
     const { key: name, value: settings } = entry;
     const definition = await readDefinition(entry, this.#definitions.get(name));
     this.#definitions.set(name, definition);
-    const { schedule, timeZone } = settings;
+    const { timeZone } = settings;
+    const isOnTrial = settings.trial === true || hasWaitingTrial(trials, this.#records.get(name));
+    const schedule = isOnTrial ? undefined : settings.schedule;
     const wanted = { schedule, timeZone, runKey: definition.runKey, isSuspended: settings.suspend };
     const before = this.#records.get(name) ?? (await this.#inherit(name));
-    const current = withDefinition(await this.#withStoredRun(definition, before), wanted, this.#parts.nowMs());
+    const defined = withDefinition(await this.#withStoredRun(definition, before), wanted, nowMs());
+    const canOpen = this.#parts.collections().includes(settings.collection);
+    const current = canOpen ? await withTrial(trials, settings, defined, nowMs()) : defined;
     const archiveUid = crawlObjectOf(name) && this.#parts.archiveUid?.();
     const record = archiveUid === undefined || archiveUid === current.archiveUid ? current : { ...current, archiveUid };
     if (record !== before) await this.#put(name, record, "");
     this.#followed.add(settings);
     return { definition, record };
+  }
+
+  /** Ends the crawl's time on trial once its trial has been kept. @returns its entry afterwards */
+  async #released(entry: Entry<CrawlSettings>): Promise<Entry<CrawlSettings>> {
+    const { trials, settings } = this.#parts;
+    const record = this.#records.get(entry.key);
+    if (record?.trial === undefined || !isJustKept(trials, record)) return entry;
+    const { trial: isOnTrial, ...ordinary } = entry.value;
+    if (isOnTrial === true) await settings.save("crawls", ordinary, "");
+    await this.#put(entry.key, { ...record, trial: { ...record.trial, isKept: true } }, "");
+    return this.#entry(entry.key) ?? entry;
   }
 
   /**
@@ -349,9 +388,11 @@ export class CrawlLifecycle {
 
   async #removeOldest(): Promise<void> {
     const { settings } = this.#parts;
-    const ended = [...this.#records].filter(
-      ([name, { isOver, schedule }]) => isOver && schedule === undefined && this.#entry(name)?.owner === "user",
-    );
+    const ended = [...this.#records].filter(([name, record]) => {
+      const entry = this.#entry(name);
+      const isNeeded = entry?.value.schedule !== undefined || hasWaitingTrial(this.#parts.trials, record);
+      return record.isOver && entry?.owner === "user" && !isNeeded;
+    });
     const endOf = ({ progress, createdMs }: CrawlRecord) => progress?.endedMs ?? createdMs;
     for (const [name] of ended.sort(([, a], [, b]) => endOf(a) - endOf(b)).slice(0, -KEPT)) {
       await settings.remove("crawls", name, "");
@@ -381,6 +422,7 @@ export class CrawlLifecycle {
   /** A change takes effect only after it is stored. */
   async #put(name: string, record: CrawlRecord, author: string): Promise<void> {
     const before = this.#records.get(name);
+    await discardReplaced(this.#parts.trials, before, record);
     const lastRun = lastRunOf(record);
     const hasEnded = record.isOver || record.round !== before?.round;
     const isKnown = record.round === before?.round && isDeepStrictEqual(lastRun, lastRunOf(before));
@@ -421,6 +463,11 @@ export class CrawlLifecycle {
     return this.#loading;
   }
 }
+
+/** These commands add files to the last run, which a trial takes only until its decision. */
+const REOPENING: ReadonlySet<string> = new Set(["continue", "retry", "retry-in-browser"]);
+
+const refused = (reason: string) => new CrawlError("CHANGE_REFUSED", { reason });
 
 const isOfUser = ({ owner }: Entry<CrawlSettings>): boolean => owner === "user";
 

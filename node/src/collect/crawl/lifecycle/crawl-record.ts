@@ -24,6 +24,8 @@ export interface CrawlRecord {
   readonly isStopped: boolean;
   /** The current run does not refer to earlier ones, which is the default when a user requests it. */
   readonly isFull?: boolean;
+  /** The trial to which the current or last run belongs. `isKept`: the crawl has been released from it. */
+  readonly trial?: { readonly id: string; readonly isKept?: boolean } | undefined;
   /** When the schedule starts the next run. */
   readonly nextMs?: number | undefined;
   /** The schedule and the time from which `nextMs` was computed. */
@@ -60,10 +62,10 @@ function planned(record: CrawlRecord, plannedMs: number): CrawlRecord {
   return { ...record, plannedMs, nextMs: nextRunMs(cronOf(record), plannedMs) };
 }
 
-function withNewRun(record: CrawlRecord, runKey: string | undefined, nowMs: number): CrawlRecord {
+export function withNewRun(record: CrawlRecord, runKey: string | undefined, nowMs: number): CrawlRecord {
   const run = { round: record.round + 1, runKey, isFull: false, isOver: false, isStopped: false, progress: undefined };
   const previousRun = record.progress === undefined ? record.previousRun : runSummaryOf(record.round, record.progress);
-  return planned({ ...record, ...run, retry: undefined, previousRun }, nowMs);
+  return planned({ ...record, ...run, retry: undefined, trial: undefined, previousRun }, nowMs);
 }
 
 /** The last run that has ended, also while the next one runs. */
@@ -177,6 +179,7 @@ export function statusOf({ value, owner }: Entry<CrawlSettings>, record: CrawlRe
     isPaused,
     round,
     ...(lastRun && { lastRun }),
+    ...(record.trial && { trialId: record.trial.id }),
     ...(Number.isFinite(nextMs) ? { nextMs } : {}),
     ...(seedDate === undefined ? {} : { timestamp: seedDate.replace(/\D/g, "").slice(0, 14) }),
   };

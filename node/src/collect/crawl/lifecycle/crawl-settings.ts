@@ -36,7 +36,7 @@ export function settingsOf(
   nowMs: number,
 ): CrawlSettings {
   const { seed, moreSeeds = [], scope = "Page", browser = false, session, networks, limits } = request;
-  const { hostLimits, delayMs, perHost, interact } = request;
+  const { hostLimits, delayMs, perHost, interact, trial } = request;
   const options = captureOptionsOf(request);
   const seeds = [...new Set([seed, ...moreSeeds].flatMap(seedsIn))];
   if (seeds.length > REQUEST_LIMITS.seeds) {
@@ -50,6 +50,7 @@ export function settingsOf(
     scope,
     browser,
     ...(interact === false && { interact }),
+    ...(trial === true && { trial }),
     ...options,
     ...postsOf(request),
     ...stepsOf(request),
@@ -91,7 +92,8 @@ export function withKeptLimits(request: CrawlRequest, before: CrawlSettings): Cr
   const defaults = isSinglePage(before) ? LIKE_A_BROWSER : DEFAULT_POLITENESS;
   const chosen = (name: keyof typeof defaults) => (before[name] === defaults[name] ? undefined : before[name]);
   const { title, hostLimits, steps } = before;
-  return { title, hostLimits, steps, delayMs: chosen("delayMs"), perHost: chosen("perHost"), ...request };
+  const trial = request.trial ?? before.trial;
+  return { title, hostLimits, steps, delayMs: chosen("delayMs"), perHost: chosen("perHost"), ...request, trial };
 }
 
 /** @throws {CrawlError} `SETTING_INVALID` */

@@ -104,12 +104,15 @@ export class CrawlTasks {
     shares: ReadonlyMap<string, readonly string[]>,
     full: ReadonlySet<string>,
   ): Promise<Candidate> {
-    const { name, collection, session, proxy, credentialsSecret } = crawl.definition.entry.value;
+    const { name, collection, session, proxy, credentialsSecret, trial } = crawl.definition.entry.value;
     const login = session === undefined ? undefined : await this.#parts.sessions.stateOf(session);
     const proxyPassword = await this.#parts.passwords.of(proxy);
     const credentials = await this.#parts.passwords.credentialsOf(crawl.definition.entry.value);
     const obstacles: readonly (CrawlObstacle | false | undefined)[] = [
       !this.#parts.collections().includes(collection) && { kind: "collection", subject: collection },
+      // Its trial could not be opened, and its files must not go into the collection.
+      trial === true &&
+        (crawl.record.trial?.isKept ?? crawl.record.trial === undefined) && { kind: "collection", subject: collection },
       // Otherwise it would archive login pages.
       session !== undefined && login === undefined && { kind: "session", subject: session },
       proxy?.passwordSecret !== undefined && proxyPassword === undefined && { kind: "proxy", subject: proxy.url },
@@ -152,7 +155,7 @@ export class CrawlTasks {
   #taskOf(candidate: Candidate): CrawlTask {
     const { definition, record, take, login, proxyPassword, credentials, obstacle } = candidate;
     const { key: name, value } = definition.entry;
-    const { campaign: _campaign, suspend: _suspend, ...settings } = value;
+    const { campaign: _campaign, suspend: _suspend, trial: _trial, ...settings } = value;
     const { exclude = [] } = settings;
     const known = this.#patterns.get(name) ?? exclude;
     const newExclusions = known === exclude ? [] : exclude.filter((pattern) => !known.includes(pattern));
@@ -162,6 +165,7 @@ export class CrawlTasks {
       seedsDigest: definition.seedsDigest,
       round: record.round,
       isFull: record.isFull === true,
+      ...ofTrial(record),
       isStopped: record.isStopped || isAbandoned(candidate) || record.progress?.state === "stopped",
       isPaused: isSuspended || (this.#lacksBrowser(candidate) && !isIdle(record)),
       mustWait: obstacle !== undefined || (usesBrowser(candidate) && !this.#browsers.has(name)),
@@ -176,6 +180,10 @@ export class CrawlTasks {
     };
   }
 }
+
+/** A trial refers to no earlier run, so that its files are complete whatever happens to the others. */
+const ofTrial = ({ trial }: CrawlRecord): Pick<CrawlTask, "trialId" | "isFull"> =>
+  trial === undefined ? {} : { trialId: trial.id, isFull: true };
 
 const NO_BROWSER: CrawlObstacle = { kind: "browser", subject: "" };
 

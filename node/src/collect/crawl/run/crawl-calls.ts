@@ -84,6 +84,8 @@ export interface CrawlTask extends Omit<CrawlConfig, "campaign"> {
   readonly campaign?: { readonly id: string; readonly name: string; readonly run: string };
   /** Present for the run of a site's record. The site replaces `scope`, so no redirect widens the crawl. */
   readonly site?: Site;
+  /** The id of the trial that gets the files of this run, instead of `collection`. */
+  readonly trialId?: string | undefined;
   /** Groups of junk are fetched last, instead of being skipped. */
   readonly withTraps?: boolean;
   /** In a shared crawl, the sites to start now. In a campaign, all that it works on. */

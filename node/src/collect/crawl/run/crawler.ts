@@ -326,8 +326,9 @@ async function begin(config: CrawlTask, crawl: OpenCrawl, nowMs: number): Promis
   const { folder, frontier } = crawl;
   if (config.isPaused === true && config.isStopped !== true) return false;
   const before = frontier.run && readRunDefinition(frontier.run.definition);
-  const isMoved = before !== undefined && before.collection !== config.collection;
-  // Files crawled for another, possibly private, collection must be stored there before this run starts.
+  const isMoved =
+    before !== undefined && (before.collection !== config.collection || before.trialId !== config.trialId);
+  // Files crawled for a trial, or for another, possibly private, collection must be stored there before this run starts.
   if (isMoved && (await finishedFiles(folder)).length > 0) return false;
   if (isMoved || config.isFull === true) frontier.forgetPayloads();
   if (config.campaign !== undefined) beginCampaignRun(config, crawl, nowMs);

@@ -13,12 +13,13 @@ type RunSettings = Omit<CrawlTask, "campaign">;
 
 /** Stored in the database of the crawl, so the text must stay the same as in released versions. */
 export function runDefinition(task: RunSettings): string {
-  const { collection, seedsDigest: seedsFile, scope, depth, share, browser, session } = task;
+  const { collection, seedsDigest: seedsFile, scope, depth, share, browser, session, trialId } = task;
   const seeds = task.seeds.length > LONG_LIST ? hash("sha256", task.seeds.join("\n")) : task.seeds;
   const round = task.round === 0 ? undefined : task.round;
   // `depth` keeps its position, and later options follow the round.
   const options = captureOptionsOf(task, DEFINING);
-  return JSON.stringify({ collection, seeds, seedsFile, scope, depth, share, browser, session, round, ...options });
+  const released = { collection, seeds, seedsFile, scope, depth, share, browser, session, round, ...options };
+  return JSON.stringify({ ...released, trialId });
 }
 
 /** Seeds and scope may change during the run of a campaign. */
@@ -27,15 +28,17 @@ export function definitionOf(task: CrawlTask): string {
   return campaign === undefined ? runDefinition(task) : JSON.stringify({ collection, campaign });
 }
 
-export function readRunDefinition(definition: string): Pick<CrawlTask, "collection" | "campaign"> {
-  return JSON.parse(definition) as Pick<CrawlTask, "collection" | "campaign">;
+type RunTarget = Pick<CrawlTask, "collection" | "campaign" | "trialId">;
+
+export function readRunDefinition(definition: string): RunTarget {
+  return JSON.parse(definition) as RunTarget;
 }
 
 /** How the archive stores the files of the run with this definition. */
 export function destinationOf(crawl: string, definition: string): Pick<FinishedCrawlFile, "collection" | "origin"> {
-  const { collection, campaign } = readRunDefinition(definition);
+  const { collection, campaign, trialId } = readRunDefinition(definition);
   return {
-    collection,
+    collection: trialId ?? collection,
     origin: { kind: "crawl", crawl: campaign?.name ?? crawl, ...(campaign && { campaign: campaign.id }) },
   };
 }

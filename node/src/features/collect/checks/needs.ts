@@ -10,5 +10,6 @@ export const NEEDS = [
   "peerName",
   "readerFor",
   "reviews",
+  "trials",
 ] as const;
 export type FeatureNeeds = Given<typeof NEEDS>;

@@ -25,6 +25,7 @@ const NEWEST = "99991231235959";
 
 /** A local user may also check the pages of mirrors. */
 function authorize({ access }: FeatureNeeds, role: Role, collection: string, { caller, isLocal }: Call): void {
+  if (access.isReadableTrial(caller, collection)) return;
   // With this code, `kubectl archive` runs the check in the pod.
   if (!isLocal && role === "contributor" && access.isMirror(collection) && hasRole(caller, "administrator"))
     throw new OperationError("LOCAL_ONLY", { field: undefined });

@@ -35,6 +35,8 @@ export interface CheckPage {
   readonly review: Review | undefined;
   /** Present only for users who may change the collection. */
   readonly formToken: string | undefined;
+  /** Nothing can be added to a trial here. */
+  readonly isOfTrial: boolean;
   /** Whether the user may fetch from the private network. */
   readonly isAdministrator: boolean;
   readonly peerName: (nodeId: string) => string;
@@ -188,6 +190,7 @@ function outcomeText(
 function fetchForm(page: CheckPage, language: Language): Html | undefined {
   const t = TEXTS[language];
   const { collection, found, fetch, formToken, isAdministrator } = page;
+  if (page.isOfTrial) return undefined;
   const { url, timestamp, missing } = found;
   if (missing.every(({ method }) => method !== undefined) || fetch?.isOver === false) return undefined;
   if (formToken === undefined) {

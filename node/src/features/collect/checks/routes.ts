@@ -78,6 +78,7 @@ export const checkPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
           ...(replayed && { replayed: `data:image/jpeg;base64,${replayed.toString("base64")}` }),
         },
         formToken,
+        isOfTrial: access.parentOfTrial(collection) !== undefined,
         peerName: options.peerName,
         isAdministrator: hasRole(callerOf(request), "administrator"),
       };
@@ -101,7 +102,8 @@ export const checkPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
       const caller = callerOf(request);
       const readable = access
         .allReadable(caller)
-        .flatMap(({ name }) => (hasRole(caller, "reader", name) ? [name] : []));
+        .flatMap(({ name }) => (hasRole(caller, "reader", name) ? [name] : []))
+        .concat(options.trials.list().flatMap(({ id }) => (access.isReadableTrial(caller, id) ? id : [])));
       const checked = checkedPages(await comparisons.list(readable, crawl), reviews.list(readable), { show, crawl });
       const pages = await comparisons.held(
         checked.slice((page - 1) * MAX_LISTED, page * MAX_LISTED),

@@ -20,6 +20,8 @@ import { type Html, html } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf, unsavedInputGuard } from "../../../web/ui/layout.ts";
 import { checkPath, checksPath, pagePath } from "../../../web/ui/paths.ts";
+import { trialSection } from "../trials/items.ts";
+import type { TrialView } from "../trials/schemas.ts";
 import { refusalNotice } from "./forms.ts";
 import {
   CRAWL_TEXTS,
@@ -44,6 +46,11 @@ export interface ShownList extends UrlListing {
 }
 
 export interface CrawlPage extends CrawlSettingsPart {
+  readonly trial: TrialView | undefined;
+  /** The last run was a trial that has been kept or discarded, so nothing can be added to it. */
+  readonly isTrialDecided: boolean;
+  /** The collection or trial that shows the captures of the last run, unless they were discarded. */
+  readonly capturesIn: string | undefined;
   /** Empty when the volume has none. */
   readonly lists: readonly ShownList[];
   /** A single list is shown at full length. */
@@ -62,7 +69,7 @@ export function crawlPage(page: CrawlPage, language: Language): string {
   const causes = page.lists.flatMap((list) => list.causes ?? []);
   const main = html`<h1 class="crawl-seed">${heading}</h1>${refusalNotice(page.refusal, language)}
 <p><b class="mark ${crawlLevel(crawl)}" role="status" id="status">${resultText(crawl, language)}</b></p>
-<div id="live"${nextPlace(page)}><p${runningMark(crawl)}>${facts}</p>${controls(page, language)}${links(page, language)}
+<div id="live"${nextPlace(page)}><p${runningMark(crawl)}>${facts}</p>${trialSection(page.trial, page.formToken, language)}${controls(page, language)}${links(page, language)}
 <div>${isOneList ? undefined : missedSeeds(crawl, language)}${isOneList ? undefined : summary(crawl, causes, language)}${isOneList ? undefined : causesBySite(causes, language)}${retries(page, language)}</div>
 <div class="crawl-columns">${urlLists(page, language)}</div></div>
 ${isOneList ? undefined : crawlSettings(page, language)}${LIVE_SCRIPT}${unsavedInputGuard(language)}`;
@@ -84,19 +91,21 @@ const lacksSomething = ({ state, failed, report }: CrawlStatus): boolean =>
   state === "byte-limit" || state === "time-limit" || failed > 0 || report?.incomplete !== undefined;
 
 /** For `live.js`. Empty while the page is not available. */
-function nextPlace({ crawl, opensCopy }: CrawlPage): Html | undefined {
-  if (!opensCopy || !isSinglePage(crawl.settings)) return undefined;
-  return html` data-next="${(crawl.pages > 0 ? copyPath(crawl) : undefined) ?? ""}"`;
+function nextPlace(page: CrawlPage): Html | undefined {
+  const { crawl, opensCopy, trial } = page;
+  if (!opensCopy || trial !== undefined || !isSinglePage(crawl.settings)) return undefined;
+  return html` data-next="${(crawl.pages > 0 ? copyPath(page) : undefined) ?? ""}"`;
 }
 
-function copyPath({ isOver, state, timestamp, collection, seed }: CrawlStatus): string | undefined {
-  return (isOver || state === "paused") && timestamp !== undefined ? pagePath(collection, timestamp, seed) : undefined;
+function copyPath({ crawl: { isOver, state, timestamp, seed }, capturesIn }: CrawlPage): string | undefined {
+  const isStored = (isOver || state === "paused") && timestamp !== undefined && capturesIn !== undefined;
+  return isStored ? pagePath(capturesIn, timestamp, seed) : undefined;
 }
 
-function controls({ crawl, mayRun, formToken }: CrawlPage, language: Language): Html {
+function controls({ crawl, mayRun, formToken, trial }: CrawlPage, language: Language): Html {
   const t = CRAWL_TEXTS[language].crawl;
   const { id, isOver, isPaused, settings } = crawl;
-  const mayRepeat = (isOver || crawl.state === "elsewhere") && !isPaused && mayRun;
+  const mayRepeat = (isOver || crawl.state === "elsewhere") && !isPaused && mayRun && trial === undefined;
   const offered: readonly (readonly [CrawlChange["action"] | "repeat-changes", string, boolean])[] = [
     ["resume", t.resume, isPaused && mayRun && settings.suspend !== true],
     ["pause", isOver ? t.pauseSchedule : t.pause, !isPaused && (!isOver || settings.schedule !== undefined)],
@@ -112,7 +121,7 @@ function controls({ crawl, mayRun, formToken }: CrawlPage, language: Language): 
   return html`<form class="crawl-actions" method="post" action="${crawlPath(id)}">${formTokenField(formToken)}${buttons}</form>`;
 }
 
-function retries({ crawl, mayRun, formToken }: CrawlPage, language: Language): Html | undefined {
+function retries({ crawl, mayRun, formToken, isTrialDecided }: CrawlPage, language: Language): Html | undefined {
   const t = CRAWL_TEXTS[language].results;
   const [failures, plain] = [retriedCount(crawl.report, "failures"), retriedCount(crawl.report, "browser")];
   const withJunk = needsBudget(crawl) ? t.continueWithSkipped : t.fetchSkipped;
@@ -125,7 +134,8 @@ function retries({ crawl, mayRun, formToken }: CrawlPage, language: Language): H
       isOffered: plain > 0 && crawl.settings.browser !== true,
     },
   ].filter(({ isOffered }) => isOffered);
-  if (!crawl.isOver || !mayRun || crawl.settings.suspend === true || offered.length === 0) return undefined;
+  if (!crawl.isOver || !mayRun || isTrialDecided || crawl.settings.suspend === true || offered.length === 0)
+    return undefined;
   const buttons = offered.map(
     ({ action, text }) => html`<button class="minor" name="action" value="${action}">${text}</button>`,
   );
@@ -140,14 +150,15 @@ function retries({ crawl, mayRun, formToken }: CrawlPage, language: Language): H
   return html`<form class="crawl-actions" method="post" action="${crawlPath(crawl.id)}">${formTokenField(formToken)}${buttons}</form>${hint}`;
 }
 
-function links({ crawl, isOneList }: CrawlPage, language: Language): Html {
+function links(page: CrawlPage, language: Language): Html {
+  const { crawl, isOneList, capturesIn = "" } = page;
   const t = CRAWL_TEXTS[language].crawl;
-  const { name, collection } = crawl.settings;
+  const { name } = crawl.settings;
   const link = (path: string | undefined, text: string) =>
     path === undefined ? undefined : html`<a href="${path}">${text}</a>`;
-  const copy = copyPath(crawl);
+  const copy = copyPath(page);
   const ofPage = isSinglePage(crawl.settings);
-  const checks = ofPage ? copy && checkPath(collection, crawl.timestamp ?? "", crawl.seed) : checksPath("all", name);
+  const checks = ofPage ? copy && checkPath(capturesIn, crawl.timestamp ?? "", crawl.seed) : checksPath("all", name);
   const ofRun = [link(checks, t.missing), link(`/crawl.csv?${new URLSearchParams({ id: name }).toString()}`, t.csv)];
   const { results } = CRAWL_TEXTS[language];
   const seeds = link(hasStarted(crawl) && !ofPage ? resultsPath("seeds", name) : undefined, results.seeds);

@@ -2,7 +2,7 @@
 import { defineFeature } from "../../feature.ts";
 
 export const CRAWLS = defineFeature({
-  needs: ["campaigns", "crawls", "owner", "settings", "siteRecords", "siteRuns", "webUrl"],
+  needs: ["campaigns", "crawls", "owner", "settings", "siteRecords", "siteRuns", "trials", "webUrl"],
   operations: {
     session: async () => (await import("./sessions/operations.ts")).SESSION_OPERATIONS,
     crawl: async () => (await import("./operations.ts")).CRAWL_OPERATIONS,

@@ -14,6 +14,7 @@ import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
 import { shownName } from "../../../web/ui/slots.ts";
 import { TABLE_TEXTS } from "../sites/table/state-items.ts";
+import { trialCheckbox } from "../trials/items.ts";
 import {
   boundFields,
   exclusionsField,
@@ -82,6 +83,7 @@ ${hasChoice ? checkboxField({ name: "skip", label: edited === undefined ? urlLis
 ${inputField({ name: "title", ...title }, values)}
 ${choices(form, language)}
 ${scheduleFields(values, language)}
+${trialCheckbox(values["trial"] !== undefined, language)}
 ${switches(form, language)}
 ${limitFields(form, language)}${browserFields(form, language)}
 ${form.isAdministrator ? proxyFields(values, language) : undefined}

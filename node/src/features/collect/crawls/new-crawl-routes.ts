@@ -56,6 +56,7 @@ const NewCrawl = Type.Object({
   proxyPassword: Type.String({ maxLength: 1024, default: "" }),
   /** Checkbox: start although entries of `seeds` are skipped. */
   skip: Type.Optional(Type.String()),
+  trial: Type.Optional(Type.String()),
   /** Set by the button that shows the preview instead of starting. */
   preview: Type.Optional(Type.String()),
 });
@@ -120,6 +121,7 @@ export const newCrawlRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asyn
         ...requestOf({ ...FORM_LIMITS, ...body }, list.urls.map(asWritten), list.urls),
         credentials: list.credentials,
         proxy: proxyOf(body),
+        trial: body.trial !== undefined,
       };
       if (body.preview === undefined) {
         const { id } = await save(request, wanted, edited);
@@ -176,6 +178,7 @@ function valuesOf(settings: CrawlSettings): FormValues {
     // Without quotes, punctuation at the end of a URL would be read as part of a sentence.
     seeds: seeds.map((seed) => (/[\w/]$/.test(seed) ? seed : `"${seed}"`)).join("\n"),
     collection,
+    trial: settings.trial === true ? "true" : undefined,
     proxy: settings.proxy?.url,
     proxyUsername: settings.proxy?.username,
   };

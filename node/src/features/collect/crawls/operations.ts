@@ -73,7 +73,8 @@ async function change(needs: CrawlNeeds, id: string, wanted: CrawlChange, call: 
   const before = await changeableCrawl(needs, id, wanted.action, call.caller, call.isLocal);
   const allowed =
     wanted.action === "edit" ? { ...wanted, request: edited(needs, before, wanted.request, call) } : wanted;
-  const patched = wanted.action === "retry-in-browser" && (await browserSeeds(needs, before, call.signal)).lacking;
+  const remembers = wanted.action === "retry-in-browser" && before.trialId === undefined;
+  const patched = remembers && (await browserSeeds(needs, before, call.signal)).lacking;
   if (!(await needs.crawls.change(id, allowed, call.author))) throw new OperationError("CRAWL_UNKNOWN", { id });
   if (patched) await rememberBrowser(needs, before.collection, patched, call);
   const after = shown((await needs.crawls.status(id)) ?? before, call);
@@ -99,11 +100,17 @@ function edited(needs: CrawlNeeds, before: CrawlStatus, wanted: CrawlRequest, ca
 /** Uses the stored definition, whose URLs have no passwords. */
 function defined(
   action: ChangeAction,
-  { collection, seeds, proxy, steps, ignoreRobots }: CrawlSettings,
+  { collection, seeds, proxy, steps, ignoreRobots, trial }: CrawlSettings,
 ): ChangeDetails {
   const [first = "", ...more] = seeds;
   const urls = more.length === 0 ? first : `${first} (+${more.length})`;
-  const parts = [urls, proxy && `proxy ${proxy.url}`, steps && "with steps", ignoreRobots && "ignoring robots.txt"];
+  const parts = [
+    urls,
+    trial && "as a trial",
+    proxy && `proxy ${proxy.url}`,
+    steps && "with steps",
+    ignoreRobots && "ignoring robots.txt",
+  ];
   return { action, collection, subject: parts.filter(Boolean).join(", ") };
 }
 

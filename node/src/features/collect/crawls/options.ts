@@ -8,6 +8,7 @@ import { OperationError } from "../../../operations/errors.ts";
 import type { PerformServices } from "../../../web/requests/perform.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import type { CollectionOwner } from "../../curate/collection-settings/pages.ts";
+import type { Services } from "../../services.ts";
 import type { CampaignLists } from "../campaigns/listed.ts";
 import type { CrawlNeeds } from "./operations.ts";
 import { OF_CONTRIBUTORS } from "./permissions.ts";
@@ -15,6 +16,7 @@ import { OF_CONTRIBUTORS } from "./permissions.ts";
 export interface CrawlPagesOptions extends CrawlNeeds, Omit<PerformServices, "access" | "changes"> {
   readonly campaigns: CampaignLists;
   readonly siteRuns: Pick<SiteRuns, "active" | "sites">;
+  readonly trials: Pick<Services["trials"], "get" | "shownIn">;
   /** Where the configuration is changed. */
   readonly owner: CollectionOwner;
 }

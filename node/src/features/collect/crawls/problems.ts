@@ -10,7 +10,9 @@ import { CRAWL_TEXTS, crawlPath } from "./pages.ts";
 
 export const crawlProblems: ProblemSource<{ readonly crawls: CrawlLifecycle }> = async ({ crawls }, { language }) => {
   const t = STATE_TEXTS[language].tasks;
-  const [all, sessions] = await Promise.all([crawls.all(), crawls.sessions.list()]);
+  const [listed, sessions] = await Promise.all([crawls.all(), crawls.sessions.list()]);
+  // A trial shows its result where it is decided.
+  const all = listed.filter(({ trialId }) => trialId === undefined);
   const failed = all.filter(hasFailed).map((crawl): StateItem => {
     const cause = failureCause(crawl);
     const kinds = (crawl.report?.problems ?? []).map(({ kind }) => kind);

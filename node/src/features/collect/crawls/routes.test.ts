@@ -54,6 +54,7 @@ async function setUp(active: readonly ActiveSite[] = []) {
     settings,
     siteRecords: new SiteRecords(settings, () => new Date()),
     siteRuns: { active: () => active, sites: () => [] },
+    trials: { get: () => undefined, shownIn: () => undefined },
     webUrl: () => "",
     campaigns: { all: () => [], invitations: async () => undefined },
     owner: { kind: "kubernetes", archive: "library" },

@@ -17,6 +17,7 @@ import { campaignsSection } from "../campaigns/list-page.ts";
 import { listedFor } from "../campaigns/listed.ts";
 import { adoptionRefusal } from "../sites/care/crawl-seeds.ts";
 import { runningSites } from "../sites/care/running.ts";
+import { capturesOfCrawl, trialOfCrawl } from "../trials/views.ts";
 import { type CrawlPage, crawlPage, type ShownList } from "./crawl-page.ts";
 import { scheduleOf } from "./forms.ts";
 import { newCrawlRoutes } from "./new-crawl-routes.ts";
@@ -102,6 +103,9 @@ export const crawlPageRoutes = onPrimary<CrawlPagesOptions>(async (app, options)
     const role = roleFor(crawl.settings);
     const page: CrawlPage = {
       crawl,
+      trial: trialOfCrawl(options, crawl),
+      isTrialDecided: crawl.trialId !== undefined && options.trials.shownIn(crawl.trialId) === undefined,
+      capturesIn: capturesOfCrawl(options, crawl),
       owner,
       formToken,
       mayRun: role === undefined || hasRole(caller, role),

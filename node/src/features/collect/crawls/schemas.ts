@@ -28,7 +28,7 @@ const AFTER_OPTIONS = [
 ] as const;
 
 /** All that a caller over HTTP gets of a definition, besides the proxy. Headers and steps can hold secrets. */
-export const SHOWN_SETTINGS = [...BEFORE_OPTIONS, ...CAPTURE_OPTIONS, ...AFTER_OPTIONS];
+export const SHOWN_SETTINGS = [...BEFORE_OPTIONS, ...CAPTURE_OPTIONS, ...AFTER_OPTIONS, "trial" as const];
 
 export const CrawlStatusSchema = Type.Object({
   id: CrawlId,
@@ -39,6 +39,7 @@ export const CrawlStatusSchema = Type.Object({
     ...Type.Pick(CrawlConfigSchema, [...BEFORE_OPTIONS]).properties,
     ...CAPTURE_SCHEMAS,
     ...Type.Pick(CrawlConfigSchema, [...AFTER_OPTIONS]).properties,
+    trial: Type.Optional(Type.Boolean({ description: "Its runs are trials, until one is kept" })),
     proxy: Type.Optional(Type.Object({ url: Type.String(), username: optionalText("Only for administrators") })),
   }),
   state: Type.String({

@@ -14,6 +14,7 @@ export const NEEDS = [
   "siteHistories",
   "siteRecords",
   "siteRuns",
+  "trials",
   "unrestricted",
   "withdrawnPages",
 ] as const;

@@ -64,7 +64,7 @@ export function noticesOf(
 ): readonly Notice[] {
   const isNew = ({ endedMs }: Pick<CrawlStatus, "endedMs">) => endedMs !== undefined && endedMs >= sinceMs;
   const ended = crawls
-    .filter(isNew)
+    .filter((crawl) => isNew(crawl) && crawl.trialId === undefined)
     .map((crawl) => crawlNotice(crawl, { key: `${crawl.id} ${crawl.begunMs}`, name: crawlName(crawl) }));
   const ofCampaigns = [...(campaigns ?? [])].flatMap(([name, progress]) => campaignNotices(name, progress, isNew));
   return [...ended, ...ofCampaigns, ...problemNotices(problems), ...copies, ...sites];

@@ -338,6 +338,9 @@ export interface Texts {
       readonly "save-session": string;
       readonly "remove-session": string;
       readonly "save-source": string;
+      readonly "start-trial": string;
+      readonly "keep-trial": string;
+      readonly "discard-trial": string;
       readonly "crawl-site": string;
       readonly "stop-site": string;
       readonly "ask-to-hide-site": string;
@@ -4684,6 +4687,61 @@ export interface Texts {
     readonly named: (tag: string) => string;
     readonly missing: string;
     readonly step: string;
+  };
+  readonly trials: {
+    readonly card: {
+      readonly title: string;
+      readonly text: string;
+    };
+    readonly one: string;
+    readonly tryFirst: string;
+    readonly tryFirstHint: string;
+    readonly importEffect: string;
+    readonly bulk: {
+      readonly start: string;
+      readonly keep: string;
+      readonly discard: string;
+    };
+    readonly explanation: string;
+    readonly follows: string;
+    readonly expires: (day: Part) => Html;
+    readonly until: (day: Part) => Html;
+    readonly waiting: (count: number) => string;
+    readonly notEnded: (count: number) => string;
+    readonly refresh: string;
+    readonly allSites: string;
+    readonly none: string;
+    readonly verdict: (state: string) => string;
+    readonly stages: {
+      readonly queued: string;
+      readonly running: string;
+      readonly ready: string;
+      readonly discarded: string;
+    };
+    readonly staysOnTrial: string;
+    readonly pages: (count: number) => string;
+    readonly open: string;
+    readonly check: string;
+    readonly groups: {
+      readonly trouble: string;
+      readonly fine: string;
+      readonly open: string;
+      readonly discarded: string;
+    };
+    readonly troubleHint: string;
+    readonly more: (count: number) => string;
+    readonly selected: string;
+    readonly lacksChoice: string;
+    readonly actions: {
+      readonly keep: string;
+      readonly discard: string;
+      readonly start: string;
+    };
+    readonly done: {
+      readonly keep: (count: number) => string;
+      readonly discard: (count: number) => string;
+      readonly start: (count: number) => string;
+    };
   };
   readonly trash: {
     readonly card: {

@@ -66,7 +66,7 @@ export function siteNotices(needs: Needs, nowMs: number) {
   const sites = waitingSites(needs);
   const fresh = sites.filter((site) => siteHistories.of(site).announced !== site.status.state);
   const isOverdue = fresh.some(({ status }) => (status.lastRun?.endedMs ?? 0) + GATHER_MS <= nowMs);
-  const isCrawling = siteRuns.active().some(({ obstacle }) => obstacle === undefined);
+  const isCrawling = siteRuns.active().some(({ obstacle, trialId }) => obstacle === undefined && trialId === undefined);
   if (fresh.length === 0 || (isCrawling && !isOverdue)) return [];
   const found = fresh.map(({ collection, address, status }) => [collection, address, status.state, status.sinceMs]);
   const notice = {

@@ -17,6 +17,7 @@ import { cronOf, nextRunMs } from "../../../../platform/scheduling/schedule.ts";
 export function adoptionRefusal({ owner, settings }: Pick<CrawlStatus, "owner" | "settings">): string | undefined {
   const { session, credentials, credentialsSecret, headers, userAgent, proxy, delayMs, seeds } = settings;
   if (owner !== "user") return "the configuration defines this crawl: declare its sites there, and remove the crawl";
+  if (settings.trial === true) return "the crawl is on trial: keep its trial first";
   if ((session ?? credentials ?? credentialsSecret ?? headers ?? userAgent ?? proxy) !== undefined)
     return "sites have no logins, headers or proxy of their own: keep this crawl";
   if (delayMs > DEFAULT_POLITENESS.delayMs || settings.interact === false)

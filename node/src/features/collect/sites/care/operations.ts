@@ -112,11 +112,15 @@ const onAll = (records: Records, set: SitePatch): readonly SiteChange[] => recor
 async function requestRuns(needs: Needs, { collection, records, withTraps }: Selection, call: Call): Promise<Records> {
   if (!needs.siteRuns.crawlsInto(collection)) throw new CrawlError("COLLECTION_UNKNOWN", { collection });
   if (records.some(needsAdministrator)) requireRole(call.caller, "administrator");
-  return needs.siteHistories.update(
-    records,
+  // A site on trial has no ordinary runs.
+  const [tried, ordinary] = [records.filter((one) => one.isOnTrial), records.filter((one) => !one.isOnTrial)];
+  await needs.siteRuns.trials.request(tried, call.author, withTraps);
+  await needs.siteHistories.update(
+    ordinary,
     (history) => ({ ...history, requestedMs: Date.now(), withTraps }),
     call.author,
   );
+  return records;
 }
 
 const isCrawled = (histories: Needs["siteHistories"], record: SiteRecord | undefined): boolean =>

@@ -109,8 +109,7 @@ export async function changeAddress(
   const history = siteHistories.of(record);
   if (result === "same-site") await siteRecords.change(collection, [{ site: record, set: { url: to.url } }], curator);
   else {
-    const { set, ...successor } = successorOf(needs, record, to, record.frequency);
-    const next = { ...successor, set: set.url === undefined ? set : { ...set, url: to.url } };
+    const next = startingAt(successorOf(needs, record, to, record.frequency), to.url);
     const old: SiteChange = { site: record, set: { frequency: "never", continuesAt: { address } } };
     if (result === "replaced") await siteRecords.replace(record, next, curator);
     else await siteRecords.change(collection, [old, next], curator);
@@ -119,7 +118,17 @@ export async function changeAddress(
   }
   const successor = siteRecords.get(collection, to.site);
   const wasCrawled = record.frequency !== undefined || history.round > 0 || history.requestedMs !== undefined;
-  if (successor !== undefined && wasCrawled && siteRecords.mayCrawl(successor, caller))
-    await siteHistories.update([successor], (last) => ({ ...last, requestedMs: Date.now() }), author);
+  // A new site on trial is tried without a request.
+  const needsRun = successor?.isOnTrial ? result === "same-site" : wasCrawled;
+  if (successor !== undefined && needsRun && siteRecords.mayCrawl(successor, caller))
+    await requestRun(needs, successor, author);
   return { address, result };
+}
+
+const startingAt = (change: SiteChange, url: string): SiteChange =>
+  change.set.url === undefined ? change : { ...change, set: { ...change.set, url } };
+
+function requestRun({ siteRuns, siteHistories }: FeatureNeeds, site: SiteRecord, author: string): Promise<unknown> {
+  if (site.isOnTrial) return siteRuns.trials.request([site], author);
+  return siteHistories.update([site], (last) => ({ ...last, requestedMs: Date.now() }), author);
 }

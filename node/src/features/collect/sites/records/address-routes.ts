@@ -13,6 +13,7 @@ import { sendPage } from "../../../../web/responses/send-page.ts";
 import { callsOf } from "../../../calls.ts";
 import { onPrimary } from "../../../member-routes.ts";
 import { notesPath } from "../../../read/site-list/paths.ts";
+import { trialOfSite } from "../../trials/views.ts";
 import type { FeatureNeeds } from "../needs.ts";
 import { plannedResult } from "./address-change.ts";
 import { type AddressPreview, addressPage, movedSitesPage } from "./address-page.ts";
@@ -59,9 +60,10 @@ export function sendFollowPreview(
   return sendPage(reply, (language) => movedSitesPage(collection, sites, language));
 }
 
-function proposedUrl({ siteHistories }: FeatureNeeds, record: SiteRecord): string | undefined {
-  const status = siteHistories.statusOf(record);
-  return status.state === "moved" ? status.lastRun?.movedTo : status.lastRun?.widerAddress;
+function proposedUrl(needs: FeatureNeeds, record: SiteRecord): string | undefined {
+  const status = needs.siteHistories.statusOf(record);
+  const { state, run } = (record.isOnTrial && trialOfSite(needs, record)) || { ...status, run: status.lastRun };
+  return state === "moved" ? run?.movedTo : run?.widerAddress;
 }
 
 async function sendForm(options: FeatureNeeds, reply: FastifyReply, record: SiteRecord, to?: string, failure?: string) {

@@ -1,6 +1,6 @@
 /** The routes of the buttons that act on sites: those of one site, and those for the selected rows of the table. */
 
-import type { FastifyRequest } from "fastify";
+import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
 import { addressOfSite, parseSite } from "../../../../contract/collections/site-address.ts";
 import { SITE_FREQUENCIES } from "../../../../contract/settings/site-care.ts";
@@ -12,6 +12,8 @@ import { callsOf } from "../../../calls.ts";
 import { REVIEW } from "../../../curate/change-previews/pages.ts";
 import { sendReview } from "../../../curate/change-previews/send-review.ts";
 import { onPrimary } from "../../../member-routes.ts";
+import { decideTrials } from "../../trials/decide.ts";
+import { TRIAL_ACTIONS, type TrialAction } from "../../trials/schemas.ts";
 import { SITE_CARE_OPERATIONS } from "../care/operations.ts";
 import type { FeatureNeeds } from "../needs.ts";
 import { sendFollowPreview } from "../records/address-routes.ts";
@@ -36,7 +38,7 @@ const Selection = Type.Object({
   sites: Type.Optional(Type.String()),
   all: Type.Optional(Type.Boolean()),
 });
-const Action = Type.Enum([...SITE_ACTIONS, "traps", ...SITE_FREQUENCIES, ...SHOWN]);
+const Action = Type.Enum([...SITE_ACTIONS, ...TRIAL_ACTIONS, "traps", ...SITE_FREQUENCIES, ...SHOWN]);
 const Change = Type.Object({ ...Selection.properties, do: Action, confirmed: Type.Optional(Type.Boolean()) });
 const OfCrawl = Type.Object({ id: Type.String({ maxLength: 63 }), frequency: View.properties.frequency });
 
@@ -68,12 +70,11 @@ export const siteChangeRoutes = onPrimary<FeatureNeeds>(async (app, options) => 
     access.writable(callerOf(request), body.collection);
     const sites = await selectedSites(options, request, body);
     if (sites.length === 0) return sendTable(options, reply.code(400), body, { lacksChoice: true });
+    if (isTrialAction(body.do)) return changeTrials(options, reply, body, body.do, sites);
     if (body.do === "follow") return sendFollowPreview(options, reply, body.collection, sites);
-    const replaced =
-      body.do === "accept" && body.confirmed !== true ? replacedAmong(options, body.collection, sites) : [];
+    const replaced = needsConfirmation(body) ? replacedAmong(options, body.collection, sites) : [];
     if (replaced.length > 0) {
-      const view = { ...viewOf(body), ...(body.page && { page: body.page }) };
-      const page = { collection: body.collection, formToken, view, sites, replaced };
+      const page = { collection: body.collection, formToken, view: pagedView(body), sites, replaced };
       return sendPage(reply, (language) => acceptancePage(page, language));
     }
     let done = 0;
@@ -122,6 +123,24 @@ export const siteChangeRoutes = onPrimary<FeatureNeeds>(async (app, options) => 
     return reply.redirect(tablePath(collection, { done: sites.length }), 303);
   });
 });
+
+const pagedView = (form: Static<typeof View>) => ({ ...viewOf(form), ...(form.page && { page: form.page }) });
+
+const needsConfirmation = (form: Static<typeof Change>): boolean => form.do === "accept" && form.confirmed !== true;
+
+const isTrialAction = (action: string): action is TrialAction => TRIAL_ACTIONS.some((one) => one === action);
+
+async function changeTrials(
+  options: FeatureNeeds,
+  reply: FastifyReply,
+  form: Static<typeof View>,
+  action: TrialAction,
+  names: string[],
+) {
+  const { done, refusal } = await decideTrials(options, reply.request, action, { collection: form.collection, names });
+  if (refusal === undefined) return reply.redirect(backTo(form, done), 303);
+  return sendTable(options, reply.code(400), form, { refusal, done: done || undefined });
+}
 
 function replacedAmong({ siteRecords, siteHistories }: FeatureNeeds, collection: string, sites: readonly string[]) {
   const selected = new Set(sites.map((typed) => parseSite(typed).site).map((site) => site && addressOfSite(site)));

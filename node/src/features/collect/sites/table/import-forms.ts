@@ -10,6 +10,7 @@ import { shownName } from "../../../../web/ui/slots.ts";
 import { REVIEW } from "../../../curate/change-previews/pages.ts";
 import { trail } from "../../../read/site-list/site-page.ts";
 import { CRAWL_TEXTS } from "../../crawls/pages.ts";
+import { TRIAL_TEXTS, trialCheckbox } from "../../trials/items.ts";
 import { IMPORT_PATH, importPath } from "./paths.ts";
 import type { ImportedRow, ImportReport } from "./schemas.ts";
 import { frequencyOptions, readableAddress, TABLE_TEXTS } from "./state-items.ts";
@@ -30,6 +31,7 @@ interface Choices {
   readonly collection: string;
   readonly frequency: string;
   readonly privateNetworks: boolean;
+  readonly trial: boolean;
 }
 
 export interface ImportForm {
@@ -48,7 +50,7 @@ export interface ImportPreview {
 
 export function importPage(form: ImportForm, language: Language): string {
   const [{ import: t, fields, bulk }, crawl] = [TABLE_TEXTS[language], CRAWL_TEXTS[language].form];
-  const { privateNetworks, ...values } = form.typed;
+  const { privateNetworks, trial, ...values } = form.typed;
   const named = form.collections.map((name) => [name, shownName(name)] as const);
   const collection = {
     name: "collection",
@@ -62,6 +64,7 @@ ${selectField(collection, named.length === 1 ? named : [["", bulk.choose], ...na
 <label for="file">${t.file}</label><input id="file" name="file" type="file" aria-describedby="file-hint"><p class="hint" id="file-hint">${t.fileHint}</p>
 ${linesField({ name: "cells", label: t.cells }, values)}
 ${selectField({ name: "frequency", label: fields.frequency, hint: t.frequencyHint }, frequencyOptions(language), values)}
+${trialCheckbox(trial, language)}
 ${form.isAdministrator ? checkbox("privateNetworks", crawl.private, privateNetworks) : undefined}
 <button>${t.preview}</button></form>`;
   return pageOf({ language, title: t.title, main, query: "" });
@@ -77,7 +80,7 @@ export function importPreviewPage({ input, report, formToken }: ImportPreview, l
     added + changed === 0
       ? html`<b>${t.nothing}</b>`
       : html`<button>${invalid === 0 ? t.confirm : t.confirmValid}</button>`;
-  const main = html`${trail(input, language)}<h1>${t.previewTitle}</h1><p><b>${t.counts(added, changed, unchanged)}</b> ${t.effect}</p>
+  const main = html`${trail(input, language)}<h1>${t.previewTitle}</h1><p><b>${t.counts(added, changed, unchanged)}</b> ${input.trial ? TRIAL_TEXTS[language].importEffect : t.effect}</p>
 ${resumed.length > 0 ? html`<p class="notice">${t.resumed(resumed.length)}</p>` : undefined}
 ${columnSummary(report, language)}${rowSection("invalid", report, language)}${singlePages(report, language)}
 <form method="post" enctype="multipart/form-data" action="${IMPORT_PATH}">${formTokenField(formToken)}${hiddenFields({ ...input, skipInvalid: invalid > 0 })}

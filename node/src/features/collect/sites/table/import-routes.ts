@@ -14,6 +14,7 @@ import { perLanguage } from "../../../../web/ui/language.ts";
 import { callsOf } from "../../../calls.ts";
 import { REVIEW } from "../../../curate/change-previews/pages.ts";
 import { onPrimary } from "../../../member-routes.ts";
+import { trialsPath } from "../../trials/paths.ts";
 import type { FeatureNeeds } from "../needs.ts";
 import { type ImportForm, importPage, importPreviewPage } from "./import-forms.ts";
 import { MAX_IMPORT_BYTES } from "./limits.ts";
@@ -27,6 +28,7 @@ const CHOICES = {
   collection: CollectionName,
   frequency: Type.Enum(SITE_FREQUENCIES),
   privateNetworks: Type.Boolean({ default: false }),
+  trial: Type.Boolean({ default: false }),
 };
 const Query = Type.Object({ collection: Type.Optional(CollectionName) });
 const Upload = Type.Object({ ...CHOICES, file: Type.Optional(Type.Unknown()), cells: Type.String({ default: "" }) });
@@ -60,15 +62,15 @@ export const siteImportRoutes = onPrimary<FeatureNeeds>(async (app, options) => 
   });
   const card = { texts, section: "import", position: 40 } as const;
   app.get(IMPORT_PATH, pageRoute({ ...ANYWHERE, card }, { querystring: Query }), async ({ query }, reply) =>
-    sendForm(reply, { collection: query.collection ?? "", frequency: "monthly", privateNetworks: false }),
+    sendForm(reply, { collection: query.collection ?? "", frequency: "monthly", privateNetworks: false, trial: false }),
   );
 
   app.post(
     `${IMPORT_PATH}${REVIEW}`,
     { ...formRoute(UPLOADING, { body: Upload }), bodyLimit },
     async (request, reply) => {
-      const { collection, frequency, privateNetworks } = request.body;
-      const input = { collection, frequency, privateNetworks, file: await base64Of(request.body) };
+      const { collection, frequency, privateNetworks, trial } = request.body;
+      const input = { collection, frequency, privateNetworks, trial, file: await base64Of(request.body) };
       const planning = call(options, request, "site-import-plan", input);
       const refusal = await refusalOf(request, () => planning);
       if (refusal !== undefined) return sendForm(reply.code(400), request.body, refusal);
@@ -78,17 +80,19 @@ export const siteImportRoutes = onPrimary<FeatureNeeds>(async (app, options) => 
   );
 
   app.post(IMPORT_PATH, { ...formRoute(UPLOADING, { body: Confirmed }), bodyLimit }, async (request, reply) => {
-    const { collection, frequency, privateNetworks, file, skipInvalid } = request.body;
+    const { collection, frequency, privateNetworks, trial, file, skipInvalid } = request.body;
     const importing = call(options, request, "site-import", {
       collection,
       frequency,
       privateNetworks,
+      trial,
       file,
       skipInvalid,
     });
     const refusal = await refusalOf(request, () => importing);
     if (refusal !== undefined) return sendForm(reply.code(400), request.body, refusal);
     const { added, changed } = await importing;
+    if (trial && added > 0) return reply.redirect(trialsPath(collection, { done: added, after: "start" }), 303);
     return reply.redirect(tablePath(collection, { done: added + changed, after: "import" }), 303);
   });
 });

@@ -10,6 +10,7 @@ import { anySignal } from "../../../../platform/lifecycle/any-signal.ts";
 import { type UrlTable, urlTablesOf } from "../../../../platform/url-lists/spreadsheets.ts";
 import { TypedName } from "../../../curate/collection-settings/schemas.ts";
 import { downloadsWith } from "../../../downloads.ts";
+import { trialOfSite } from "../../trials/views.ts";
 import type { FeatureNeeds } from "../needs.ts";
 import { csvLinesOf } from "./cells.ts";
 import { placeText, planImport } from "./import-plan.ts";
@@ -73,7 +74,9 @@ async function rowsOf(needs: FeatureNeeds, collection: string, signal: AbortSign
   return siteRecords.list(collection).map((record) => {
     const { address, title = "", frequency = "never" } = record;
     const [used, run] = [usage?.sites.get(address), runs.get(address)];
+    const trial = trialOfSite(needs, record);
     const row = {
+      ...(trial && { trial }),
       ...{ address, title, frequency, status: siteHistories.statusOf(record) },
       ...(used && { bytes: used.bytes }),
       ...(run && { run: { pages: run.pages, ...(run.obstacle && { obstacle: run.obstacle }) } }),

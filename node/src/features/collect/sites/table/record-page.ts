@@ -17,6 +17,8 @@ import { NOTES_PATH, notesPath } from "../../../read/site-list/paths.ts";
 import { SITE_TEXTS, shownAddress } from "../../../read/site-list/site-items.ts";
 import { exclusionsField, foldedFields } from "../../crawls/forms.ts";
 import { CRAWL_TEXTS } from "../../crawls/pages.ts";
+import { trialCheckbox, trialSection } from "../../trials/items.ts";
+import type { TrialView } from "../../trials/schemas.ts";
 import type { Cells, Column } from "./cells.ts";
 import { SHOWN } from "./limits.ts";
 import { runsSection, type ShownRun } from "./run-items.ts";
@@ -36,6 +38,9 @@ export interface SiteForm extends StaffPlace {
    * or the operator. The form can edit only what a user has set. `undefined` for a group of fields that is not saved yet.
    */
   readonly owners: Readonly<Record<"sites" | "siteCare", SettingOwner | undefined>>;
+  readonly trial: TrialView | undefined;
+  /** The checkbox of a new site was ticked in a form that was refused. */
+  readonly asksForTrial: boolean;
   readonly isAdministrator: boolean;
   readonly refusal: string | undefined;
 }
@@ -52,7 +57,7 @@ export function siteFormPage(page: SiteForm, language: Language): string {
   };
   const reset = html`<button class="minor" name="do" value="reset" formaction="${NOTES_PATH}${REVIEW}">${notes.reset}</button>`;
   const main = html`<nav class="site-trail" aria-label="${site.path}"><a href="${notesPath(collection)}">← ${t.card.title}</a></nav>
-<h1 class="site-evidence">${title}</h1>${record.title && html`<p class="facts site-evidence">${shownAddress(record)}</p>`}${notSavedNotice(page.refusal, language)}${isSinglePage(record.address) ? html`<p>${t.singlePage.note}</p>` : undefined}${status && stateSection(page, status, language)}${runsSection(record, page.runs, language)}
+<h1 class="site-evidence">${title}</h1>${record.title && html`<p class="facts site-evidence">${shownAddress(record)}</p>`}${notSavedNotice(page.refusal, language)}${isSinglePage(record.address) ? html`<p>${t.singlePage.note}</p>` : undefined}${trialSection(page.trial, page.formToken, language)}${status && stateSection(page, status, language)}${runsSection(record, page.runs, language)}
 <form method="post" action="${NOTES_PATH}">${formTokenField(page.formToken)}${hiddenFields({ collection, host: record.host, path: record.path })}
 ${part("sites", t.form.public, publicFields(page, language))}${part("siteCare", t.form.private, privateFields(page, language))}
 <p class="actions"><button name="do" value="save">${notes.save}</button>${owners.sites === "user" && record.path === undefined ? reset : undefined}</p></form>${unsavedInputGuard(language)}`;
@@ -81,7 +86,7 @@ ${inputField({ name: "continuesAt", label: t.fields.continuesAt, hint: t.form.co
 ${selectField({ name: "show", label: notes.show, hint: notes.showHint }, shown, values)}`;
 }
 
-function privateFields({ values, isAdministrator }: SiteForm, language: Language): Html {
+function privateFields({ values, isAdministrator, status, asksForTrial }: SiteForm, language: Language): Html {
   const [t, crawl] = [TABLE_TEXTS[language], CRAWL_TEXTS[language].form];
   const input = (name: Column, hint: Part) => inputField({ name, label: t.fields[name], hint }, values);
   // Browsers send nothing for an unticked checkbox, and a field that is not sent keeps its stored value. So each checkbox
@@ -92,6 +97,7 @@ function privateFields({ values, isAdministrator }: SiteForm, language: Language
   const rare = html`${input("maxPages", t.form.limitHint("500"))}${input("maxSize", t.form.limitHint("2GB"))}${input("maxTime", t.form.limitHint("2h"))}
 ${CAPTURE_BOUNDS.map((name) => input(name, crawl[`${name}Hint`]))}${exclusionsField(values, language)}${CAPTURE_SWITCHES.map((name) => box(name, crawl[name]))}${isAdministrator ? restricted : undefined}`;
   return html`${selectField({ name: "frequency", label: t.fields.frequency, hint: t.form.frequencyHint }, frequencyOptions(language), values)}
+${status === undefined ? trialCheckbox(asksForTrial, language) : undefined}
 ${input("startPage", undefined)}${linesField(limited("privateNote", language), values)}
 ${box("browser", crawl.browser)}${isAdministrator ? box("privateNetworks", crawl.private) : undefined}
 ${foldedFields(

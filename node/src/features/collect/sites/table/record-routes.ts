@@ -30,6 +30,7 @@ const Form = Type.Object({
   collection: CollectionName,
   host: Address,
   path: Type.Optional(Address),
+  trial: Type.Optional(Type.String()),
   do: Type.Optional(Type.Enum(["save", "reset"])),
 });
 
@@ -43,7 +44,7 @@ export const siteFormRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   });
 
   app.post(NOTES_PATH, formRoute(WRITING, { body: Form }), async (request, reply) => {
-    const { collection, host, path = "", do: action, ...typed } = request.body;
+    const { collection, host, path = "", do: action, trial, ...typed } = request.body;
     const record = recordAt(options, collection, typedHost(host) + path);
     if (typeof record === "string") throw invalidField("sites", "/host", record);
     const refusal = await refusalOf(request, async () => {
@@ -57,9 +58,11 @@ export const siteFormRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
       return call(options, request, "site-record-change", {
         collection,
         sites: [{ address: record.host + path, ...patch }],
+        trial: trial !== undefined,
       });
     });
-    if (refusal !== undefined) return sendForm(options, reply.code(400), record, typed, refusal);
+    if (refusal !== undefined)
+      return sendForm(options, reply.code(400), record, { ...typed, ...(trial && { trial }) }, refusal);
     return reply.redirect(tablePath(collection, { done: 1 }), 303);
   });
 });

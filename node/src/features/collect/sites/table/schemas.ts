@@ -5,6 +5,7 @@ import type { ValueOf } from "../../../../contract/schemas/schema-fields.ts";
 import { SITE_FREQUENCIES } from "../../../../contract/settings/site-care.ts";
 import { SiteStatusSchema } from "../../../../model/sites/site-status.ts";
 import { TypedName } from "../../../curate/collection-settings/schemas.ts";
+import { TrialViewSchema } from "../../trials/schemas.ts";
 import { COLUMNS } from "./cells.ts";
 import { SITE_TABLE_FILTERS, SITE_TABLE_ORDERS } from "./limits.ts";
 
@@ -35,6 +36,7 @@ const TableRowSchema = Type.Object({
   title: Type.String({ description: "Empty if its record has none" }),
   frequency: frequency("How often it is crawled"),
   status: SiteStatusSchema,
+  trial: Type.Optional(TrialViewSchema),
   bytes: Type.Optional(count("Stored bytes. Absent while they are not counted")),
   run: Type.Optional(
     Type.Object(

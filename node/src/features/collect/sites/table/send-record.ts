@@ -5,6 +5,7 @@ import { addressOfSite, parseSite } from "../../../../contract/collections/site-
 import { type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
 import { siteEntryKey } from "../../../../contract/settings/sites.ts";
 import { sendPage } from "../../../../web/responses/send-page.ts";
+import { trialOfSite } from "../../trials/views.ts";
 import type { FeatureNeeds } from "../needs.ts";
 import { type Cells, cellsOf } from "./cells.ts";
 import { siteFormPage } from "./record-page.ts";
@@ -33,7 +34,7 @@ export async function sendForm(
   options: FeatureNeeds,
   reply: FastifyReply,
   record: SiteRecord,
-  typed: Cells = {},
+  typed: Cells & { readonly trial?: string } = {},
   refusal?: string,
 ): Promise<FastifyReply> {
   const { settings, siteHistories, callerOf } = options;
@@ -44,8 +45,10 @@ export async function sendForm(
   const page = {
     ...placeOf(options, reply.request, collection, status ? [{ address, status }] : []),
     ...{ record, status, owners, refusal, view: {} },
+    trial: status && trialOfSite(options, record),
     runs: await shownRuns(options, reply.request, record, status),
     values: { ...formValuesOf(options.siteRecords.shownTo(callerOf(reply.request), record)), ...typed },
+    asksForTrial: typed.trial !== undefined,
     isAdministrator: hasRole(callerOf(reply.request), "administrator"),
   };
   return sendPage(reply, (language) => siteFormPage(page, language));

@@ -14,6 +14,9 @@ import { dublinCorePath, NOTES_PATH, notesPath, siteReportPath } from "../../../
 import { pageLinks, SITE_TEXTS } from "../../../read/site-list/site-items.ts";
 import { trail } from "../../../read/site-list/site-page.ts";
 import { CRAWL_TEXTS } from "../../crawls/pages.ts";
+import { TRIAL_TEXTS, trialMark } from "../../trials/items.ts";
+import { trialsPath } from "../../trials/paths.ts";
+import { TRIAL_ACTIONS } from "../../trials/schemas.ts";
 import { SITE_CARE_TEXTS } from "../care/evidence-items.ts";
 import { SHOWN } from "./limits.ts";
 import { CHANGE_PATH, exportPath, IMPORT_PATH, importPath, REMOVE_PATH, tablePath } from "./paths.ts";
@@ -81,7 +84,7 @@ export function tablePage(page: TablePage, language: Language): string {
   const { collection, table, done, after } = page;
   const outcome = done ? t.done(done) + (after ? ` ${t.after[after]}` : "") : t.unchanged;
   const matching = table.total === table.all ? undefined : html`<span>${t.matching(table.total)}</span>`;
-  const list = html`<p class="actions"><b>${t.count(table.all)}</b>${matching}${attentionLink({ collection, ...table }, language)}
+  const list = html`<p class="actions"><b>${t.count(table.all)}</b>${matching}${attentionLink({ collection, ...table }, language)}${table.sites.some(({ trial }) => trial) ? html`<a href="${trialsPath(collection)}">${TRIAL_TEXTS[language].card.title}</a>` : undefined}
 <a href="${exportPath(collection)}">${t.export}</a><a href="${dublinCorePath(collection)}">${t.dublinCore}</a><a href="${siteReportPath(collection)}">${t.report}</a></p>
 ${filters(page, language)}${results(page, language)}`;
   const main = html`${trail(page, language)}<div class="page-heading"><h1>${t.card.title}</h1>${addingForm(collection, language)}</div>
@@ -132,13 +135,14 @@ function heading(sort: NonNullable<TableView["sort"]>, { collection, view }: Tab
 
 function row(site: TableRow, page: TablePage, language: Language): Html {
   const t = TABLE_TEXTS[language];
-  const { address, title, status, bytes } = site;
+  const { address, title, status, bytes, trial } = site;
+  const counted = trial?.isOnTrial ? trial.run : status.lastRun;
   const shown = readableAddress(address);
   const cell = (column: keyof typeof t.columns, content: Part) =>
     html`<td data-column="${column}" data-label="${t.columns[column]}">${content ?? "–"}</td>`;
   return html`<tr><th scope="row"><div><input type="checkbox" form="bulk" name="${TICKED}${address}" aria-label="${t.bulk.tick(shown)}">
 <p><a href="${notesPath(page.collection, address)}" dir="auto">${title || shown}</a> ${title && html`<span class="facts">${shown}</span>`}</p></div></th>
-<td>${markOf(status, language)}</td>${cell("pages", status.lastRun && pageCount(status.lastRun, language))}
+<td>${trial?.isOnTrial ? undefined : markOf(status, language)} ${trial && trialMark(trial, language)}</td>${cell("pages", counted && pageCount(counted, language))}
 ${cell("last-good", status.lastGoodMs && dayOf(status.lastGoodMs, language))}${cell("frequency", t.frequencies[site.frequency])}
 ${cell("next-crawl", nextCrawl(site, page.nowMs, language))}${cell("bytes", bytes ? FORMATS[language].size(bytes) : undefined)}</tr>`;
 }
@@ -184,6 +188,7 @@ function bulkForm({ collection, formToken, view, table }: TablePage, language: L
   const actions = [
     ["", t.bulk.choose] as const,
     ["crawl", t.crawlNow] as const,
+    ...TRIAL_ACTIONS.map((one) => [one, TRIAL_TEXTS[language].bulk[one]] as const),
     ...(["browser", "follow", "accept", "stop"] as const).map((one) => [one, remedies[one]] as const),
     ...frequencyOptions(language).map(([one, text]) => [one, `${t.fields.frequency}: ${text}`] as const),
     ...SHOWN.map((one) => [one, `${notes.show}: ${notes.shown[one]}`] as const),

@@ -11,6 +11,10 @@ export interface RecordRow {
   readonly row: TableRow;
 }
 
+/** A site on trial has no state of its own yet. */
+const stateOf = ({ status, trial }: { readonly status: TableRow["status"]; readonly trial: TableRow["trial"] }) =>
+  (trial?.isOnTrial ? trial.state : undefined) ?? status.state;
+
 const folded = (text: string): string =>
   text
     .normalize("NFKD")
@@ -22,10 +26,10 @@ const folded = (text: string): string =>
  * equal ranks are sorted by title.
  */
 const RANKS: Readonly<Record<NonNullable<TableView["sort"]>, (row: TableRow) => number>> = {
-  state: ({ status, frequency }) => {
+  state: ({ status, frequency, trial }) => {
     const isOpen = status.cause !== undefined && !status.isAccepted && frequency !== "never";
     const urgency = Number(status.needsPerson) + Number(isOpen);
-    return -(urgency * SITE_STATES.length + SITE_STATES.indexOf(status.state));
+    return -(urgency * SITE_STATES.length + SITE_STATES.indexOf(stateOf({ status, trial })));
   },
   title: () => 0,
   frequency: ({ frequency }) => SITE_FREQUENCIES.indexOf(frequency),
@@ -45,8 +49,8 @@ export function viewedRows(
   const rows = all
     .filter(({ row }) => frequency === undefined || row.frequency === frequency)
     .filter(
-      ({ row: { status } }) =>
-        state === undefined || (state === "attention" ? status.needsPerson : status.state === state),
+      ({ row: { status, trial } }) =>
+        state === undefined || (state === "attention" ? status.needsPerson : stateOf({ status, trial }) === state),
     )
     .filter(({ record }) => words.length === 0 || hasWords(record, words))
     .map(({ row }) => ({ row, rank: RANKS[sort](row), name: row.title || row.address }))

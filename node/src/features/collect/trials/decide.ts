@@ -1,0 +1,22 @@
+/** Carries out the buttons about trials, which the list of trials and the table of sites share. */
+import type { FastifyRequest } from "fastify";
+import { callsOf } from "../../calls.ts";
+import type { FeatureNeeds } from "./needs.ts";
+import { TRIAL_OPERATIONS } from "./operations.ts";
+import type { TrialAction } from "./schemas.ts";
+
+const { call } = callsOf(TRIAL_OPERATIONS);
+const NAMED_REFUSALS = 5;
+
+/** @returns for how many it was done, and why it was not for the others */
+export async function decideTrials(
+  options: Parameters<typeof call>[0] & FeatureNeeds,
+  request: FastifyRequest,
+  action: TrialAction,
+  selection: { readonly collection: string; readonly names: string[] },
+): Promise<{ readonly done: number; readonly refusal: string | undefined }> {
+  const { done, refused } = await call(options, request, `trial-${action}`, selection);
+  const named = refused.slice(0, NAMED_REFUSALS).map(({ name, problem }) => `${name}: ${problem}`);
+  const more = refused.length > named.length ? ` (+${refused.length - named.length})` : "";
+  return { done: done.length, refusal: named.length === 0 ? undefined : named.join("; ") + more };
+}
