@@ -3806,6 +3806,7 @@ export interface Texts {
     readonly holder: string;
     readonly self: string;
     readonly verified: string;
+    readonly verifiedHint: string;
     readonly size: string;
   };
   readonly siteList: {

@@ -75,7 +75,7 @@ function copiesOf({ copies }: SiteReport, language: Language): Html {
     ({ name, isSelf, files, bytes }) =>
       html`<tr><td><bdi>${isSelf ? t.self : name}</bdi></td><td>${number(files)}</td><td>${size(bytes)}</td></tr>`,
   );
-  return html`<p>${findingOf(copies.summary, language)}</p>${table(t.holder, [t.holder, t.verified, t.size], rows)}`;
+  return html`<p>${findingOf(copies.summary, language)} ${t.verifiedHint}</p>${table(t.holder, [t.holder, t.verified, t.size], rows)}`;
 }
 
 function amounts({ sites, other }: SiteReport, language: Language): Html {
