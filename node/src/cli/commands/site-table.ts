@@ -22,6 +22,9 @@ const frequencyIn = (text: string | undefined) =>
   text === undefined ? undefined : oneOf("--frequency", SITE_FREQUENCIES, text);
 const dayOf = (ms: number | undefined): string => (ms === undefined ? "-" : new Date(ms).toISOString().slice(0, 10));
 
+const trialText = ({ trial }: OperationResult<"site-table">["sites"][number]): string =>
+  (trial?.stage === "ready" ? trial.state : undefined) ?? trial?.stage ?? "-";
+
 function reportText(report: OperationResult<"site-import">, isDryRun: boolean): string {
   const rows = report.rows
     .filter(({ result }) => isDryRun || result === "invalid")
@@ -60,6 +63,7 @@ export const SITE_TABLE_COMMANDS: Commands = {
       const table = tableOf(result.sites, {
         SITE: ({ address }) => printable(address),
         STATE: ({ status: { state: found, cause } }) => (cause === undefined ? found : `${found} (${cause})`),
+        ...(result.sites.some(({ trial }) => trial) && { TRIAL: trialText }),
         REMEDY: ({ status }) => (status.needsPerson && status.remedies[0]) || "-",
         "LAST GOOD": ({ status }) => dayOf(status.lastGoodMs),
         FREQUENCY: "frequency",

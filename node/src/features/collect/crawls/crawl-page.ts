@@ -20,8 +20,8 @@ import { type Html, html } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf, unsavedInputGuard } from "../../../web/ui/layout.ts";
 import { checkPath, checksPath, pagePath } from "../../../web/ui/paths.ts";
-import { trialSection } from "../trials/items.ts";
 import type { TrialView } from "../trials/schemas.ts";
+import { trialSection } from "../trials/trial-items.ts";
 import { refusalNotice } from "./forms.ts";
 import {
   CRAWL_TEXTS,

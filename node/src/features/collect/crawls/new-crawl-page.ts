@@ -14,7 +14,7 @@ import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
 import { shownName } from "../../../web/ui/slots.ts";
 import { TABLE_TEXTS } from "../sites/table/state-items.ts";
-import { trialCheckbox } from "../trials/items.ts";
+import { trialCheckbox } from "../trials/trial-items.ts";
 import {
   boundFields,
   exclusionsField,

@@ -1,9 +1,9 @@
 /** All trials that wait for a decision share one item in the list of decisions. */
 import { html } from "../../../web/ui/html.ts";
 import type { DecisionSource } from "../../operate/decisions/decision.ts";
-import { TRIAL_TEXTS } from "./items.ts";
 import type { FeatureNeeds } from "./needs.ts";
 import { trialsPath } from "./paths.ts";
+import { TRIAL_TEXTS } from "./trial-items.ts";
 import { trialsIn } from "./views.ts";
 
 export const trialDecisions: DecisionSource<FeatureNeeds> = async (needs, { language, nameOf }) => {

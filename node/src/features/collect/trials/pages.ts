@@ -13,9 +13,9 @@ import { shownAddress } from "../../read/site-list/site-items.ts";
 import { trail } from "../../read/site-list/site-page.ts";
 import { crawlPath } from "../crawls/pages.ts";
 import { TABLE_TEXTS } from "../sites/table/state-items.ts";
-import { TRIAL_TEXTS, trialButtons, trialVerdict } from "./items.ts";
 import { TRIALS_PATH, trialsPath } from "./paths.ts";
 import { TRIAL_ACTIONS, type TrialAction, type TrialView } from "./schemas.ts";
+import { TRIAL_TEXTS, trialButtons, trialVerdict } from "./trial-items.ts";
 
 /** The checkbox of a row is named by this prefix and the trial's id, or its site's address until the trial has an id. */
 export const TICKED = "trial:";
@@ -82,7 +82,7 @@ function groupSection(group: Group, all: readonly TrialView[], page: TrialsPage,
   const more = all.length > SHOWN ? html`<p class="facts">${t.more(all.length - SHOWN)}</p>` : undefined;
   return html`<form class="trial-group" method="post" action="${TRIALS_PATH}" aria-labelledby="${group}">${formTokenField(formToken)}${hiddenFields({ collection })}
 <h2 id="${group}">${t.groups[group]} (${FORMATS[language].number(all.length)})</h2>${group === "trouble" ? html`<p>${t.troubleHint}</p>` : undefined}
-<ul class="plain changes">${rows}</ul>${more}<p class="actions"><span>${t.selected}</span>${trialButtons(ACTIONS[group], language)}</p></form>`;
+<p class="actions"><span>${t.selected}</span>${trialButtons(ACTIONS[group], language)}</p><ul class="plain changes">${rows}</ul>${more}</form>`;
 }
 
 function row(trial: TrialView, isTicked: boolean, language: Language): Html {

@@ -10,7 +10,7 @@ import { shownName } from "../../../../web/ui/slots.ts";
 import { REVIEW } from "../../../curate/change-previews/pages.ts";
 import { trail } from "../../../read/site-list/site-page.ts";
 import { CRAWL_TEXTS } from "../../crawls/pages.ts";
-import { TRIAL_TEXTS, trialCheckbox } from "../../trials/items.ts";
+import { TRIAL_TEXTS, trialCheckbox } from "../../trials/trial-items.ts";
 import { IMPORT_PATH, importPath } from "./paths.ts";
 import type { ImportedRow, ImportReport } from "./schemas.ts";
 import { frequencyOptions, readableAddress, TABLE_TEXTS } from "./state-items.ts";

@@ -6,10 +6,11 @@ import { failedAddresses } from "../../../../collect/site-care/failed-addresses.
 import { type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
 import { isRedirect } from "../../../../model/captures/is-redirect.ts";
 import { timestampOf } from "../../../../model/captures/timestamp.ts";
-import type { SiteRun } from "../../../../model/sites/site-history.ts";
+import { findingOf, type SiteRun } from "../../../../model/sites/site-history.ts";
 import type { SiteStatus } from "../../../../model/sites/site-status.ts";
 import { requestSignal } from "../../../../web/requests/request-signal.ts";
 import { comparePath } from "../../../../web/ui/paths.ts";
+import type { TrialView } from "../../trials/schemas.ts";
 import type { FeatureNeeds } from "../needs.ts";
 import type { ShownRun } from "./run-items.ts";
 
@@ -35,11 +36,14 @@ export async function shownRuns(
   request: FastifyRequest,
   record: SiteRecord,
   status: SiteStatus | undefined,
+  trial: TrialView | undefined,
 ): Promise<readonly ShownRun[]> {
   const shown: ShownRun[] = [];
   const signal = requestSignal(request);
-  for (const judged of status?.recentRuns ?? []) {
-    const view = readerFor(callerOf(request)).view(record.collection);
+  const runs: readonly Omit<ShownRun, "failed" | "captured">[] = status?.recentRuns ?? [];
+  const tried = trial?.stage === "ready" && trial.run && { ...findingOf(trial.run), run: trial.run, trialId: trial.id };
+  for (const judged of tried ? [tried, ...runs] : runs) {
+    const view = readerFor(callerOf(request)).view(judged.trialId ?? record.collection);
     const capture = await captureIn(view, startUrlOf(record), judged.run, signal);
     const failed = await failedAddresses(view, record, judged.run, signal);
     shown.push({ ...judged, failed, captured: capture?.timestamp });

@@ -10,12 +10,15 @@ import { pageOf } from "../../../../web/ui/layout.ts";
 import { pagePath } from "../../../../web/ui/paths.ts";
 import { notesPath } from "../../../read/site-list/paths.ts";
 import { shownAddress } from "../../../read/site-list/site-items.ts";
+import { TRIAL_TEXTS } from "../../trials/trial-items.ts";
 import { evidenceOf } from "../care/evidence-items.ts";
 import { aboutSite, COMPARISON_PATH } from "./paths.ts";
 import type { TableRow } from "./schemas.ts";
 import { markOf, type StaffPlace, TABLE_TEXTS } from "./state-items.ts";
 
 export type ShownRun = NonNullable<SiteStatus["recentRuns"]>[number] & {
+  /** Present for a trial that is not decided yet. */
+  readonly trialId?: string | undefined;
   readonly failed: readonly FailedAddress[];
   /** The time of the run's capture of the start page, 14 digits. Absent if there is none, or if it is hidden. */
   readonly captured: string | undefined;
@@ -55,9 +58,10 @@ export function runsSection(record: SiteRecord, runs: readonly ShownRun[], langu
   return html`<section><h2>${t.heading}</h2><p class="hint">${t.hint}</p><ul class="plain site-runs">${runs.map((run) => runItem(record, run, language))}</ul></section>`;
 }
 
-function runItem(record: SiteRecord, { state, cause, run, failed, captured }: ShownRun, language: Language): Html {
+function runItem(record: SiteRecord, shown: ShownRun, language: Language): Html {
   const t = TABLE_TEXTS[language].runs;
-  const { collection } = record;
+  const { state, cause, run, failed, captured, trialId } = shown;
+  const collection = trialId ?? record.collection;
   const when = FORMATS[language].dateTime(new Date(run.begunMs).toISOString());
   const pages = pageCount(run, language);
   const capture = captured
@@ -71,7 +75,7 @@ function runItem(record: SiteRecord, { state, cause, run, failed, captured }: Sh
     ({ url, status, timestamp }) =>
       html`<li><a href="${pagePath(collection, timestamp, url)}">${url}</a> (${status})</li>`,
   );
-  return html`<li><p class="actions"><b>${when}</b>${markOf({ state, needsPerson: state !== "fine" }, language)}${pages && html`<span>${TABLE_TEXTS[language].columns.pages}: ${pages}</span>`}${capture}</p>
+  return html`<li><p class="actions"><b>${when}${trialId && ` (${TRIAL_TEXTS[language].one})`}</b>${markOf({ state, needsPerson: state !== "fine" }, language)}${pages && html`<span>${TABLE_TEXTS[language].columns.pages}: ${pages}</span>`}${capture}</p>
 <p class="facts site-evidence">${cause && evidenceOf({ cause, lastRun: run }, language)} ${t.counts(run.pages, run.failedPages, run.resources, run.failedResources + run.missingResources)}</p>${traps}
 ${failures.length === 0 ? undefined : html`<details><summary>${t.failed}</summary><ul>${failures}</ul></details>`}</li>`;
 }

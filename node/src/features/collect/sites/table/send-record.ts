@@ -42,11 +42,12 @@ export async function sendForm(
   const key = siteEntryKey(collection, host, path);
   const owners = { sites: settings.get("sites", key)?.owner, siteCare: settings.get("siteCare", key)?.owner };
   const status = (owners.sites ?? owners.siteCare) && siteHistories.statusOf(record);
+  const trial = status && trialOfSite(options, record);
   const page = {
     ...placeOf(options, reply.request, collection, status ? [{ address, status }] : []),
     ...{ record, status, owners, refusal, view: {} },
-    trial: status && trialOfSite(options, record),
-    runs: await shownRuns(options, reply.request, record, status),
+    trial,
+    runs: await shownRuns(options, reply.request, record, status, trial),
     values: { ...formValuesOf(options.siteRecords.shownTo(callerOf(reply.request), record)), ...typed },
     asksForTrial: typed.trial !== undefined,
     isAdministrator: hasRole(callerOf(reply.request), "administrator"),

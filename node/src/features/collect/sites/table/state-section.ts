@@ -8,7 +8,7 @@ import type { Language } from "../../../../web/ui/language.ts";
 import { calendarPath, pagePath } from "../../../../web/ui/paths.ts";
 import { REVIEW } from "../../../curate/change-previews/pages.ts";
 import { packagePath } from "../../../read/site-list/paths.ts";
-import { TRIAL_TEXTS } from "../../trials/items.ts";
+import { TRIAL_TEXTS } from "../../trials/trial-items.ts";
 import { addressPath } from "../records/paths.ts";
 import { REMOVE_PATH } from "./paths.ts";
 import { comparisonLink } from "./run-items.ts";
