@@ -1,9 +1,9 @@
 /** Carries out the buttons about trials, which the list of trials and the table of sites share. */
 import type { FastifyRequest } from "fastify";
 import { callsOf } from "../../calls.ts";
+import type { TrialAction } from "./limits.ts";
 import type { FeatureNeeds } from "./needs.ts";
 import { TRIAL_OPERATIONS } from "./operations.ts";
-import type { TrialAction } from "./schemas.ts";
 
 const { call } = callsOf(TRIAL_OPERATIONS);
 const NAMED_REFUSALS = 5;

@@ -13,8 +13,9 @@ import { shownAddress } from "../../read/site-list/site-items.ts";
 import { trail } from "../../read/site-list/site-page.ts";
 import { crawlPath } from "../crawls/pages.ts";
 import { TABLE_TEXTS } from "../sites/table/state-items.ts";
+import { TRIAL_ACTIONS, type TrialAction } from "./limits.ts";
 import { TRIALS_PATH, trialsPath } from "./paths.ts";
-import { TRIAL_ACTIONS, type TrialAction, type TrialView } from "./schemas.ts";
+import type { TrialView } from "./schemas.ts";
 import { TRIAL_TEXTS, trialButtons, trialVerdict } from "./trial-items.ts";
 
 /** The checkbox of a row is named by this prefix and the trial's id, or its site's address until the trial has an id. */

@@ -8,11 +8,11 @@ import { sendPage } from "../../../web/responses/send-page.ts";
 import { callsOf } from "../../calls.ts";
 import { onPrimary } from "../../member-routes.ts";
 import { decideTrials } from "./decide.ts";
+import { TRIAL_ACTIONS } from "./limits.ts";
 import type { FeatureNeeds } from "./needs.ts";
 import { TRIAL_OPERATIONS } from "./operations.ts";
 import { collectionsPage, TICKED, type TrialNotices, trialsPage } from "./pages.ts";
 import { TRIALS_PATH, trialsPath } from "./paths.ts";
-import { TRIAL_ACTIONS } from "./schemas.ts";
 import { TRIAL_TEXTS } from "./trial-items.ts";
 import { trialsIn } from "./views.ts";
 

@@ -5,9 +5,6 @@ import { MAX_SITES } from "../../../contract/collections/site-record.ts";
 import { SITE_STATES, SiteRunSchema, STATE_CAUSES } from "../../../model/sites/site-history.ts";
 import { TypedName } from "../../curate/collection-settings/schemas.ts";
 
-export const TRIAL_ACTIONS = ["keep", "discard", "start"] as const;
-export type TrialAction = (typeof TRIAL_ACTIONS)[number];
-
 export const TrialViewSchema = Type.Object({
   id: Type.Optional(
     Type.String({ description: "Replaces the collection's name in the URLs of its captures. Absent until it begins" }),

@@ -9,8 +9,9 @@ import type { Language } from "../../../web/ui/language.ts";
 import { checkPath, pagePath } from "../../../web/ui/paths.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import { evidenceOf, SITE_CARE_TEXTS } from "../sites/care/evidence-items.ts";
+import type { TrialAction } from "./limits.ts";
 import { TRIALS_PATH } from "./paths.ts";
-import type { TrialAction, TrialView } from "./schemas.ts";
+import type { TrialView } from "./schemas.ts";
 
 export const TRIAL_TEXTS = catalog("trials");
 

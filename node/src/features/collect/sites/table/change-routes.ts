@@ -13,7 +13,7 @@ import { REVIEW } from "../../../curate/change-previews/pages.ts";
 import { sendReview } from "../../../curate/change-previews/send-review.ts";
 import { onPrimary } from "../../../member-routes.ts";
 import { decideTrials } from "../../trials/decide.ts";
-import { TRIAL_ACTIONS, type TrialAction } from "../../trials/schemas.ts";
+import { TRIAL_ACTIONS, type TrialAction } from "../../trials/limits.ts";
 import { SITE_CARE_OPERATIONS } from "../care/operations.ts";
 import type { FeatureNeeds } from "../needs.ts";
 import { sendFollowPreview } from "../records/address-routes.ts";

@@ -14,8 +14,8 @@ import { dublinCorePath, NOTES_PATH, notesPath, siteReportPath } from "../../../
 import { pageLinks, SITE_TEXTS } from "../../../read/site-list/site-items.ts";
 import { trail } from "../../../read/site-list/site-page.ts";
 import { CRAWL_TEXTS } from "../../crawls/pages.ts";
+import { TRIAL_ACTIONS } from "../../trials/limits.ts";
 import { trialsPath } from "../../trials/paths.ts";
-import { TRIAL_ACTIONS } from "../../trials/schemas.ts";
 import { TRIAL_TEXTS, trialMark } from "../../trials/trial-items.ts";
 import { SITE_CARE_TEXTS } from "../care/evidence-items.ts";
 import { SHOWN } from "./limits.ts";
