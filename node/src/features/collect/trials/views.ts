@@ -5,7 +5,7 @@ import { siteResultOf } from "../../../collect/site-care/site-trials.ts";
 import { type SiteRecord, startUrlOf } from "../../../contract/collections/site-record.ts";
 import { timestampOf } from "../../../model/captures/timestamp.ts";
 import { crawlName, cutOffBy, hasFailed } from "../../../model/crawls/crawl-requests.ts";
-import { findingOf } from "../../../model/sites/site-history.ts";
+import { findingOf, withoutMeasures } from "../../../model/sites/site-history.ts";
 import type { FeatureNeeds } from "./needs.ts";
 import type { TrialView } from "./schemas.ts";
 
@@ -32,7 +32,7 @@ function ownView(trial: Trial, site?: SiteRecord): TrialView {
     stage: isUndecided(trial) ? "ready" : "discarded",
     isOnTrial: site?.isOnTrial === true,
     pages: run?.pages ?? 0,
-    ...(run && { ...findingOf(run), run }),
+    ...(run && { ...findingOf(run), run: withoutMeasures(run) }),
     ...(hasCapture && { start: { url, timestamp: timestampOf(new Date(run.begunMs)) } }),
     ...(isUndecided(trial) && { expiresMs: trialExpiryMs(trial) }),
   };
