@@ -29,7 +29,7 @@ async function shellBlocks(page: string): Promise<readonly string[]> {
 async function requestsOfReaders(): Promise<readonly string[]> {
   const pages = ["apis", "search", "cite", "export", "compare-and-watch"];
   const blocks = await Promise.all(pages.map((name) => shellBlocks(`docs/read/${name}.md`)));
-  return blocks.flat().flatMap((block) => block.match(/^curl .*127\.0\.0\.1:8080.*/gm) ?? []);
+  return blocks.flat().flatMap((block) => block.match(/^curl .*127\.0\.0\.1:8080(?:.*\\\n)*.*/gm) ?? []);
 }
 
 interface SearchAnswer {
