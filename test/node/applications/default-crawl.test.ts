@@ -12,7 +12,7 @@ import type { TestNode } from "../../testkit/nodes/test-node.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const MAX_REQUESTS_PER_PAGE = 10;
-const CRAWL_MS = 360_000;
+const CRAWL_MS = 900_000;
 const IMAGE_STYLE_OR_SCRIPT = /^image\/|^text\/css|javascript/;
 const POST = /^\/\d{4}\/\d\d\/\d\d\/[\w-]+\/$/;
 const LATER_LIST = /:\d+\/page\/\d+\/$/;
