@@ -88,7 +88,10 @@ export async function copyOf(
  * Whether the file has grown since, and a longer version has replaced it. An erasure does not rewrite the shorter file. It is
  * taken down together with the longer version, whose rewritten copy has all the captures that should stay.
  */
-export function hasLongerVersion({ services }: Pick<StepParts, "services">, file: FileName): Promise<boolean> {
+export function hasLongerVersion(
+  { services }: { readonly services: Pick<ArchiveServices, "withdrawals"> },
+  file: FileName,
+): Promise<boolean> {
   return services.withdrawals.checkLongest(file.collection, file.hash, true).then(
     () => false,
     (error: unknown) => {

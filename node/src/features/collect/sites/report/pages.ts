@@ -1,6 +1,7 @@
 /** The report about the sites of a collection, as a page that prints without its controls. Pure. */
 import type { StoredAmount } from "../../../../archive/services/site-list.ts";
 import { parseSite } from "../../../../contract/collections/site-address.ts";
+import { LOSSES, type Loss, lossOf } from "../../../../model/sites/reported-losses.ts";
 import { catalog } from "../../../../web/ui/catalog.ts";
 import { errorNotice, table, urlText } from "../../../../web/ui/elements.ts";
 import { FORMATS } from "../../../../web/ui/formats.ts";
@@ -13,7 +14,6 @@ import { SITE_REPORT_PATH, siteReportPath } from "../../../read/site-list/paths.
 import { SITE_TEXTS, shownAddress } from "../../../read/site-list/site-items.ts";
 import { trail } from "../../../read/site-list/site-page.ts";
 import { SITE_CARE_TEXTS } from "../care/evidence-items.ts";
-import { LOSSES, type Loss, lossOf } from "./losses.ts";
 import type { ReportedSite, SiteReport } from "./schemas.ts";
 
 const TEXTS = catalog("siteReport");

@@ -2,9 +2,10 @@
  * Writes the report about a collection's sites as CSV: a line for each site, then lines for the totals, for the copies at other
  * archives, and for the period that the report covers. Pure.
  */
+
+import { LOSSES, lossOf } from "../../../../model/sites/reported-losses.ts";
 import { csvLine } from "../../../../web/responses/csv.ts";
 import { findingOf } from "../../../federate/copies/map-items.ts";
-import { LOSSES, lossOf } from "./losses.ts";
 import type { SiteReport } from "./schemas.ts";
 
 const COLUMNS = ["type", "name", "title", "captures", "new_bytes", "added", "gone", "state", "detail", "loss"] as const;

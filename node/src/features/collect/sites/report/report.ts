@@ -6,9 +6,9 @@
 import type { SiteUsage, StoredAmount } from "../../../../archive/services/site-list.ts";
 import { continuationText } from "../../../../contract/collections/site-continuation.ts";
 import type { SiteRecord } from "../../../../contract/collections/site-record.ts";
+import { type Loss, lossOf } from "../../../../model/sites/reported-losses.ts";
 import { isLost } from "../../../../model/sites/site-history.ts";
 import type { SiteStatus } from "../../../../model/sites/site-status.ts";
-import { type Loss, lossOf } from "./losses.ts";
 import type { ReportedSite, SiteReport } from "./schemas.ts";
 
 export interface KnownSite {

@@ -19,11 +19,11 @@ import { exclusionsField, foldedFields } from "../../crawls/forms.ts";
 import { CRAWL_TEXTS } from "../../crawls/pages.ts";
 import type { TrialView } from "../../trials/schemas.ts";
 import { trialCheckbox, trialSection } from "../../trials/trial-items.ts";
+import { stateSection } from "./care-items.ts";
 import type { Cells, Column } from "./cells.ts";
 import { SHOWN } from "./limits.ts";
 import { runsSection, type ShownRun } from "./run-items.ts";
 import { frequencyOptions, type StaffPlace, TABLE_TEXTS } from "./state-items.ts";
-import { stateSection } from "./state-section.ts";
 
 const RARE = [...CAPTURE_OPTIONS, "exclude", "maxPages", "maxSize", "maxTime", "ignoreRobots", "step"] as const;
 
