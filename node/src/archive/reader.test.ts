@@ -9,7 +9,8 @@ const access = new AccessPolicy([
   { name: "closed", access: "Private", embargoSeconds: 0, exclude: [] },
 ]);
 const service = new Proxy({}, { get: () => () => "read" });
-const services = new Proxy({}, { get: () => service });
+const siteList = { list: () => ({ sites: [] }), described: () => [], find: () => ({}), relations: () => [] };
+const services = new Proxy({}, { get: (_target, name) => (name === "siteList" ? siteList : service) });
 const reader = withReader({ access, services }).readerFor(ANONYMOUS);
 const { signal } = new AbortController();
 
@@ -22,9 +23,10 @@ test.each<[string, (name: string) => unknown]>([
   ["describedSites", (name) => reader.describedSites(name, signal)],
   ["site", (name) => reader.site(name, "example.org", signal)],
   ["shownOf", (name) => reader.shownOf(name, [], signal)],
-])("%s refuses a collection that the caller may not read", (_method, read) => {
-  expect(() => read("open")).not.toThrow();
-  expect(() => read("closed")).toThrow(AccessError);
+])("%s refuses a collection that the caller may not read", async (_method, read) => {
+  const reading = (name: string) => Promise.try(read, name);
+  await expect(reading("open")).resolves.toBeDefined();
+  await expect(reading("closed")).rejects.toThrow(AccessError);
 });
 
 test("a view cannot be widened", () => {
