@@ -10,6 +10,7 @@ import {
   type Pages,
   prose,
   SECTIONS,
+  type Society,
   society,
   TITLE,
 } from "../../testkit/servers/society-site.ts";
@@ -65,8 +66,14 @@ const files =
     path.endsWith(ending) ? file : WHOLE(path);
 const first = (sections: number) => society({ sections: SECTIONS.slice(0, sections), documents: 0, pictures: 0 });
 const SPAM = "Best online casino with free spins, a welcome bonus and fast payouts.";
+const LOGIN =
+  '<form><label>Email <input></label><label>Password <input type="password"></label><button>Sign in</button></form>';
+const LOREM = "Amet lorem elit adipiscing sed ipsum tempor eiusmod ut incididunt.";
+const withBox = (box: string, changes: Partial<Society> = {}) =>
+  society({ ...changes, text: (section) => `<p>${prose(section)}</p>${box}` });
+const withNews = (news: string) => withText((section) => `${section === "" ? news : ""} ${prose(section)}`);
 
-/** The expected cause, the site after the change, and before it. */
+/** The expected cause and its main reason, the site after the change, and before it. */
 type Change = readonly [cause: string | undefined, after: Pages, before?: Pages];
 
 const LOSSES: Record<string, Change> = {
@@ -88,7 +95,27 @@ const LOSSES: Record<string, Change> = {
     inner((path) => framed("Oops", `<p>The page ${path} does not exist.</p>`)),
   ],
   "the same in unforeseen words": ["less-text", inner((path) => framed("Villa", `<p>${path} fannst ekki.</p>`))],
-  "logins on inner pages": ["fewer-pages", inner(() => framed("Log in", '<input type="password">'))],
+  "redirects to one login": [
+    "fewer-pages login",
+    inner((path) => (path === "/login" ? framed("Members", LOGIN) : answer(302, { location: "/login" }))),
+  ],
+  "a menu that leads nowhere": ["fewer-pages not-found", inner(() => undefined)],
+  "placeholder words": ["spam", withText((section) => `${LOREM} ${prose(section)}`)],
+  "one long excuse in place of most articles": [
+    "less-text",
+    withText((section) => prose(/^(?:|lakes)$/.test(section) ? section : "excuse")),
+  ],
+  "spam on the front page": ["spam", withNews(`${SPAM} No deposit, no wagering.`)],
+  "a redirect to a page that cannot be fetched": [
+    "redirect",
+    everywhere(() => '<script>location.replace("http://127.0.9.250:9/win")</script>'),
+  ],
+  "the documents that were most of a site": [
+    "fewer-documents not-found",
+    (path) => (path.endsWith(".pdf") ? undefined : society({ documents: 9 })(path)),
+    society({ documents: 9 }),
+  ],
+  "logins on inner pages": ["fewer-pages login", inner(() => framed("Log in", '<input type="password">'))],
   "a paywall": [
     "fewer-pages",
     inner((path) => framed(path, `<p>${prose(path, 3)}</p><p>Subscribe to continue reading.</p>`)),
@@ -100,11 +127,11 @@ const LOSSES: Record<string, Change> = {
   "emptied articles": ["less-text", society({ text: () => "" })],
   "refused inner pages": ["fewer-pages", inner(() => answer(403))],
   "four dead sections": [
-    "dead-pages",
+    "dead-pages not-found",
     (path) => (/^\/(?:lakes|permits|matches|minutes)$/.test(path) ? undefined : WHOLE(path)),
   ],
   "robots.txt closing inner pages": [
-    "fewer-pages",
+    "fewer-pages robots",
     (path) => (path === "/robots.txt" ? "User-agent: *\nAllow: /$\nDisallow: /" : WHOLE(path)),
   ],
   "a menu that only scripts build": ["fewer-pages", society({ menu: '<div id="menu"></div><script>menu()</script>' })],
@@ -116,7 +143,7 @@ const LOSSES: Record<string, Change> = {
       text: (section) => `<p>${prose(section)}</p>${links(["viagra", "cialis", "payday"], "http://127.0.9.250:9/")}`,
     }),
   ],
-  "documents gone": ["fewer-documents", files(".pdf", undefined)],
+  "documents gone": ["fewer-documents not-found", files(".pdf", undefined)],
   "documents unlinked": ["fewer-documents", society({ documents: 0 })],
   "one placeholder for all pictures": [
     "fewer-pictures",
@@ -175,6 +202,31 @@ const HARMLESS: Record<string, Change> = {
     undefined,
     (path) => (path === "/committee" ? framed("Log in", '<input type="password">') : WHOLE(path)),
   ],
+  "a login in a sidebar": [undefined, withBox(`<aside><h3>Members: please log in</h3>${LOGIN}</aside>`)],
+  "a login below each article": [undefined, withBox(LOGIN)],
+  "a cookie banner on a small site": [
+    undefined,
+    withBox("<div>We and our partners use cookies. Read our cookie and privacy policy. <button>Accept</button></div>", {
+      sections: SECTIONS.slice(0, 2),
+    }),
+    first(2),
+  ],
+  "forms for a newsletter and a search": [
+    undefined,
+    withBox('<form>Subscribe to our newsletter <input type="email"></form><form><input type="search"></form>'),
+  ],
+  "a contact form with a captcha": [
+    undefined,
+    withBox("<form><input><textarea></textarea>I am not a robot</form><script>grecaptcha.render()</script>"),
+  ],
+  "an article about a closing": [undefined, withNews("The tackle store has closed, and its website is offline.")],
+  "an article about a casino": [undefined, withNews("We oppose the casino, with its betting and slot machines.")],
+  "pages that share most of their sentences": [
+    undefined,
+    withText((section) =>
+      [0, 1, 2, 3, 4, 5, 6].map((at) => prose(`shared ${(SECTIONS.indexOf(section) + 1 + at) % 10}`, 1)).join(" "),
+    ),
+  ],
   "a calendar removed": [
     undefined,
     first(2),
@@ -198,6 +250,26 @@ const HARMLESS: Record<string, Change> = {
   "older documents and pictures removed": [undefined, society({ documents: 2, pictures: 2 })],
 };
 
+const withoutBrowser = (reason: string) => ({
+  evidence: `Pages with real content fell from 10 to 1. ${reason}`,
+  remedies: ["accept", "stop"],
+});
+const ADVICE: Record<string, object> = {
+  "redirects to one login": withoutBrowser("Most of the missing ones ask for a login."),
+  "a menu that leads nowhere": withoutBrowser("Most of the missing ones answer “not found”."),
+  "robots.txt closing inner pages": withoutBrowser(
+    "The site’s robots.txt, its rules for crawls, excludes most of the missing ones.",
+  ),
+  "a menu that only scripts build": { remedies: ["accept", "stop", "browser"] },
+  "the documents that were most of a site": {
+    evidence: "Documents fell from 9 to 0. Most of the missing ones answer “not found”.",
+  },
+  "a redirect to a page that cannot be fetched": {
+    evidence: expect.stringContaining("check it before you follow") as unknown,
+    remedies: ["stop", "follow", "accept"],
+  },
+};
+
 async function weekly(...sites: readonly { url: string }[]) {
   await run(`site save ${sites.map(({ url }) => url).join(" ")} --frequency weekly`);
   return crawl(...sites);
@@ -214,9 +286,11 @@ test.for([
   for (const site of sites) site.pages = site.after;
   expect((await crawl(...sites)).filter(({ needsPerson }) => needsPerson)).toEqual([]);
   const found = await crawl(...sites);
-  expect(changes.map(([name], at) => `${name}: ${found[at]?.cause} ${found[at]?.needsPerson}`)).toEqual(
+  const causes = found.map(({ cause, lastRun }) => cause && `${cause} ${lastRun?.loss?.reason ?? ""}`.trim());
+  expect(changes.map(([name], at) => `${name}: ${causes[at]} ${found[at]?.needsPerson}`)).toEqual(
     changes.map(([name, [cause]]) => `${name}: ${cause} ${cause !== undefined}`),
   );
+  for (const [at, [name]] of changes.entries()) expect(found[at]).toMatchObject(ADVICE[name] ?? {});
 });
 
 test("a first run can be bad", SYSTEM, async () => {

@@ -77,14 +77,12 @@ const SPAM = new RegExp(
     viagra|cialis|levitra|kamagra|sildenafil|tramadol|xanax|pills|(?:no|without(?: a)?) prescription|weight loss|keto
     payday|(?:instant|fast|quick|cheap) (?:loans?|cash)|no credit check|bad credit|forex|bitcoin|crypto|binary options
     replicas?|rolex|louis vuitton|cheap (?:jerseys|watches|handbags)|essay writing|buy essays?|backlinks|porn|xxx|escorts?|hookups?
-    lorem ipsum|dolor sit amet|consectetur`.replace(
+    lorem|ipsum|dolor sit amet|consectetur|adipiscing|eiusmod|incididunt|nostrud|ullamco`.replace(
     /\n\s*/g,
     "|",
   )})\b|カジノ|激安|スーパーコピー|ブランドコピー|入金不要|博彩|赌场|娱乐城|казино`,
   "gu",
 );
-/** A club's casino night has one or two. */
-const MIN_SPAM_TERMS = 3;
 
-/** Whether a text has the vocabulary of those who take over sites, or of a template that nobody has filled in. */
-export const isSpam = (text: string): boolean => new Set(text.match(SPAM)).size >= MIN_SPAM_TERMS;
+/** How many distinct terms a text has from the vocabulary of those who take over sites, or of a template that nobody has filled in. */
+export const spamTermsIn = (text: string): number => new Set(text.match(SPAM)).size;

@@ -7,7 +7,8 @@ import { withoutSession } from "../../archive/captures/session-ids.ts";
 import type { Site } from "../../contract/collections/site-address.ts";
 import { decodeText } from "../../search/text/charset.ts";
 import { type LinkObserver, readHtml } from "../crawl/links/links.ts";
-import { isSpam, type Notice, noticeInTitle, noticeOf } from "./page-notices.ts";
+import { AROUND } from "../crawl/report/page-content.ts";
+import { type Notice, noticeInTitle, noticeOf, spamTermsIn } from "./page-notices.ts";
 import { type OutsideMenu, outsideMenu } from "./site-menu.ts";
 
 const MAX_HTML_BYTES = 1024 * 1024;
@@ -19,7 +20,9 @@ export interface PageParts {
   /** Equal for copies of one page. */
   readonly digest: string;
   readonly notice?: Notice | undefined;
-  readonly isSpam?: boolean;
+  readonly spamTerms?: number;
+  /** The address only redirects to a login. */
+  readonly leadsToLogin?: boolean;
   /** Absent for a document that is not HTML. */
   readonly details?: PageDetails;
   /** Only for the start page. */
@@ -27,8 +30,8 @@ export interface PageParts {
 }
 
 export interface PageDetails {
-  /** The hash and the length of each sentence. */
-  readonly sentences: readonly (readonly [string, number])[];
+  /** The hash and the length of each sentence, and how often the page has it. */
+  readonly sentences: readonly (readonly [string, number, number])[];
   /** One hash of all headings, and one of the texts of all links. */
   readonly headings: string;
   readonly links: string;
@@ -51,7 +54,6 @@ export interface ShownText {
 
 const setOf = (names: string): ReadonlySet<string> => new Set(names.split(" "));
 const HIDDEN = setOf("iframe noscript script select style svg template textarea title");
-const AROUND = setOf("aside footer header nav");
 const INLINE = setOf("a abbr b cite code em font i mark q s small span strong sub sup time u");
 const MEDIA = setOf("audio embed frame iframe img object source video");
 
@@ -130,7 +132,9 @@ export function pagePartsOf({ url, contentType, body }: Source, shown?: ShownTex
   const title = plain(shown?.title ?? content.title);
   const [sentences, headings] = [sentencesOf(shown?.text ?? texts.prose), sentencesOf(texts.headings)];
   const details = {
-    sentences: [...new Set(sentences)].slice(0, MAX_SENTENCES).map((one) => [digestOf(one), one.length] as const),
+    sentences: [...Map.groupBy(sentences, (one) => one)]
+      .slice(0, MAX_SENTENCES)
+      .map(([one, all]) => [digestOf(one), one.length, all.length] as const),
     headings: digestOf(headings.join("\n")),
     links: digestOf(sentencesOf(texts.links).join("\n")),
     pictures: [...texts.pictures].slice(0, MAX_PICTURES),
@@ -139,7 +143,7 @@ export function pagePartsOf({ url, contentType, body }: Source, shown?: ShownTex
   return {
     digest: digestOf([...sentences, details.headings, details.links, ...texts.pictures].join("\n")),
     notice: noticeOf(title, shown === undefined ? [...headings, ...sentences] : sentences),
-    isSpam: isSpam(`${title} ${plain(shown?.text ?? content.text)}`),
+    spamTerms: spamTermsIn(`${title} ${plain(shown?.text ?? content.text)}`),
     details,
     ...(startOf && { start: { titleNotice: noticeInTitle(title), menu: outsideMenu(startOf, url, links) } }),
   };

@@ -30,6 +30,9 @@ export const SiteRunSchema = Type.Object({
   connection: Type.Optional(Type.String({ description: "Why there was no response, as a code" })),
   movedTo: Type.Optional(Type.String({ description: "Where the start URL redirects, if that is outside the site" })),
   differs: Type.Optional(Type.Boolean({ description: "The start page has nothing in common with the last good one" })),
+  isUncompared: Type.Optional(
+    Type.Boolean({ description: "The page at `movedTo` could not be compared with a good start page" }),
+  ),
   limit: Type.Optional(Type.String({ description: "The limit that ended the run, such as `page-limit`" })),
   pages: count("Pages that were requested"),
   failedPages: count("Pages with a server error or without a response"),
@@ -260,7 +263,7 @@ export function withRun(
   sketch: string | undefined,
   frequency: string,
 ): SiteHistory {
-  const run = compared(before, found);
+  const run = compared(before, withDoubtOfMove(found, [before.goodSketch, sketch]));
   const { state } = findingOf(run);
   const isBack = state === "fine" || (!isLost(state) && before.accepted?.startsWith("incomplete") !== true);
   // This start page becomes the model with which later crawls are compared only if it had no problem, or if there is no model
@@ -281,6 +284,9 @@ export function withRun(
     announced: state === "fine" ? undefined : before.announced,
   });
 }
+
+const withDoubtOfMove = (run: SiteRun, sketches: readonly (string | undefined)[]): SiteRun =>
+  run.movedTo !== undefined && sketches.includes(undefined) ? { ...run, isUncompared: true } : run;
 
 /** Only the last run needs its measures, because a curator can make them the normal ones. */
 export const withoutMeasures = ({ content: _content, ...run }: SiteRun): SiteRun => run;

@@ -16,6 +16,7 @@ import {
   lastFindingOf,
   SITE_STATES,
   type SiteHistory,
+  type SiteRun,
   SiteRunSchema,
   STATE_CAUSES,
   type StateCause,
@@ -90,6 +91,14 @@ const REMEDIES: Readonly<Record<StateCause, readonly SiteRemedy[]>> = {
   "menu-left-out": ["accept"],
 };
 
+function remediesOf(cause: StateCause | undefined, run: SiteRun | undefined): readonly SiteRemedy[] {
+  if (cause === undefined) return [];
+  // Nobody has seen the page to which the site redirects.
+  if (cause === "redirect" && run?.problem !== undefined) return ["stop", "follow", "accept"];
+  // A browser would get the same refusals.
+  return REMEDIES[cause].filter((remedy) => remedy !== "browser" || run?.loss?.reason === undefined);
+}
+
 export function siteStatusOf(site: Cared, history: SiteHistory, nowMs: number): SiteStatus {
   const { sinceMs, lastGood } = history;
   const runs = history.runs.map(withoutMeasures);
@@ -110,7 +119,7 @@ export function siteStatusOf(site: Cared, history: SiteHistory, nowMs: number): 
     isConfirmed,
     isAccepted,
     needsPerson: isConfirmed && !isAccepted && !isStopped,
-    remedies: finding.cause === undefined ? [] : REMEDIES[finding.cause].filter((one) => isLeftOut[one] !== true),
+    remedies: remediesOf(finding.cause, lastRun).filter((one) => isLeftOut[one] !== true),
     ...(sinceMs !== undefined && { sinceMs }),
     ...(lastGood && { lastGoodMs: lastGood.begunMs }),
     ...(dueMs !== undefined && { nextCrawlMs: dueMs }),

@@ -12,11 +12,18 @@ const MAX_BARE_LINKS = 3;
 
 /** Elements whose text is not visible. */
 const HIDDEN: ReadonlySet<string> = new Set(["iframe", "noscript", "script", "style", "template", "textarea", "title"]);
+/** Elements that lie around a page's own content. */
+export const AROUND: ReadonlySet<string> = new Set(["aside", "footer", "header", "nav"]);
+/** Elements whose text names something, and says nothing. */
+const NAMES = /^(?:a|button|h[1-6]|label|select)$/;
+const BLOCKS = /^(?:br|div|form|li|p|section|td)$/;
 
 export interface PageContent {
   readonly title: string;
   /** What a browser shows before scripts run; cut where it is long. */
   readonly text: string;
+  /** The text without links, headings, controls and what lies around the content. Each block is a line. */
+  readonly prose: string;
   /** What browsers without scripts show. */
   readonly noscript: string;
   /** The inline scripts, concatenated. */
@@ -26,6 +33,8 @@ export interface PageContent {
   /** Number of input fields. */
   readonly fields: number;
   readonly passwordFields: number;
+  /** Those of them that are in a sidebar, menu, header or footer. */
+  readonly passwordFieldsAround: number;
   readonly buttons: number;
   /** Number of links to other pages. */
   readonly links: number;
@@ -56,13 +65,15 @@ const plain = (text: string): string => text.replace(/\s+/g, " ").trim();
 type Attributes = Readonly<Record<string, string | undefined>>;
 
 export class ContentReader {
-  readonly #texts = { title: "", shown: "", noscript: "", scripts: "", scriptUrls: "" };
+  readonly #texts = { title: "", shown: "", prose: "", noscript: "", scripts: "", scriptUrls: "" };
   readonly #ids = new Set<string>();
   /** Hidden elements that are open. */
   readonly #hidden: string[] = [];
-  readonly #counts = { fields: 0, passwordFields: 0, buttons: 0, media: 0 };
+  readonly #counts = { fields: 0, passwordFields: 0, passwordFieldsAround: 0, buttons: 0, media: 0 };
+  readonly #open = { around: 0, names: 0 };
 
   open(name: string, attributes: Attributes): void {
+    this.#pass(name, 1);
     if (HIDDEN.has(name)) this.#hidden.push(name);
     if (this.#hidden.length === 0 || name === "iframe") this.#count(name, attributes["type"]?.toLowerCase() ?? "text");
     if (name === "script" && attributes["src"] !== undefined) this.#add("scriptUrls", `${attributes["src"]}\n`);
@@ -73,6 +84,8 @@ export class ContentReader {
 
   text(text: string): void {
     const within = this.#hidden.at(-1);
+    if (within === undefined && this.#open.around + this.#open.names === 0)
+      this.#add("prose", text.replace(/\s+/g, " "));
     if (within === undefined) this.#add("shown", text);
     else if (within === "script") this.#add("scripts", text);
     else if (this.#hidden.includes("noscript")) this.#add("noscript", text);
@@ -80,6 +93,7 @@ export class ContentReader {
   }
 
   close(name: string): void {
+    this.#pass(name, -1);
     if (this.#hidden.at(-1) === name) this.#hidden.pop();
     if (name === "script") this.#add("scripts", "\n");
     // Keeps the words of adjacent elements separate.
@@ -88,11 +102,12 @@ export class ContentReader {
 
   /** @param links - how many other pages the page leads to */
   result(links: number): PageContent {
-    const { shown, title, noscript, scripts, scriptUrls } = this.#texts;
+    const { shown, prose, title, noscript, scripts, scriptUrls } = this.#texts;
     const text = plain(shown);
     return {
       title: plain(title),
       text,
+      prose,
       noscript: plain(noscript),
       scripts,
       scriptUrls,
@@ -103,16 +118,23 @@ export class ContentReader {
     };
   }
 
+  #pass(name: string, step: number): void {
+    if (AROUND.has(name)) this.#open.around += step;
+    else if (NAMES.test(name)) this.#open.names += step;
+    else if (BLOCKS.test(name)) this.#add("prose", "\n");
+  }
+
   #count(name: string, type: string): void {
     const counts = this.#counts;
     const isButton = name === "button" || (name === "input" && BUTTONS.has(type));
     if (isButton) counts.buttons += 1;
     if (name === "input" && type === "password") counts.passwordFields += 1;
+    if (name === "input" && type === "password" && this.#open.around > 0) counts.passwordFieldsAround += 1;
     if ((name === "input" && !isButton && type !== "hidden") || name === "textarea") counts.fields += 1;
     if (MEDIA.has(name)) counts.media += 1;
   }
 
-  #add(kind: "title" | "shown" | "noscript" | "scripts" | "scriptUrls", text: string): void {
+  #add(kind: "title" | "shown" | "prose" | "noscript" | "scripts" | "scriptUrls", text: string): void {
     const most = kind === "scripts" ? MAX_SCRIPT_CHARS : MAX_TEXT_CHARS;
     const before = this.#texts[kind];
     if (before.length < most) this.#texts[kind] = before + text.slice(0, most - before.length);

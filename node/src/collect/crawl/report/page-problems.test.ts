@@ -6,6 +6,8 @@ const problemOf = (html: string, { url = "https://example.org/ferns", ...more }:
   pageProblem({ url, status: 200, headers: [], size: html.length, content: readHtml(html, url).content, ...more });
 
 const ARTICLE = `<h1>Ferns</h1>${"<p>The maidenhair spleenwort grows on walls.</p>".repeat(60)}`;
+const NOTE = "<p>The maidenhair spleenwort grows on old walls in the shade.</p>";
+const LOGIN = "<form><input name=u><input type=password><button>Log in</button></form>";
 const CAPTCHA = '<script src="https://www.google.com/recaptcha/api.js"></script>';
 
 test.each([
@@ -29,6 +31,13 @@ test.each([
     "<title>News</title><p>This site uses cookies.</p><form><input type=submit value=Ok> Accept</form>",
     "consent",
   ],
+  ["a form in a sidebar", `<aside>${LOGIN}</aside><h1>Ferns</h1><footer>${NOTE}</footer>`, "login"],
+  [
+    "a form with help",
+    `${"<p>Your session has ended, so enter your password again.</p>".repeat(9)}${NOTE}${LOGIN}`,
+    "login",
+  ],
+  ["a named form with a welcome", `<title>Sign in</title>${NOTE.repeat(6)}${LOGIN}`, "login"],
   ["a Greek question", "<p>Χρησιμοποιούμε μπισκότα.</p><button>ΑΠΟΔΟΧΗ</button>", "consent"],
   ["a Finnish question", "<p>Käytämme evästeitä.</p><button>Hyväksy</button>", "consent"],
   ["a check", "<title>Just a moment...</title><p>Checking your browser before accessing example.org.</p>", "bot-check"],
@@ -56,6 +65,13 @@ test.each([
     "a contact form",
     `<p>Write to us about ferns.</p><form><textarea></textarea><button>Send</button></form>${CAPTCHA}`,
   ],
+  ["a note beside a login form", `<aside>${LOGIN}</aside>${NOTE}`],
+  ["a short article above a login form", `${NOTE.repeat(6)}${LOGIN}`],
+  [
+    "a short article with a banner",
+    `${NOTE.repeat(6)}<p>We and our partners use cookies. See our cookie and privacy policy.</p><button>Accept all</button>`,
+  ],
+  ["a contact form that names its captcha", "<form><input name=from><textarea></textarea>Captcha <input></form>"],
   ["a picture", '<img src="fern.jpg"><script src="/statistics.js"></script>'],
   ["a short page", "<title>Ferns</title><p>Ferns grow on walls.</p><script>count()</script>"],
   ["an article about robots", `<title>Are you a robot?</title>${ARTICLE}`],

@@ -252,6 +252,9 @@ export class PageCaptures {
   /** Notes what the pages, frames and documents of a site contain, so that its run can be compared with earlier ones. */
   async #keepPageParts(page: FetchedPage, target: QueuedTarget, found: Rendered): Promise<void> {
     const { site } = this.#config;
+    const next = found.redirect?.target?.url;
+    if (site !== undefined && target.level === 0 && next !== undefined && isLoginUrl(next))
+      this.#parts.frontier.keepPageParts(target, { digest: "", leadsToLogin: true });
     if (site === undefined || page.status !== 200 || found.redirect !== undefined) return;
     const isOwn = isStartPage(target) || (target.origin !== "sitemap" && this.#following(target).isInScope(target.url));
     const parts = isOwn ? await partsOf(page, target, found, site) : undefined;
@@ -475,6 +478,7 @@ function problemAfterRendering(
   { title, text, hasPasswordField }: RenderedPage,
   before: PageAnalysis["problem"],
 ) {
-  if (hasPasswordField && isLogin(url, { title, text, passwordFields: 1, fields: 1 })) return "login";
+  const signs = { title, text, prose: text, passwordFields: 1, passwordFieldsAround: 0, fields: 1 };
+  if (hasPasswordField && isLogin(url, signs)) return "login";
   return before === "needs-scripts" || before === "empty" || before === "login" ? undefined : before;
 }

@@ -3729,6 +3729,7 @@ export interface Texts {
       readonly "bot-check": string;
       readonly consent: string;
       readonly redirect: (url: string) => string;
+      readonly uncomparedRedirect: (url: string) => string;
       readonly "redirect-to-other-content": (url: string) => string;
       readonly "other-content": string;
       readonly "needs-browser": string;
@@ -3746,6 +3747,12 @@ export interface Texts {
       readonly "fewer-pictures": (now: number, normal: number) => string;
       readonly "menu-left-out": (url: string) => string;
       readonly "taken-down": string;
+    };
+    readonly reasons: {
+      readonly robots: string;
+      readonly login: string;
+      readonly "not-found": string;
+      readonly various: string;
     };
     readonly decision: {
       readonly subject: string;

@@ -1,6 +1,6 @@
-/** Says in one sentence what the last crawl of a site found, as the reason for its state, such as `blocked` or `moved`. Pure. */
+/** Says briefly what the last crawl of a site found, as the reason for its state, such as `blocked` or `moved`. Pure. */
 import type { SiteRun, StateCause } from "../../../../model/sites/site-history.ts";
-import { isLossCause, type LossCause } from "../../../../model/sites/site-losses.ts";
+import { isLossCause, LOSS_REASONS, type LossCause } from "../../../../model/sites/site-losses.ts";
 import type { SiteStatus } from "../../../../model/sites/site-status.ts";
 import { catalog } from "../../../../web/ui/catalog.ts";
 import type { Language } from "../../../../web/ui/language.ts";
@@ -20,7 +20,8 @@ function sentenceOf(cause: StateCause, run: SiteRun, language: Language): string
   const t = SITE_CARE_TEXTS[language].causes;
   if (cause === "no-response") return silenceSentence(run, language);
   if (cause === "error" || cause === "refused") return t[cause](String(run.status));
-  if (cause === "redirect" || cause === "redirect-to-other-content") return t[cause](String(run.movedTo));
+  if (cause === "redirect") return redirectSentence(run, language);
+  if (cause === "redirect-to-other-content") return t[cause](String(run.movedTo));
   if (cause === "failed-resources") return t[cause](run.failedResources + run.missingResources, run.resources);
   if (cause === "failed-pages") return t[cause](run.failedPages, run.pages);
   if (cause === "menu-left-out") return t[cause](String(run.widerAddress));
@@ -31,7 +32,15 @@ function sentenceOf(cause: StateCause, run: SiteRun, language: Language): string
 function lossSentence(cause: LossCause, { loss }: SiteRun, language: Language): string {
   const t = SITE_CARE_TEXTS[language].causes;
   const { now = 0, normal = 0 } = loss ?? {};
-  return cause === "less-text" ? t[cause](Math.round((100 * now) / Math.max(1, normal))) : t[cause](now, normal);
+  if (cause === "less-text") return t[cause](Math.round((100 * now) / Math.max(1, normal)));
+  const reason = LOSS_REASONS.find((one) => one === loss?.reason) ?? (cause === "dead-pages" ? "various" : undefined);
+  const sentence = t[cause](now, normal);
+  return reason === undefined ? sentence : `${sentence} ${SITE_CARE_TEXTS[language].reasons[reason]}`;
+}
+
+function redirectSentence({ movedTo, problem, isUncompared }: SiteRun, language: Language): string {
+  const t = SITE_CARE_TEXTS[language].causes;
+  return (isUncompared === true || problem !== undefined ? t.uncomparedRedirect : t.redirect)(String(movedTo));
 }
 
 function silenceSentence({ connection, limit }: SiteRun, language: Language): string {
