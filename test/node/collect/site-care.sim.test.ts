@@ -107,7 +107,7 @@ test("each way of failing has its evidence", SYSTEM, async () => {
     (_request, response) =>
       void response.writeHead(302, { location }).end();
   const cases = [
-    [{ "/robots.txt": "User-agent: *\nDisallow: /" }, "robots.txt excludes"],
+    [{ "/robots.txt": "User-agent: *\nDisallow: /" }, "robots.txt, its rules for crawls, excludes the start page"],
     [{ "/": redirect("/a"), "/a": redirect("/") }, "lead to no page"],
     [{ "/": '<title>Log in</title><input type="password">' }, "asks for a login"],
     [{ "/": "<title>Just a moment</title><p>Checking your browser</p>" }, "bot check"],
