@@ -11,6 +11,7 @@ import { NodeArchive, type SampleFile } from "../../testkit/clients/uploads.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import type { SyncNode } from "../../testkit/federation/sync-nodes.ts";
 import { type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
+import { startWebsite } from "../../testkit/servers/website.ts";
 import { world } from "../../testkit/simulation/world.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { filesWithWord, hasWord } from "../../testkit/volumes/word-scan.ts";
@@ -101,6 +102,19 @@ const openAll = async (services: ArchiveServices, ...files: readonly SampleFile[
   for (const file of files) ids.push(await openTrial(services, file));
   return ids;
 };
+
+async function addSiteOnTrial(stack: AsyncDisposableStack, at: SyncNode): Promise<void> {
+  const { url } = stack.use(await startWebsite({ "/": `<title>${SECRET}</title>` }));
+  const options = `--collection ${PARENT} --frequency daily --private-networks true --trial --title ${SECRET}`;
+  await at.command(...`site save ${url} ${options}`.split(" "));
+  await world.pass("10s");
+}
+
+async function expectSiteOnTrial(at: SyncNode): Promise<void> {
+  expect(await at.ask("site-record-list", { collection: PARENT })).toMatchObject([{ title: SECRET, isOnTrial: true }]);
+  expect((await getFrom(at.node, `/api/v1/collections/${PARENT}/sites`)).body).not.toContain(SECRET);
+}
+
 const trashOf = async (at: SyncNode) => (await at.ask("trash-list", {})).map(({ hash = "" }) => hash).sort();
 
 test.each(["an empty volume", "a running archive"])("across the restore of an older backup into %s", async (into) => {
@@ -113,6 +127,7 @@ test.each(["an empty volume", "a running archive"])("across the restore of an ol
   await owner.restart(() => volume.save("early"));
   const ids = await whileStopped(owner, (services) => openAll(services, waiting, discarded, kept));
   const [ofWaiting = "", ofDiscarded = "", ofKept = ""] = ids;
+  await addSiteOnTrial(stack, owner.place);
   await owner.place.command("backup");
   await whileStopped(owner, ({ trials }) => trials.discard(ofDiscarded, "Ann"));
   await expectUnseen(owner.place, holders, ids);
@@ -131,6 +146,7 @@ test.each(["an empty volume", "a running archive"])("across the restore of an ol
     await trials.keep(ofKept, "Bob", NEVER);
   });
   await expectSeen(owner.place, holders);
+  await expectSiteOnTrial(owner.place);
   await expectUnseen(owner.place, holders, ids);
 });
 
@@ -146,6 +162,7 @@ test("across a failover in which each member has made decisions that the other l
   );
   const [ofWaiting = "", ofDiscarded = "", ofDisputed = "", ofKept = ""] = shared;
   await zero.start();
+  await addSiteOnTrial(stack, zero.place);
   await expectUnseen(zero.place, holders, shared);
 
   await zero.place.kill();
@@ -170,6 +187,7 @@ test("across a failover in which each member has made decisions that the other l
 
   const ids = [...shared, ofStranded];
   await expectSeen(one.place, holders);
+  await expectSiteOnTrial(one.place);
   await expectUnseen(one.place, holders, ids);
   expect(await trashOf(one.place)).toEqual([discarded.sha256, disputed.sha256].sort());
   for (const { place } of [zero, one]) {

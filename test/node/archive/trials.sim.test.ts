@@ -5,7 +5,9 @@ import { TrialList } from "../../../node/src/archive/trials/trial-list.ts";
 import { getFrom } from "../../testkit/clients/get-from-node.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { world } from "../../testkit/simulation/world.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
 import { filesWithWord } from "../../testkit/volumes/word-scan.ts";
+import { Volume } from "../losses/volume.ts";
 import { erase, untilErasure } from "./erasure-steps.ts";
 import { addFile, NEVER, openTrial, PARENT, trialFile, whileStopped } from "./trial-steps.ts";
 
@@ -64,6 +66,9 @@ test("only the contributors and administrators of the parent replay a trial, and
   expect(JSON.stringify(await owner.place.ask("status", {}))).not.toContain(id);
   expect((await owner.api.upload(trialFile("third").bytes, id)).status).toBe(404);
   await expect(owner.place.ask("collection-add", { name: id, access: "Private" })).rejects.toThrow(/reserved/);
+  await owner.place.ask("collection-add", { name: "trial--of-the-century", access: "Public" });
+  await owner.upload("trial--of-the-century", second);
+  expect((await getFrom(owner.node, `/memento/cdx?url=${second.urls[0]}`)).body).toContain(second.urls[0]);
 });
 
 test("the page of a trial loads its resources with a ticket, which ends with the trial", async () => {
@@ -71,6 +76,9 @@ test("the page of a trial loads its resources with a ticket, which ends with the
   const { owner, id } = await archiveWithTrial(stack);
   const [, timestamp] = (await owner.api.cdx(page, id))[0]?.split(" ") ?? [];
   const { text } = await (await owner.user()).get(`/${id}/${timestamp}/${page}`);
+  expect(text).toContain("Trial: only the collection");
+  const check = await (await owner.user()).get(`/check?collection=${id}&timestamp=${timestamp}&url=${page}`);
+  expect(check.text).toContain("in a trial.");
   const path = `/${/~trial--[\w.-]+/.exec(text)?.[0]}/${timestamp}mp_/${page}`;
   expect((await getFrom(owner.node, path)).body).toContain(first.word);
   await discard(owner, id);
@@ -111,11 +119,13 @@ test("Keep does not bring back a file that the parent has withdrawn, and a taked
 test("an erasure rewrites the files of a waiting trial, and waits for those in the trash", async () => {
   await using stack = new AsyncDisposableStack();
   const { owner, id } = await archiveWithTrial(stack);
-  await untilErasure(
+  const { files } = await untilErasure(
     owner,
-    await erase(owner, page, { collection }).then((one) => ({ ...one, collection })),
+    { ...(await erase(owner, page, { collection })), collection },
     "complete",
   );
+  expect(files).toMatchObject([{ hash: first.sha256 }]);
+  expect(files[0]).toHaveProperty("takenDownAt");
   expect([await owner.stores(first), await owner.shows(id, otherPage)]).toEqual([false, true]);
 
   const hidden = second.urls[0] ?? "";
@@ -128,6 +138,22 @@ test("an erasure rewrites the files of a waiting trial, and waits for those in t
   expect(await owner.stores(second)).toBe(false);
   const [left] = await trashOf(owner);
   await expect(owner.place.ask("trash-restore-file", { collection, hash: left?.hash ?? "" })).rejects.toThrow(/erased/);
+});
+
+test("a backup from before an erasure brings back no erased page, and Keep does not hide the lost copy", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, id } = await archiveWithTrial(stack);
+  const volume = await Volume.of(owner.place.dataDir, stack.use(await tempDir("volume")).path);
+  const folder = { folder: volume.backups };
+  await owner.restart(() => owner.configure({ backup: { destination: folder, schedule: "0 0 1 7 *" } }));
+  await owner.restart(() => volume.save("early"));
+  await owner.place.command("backup");
+  await untilErasure(owner, { ...(await erase(owner, page, { collection })), collection }, "complete");
+  await world.pass("20s");
+  await owner.restart(() => volume.keepOnlyKeys("early").then(() => owner.configure({ restoreFrom: folder })));
+  await owner.untilShown(id, second.urls[0]);
+  expect([await owner.stores(first), await owner.shows(id, page)]).toEqual([false, false]);
+  expect(await whileStopped(owner, ({ trials }) => codeOf(trials.keep(id, "Ann", NEVER)))).toBe("INCOMPLETE");
 });
 
 test("Keep gives the parent no page that it erased while the erasure could not work", async () => {
@@ -211,7 +237,7 @@ test("a trial goes into the parent's trash after 60 days, returns from it unpubl
   expect(await whileStopped(owner, async ({ trials }) => trials.list())).toEqual([]);
 });
 
-test("a file that arrives after Keep goes into the trash", async () => {
+test("a file that arrives after Keep goes into the trash, and can be restored and kept", async () => {
   await using stack = new AsyncDisposableStack();
   const { owner, id } = await archiveWithTrial(stack);
   const late = trialFile("late");
@@ -219,6 +245,10 @@ test("a file that arrives after Keep goes into the trash", async () => {
   await world.pass("10s");
   expect(await trashOf(owner)).toMatchObject([{ collection, hash: late.sha256 }]);
   expect(await owner.shows(PARENT, late.urls[0])).toBe(false);
+  await owner.place.ask("trash-restore-file", { collection, hash: late.sha256 });
+  expect([await owner.shows(id, late.urls[0]), await owner.shows(PARENT, late.urls[0])]).toEqual([true, false]);
+  await keep(owner, id);
+  expect([await owner.shows(PARENT, page), await owner.shows(PARENT, late.urls[0])]).toEqual([true, true]);
 });
 
 test("a trial is hidden while its parent is in the trash, and is erased with it", async () => {

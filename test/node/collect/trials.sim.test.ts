@@ -1,11 +1,14 @@
 /** A curator tries sites and crawls first, and keeps or discards what they captured. */
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { TrialFiles } from "../../../node/src/archive/trials/trial-files.ts";
+import { getFrom } from "../../testkit/clients/get-from-node.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { Administrator } from "../../testkit/federation/group-administrator.ts";
 import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { Club } from "../../testkit/servers/club-sites.ts";
 import { startWebsite } from "../../testkit/servers/website.ts";
 import { world } from "../../testkit/simulation/world.ts";
+import { filesWithWord } from "../../testkit/volumes/word-scan.ts";
 
 const SYSTEM = { tags: "system" };
 const collection = "default";
@@ -94,6 +97,19 @@ test(
     await run(`site stop ${names.map((name) => `${url}/${name}/`).join(" ")}`);
   },
 );
+
+test("Keep for all sites of the table leaves the trials that found trouble, and shows them", SYSTEM, async () => {
+  const [good, bad] = [await startClub(), await startHost(() => undefined)];
+  await add(`${good.url} ${bad.url}`, "--trial");
+  for (const { address } of [good, bad]) await ready(address);
+  const user = new Administrator(archive);
+  await user.open(`/_site/notes?collection=${collection}`);
+  expect(await user.press("Apply", { all: "true", do: "keep" })).toMatch(
+    /1 trial was kept.*Look at these first \(1\)/s,
+  );
+  expect(await published()).not.toContain(bad.address);
+  await run(`site remove ${good.url} ${bad.url}`);
+});
 
 test("a new site is private until Keep, which makes the trial its run and the source of revisits", SYSTEM, async () => {
   const { url, address, club } = await startClub();
@@ -231,4 +247,59 @@ test("a crawl on trial waits with its schedule, and follows it after Keep", SYST
   await archive.until("the scheduled run", async () => (await revisits(`${url}/history`)).length > 1);
   expect(await revisits(`${url}/history`)).toEqual([false, true]);
   await archive.place.ask("crawl-schedule", { id });
+});
+
+test("a crawl takes no retry or new run while its trial is being kept", SYSTEM, async () => {
+  const { url } = await startClub();
+  const id = /trial keep (\S+)/.exec(await run(`crawl ${url} --scope host --trial`))?.[1] ?? "";
+  expect(await archive.shows(collection, url)).toBe(false);
+  const [reached, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  using _slow = vi.spyOn(TrialFiles.prototype, "checkQuota").mockImplementation(() => {
+    reached.resolve();
+    return released.promise;
+  });
+  const keeping = run(`trial keep ${id}`);
+  await reached.promise;
+  for (const action of ["retry", "repeat"]) expect(await run(`crawl ${action} ${id}`)).toContain("is being kept");
+  released.resolve();
+  expect(await keeping).toContain(": kept");
+  expect(await archive.shows(collection, url)).toBe(true);
+  await archive.place.ask("crawl-delete", { id });
+});
+
+test("a site's trial reaches no mirror or reader, is refused by a full quota, and expires", SYSTEM, async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, mirror } = await MirrorArchive.startAll(stack, "owner", "mirror");
+  const town = { name: "town", access: "Public", embargoSeconds: 0, exclude: [] } as const;
+  await owner.place.ask("collection-add", { name: "town", access: "Public" });
+  await mirror.addMirror("town", owner);
+  await mirror.untilMirror("town", { state: "Following" });
+  const { url, address, club } = await startClub();
+  const options = "--collection town --frequency daily --private-networks true --trial --title Unreleased";
+  await owner.place.command(...`site save ${url} ${options}`.split(" "));
+  const latest = async () => (await owner.place.ask("trial-list", { collection: "town" })).trials[0];
+  await owner.until("the trial", async () => (await latest())?.stage === "ready");
+
+  await owner.place.ask("collection-save", { ...town, quota: 1 });
+  const { refused } = await owner.place.ask("trial-keep", { collection: "town", names: [address] });
+  expect(refused[0]?.problem).toContain("quota");
+  await owner.place.ask("collection-save", town);
+  await world.pass("40s");
+  const secret = /Unreleased|trial--|127\.0\.9\./;
+  const token = await owner.place.ask("token-create", { name: "reader", role: "reader", days: 1 });
+  const paths = ["/", "/town/", "/checks", "/_crawls", "/api/v1/crawls", "/api/v1/audit-log", "/api/v1/status"];
+  const ofTown = ["", "/sites", "/site-records", "/trials"].map((end) => `/api/v1/collections/town${end}`);
+  for (const path of [...paths, ...ofTown]) {
+    expect((await getFrom(owner.node, path, { authorization: `Bearer ${token}` })).body, path).not.toMatch(secret);
+    expect((await mirror.api.get(path)).text, path).not.toMatch(secret);
+  }
+  expect(filesWithWord([mirror.place.dataDir], `Unreleased|trial--|${address}`, { inCompressedRows: false })).toEqual(
+    [],
+  );
+
+  await mirror.stop();
+  for (let day = 0; day < 61; day += 1) await world.skip("1d");
+  await world.pass("10s");
+  expect([await latest(), club.visits]).toMatchObject([{ stage: "discarded", isOnTrial: true }, 1]);
+  expect(await owner.place.ask("trash-list", {})).toMatchObject([{ collection: "town", trial: (await latest())?.id }]);
 });

@@ -394,6 +394,7 @@ export type CatalogReads = JournalReads &
     readonly totals: () => readonly CatalogTotals[];
     /** The size of its files. */
     readonly bytes: (collection: string) => number;
+    readonly bytesAmong: (collections: readonly string[]) => number;
     /** Whether the collection has a file of this size. */
     readonly hasSize: (input: { readonly collection: string; readonly sizeBytes: number }) => boolean;
   };

@@ -16,11 +16,13 @@ const TOTALS = `SELECT c.name, t.files - ${repeated("1")} AS files, t.bytes - ${
 const COUNT = "SELECT total(files) AS blobs, total(captures) AS captures FROM collection_totals";
 const OF_COLLECTION = "collection = (SELECT id FROM collections WHERE name = :collection)";
 const BYTES = `SELECT bytes FROM collection_totals WHERE ${OF_COLLECTION}`;
+const BYTES_AMONG = `SELECT total(t.bytes) AS bytes FROM json_each(?) n CROSS JOIN collections c ON c.name = n.value
+  CROSS JOIN collection_totals t ON t.collection = c.id`;
 const HAS_SIZE = `SELECT 1 FROM blobs INDEXED BY blobs_by_size WHERE size = :sizeBytes AND ${OF_COLLECTION} LIMIT 1`;
 
 export function totalQueries(
   database: DatabaseSync,
-): Pick<CatalogReads, "totals" | "namesWithFiles" | "count" | "bytes" | "hasSize"> {
+): Pick<CatalogReads, "totals" | "namesWithFiles" | "count" | "bytes" | "bytesAmong" | "hasSize"> {
   return {
     totals: () =>
       prepared(database, TOTALS)
@@ -42,6 +44,7 @@ export function totalQueries(
       return { blobs: Number(row?.["blobs"]), captures: Number(row?.["captures"]) };
     },
     bytes: (collection) => Number(prepared(database, BYTES).get({ collection })?.["bytes"] ?? 0),
+    bytesAmong: (names) => Number(prepared(database, BYTES_AMONG).get(JSON.stringify(names))?.["bytes"]),
     hasSize: (input) => prepared(database, HAS_SIZE).get(input) !== undefined,
   };
 }

@@ -253,10 +253,10 @@ export class ErasurePass {
   }
 
   async #settle(signal: AbortSignal): Promise<Findings> {
-    const { erasureStore, collectionList } = this.#parts.services;
+    const { erasureStore, collectionList, trials } = this.#parts.services;
     const findings: Findings = new Map();
     for (const rewrite of erasureStore.allRewrites().filter((one) => !this.#finished.has(one))) {
-      const { collection } = rewrite;
+      const collection = trials.parentOf(rewrite.collection);
       if (!collectionList.own().some(({ name }) => name === collection)) continue;
       const failed = (err: unknown) => this.#failed(rewrite, err, signal);
       const waits = await takeDownUnstored(this.#parts, rewrite, signal).catch((err) => [failed(err)]);
@@ -264,7 +264,8 @@ export class ErasurePass {
       if (left === "finished") this.#finished.add(rewrite);
       const obstacles = left === undefined || left === "finished" ? waits : [...waits, left];
       if (obstacles.length === 0) continue;
-      for (const id of rewrite.erasures) note(findings, erasureKey({ collection, id }), obstacles);
+      const inParent = obstacles.map((one) => (one.collection === rewrite.collection ? { ...one, collection } : one));
+      for (const id of rewrite.erasures) note(findings, erasureKey({ collection, id }), inParent);
     }
     return findings;
   }

@@ -141,7 +141,8 @@ export class Erasures implements Component {
       ...(state === "complete" && { completedAt }),
       isStalled: obstacles.some(({ kind }) => URGENT.has(kind) || (isOverdue && !UNREPORTED.has(kind))),
       files: rewrites
-        .filter(({ collection, erasures }) => collection === name.collection && erasures.includes(name.id))
+        .filter(({ erasures }) => erasures.includes(name.id))
+        .filter(({ collection }) => this.#parts.services.trials.parentOf(collection) === name.collection)
         .map(({ collection: _collection, erasures: _erasures, isUndone: _isUndone, ...file }) => file),
       obstacles,
     };

@@ -292,10 +292,11 @@ async function recordTakedown(
   const isUnused = !(await withdrawals.isAnyStored([hash], signal));
   if (isUnused && (await parts.isInObjectStore(hash, signal).catch(() => true))) return "object-store";
   await erasureStore.saveRewrite({ ...rewrite, takenDownAt: withdrawn.withdrawnAt });
-  const { author = "" } = erasureStore.get({ collection, id: rewrite.erasures[0] ?? "" }) ?? {};
+  const parent = parts.services.trials.parentOf(collection);
+  const { author = "" } = erasureStore.get({ collection: parent, id: rewrite.erasures[0] ?? "" }) ?? {};
   const rest = copy === undefined ? "it had no other record" : `its other records are in ${copy}`;
   const subject = `${filename}: the file ${hash} had an erased page; ${rest}`;
-  await parts.changes.record(author, { action: "withdraw", collection, subject });
+  await parts.changes.record(author, { action: "withdraw", collection: parent, subject });
   return undefined;
 }
 

@@ -43,10 +43,9 @@ export class Room {
     const collection = this.#parentOf(name);
     const quota = this.quotaOf(collection);
     if (!Number.isFinite(quota)) return quota;
-    let left = quota - (await this.bytesOf(collection)) - (await this.bytesOf(collection, "quarantine"));
-    for (const trial of this.#parts.trials?.() ?? [])
-      if (trial.collection === collection && trial.state !== "kept") left -= await this.bytesOf(trial.id);
-    return left;
+    const trials = this.#parts.trials?.().filter((one) => one.collection === collection && one.state !== "kept") ?? [];
+    const names = [collection, storedName(collection, "quarantine"), ...trials.map(({ id }) => id)];
+    return quota - (await this.#parts.index.read("bytesAmong", names));
   }
 
   /** Unlike the totals of collections, this is never out of date. */

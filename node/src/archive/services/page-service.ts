@@ -17,6 +17,7 @@ type Notice =
   | "otherData"
   | "otherUrl"
   | "otherRequest"
+  | "trial"
   | "truncated"
   | "unreadable"
   | "variant";
@@ -40,6 +41,7 @@ export interface SiteToolbar {
   /** It is known that there is no earlier capture. */
   readonly isFirst: boolean;
   readonly isLast: boolean;
+  readonly isTrial?: boolean | undefined;
   /** Time of the last working capture, if this one is an error. */
   readonly workedAt?: string | undefined;
 }

@@ -15,7 +15,7 @@ interface FileParts {
   readonly ingest: Pick<IngestService, "withdrawnFiles">;
   readonly intake: Pick<IngestService, "take" | "addStored"> & { readonly room: Pick<Room, "quotaOf" | "bytesOf"> };
   readonly history: FileHistory;
-  readonly erasureStore: Pick<ErasureStore, "all" | "isActive">;
+  readonly erasureStore: Pick<ErasureStore, "all" | "isActive" | "rewrites" | "saveRewrite">;
   readonly pageFiles: Pick<PageFiles, "read" | "rewrite">;
 }
 
@@ -119,11 +119,30 @@ export class TrialFiles {
       await pageFiles.rewrite(
         file,
         found,
-        async ({ copy }, path) => void (copy && (await intake.take({ ...copy, path }, options))),
+        async ({ records, copy }, path) => {
+          const rewrite = { collection: id, hash, records, erasures: found.map((one) => one.id) };
+          await erasureStore.saveRewrite({
+            ...rewrite,
+            ...(filename && { filename }),
+            ...(copy && { copy: copy.hash }),
+          });
+          if (copy !== undefined) await intake.take({ ...copy, path }, options);
+        },
         signal,
       );
       await this.takeDown(id, hash);
     }
+  }
+
+  /** Whether a restore or a failover has kept the takedown of a rewritten file, but not its copy. */
+  async lacksCopy(id: string): Promise<boolean> {
+    const { erasureStore, history } = this.#parts;
+    for (const { collection, hash, copy } of erasureStore.rewrites()) {
+      if (collection !== id || copy === undefined || (await history.state({ collection, hash })).isHeld) continue;
+      const { isHeld, cause } = await history.state({ collection, hash: copy });
+      if (!isHeld && cause === undefined) return true;
+    }
+    return false;
   }
 
   async #trashed(id: string, signal: AbortSignal): Promise<CatalogBlob[]> {

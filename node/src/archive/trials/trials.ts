@@ -94,6 +94,7 @@ export class Trials {
     if (trial.state === "keeping") return await this.#finishKeeping(trial, signal);
     // What can be refused comes before the decision, so that the trial can still be discarded.
     await files.erasePages(trial, signal);
+    if (await files.lacksCopy(id)) throw new TrialError("INCOMPLETE", { id });
     await files.checkQuota(trial);
     return await this.#finishKeeping(await this.#enter(trial, "keeping", author), signal);
   }
@@ -108,13 +109,13 @@ export class Trials {
     return trial;
   }
 
-  /** Takes all its files out of the trash. It then waits for a decision again. @throws {TrialError} */
+  /** Takes all its files out of the trash, also those that arrived after Keep. It then waits again. @throws {TrialError} */
   async restore(id: string, author: string): Promise<Trial> {
     const { files } = this.#parts;
     using _turn = await this.#turns.acquire(id);
     const trial = await this.#withReturnedDiscard(this.#known(id));
     if (trial.state === "waiting") return trial;
-    if (trial.state !== "discarded") throw new TrialError("DECIDED", { id, state: "kept" });
+    if (trial.state === "keeping") throw new TrialError("DECIDED", { id, state: "kept" });
     this.#checkParent(trial.collection);
     if ((await files.discarded(id)).some(({ hasBytes }) => !hasBytes)) throw new TrialError("INCOMPLETE", { id });
     await files.bringBack(id);

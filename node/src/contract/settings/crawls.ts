@@ -8,6 +8,7 @@ import { CampaignSettingSchema, campaignProblem, NO_LIMIT, restrictedCampaign } 
 import { CAPTURE_SCHEMAS } from "./capture-options.ts";
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
 import { NAME, PATH, SCHEDULE, urlListProblem, urlProblem } from "./fields.ts";
+import { hiddenWhileOnTrial } from "./hidden-while-on-trial.ts";
 
 export const DEFAULT_CRAWL_LIMITS = {
   pages: 10_000,
@@ -252,6 +253,7 @@ export type CrawlSteps = NonNullable<CrawlConfig["steps"]>;
 export const CRAWLS: EntryKind<CrawlConfig> = {
   schema: CrawlConfigSchema,
   editKind: "crawl-definition",
+  stored: hiddenWhileOnTrial((crawl) => "trial" in crawl && crawl.trial === true),
   collectionOf: ({ collection }) => collection,
   keyOf: ({ name }) => name,
   problemOf: (crawl) =>

@@ -10,6 +10,7 @@ import { patternsProblem } from "./crawl-patterns.ts";
 import { CrawlConfigSchema, CrawlNetworksSchema } from "./crawls.ts";
 import type { EntryKind, FieldProblem } from "./entry-kind.ts";
 import { urlProblem } from "./fields.ts";
+import { hiddenWhileOnTrial } from "./hidden-while-on-trial.ts";
 import { SITE_LIMITS, SITES, SiteIdSchema, SiteNoteSchema, sitePathProblem } from "./sites.ts";
 
 export const SITE_FREQUENCIES = ["never", "once", "daily", "weekly", "monthly", "quarterly", "yearly"] as const;
@@ -100,6 +101,7 @@ export const SITE_CARE: EntryKind<SiteCareSetting> = {
   schema: SiteCareSettingSchema,
   editKind: "site-care",
   keyOf: SITES.keyOf,
+  stored: hiddenWhileOnTrial((care) => care.draft !== undefined),
   collectionOf: ({ collection }) => collection,
   problemOf: (care) => sitePathProblem(care) ?? startProblem(care) ?? patternsProblem(care.exclude ?? []),
   // While a site's settings are invalid, the last valid ones apply, but without scheduled crawls. The invalid change may have

@@ -19,7 +19,7 @@
  * @property {string} [askedAt] - the time of the capture that this one stands in for
  * @property {Record<string, string[]>} [notes] - why it does so, by language
  * @property {PageNotice} [notice]
- * @property {{ name: Record<string, string>, color: string, holder?: string, isFirst: boolean, isLast: boolean, workedAt?: string }} [toolbar]
+ * @property {{ name: Record<string, string>, color: string, holder?: string, isFirst: boolean, isLast: boolean, isTrial?: boolean, workedAt?: string }} [toolbar]
  * @property {string} policy
  * @property {{ path: string, hasPlugin: boolean }} flash
  * @property {boolean} [isBlank]

@@ -124,6 +124,7 @@ const toolbarNotes = (texts) => {
   const holder = page.toolbar?.holder;
   return [
     holder && window === top && texts.heldBy.split("{archive}").join(holder),
+    page.toolbar?.isTrial && window === top && texts.trial,
     isOtherUrl && texts.otherUrl.split("{url}").join(page.url),
     page.isTruncated && window === top && texts.truncated,
     ...((window === top && page.notes?.[noticeLanguage]) || []),

@@ -72,6 +72,7 @@ export class CrawlLifecycle {
   readonly #definitions = new Map<string, CrawlDefinition>();
   /** The definitions that the records reflect. */
   readonly #followed = new WeakSet<CrawlSettings>();
+  readonly #holds = new Set<{ readonly id: string }>();
   #obstacles: ReadonlyMap<string, CrawlObstacle> = new Map();
   #loading: Promise<void> | undefined;
 
@@ -148,6 +149,21 @@ export class CrawlLifecycle {
     return this.#update(async () => {
       const entry = this.#entry(id);
       if (entry !== undefined) await this.#follow(entry);
+    });
+  }
+
+  /**
+   * Refuses all changes of a crawl until the result is disposed, so that no retry or run begins while its trial is being kept.
+   *
+   * @throws {CrawlError} `CHANGE_REFUSED` if the trial's run has not ended
+   */
+  holdForKeep(id: string, trialId: string): Promise<Disposable> {
+    return this.#update(async () => {
+      const record = this.#records.get(id);
+      if (record?.trial?.id === trialId && !record.isOver) throw refused("its trial has not ended yet");
+      const hold = { id };
+      this.#holds.add(hold);
+      return { [Symbol.dispose]: () => void this.#holds.delete(hold) };
     });
   }
 
@@ -231,6 +247,7 @@ export class CrawlLifecycle {
   async #apply({ definition: { entry, runKey }, record }: Crawl, change: CrawlChange, author: string): Promise<void> {
     const { nowMs, changed, trials } = this.#parts;
     const { key: name, value: settings } = entry;
+    if ([...this.#holds].some(({ id }) => id === name)) throw refused("its trial is being kept");
     const isDecided = record.trial !== undefined && !hasWaitingTrial(trials, record);
     if (isDecided && REOPENING.has(change.action)) throw refused("its trial has been decided: run the crawl again");
     switch (change.action) {

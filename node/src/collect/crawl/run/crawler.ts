@@ -33,7 +33,7 @@ import {
 } from "./crawl-calls.ts";
 import { CrawlRun } from "./crawl-run.ts";
 import { FreeSpace } from "./free-space.ts";
-import { definitionOf, destinationOf, readRunDefinition } from "./run-definition.ts";
+import { definitionOf, destinationOf, readRunDefinition, targetOf } from "./run-definition.ts";
 import { reachedLimit } from "./run-limits.ts";
 import type { RunOriginalsParts } from "./run-originals.ts";
 
@@ -326,8 +326,7 @@ async function begin(config: CrawlTask, crawl: OpenCrawl, nowMs: number): Promis
   const { folder, frontier } = crawl;
   if (config.isPaused === true && config.isStopped !== true) return false;
   const before = frontier.run && readRunDefinition(frontier.run.definition);
-  const isMoved =
-    before !== undefined && (before.collection !== config.collection || before.trialId !== config.trialId);
+  const isMoved = before !== undefined && before.collection !== targetOf(config);
   // Files crawled for a trial, or for another, possibly private, collection must be stored there before this run starts.
   if (isMoved && (await finishedFiles(folder)).length > 0) return false;
   if (isMoved || config.isFull === true) frontier.forgetPayloads();

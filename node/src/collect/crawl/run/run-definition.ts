@@ -11,15 +11,18 @@ const DEFINING = CAPTURE_OPTIONS.filter((name) => CAPTURE_DECLARATIONS[name].def
 
 type RunSettings = Omit<CrawlTask, "campaign">;
 
+/** The collection that gets the run's files. The definition never names a trial's parent, to which a release would add them. */
+export const targetOf = ({ collection, trialId }: RunSettings): string => trialId ?? collection;
+
 /** Stored in the database of the crawl, so the text must stay the same as in released versions. */
 export function runDefinition(task: RunSettings): string {
-  const { collection, seedsDigest: seedsFile, scope, depth, share, browser, session, trialId } = task;
+  const { seedsDigest: seedsFile, scope, depth, share, browser, session } = task;
+  const collection = targetOf(task);
   const seeds = task.seeds.length > LONG_LIST ? hash("sha256", task.seeds.join("\n")) : task.seeds;
   const round = task.round === 0 ? undefined : task.round;
   // `depth` keeps its position, and later options follow the round.
   const options = captureOptionsOf(task, DEFINING);
-  const released = { collection, seeds, seedsFile, scope, depth, share, browser, session, round, ...options };
-  return JSON.stringify({ ...released, trialId });
+  return JSON.stringify({ collection, seeds, seedsFile, scope, depth, share, browser, session, round, ...options });
 }
 
 /** Seeds and scope may change during the run of a campaign. */
@@ -28,7 +31,7 @@ export function definitionOf(task: CrawlTask): string {
   return campaign === undefined ? runDefinition(task) : JSON.stringify({ collection, campaign });
 }
 
-type RunTarget = Pick<CrawlTask, "collection" | "campaign" | "trialId">;
+type RunTarget = Pick<CrawlTask, "collection" | "campaign">;
 
 export function readRunDefinition(definition: string): RunTarget {
   return JSON.parse(definition) as RunTarget;
@@ -36,9 +39,9 @@ export function readRunDefinition(definition: string): RunTarget {
 
 /** How the archive stores the files of the run with this definition. */
 export function destinationOf(crawl: string, definition: string): Pick<FinishedCrawlFile, "collection" | "origin"> {
-  const { collection, campaign, trialId } = readRunDefinition(definition);
+  const { collection, campaign } = readRunDefinition(definition);
   return {
-    collection: trialId ?? collection,
+    collection,
     origin: { kind: "crawl", crawl: campaign?.name ?? crawl, ...(campaign && { campaign: campaign.id }) },
   };
 }

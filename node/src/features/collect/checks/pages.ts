@@ -4,6 +4,7 @@
  */
 
 import type { PageResources } from "../../../archive/services/missing-resources.ts";
+import { isCompanionName } from "../../../contract/collections/companion-name.ts";
 import { stepsText } from "../../../contract/reports/step-texts.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { formTokenField } from "../../../web/ui/elements.ts";
@@ -46,7 +47,9 @@ export function checkPage(page: CheckPage, language: Language): string {
   const t = TEXTS[language];
   const { collection, found } = page;
   const { url, timestamp } = found;
-  const place = html`<a href="${collectionPath(collection)}">${shownName(collection)}</a>`;
+  const place = page.isOfTrial
+    ? html`${t.aTrial}`
+    : html`<a href="${collectionPath(collection)}">${shownName(collection)}</a>`;
   const main = html`<h1>${t.title} <span class="url">${url}</span></h1>
 <p>${t.captured(FORMATS[language].date(timestamp), place)} <a href="${pagePath(collection, timestamp, url)}">${t.open}</a></p>
 ${comparisonSection(page, language)}${reviewSection(page, language)}
@@ -246,7 +249,7 @@ function checkedRow({ page, comparison, review }: CheckedPage, language: Languag
   const { collection, timestamp, url } = page;
   const difference = differenceText(comparison, language) ?? t.notCompared;
   const steps = comparison?.steps && html`<div><b>${stepsText(comparison.steps, t.steps)}</b></div>`;
-  return html`<tr><td class="url"><a href="${checkPath(collection, timestamp, url)}">${url}</a></td><td>${difference}${steps}</td><td>${comparison && number(comparison.missing)}</td><td>${comparison?.mode && t.modes[comparison.mode]}</td><td>${review && reviewText(review, language)}</td><td>${t.capturedIn(date(timestamp), collection)}</td></tr>`;
+  return html`<tr><td class="url"><a href="${checkPath(collection, timestamp, url)}">${url}</a></td><td>${difference}${steps}</td><td>${comparison && number(comparison.missing)}</td><td>${comparison?.mode && t.modes[comparison.mode]}</td><td>${review && reviewText(review, language)}</td><td>${t.capturedIn(date(timestamp), isCompanionName(collection) ? t.aTrial : collection)}</td></tr>`;
 }
 
 function reviewText({ verdict, note }: Review, language: Language): string {

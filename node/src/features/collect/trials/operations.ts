@@ -135,8 +135,9 @@ export const TRIAL_OPERATIONS = {
     summary: "Add the captures of trials to their collection",
     description: "Nothing is crawled again. New sites are published, and they and crawls follow their schedules.",
     run: (needs, selection, call) =>
-      decideEach(needs, selection, call, "keep-trial", async ({ id, stage }) => {
+      decideEach(needs, selection, call, "keep-trial", async ({ id, stage, kind, name }) => {
         if (id === undefined || stage !== "ready") return "its trial has not ended yet";
+        using _held = kind === "crawl" ? await needs.crawls.holdForKeep(name, id) : undefined;
         await needs.trials.keep(id, call.author, call.signal);
         return undefined;
       }),

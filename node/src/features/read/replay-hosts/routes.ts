@@ -284,7 +284,9 @@ async function sendPart(
   }
   const isFramed = space.isShared === true || isInnerFrame(request, space);
   countPageView(request, { collection, status: found.status, isPage: isOuterPage(request, space, isPage) }, options);
-  const toolbar = isPage ? await siteToolbar(request, { view, capture: found, isFramed }, deadline) : undefined;
+  const toolbar = isPage
+    ? await siteToolbar(request, { collection, view, capture: found, isFramed }, deadline)
+    : undefined;
   const purpose = purposeOf({ isPage, isScript, isMedia });
   const texts = replayTexts(appearanceOf(request));
   const show = (one: RawCapture, signal: AbortSignal): Promise<RawCapture> =>

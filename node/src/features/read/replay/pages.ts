@@ -1,5 +1,6 @@
 /** The replay page: a toolbar that describes the capture, above a frame that shows it. Pure. */
 
+import { isCompanionName } from "../../../contract/collections/companion-name.ts";
 import { archivedPath, replayPath } from "../../../contract/collections/replay-path.ts";
 import { type SiteSpace, siteAddress } from "../../../model/replay/site-host.ts";
 import type { Neighbours } from "../../../web/responses/neighbour-captures.ts";
@@ -145,6 +146,7 @@ ${steps(page, language)}
 <button name="tool" value="clock" class="to-capture">${t.captureClock}</button></p></details></div>
 <span class="on-paper">${url}</span><small class="on-paper">${t.printHint}</small>
 ${holder === undefined ? undefined : html`<span class="facts">${t.heldBy} <bdi>${holder}</bdi></span>`}
+${isCompanionName(collection) ? html`<span role="status">${TOOLBAR_TEXTS[language].trial}</span>` : undefined}
 ${page.isOtherUrl ? html`<span role="status">${otherUrlNote(page, language)}</span>` : undefined}
 ${page.workedAt && html`<span role="status"><a href="${pagePath(collection, page.workedAt, url)}">${TOOLBAR_TEXTS[language].lastWorking}</a></span>`}
 ${page.isTruncated ? html`<span role="status">${t.truncated}</span>` : undefined}

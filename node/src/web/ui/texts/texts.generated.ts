@@ -694,6 +694,7 @@ export interface Texts {
     };
     readonly title: string;
     readonly captured: (date: Part, collection: Part) => Html;
+    readonly aTrial: string;
     readonly open: string;
     readonly comparison: string;
     readonly comparing: string;
@@ -4650,6 +4651,7 @@ export interface Texts {
     readonly heldBy: string;
     readonly otherUrl: string;
     readonly lastWorking: string;
+    readonly trial: string;
     readonly truncated: string;
     readonly unreadable: string;
     readonly variant: string;

@@ -14,6 +14,8 @@ import { sendReview } from "../../../curate/change-previews/send-review.ts";
 import { onPrimary } from "../../../member-routes.ts";
 import { decideTrials } from "../../trials/decide.ts";
 import { TRIAL_ACTIONS, type TrialAction } from "../../trials/limits.ts";
+import { trialsPath } from "../../trials/paths.ts";
+import { trialOfSite } from "../../trials/views.ts";
 import { SITE_CARE_OPERATIONS } from "../care/operations.ts";
 import type { FeatureNeeds } from "../needs.ts";
 import { sendFollowPreview } from "../records/address-routes.ts";
@@ -133,13 +135,29 @@ const isTrialAction = (action: string): action is TrialAction => TRIAL_ACTIONS.s
 async function changeTrials(
   options: FeatureNeeds,
   reply: FastifyReply,
-  form: Static<typeof View>,
+  form: Static<typeof Selection>,
   action: TrialAction,
   names: string[],
 ) {
+  if (action === "keep" && form.all === true) return keepFineTrials(options, reply, form, names);
   const { done, refusal } = await decideTrials(options, reply.request, action, { collection: form.collection, names });
   if (refusal === undefined) return reply.redirect(backTo(form, done), 303);
   return sendTable(options, reply.code(400), form, { refusal, done: done || undefined });
+}
+
+/** For all sites of the table, most of which the user has not seen. Trials that found trouble are shown instead of kept. */
+async function keepFineTrials(options: FeatureNeeds, reply: FastifyReply, form: Static<typeof View>, sites: string[]) {
+  const { collection } = form;
+  const selected = new Set(sites);
+  const trials = options.siteRecords
+    .list(collection)
+    .flatMap((site) => (selected.has(site.address) && trialOfSite(options, site)) || []);
+  const names = trials.flatMap(({ name, stage, state }) => (stage === "ready" && state === "fine" ? name : []));
+  const { done, refusal } =
+    names.length === 0 ? { done: 0 } : await decideTrials(options, reply.request, "keep", { collection, names });
+  if (refusal !== undefined) return sendTable(options, reply.code(400), form, { refusal, done: done || undefined });
+  const isAll = done > 0 && done === trials.length;
+  return reply.redirect(isAll ? backTo(form, done) : trialsPath(collection, { done, after: "keep" }), 303);
 }
 
 function replacedAmong({ siteRecords, siteHistories }: FeatureNeeds, collection: string, sites: readonly string[]) {
