@@ -24,7 +24,7 @@ test.each<[string, (name: string) => unknown]>([
   ["site", (name) => reader.site(name, "example.org", signal)],
   ["shownOf", (name) => reader.shownOf(name, [], signal)],
 ])("%s refuses a collection that the caller may not read", async (_method, read) => {
-  const reading = (name: string) => Promise.try(read, name);
+  const reading = (name: string) => Promise.resolve(name).then(read);
   await expect(reading("open")).resolves.toBeDefined();
   await expect(reading("closed")).rejects.toThrow(AccessError);
 });
