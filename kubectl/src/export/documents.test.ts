@@ -287,6 +287,21 @@ test("site records are exported with the allowance to crawl, but with no wider o
   expect(leftOut).toMatch(/c\.example.*allowInCrawls\.networks.*\n.*d\.example.*ignoreRobots/);
 });
 
+test("a site that continues elsewhere is exported, and only its relation is left out", () => {
+  const continuesAt = { address: "c.example", collection: "secret" };
+  const { objects, manifests, leftOut } = exported([
+    news(),
+    ...siteRecord("a.example", { title: "A", continuesAt }),
+    ...siteRecord("b.example", { creator: "B", continuesAt }, { frequency: "weekly" }),
+  ]);
+  expect(objects[0]?.spec).toMatchObject({
+    sites: [{ host: "a.example", title: "A" }],
+    siteRecords: [{ address: "b.example", creator: "B", frequency: "Weekly" }],
+  });
+  expect(leftOut).toMatch(/"continues at" of the site "news\/a\.example".*\n.*b\.example/);
+  expect(manifests).not.toMatch(/c\.example|continuesAt/);
+});
+
 test("a long list of sites does not make its collection too large to apply", () => {
   const sites = Array.from({ length: 300 }, (_, at) =>
     siteRecord(`s${at}.example`, { description: "a".repeat(2_000) }),

@@ -17,6 +17,7 @@ const MAX_ITEMS = { sites: 256, siteRecords: 1_000 } as const;
  * together, the operator closes the largest collection.
  */
 const MAX_BYTES = { object: 192 * 1024, archive: 384 * 1024 } as const;
+const NO_RELATION = "no ArchiveCollection can hold it; to keep it in effect, remove this site from the manifest";
 
 interface ExportedSites {
   readonly lists: { readonly [L in keyof typeof MAX_ITEMS]: readonly object[] | undefined };
@@ -46,7 +47,7 @@ export function exportSites(draft: Draft, core: { readonly collectionName: strin
   let room = Math.min(MAX_BYTES.object, MAX_BYTES.archive - sizeOf(others.map(({ spec }) => spec))) - sizeOf(core);
   const own = all.filter(({ value }) => value.collection === core.collectionName);
   for (const parts of Map.groupBy(own, ({ key }) => key).values()) {
-    const record = Object.assign({}, ...parts.map(({ value }) => value)) as SiteCareSetting;
+    const record = withoutRelation(Object.assign({}, ...parts.map(({ value }) => value)) as SiteCareSetting);
     const { list, item } = placeOf(record, lists.sites.length);
     const isFull = lists[list].length >= MAX_ITEMS[list] || sizeOf(item) > room;
     const problem = isFull ? "the list of sites is too long" : itemProblem(list, item, record);
@@ -56,6 +57,7 @@ export function exportSites(draft: Draft, core: { readonly collectionName: strin
       room -= sizeOf(item);
     } else for (const part of parts) draft.omit(part, `no ArchiveCollection can hold it: ${problem}`);
   }
+  draft.omissions.push(...exported.flatMap(omittedRelation));
   const has = (field: keyof SiteCareSetting) => exported.some(({ value }) => field in value);
   return {
     lists: { sites: setOf(lists.sites), siteRecords: setOf(lists.siteRecords) },
@@ -63,6 +65,14 @@ export function exportSites(draft: Draft, core: { readonly collectionName: strin
     crawls: (["frequency", "networks", "ignoreRobots"] as const).some(has) ? [core.collectionName] : [],
     note: has("privateNote") && "It has the private notes on its sites: check who can read the repository.",
   };
+}
+
+const omittedRelation = ({ key, value }: { readonly key: string; readonly value: object }): readonly string[] =>
+  "continuesAt" in value ? [`"continues at" of the site ${JSON.stringify(key)}: ${NO_RELATION}`] : [];
+
+function withoutRelation(record: SiteCareSetting & { readonly continuesAt?: object }): SiteCareSetting {
+  const { continuesAt: _continuesAt, ...others } = record;
+  return others;
 }
 
 function placeOf(record: SiteCareSetting, hostNotes: number) {
