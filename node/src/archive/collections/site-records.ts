@@ -133,7 +133,7 @@ export class SiteRecords {
     const [seen, now] = [new Set<string>(), this.#now()];
     let count = this.list(collection).length;
     let bytes = sizeOf(this.list(collection));
-    const effects = changes.map((change) => effectOf(collection, change, this.get(collection, change.site), now));
+    const effects = changes.map((change) => this.#effectFor(caller, collection, change, now));
     const planned = new Map(effects.map(({ after }) => [refKey(after), after]));
     return effects.map((effect) => {
       const refused = (problem: string): PlannedSite => ({ ...effect, problem: { path: "", problem } });
@@ -149,6 +149,18 @@ export class SiteRecords {
         return refused(`a collection has at most ${MAX_SITES.toLocaleString("en")} sites: use another collection`);
       return { ...effect, problem };
     });
+  }
+
+  /**
+   * A relation that is hidden from the caller counts as absent. So clearing it does nothing, and naming its target is a
+   * change, which is refused like any other guess.
+   */
+  #effectFor(caller: Caller, collection: string, change: SiteChange, now: Date): SiteEffect {
+    const before = this.get(collection, change.site);
+    const { continuesAt, ...others } = change.set;
+    if (this.#maySee(caller, before?.continuesAt)) return effectOf(collection, change, before, now);
+    if (!continuesAt) return effectOf(collection, { ...change, set: others }, before, now);
+    return effectOf(collection, change, before && this.shownTo(caller, before), now);
   }
 
   /** The result of `plan`, as the caller may see it. */
@@ -179,7 +191,8 @@ export class SiteRecords {
     const path = "/continuesAt";
     if (!this.#maySee(caller, after.continuesAt)) return { path, problem: "use a collection that you may read" };
     const target = targetOf(after.collection, after.continuesAt);
-    if (target && this.#recordAt(refKey(target))?.isOnTrial && !after.isOnTrial)
+    const seesTrials = target !== undefined && hasRole(caller, "contributor", target.collection);
+    if (seesTrials && this.#recordAt(refKey(target))?.isOnTrial && !after.isOnTrial)
       return { path, problem: `${target.address} is on trial: keep its trial or remove it first` };
     const { isLoop } = chainFrom(after, (site) => {
       const next = (planned.get(refKey(site)) ?? this.#recordAt(refKey(site)))?.continuesAt;

@@ -48,9 +48,10 @@ export function successorOf(
   const allowed = plainHost(site.host) === plainHost(record.host) ? { networks } : {};
   // A site that returns to an earlier address brings its present description along.
   const described = isBack ? Object.fromEntries(PUBLIC_SITE_FIELDS.map((name) => [name, record[name] ?? null])) : {};
+  const { continuesAt: _unchanged, ...own } = known ?? {};
   return {
     site,
-    set: { ...kept, ...allowed, url, ...known, ...described, ...reopened, frequency },
+    set: { ...kept, ...allowed, url, ...own, ...described, ...reopened, frequency },
     isOnTrial: record.isOnTrial,
   };
 }
@@ -60,7 +61,7 @@ export async function plannedResult(
   needs: FeatureNeeds,
   record: SiteRecord,
   { site }: NewAddress,
-  signal: AbortSignal,
+  { caller, signal }: Pick<Call, "caller" | "signal">,
 ): Promise<AddressChange["result"]> {
   const { siteRecords, settings } = needs;
   for (const kind of ["sites", "siteCare"] as const)
@@ -69,7 +70,7 @@ export async function plannedResult(
   if (record.continuesAt !== undefined && record.continuesAt.collection === undefined)
     throw refusal(`this site continues at ${continuationText(record.continuesAt)}: change the address of that site`);
   const known = siteRecords.get(record.collection, site);
-  if (known?.continuesAt !== undefined && !siteRecords.leadsTo(known, record))
+  if (known && siteRecords.shownTo(caller, known).continuesAt && !siteRecords.leadsTo(known, record))
     throw refusal(`${known.address} continues at another address: use that one, or clear "continues at" there`);
   if (record.isOnTrial) return "replaced";
   if (known?.isOnTrial) throw refusal(`${known.address} is on trial: keep its trial or remove it first`);
@@ -104,7 +105,7 @@ export async function changeAddress(
   const { siteRecords, siteHistories, changes } = needs;
   const { collection } = record;
   const address = addressOfSite(to.site);
-  const result = await plannedResult(needs, record, to, signal);
+  const result = await plannedResult(needs, record, to, { caller, signal });
   const curator = { author, caller, changes };
   const history = siteHistories.of(record);
   if (result === "same-site") await siteRecords.change(collection, [{ site: record, set: { url: to.url } }], curator);

@@ -75,7 +75,8 @@ async function sendForm(options: FeatureNeeds, reply: FastifyReply, record: Site
   let refusal = failure ?? parsed?.problem;
   if (parsed?.site !== undefined) {
     refusal ??= await refusalOf(request, async () => {
-      const result = await plannedResult(options, record, parsed, deadlineSignal(request, options.deadlineMs));
+      const asking = { caller: options.callerOf(request), signal: deadlineSignal(request, options.deadlineMs) };
+      const result = await plannedResult(options, record, parsed, asking);
       preview = { ...parsed, result, isKnown: options.siteRecords.get(record.collection, parsed.site) !== undefined };
     });
   }
