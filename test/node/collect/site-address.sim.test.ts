@@ -131,6 +131,60 @@ test("only those who may read another collection learn of it, also at a mirror",
   await untilCards("first", ["one.test"], holder);
 });
 
+test("a contributor can neither guess nor clear a hidden relation, nor find another collection's trial", async () => {
+  const collection = "own";
+  await addCollection(collection, ["one.test", "two.test"]);
+  await addCollection("closed", ["secret.test"], "Private");
+  await addCollection("other", ["other.test"]);
+  await owner.place.ask("site-record-change", { collection: "other", sites: [{ address: "tried.test" }], trial: true });
+  await site("save two.test --title Two", collection);
+  await site("save one.test --continues-at", collection, "secret.test in closed");
+  const token = await owner.place.ask("token-create", { name: "own", role: "contributor", collection, days: 1 });
+  const send = async (method: string, path: string, body: object) => {
+    const response = await fetch(`${owner.node.webUrl}/api/v1/collections/own/site-records${path}`, {
+      method,
+      headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
+      body: JSON.stringify(body),
+    });
+    const { detail, changed, result } = (await response.json()) as Record<string, unknown>;
+    return [response.status, detail ?? changed ?? result];
+  };
+  const set = (address: string, continuesAt: object | null) => send("PATCH", "", { sites: [{ address, continuesAt }] });
+  const wrong = await set("one.test", { address: "secret.test", collection: "missing" });
+  expect.soft(wrong[0]).toBe(400);
+  expect.soft(await set("one.test", { address: "secret.test", collection: "closed" })).toEqual(wrong);
+  expect.soft(await set("two.test", { address: "tried.test", collection: "other" })).toEqual([200, 1]);
+  expect
+    .soft(await send("POST", "/change-address", { address: "two.test", to: "one.test" }))
+    .toEqual([200, "continued"]);
+  expect.soft(await set("one.test", null)).toEqual([200, 0]);
+  expect(await site("show one.test", collection)).toContain("secret.test");
+});
+
+test("a site that is widened takes over the captures and the permanent link of its part", async () => {
+  const collection = "widened";
+  const record = (path: string, http: Parameters<typeof httpResponse>[0]) =>
+    warcRecord({ uri: `http://choir.test${path}`, block: httpResponse(http) });
+  const pages = ["home", "faq"].map((name) => record(`/${name}`, { body: `<title>Our ${name}</title><p>News` }));
+  await owner.place.ask("collection-add", { name: collection, access: "Public" });
+  const root = record("/", { status: 302, headers: { Location: "/home" }, body: "" });
+  await owner.api.upload(Buffer.concat([root, ...pages]), collection);
+  const cards = async () => {
+    const list = () => owner.place.ask("site-list", { collection, sort: "title", offset: 0, limit: 10 });
+    await owner.until("the cards", async () => !(await list()).isUpdating);
+    return (await list()).sites.map(({ path = "/", title, pages }) => [path, title, pages].join());
+  };
+  const parts = ["/,Our faq,1", "/home/,Our home,1"];
+  await site("save choir.test/home --creator Choir", collection);
+  expect(await cards()).toEqual(parts);
+  await site("change-address choir.test/home choir.test", collection);
+  expect(await cards()).toEqual(["/,Our home,2"]);
+  const { status, url } = await get("/_site?collection=widened&host=choir.test/home/");
+  expect([status, url.split("host=")[1]]).toEqual([200, "choir.test"]);
+  await site("save choir.test/home --continues-at", collection, "");
+  expect(await cards()).toEqual(parts);
+});
+
 test("the page shows what a redirect's target covers, and crawls only the confirmed address", SYSTEM, async () => {
   const [old, next] = [new Club(0), new Club(0)];
   await using town = await startWebsite((path) =>

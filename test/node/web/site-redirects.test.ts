@@ -3,6 +3,8 @@
  *
  * @module-tag system
  */
+import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { ListedSite } from "../../../node/src/archive/services/site-list.ts";
 import { type LoggedIn, logIn } from "../../testkit/clients/logged-in.ts";
@@ -11,20 +13,28 @@ import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
 import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import type { TestNode } from "../../testkit/nodes/test-node.ts";
 import { gzipEach, type HttpSpec, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
 
+const folder = await tempDir("redirects");
 let node: TestNode;
 let archive: NodeArchive;
 let person: LoggedIn;
 
-beforeAll(async () => {
-  node = await startTestNode({ web: true });
+async function start(): Promise<void> {
+  node = await startTestNode({ web: true, dataDir: folder.path });
   archive = new NodeArchive(node);
   person = await logIn(node);
-});
+}
 
-afterAll(async () => {
+async function stop(): Promise<void> {
   await archive[Symbol.asyncDispose]();
   await node.stop();
+}
+
+beforeAll(start);
+afterAll(async () => {
+  await stop();
+  await folder[Symbol.asyncDispose]();
 });
 
 const record = (path: string, http: HttpSpec, year = 2020, type = "response") =>
@@ -36,8 +46,10 @@ const redirect = (path: string, to: string, year?: number, type?: string) =>
 const PAGES = [page("/login", "Log in"), page("/cookies", "Cookies"), page("/en/a/welcome", "Welcome")];
 const HOME = "/en/a/welcome";
 
-async function setRules(name: string, exclude = ""): Promise<void> {
-  expect(await person.send("/tokens", "/collection", { name, access: "Public", do: "save", exclude })).toBe(303);
+async function setRules(name: string, exclude = "", embargo = "0"): Promise<void> {
+  expect(await person.send("/tokens", "/collection", { name, access: "Public", do: "save", exclude, embargo })).toBe(
+    303,
+  );
 }
 
 async function expectTitles(collection: string, ...titles: string[]): Promise<void> {
@@ -93,6 +105,44 @@ test("a prefix follows its own redirect, and its host does not follow one into i
   await archive.upload(gzipEach([...PAGES, page("/en/x", "X"), redirect("/en/", HOME), redirect("/", HOME)]), "prefix");
   await command("prefix", "site", "save", "town.example/en/");
   await expectTitles("prefix", "Cookies", "Welcome");
+});
+
+test.each([
+  ["page", [redirect("/", "/en/b/new", 2015), page("/en/b/new", "New", 2024)]],
+  ["redirect", [redirect("/", "/en/b/new", 2024), page("/en/b/new", "New", 2015)]],
+])("a card does not follow its root while the %s is under embargo", async (part, records) => {
+  const name = `embargoed-${part}`;
+  const embargo = String(Math.floor((Date.now() - Date.UTC(2022, 0)) / 86_400_000));
+  await setRules(name, "", embargo);
+  await archive.upload(gzipEach([...records, ...PAGES]), name);
+  await expectTitles(name, "Cookies");
+  await setRules(name);
+  await expectTitles(name, "New");
+  await setRules(name, "", embargo);
+  const atOnce = await fetch(`${node.webUrl}/api/v1/collections/${name}/sites`);
+  if (part === "page") expect([atOnce.status, (await atOnce.text()).includes("New")]).toEqual([200, false]);
+  await expectTitles(name, "Cookies");
+});
+
+test("cards that were stored before redirects were followed are counted again", async () => {
+  await setRules("stored");
+  await archive.upload(gzipEach([redirect("/", HOME), ...PAGES]), "stored");
+  await expectTitles("stored", "Welcome");
+  const restartAfter = async (sql: string) => {
+    await stop();
+    {
+      using database = new DatabaseSync(join(folder.path, "sites.db"));
+      database.exec(sql);
+    }
+    await start();
+  };
+  await restartAfter(
+    "UPDATE summaries SET json = json_set(json_remove(json, '$.way'), '$.frontPage.title', 'Log in', '$.frontPage.basis', '[false]')",
+  );
+  await expectTitles("stored", "Log in");
+  await restartAfter(`DROP INDEX sites_redirected; ALTER TABLE sites DROP COLUMN redirect_last;
+    ALTER TABLE sites DROP COLUMN has_redirect; PRAGMA user_version = 4`);
+  await expectTitles("stored", "Welcome");
 });
 
 async function command(collection: string, ...args: string[]): Promise<void> {

@@ -29,6 +29,8 @@ export interface FollowedRoot {
   readonly files: Set<number>;
   /** The time of the first of these redirects that is under embargo. */
   embargoed: number | undefined;
+  /** The time of the last one that is visible. */
+  last?: number;
 }
 
 interface Redirect extends Pick<HostCapture, "time" | "digest"> {
@@ -76,7 +78,10 @@ function visibleRedirect(capture: HostCapture, scope: AccessScope, followed: Fol
   if (target === undefined || surt(target) === urlkey) return undefined;
   followed.files.add(file);
   const timestamp = timestampText(time);
-  if (isVisible(scope, { urlkey, timestamp })) return { target, time, digest };
+  if (isVisible(scope, { urlkey, timestamp })) {
+    followed.last = Math.max(followed.last ?? time, time);
+    return { target, time, digest };
+  }
   if (scope.cutoff !== undefined && timestamp > scope.cutoff)
     followed.embargoed = Math.min(followed.embargoed ?? time, time);
   return undefined;

@@ -49,7 +49,10 @@ const MIGRATIONS = [
   `UPDATE sites SET due = ${DUE.outdated} WHERE due = ${DUE.no} AND collection IN (SELECT collection FROM applied WHERE ranges <> '[]');
    UPDATE applied SET ranges = '[]'`,
   // `has_redirect`: redirects, hidden or not, lie on the way from the root to the home page. Stored cards did not follow them.
+  // `redirect_last`: the time of the latest visible one.
   `ALTER TABLE sites ADD COLUMN has_redirect INTEGER NOT NULL DEFAULT 0;
+   ALTER TABLE sites ADD COLUMN redirect_last INTEGER;
+   CREATE INDEX sites_redirected ON sites (collection, redirect_last) WHERE redirect_last IS NOT NULL;
    UPDATE sites SET due = ${DUE.outdated} WHERE due = ${DUE.no} AND captures > 0`,
 ];
 

@@ -9,7 +9,8 @@
  * range from a host's key to the key of any of its captures includes all sites of that host.
  */
 import { surt } from "../../archive/captures/surt.ts";
-import { addressOfSite, type Site } from "../../contract/collections/site-address.ts";
+import { addressOfSite, isInSite, parseSite, type Site } from "../../contract/collections/site-address.ts";
+import type { SiteNote } from "../../contract/settings/sites.ts";
 import type { CardDoubt } from "../../model/sites/site-status.ts";
 
 /**
@@ -28,8 +29,15 @@ export interface RecordedSite extends Site {
   readonly lacksRecord?: true;
 }
 
+/** Whether a part of a host continues at a site that contains it, as `/home/` does at its host. It is then no site of its own. */
+function isWidened({ host, path, continuesAt: next }: Site & SiteNote): boolean {
+  const wider = path && next && next.collection === undefined ? parseSite(next.address).site : undefined;
+  return wider !== undefined && isInSite(wider, `http://${host}${path}`);
+}
+
+/** @param records - a site may occur twice, with and without its public fields */
 export function laidOutSites(
-  records: readonly Site[],
+  records: readonly (Site & SiteNote)[],
   doubts: ReadonlyMap<string, CardDoubt>,
 ): readonly RecordedSite[] {
   const sites = new Map<string, RecordedSite>();
@@ -37,6 +45,7 @@ export function laidOutSites(
     const address = addressOfSite({ host, ...(path && { path }) });
     sites.set(address, { host, ...(path && { path }), goodUntil: doubts.get(address)?.goodUntil });
   }
+  for (const record of records) if (isWidened(record)) sites.delete(addressOfSite(record));
   for (const [host, { goodUntil, isReplaced, detourSince }] of doubts) {
     const applies = isReplaced === true || detourSince !== undefined;
     if (applies && !sites.has(host) && !host.includes("/"))

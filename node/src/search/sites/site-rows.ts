@@ -104,7 +104,7 @@ export function storeSummary(database: DatabaseSync, counted: CountedSite, note:
     database,
     `UPDATE sites SET due = ${DUE.no}, is_unread = :isUnread, ${SET_LISTING}, years = :years, captures = :captures,
      first = :first, last = :last, hidden_first = :hiddenFirst, hidden_last = :hiddenLast, embargoed = :embargoed,
-     has_redirect = :hasRedirect
+     has_redirect = :hasRedirect, redirect_last = :redirectLast
      WHERE ${IS_SITE}`,
   ).run({
     ...id,
@@ -117,6 +117,7 @@ export function storeSummary(database: DatabaseSync, counted: CountedSite, note:
     hiddenLast: tally.hidden.last,
     embargoed: Number.isFinite(embargoed) ? embargoed : null,
     hasRedirect: Number((followed?.files.size ?? 0) > 0),
+    redirectLast: followed?.last ?? null,
   });
 }
 

@@ -106,6 +106,10 @@ export class SiteView {
       `UPDATE sites INDEXED BY sites_embargoed ${OUTDATE}, embargoed = NULL WHERE collection = :collection AND embargoed <= :cutoff`,
       values,
     );
+    this.#run(
+      `UPDATE sites INDEXED BY sites_redirected ${OUTDATE}, redirect_last = NULL WHERE collection = :collection AND redirect_last > :cutoff`,
+      values,
+    );
     const cleared = prepared(this.#database, CLEAR_EMBARGOED).all({ ...values, limit: CLEAR_STEP });
     this.isClearing = cleared.length === CLEAR_STEP;
   }

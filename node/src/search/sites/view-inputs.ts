@@ -62,8 +62,8 @@ export class ViewInputs {
 
   /**
    * The sites into which the collection's hosts are divided, as JSON of `RecordedSite[]`. A site's record has a public part
-   * (`sites`) and a private part (`siteCare`). Both are read, because the public part may be missing, but only their hosts
-   * and paths are used.
+   * (`sites`) and a private part (`siteCare`). Both are read, because the public part may be missing, but only their addresses
+   * and relations are used.
    */
   #layoutOf(config: CollectionConfig): string {
     const entries = [this.notesIn(config.name), this.#entriesIn("siteCare", config.name)];
