@@ -32,8 +32,8 @@ const SAMPLE = { rows: 200, columns: 256 };
 const COMMENT = /^#(?!N\/?[AV]\b|[A-Z]+[!?])/;
 /** How many rows a file may have beyond `TableLimits.rows`, to leave room for rows without data: titles, headers and comments. */
 const SPARE_ROWS = 1_000;
-/** A cell takes many times its length in memory. These allow 100 filled and 400 columns in all for 10,000 rows. Each line of a cell counts. */
-const MAX_CELLS = { filled: 1_000_000, all: 4_000_000 };
+/** A cell takes many times its length in memory. This allows 400 columns for 10,000 rows. Each line of a cell counts. */
+const MAX_CELLS = 4_000_000;
 
 /**
  * Reads a file as tables: one for each sheet of an XLSX workbook, or a single one for CSV or pasted cells.
@@ -42,13 +42,12 @@ const MAX_CELLS = { filled: 1_000_000, all: 4_000_000 };
  */
 export function urlTablesOf(bytes: Uint8Array, limits: TableLimits): readonly UrlTable[] {
   const most = limits.rows + SPARE_ROWS;
-  const size = { rows: 0, filled: 0, all: 0 };
+  const size = { rows: 0, cells: 0 };
   const count = ({ cells }: Pick<Row, "cells">): void => {
     size.rows += 1;
-    size.all += cells.length;
-    for (const cell of cells) if (cell !== "") size.filled += 1 + lineBreaksIn(cell);
+    for (const cell of cells) size.cells += 1 + lineBreaksIn(cell);
     if (size.rows > most) throw new Error(`the list has more than ${limits.rows.toLocaleString("en")} rows`);
-    if (size.filled > MAX_CELLS.filled || size.all > MAX_CELLS.all)
+    if (size.cells > MAX_CELLS)
       throw new Error("the list has too many cells or lines: remove unneeded columns, or import it in parts");
   };
   const sheets = isZip(bytes) ? sheetsOf(bytes, limits.unpackedBytes) : undefined;

@@ -33,8 +33,8 @@ export const isUrl = (found: Found): found is ListedUrl => "url" in found;
 const MAX_URL_CHARS = 2_048;
 /** Longer words are not examined, which bounds the time that the patterns below take. */
 const MAX_WORD_CHARS = 2 * MAX_URL_CHARS;
-/** The most words, list items and lines of one cell. Each takes many times its length in memory. */
-const MAX_PARTS = 300_000;
+/** The most words, list items and lines of one cell, as many as a campaign has seeds. Each takes many times its length in memory. */
+const MAX_PARTS = 1_000_000;
 
 /** Also with a slash or the colon missing, and after a scheme that a form had filled in. */
 const SCHEME = /(?<![a-z\d])(?:https?:\/\/(?=https?:\/))?(https?)(?::[/\\]{1,3}|\/\/)/i;
@@ -102,7 +102,7 @@ function listed({ href, port }: URL, hasScheme: boolean): ListedUrl {
 /** Whether a line or cell has too many parts to be split. */
 export function isOverfull(text: string): boolean {
   if (text.length <= MAX_PARTS) return false;
-  const separator = /[\s,;|\]]/g;
+  const separator = /[\s,;|\]][ \t]*/g;
   for (let parts = 0; separator.test(text); parts += 1) if (parts === MAX_PARTS) return true;
   return false;
 }

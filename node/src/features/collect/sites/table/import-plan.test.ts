@@ -170,8 +170,13 @@ test.each([
   expect(imported(`url,${heading}\nhttps://a.example/,"${cell}"`).rows.map((row) => row.problem)).toEqual([problem]);
 });
 
+test("reads an export of 10,000 sites with 150 exclusions each", () => {
+  const file = `url,exclude\n${`https://a.example/,"${"/print/\n".repeat(150)}"\n`.repeat(10_000)}`;
+  expect(urlTablesOf(Buffer.from(file), { unpackedBytes: 1e6, rows: 10_000 })[0]?.rows).toHaveLength(10_000);
+});
+
 test("refuses a list with millions of cells", () => {
-  expect(() => imported(`url,title\n${`https://a.example/${",a".repeat(15_000)}\n`.repeat(70)}`)).toThrow(
+  expect(() => imported(`url,title\n${`https://a.example/${",a".repeat(15_000)}\n`.repeat(270)}`)).toThrow(
     "too many cells",
   );
 });
