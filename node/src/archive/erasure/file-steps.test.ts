@@ -15,6 +15,7 @@ test.each([
       collectionList: { own: () => [{ name: "town" }], lifecycleOf: () => ({ is: "open" }) },
       history: { state: async () => ({ isHeld: false, cause: "takedown" }) },
       withdrawals: { mayKeepOldIndex: () => facts.hasOldIndex, isAnyStored: async () => false },
+      trials: { parentOf: (name: string) => name },
       erasureStore: { saveRewrite: async (one: unknown) => saved.push(one), get: () => undefined, chainOf: () => [] },
     },
     withdraw: async () => ({ isTextOut: facts.isTextOut, withdrawnAt: "2027-01-04T00:00:00Z" }),
