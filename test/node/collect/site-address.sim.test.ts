@@ -96,6 +96,33 @@ test("an address without published pages is replaced, also as the target of anot
   expect(await site("show old.test", "typo")).not.toContain("continuesAt");
 });
 
+test("a start page on another host leads to the preview, where only an administrator keeps the networks", async () => {
+  const collection = "inner";
+  await addCollection(collection, ["a.test"]);
+  await site("save a.test --title Choir --private-networks true", collection);
+  const token = await owner.place.ask("token-create", { name: "inner", role: "contributor", collection, days: 1 });
+  const preview = await get("/_site/address?collection=inner&host=a.test&to=b.test", token);
+  expect([preview.text.includes("not carried over"), preview.text.includes("keepNetworks")]).toEqual([true, false]);
+  const refused = await fetch(`${owner.node.webUrl}/api/v1/collections/inner/site-records/change-address`, {
+    method: "POST",
+    headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
+    body: JSON.stringify({ address: "a.test", to: "b.test", keepNetworks: true }),
+  });
+  expect(await refused.text()).toContain("needs an administrator");
+  expect(await records(collection)).toHaveLength(1);
+
+  const user = new Administrator(owner);
+  await user.open("/_site/notes?collection=inner&host=a.test");
+  const page = await user.press("Save", { startPage: "http://b.test/" }, 400);
+  const [, link = ""] = /“Start page” must be a page of a\.test.*?href="([^"]+)">Change the address/.exec(page) ?? [];
+  expect(await user.open(link.replaceAll("&amp;", "&"))).toMatch(/name="keepNetworks"(?![^>]* checked)/);
+  await user.press("Change the address", { keepNetworks: "true" });
+  expect(await site("show b.test", collection)).toMatch(/networks.*private/);
+  expect(await user.open("/_site/notes?collection=inner")).toMatch(/<td> <span[^>]*>Continues at <a[^>]*>b\.test/);
+  await site("change-address b.test c.test --keep-networks", collection);
+  expect(await site("show c.test", collection)).toMatch(/networks.*private/);
+});
+
 test("only those who may read another collection learn of it, also at a mirror", SYSTEM, async () => {
   await addCollection("first", ["one.test"]);
   await addCollection("second", ["secret.test"], "Private");
@@ -111,7 +138,7 @@ test("only those who may read another collection learn of it, also at a mirror",
   await owner.until("the relation", async () =>
     (await get("/_site?collection=first&host=one.test", owner.node.token)).text.includes("secret.test"),
   );
-  const api = ["sites", "sites.xml", "sites/one.test", "site-records", "site-records.csv", "site-report"];
+  const api = ["sites", "sites.xml", "sites/one.test", "site-records", "site-records.csv", "site-report", "site-table"];
   const pages = ["/_site?collection=first&host=one.test", "/_site/notes?collection=first&host=one.test"];
   for (const path of [...api.map((one) => `/api/v1/collections/first/${one}`), ...pages]) {
     const { status, text } = await get(path, token);

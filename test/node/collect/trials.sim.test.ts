@@ -82,6 +82,7 @@ test(
     for (const typo of ["ches", "bee", "dart"]) {
       const page = await user.open(`/_site/notes?collection=default&host=${address}/${typo}/`);
       expect(page).toMatch(/Trial: Unreachable.*\(Trial\)/s);
+      expect(page).toMatch(/class="button" href="[^"]+">Change the address<\/a><button class="minor"[^>]*>Keep/);
       await user.open(/href="([^"]+)">Change the address/.exec(page)?.[1]?.replaceAll("&amp;", "&") ?? "");
       await user.press("Show what it covers", { to: `${url}/${typo}s/` });
       await user.press("Change the address");

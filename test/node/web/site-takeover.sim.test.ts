@@ -79,10 +79,13 @@ test("a contributor stops the crawls and asks, and an administrator decides", as
   const page = `/_site/hide?${query("asked")}`;
   const form = { collection, host: urlOf("asked"), sinceMs: String((await stateOf("asked")).sinceMs) };
   expect((await contributor.get(TABLE)).text).toContain("Stop crawling and ask to hide captures");
+  const notes = async () => (await contributor.get(`/_site/notes?${query("asked")}`)).text;
+  expect(await notes()).toMatch(/alone does not hide them, and asks nobody.*>Stop crawling</s);
   expect(await contributor.send(page, "/_site/hide", { ...form, do: "hide" })).toBe(403);
   expect(await contributor.send(page, "/_site/hide", { ...form, do: "ask" })).toBe(303);
   expect((await stateOf("asked")).remedies).not.toContain("stop");
   expect((await contributor.get(TABLE)).text).toContain("An administrator was asked");
+  expect(await notes()).not.toContain("asks nobody");
   expect([await shown("asked"), await requests()]).toEqual([3, 1]);
 
   await command("site", "ask-to-hide", urlOf("asked"), "--cancel");

@@ -135,9 +135,17 @@ export const SITE_RECORD_COMMANDS: Commands = {
   "site change-address": archiveCommand({
     description: "Gives a site another address. Its permanent link keeps working. Needs a running node.",
     operands: ["SITE", "ADDRESS"],
-    options: COLLECTION,
-    run: async ({ collection = "default", site, address: to }, { call, show }) => {
-      const change = await call("site-change-address", { collection, address: site, to });
+    options: {
+      ...COLLECTION,
+      "--keep-networks": "Its private networks stay allowed on another host. Only for administrators.",
+    },
+    run: async ({ collection = "default", site, address: to, keepNetworks }, { call, show }) => {
+      const change = await call("site-change-address", {
+        collection,
+        address: site,
+        to,
+        ...(keepNetworks && { keepNetworks }),
+      });
       const text = {
         continued: `${printable(site)} continues at ${change.address}`,
         replaced: `${change.address} replaces ${printable(site)}, of which nothing was published`,

@@ -9,11 +9,13 @@ import type { Language } from "../../../web/ui/language.ts";
 import { checkPath, pagePath } from "../../../web/ui/paths.ts";
 import { CRAWL_TEXTS } from "../crawls/pages.ts";
 import { evidenceOf, SITE_CARE_TEXTS } from "../sites/care/evidence-items.ts";
+import { addressPath } from "../sites/records/paths.ts";
 import type { TrialAction } from "./limits.ts";
 import { TRIALS_PATH } from "./paths.ts";
 import type { TrialView } from "./schemas.ts";
 
 export const TRIAL_TEXTS = catalog("trials");
+const ADDRESS_TEXTS = catalog("siteAddress");
 
 /** Its field is `trial`, with the value `true`. */
 export function trialCheckbox(isTicked: boolean, language: Language): Html {
@@ -47,11 +49,17 @@ export function trialVerdict(trial: TrialView, language: Language): Html {
   return html`<p>${trialMark(trial, language)}</p><p class="facts site-evidence">${facts}</p>${links}`;
 }
 
-export function trialButtons(actions: readonly TrialAction[], language: Language): readonly Html[] {
-  const classes = { keep: "", discard: "minor danger", start: "minor" };
+type TrialResponse = TrialAction | "address";
+
+export function trialButtons(
+  actions: readonly TrialAction[],
+  language: Language,
+  main: TrialResponse = "keep",
+): readonly Html[] {
+  const classes = { keep: "minor", discard: "minor danger", start: "minor" };
   return actions.map(
     (action) =>
-      html`<button class="${classes[action]}" name="do" value="${action}">${TRIAL_TEXTS[language].actions[action]}</button>`,
+      html`<button class="${action === main ? "" : classes[action]}" name="do" value="${action}">${TRIAL_TEXTS[language].actions[action]}</button>`,
   );
 }
 
@@ -62,12 +70,31 @@ const ACTIONS: Readonly<Record<TrialView["stage"], readonly TrialAction[]>> = {
   discarded: ["start"],
 };
 
+const isNewSite = ({ kind, isOnTrial }: TrialView): boolean => kind === "site" && isOnTrial;
+
+/** A new site that was not found usually has a wrong address. Other failed trials need other settings, and another try. */
+function usualResponse(trial: TrialView): TrialResponse {
+  const { stage, state, cause } = trial;
+  if (stage !== "ready") return "keep";
+  if (state === undefined || state === "blocked") return "start";
+  const isGood = state === "fine" || state === "incomplete";
+  if (isNewSite(trial) && (!isGood || cause === "menu-left-out")) return "address";
+  if (state === "replaced") return "discard";
+  return isGood ? "keep" : "start";
+}
+
 /** The box on the page of a site or crawl that has a trial. */
 export function trialSection(trial: TrialView | undefined, formToken: string, language: Language): Html | undefined {
   if (trial === undefined) return undefined;
   const t = TRIAL_TEXTS[language];
   const { collection, name, stage, expiresMs } = trial;
   const expiry = expiresMs && t.expires(FORMATS[language].date(new Date(expiresMs).toISOString()));
+  const usual = usualResponse(trial);
+  const actions = ACTIONS[stage].toSorted((one, other) => Number(other === usual) - Number(one === usual));
+  const buttons = trialButtons(actions, language, usual);
+  const moving = isNewSite(trial)
+    ? html`<a class="${usual === "address" ? "button" : "button minor"}" href="${addressPath(collection, name)}">${ADDRESS_TEXTS[language].title}</a>`
+    : undefined;
   return html`<section class="trial" aria-label="${t.one}">${trialVerdict(trial, language)}${stage === "discarded" ? undefined : html`<p>${t.explanation} ${expiry}</p>`}
-<form class="actions" method="post" action="${TRIALS_PATH}">${formTokenField(formToken)}${hiddenFields({ collection, name })}${trialButtons(ACTIONS[stage], language)}</form></section>`;
+<form class="actions" method="post" action="${TRIALS_PATH}">${formTokenField(formToken)}${hiddenFields({ collection, name })}${usual === "address" ? [moving, buttons] : [buttons, moving]}</form></section>`;
 }

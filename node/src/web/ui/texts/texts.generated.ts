@@ -3782,6 +3782,8 @@ export interface Texts {
     readonly known: string;
     readonly losesPermissions: string;
     readonly losesNetworks: string;
+    readonly keepNetworks: (host: string) => string;
+    readonly keepNetworksHint: string;
     readonly declared: string;
     readonly noProposal: string;
   };
@@ -3978,6 +3980,8 @@ export interface Texts {
       readonly closed: string;
       readonly withdrawals: string;
       readonly asked: string;
+      readonly visible: string;
+      readonly stopAlone: string;
       readonly waiting: string;
       readonly running: string;
     };
@@ -4048,6 +4052,8 @@ export interface Texts {
       readonly subjectsHint: string;
       readonly continuesAtHint: string;
       readonly changeAddress: string;
+      readonly foreignStart: (field: string, site: string) => string;
+      readonly otherAddress: (link: Part) => Html;
       readonly languageHint: string;
       readonly limitHint: (example: string) => string;
       readonly frequencyHint: string;

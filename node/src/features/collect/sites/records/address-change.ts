@@ -15,6 +15,8 @@ import type { FeatureNeeds } from "../needs.ts";
 export interface NewAddress {
   readonly site: Site;
   readonly url: string;
+  /** The private networks stay allowed on another host. Storing such a record needs an administrator. */
+  readonly keepNetworks?: boolean | undefined;
 }
 
 export interface AddressChange {
@@ -33,7 +35,7 @@ const refusal = (problem: string) => new OperationError("BAD_PARAMETERS", { fiel
 export function successorOf(
   { siteRecords, siteHistories }: Needs,
   record: SiteRecord,
-  { site, url }: NewAddress,
+  { site, url, keepNetworks }: NewAddress,
   frequency: SiteRecord["frequency"],
 ): SiteChange {
   const known = siteRecords.get(record.collection, site);
@@ -43,9 +45,9 @@ export function successorOf(
   if (known !== undefined && (record.isOnTrial || staysCrawled(known, siteHistories.of(known))))
     return { site, set: reopened };
   const { ignoreRobots: _ignoreRobots, steps: _steps, continuesAt: _continuesAt, networks, ...kept } = record;
-  // Private networks stay allowed only on the same host, because whoever controls the old site chooses the new address, and
+  // By default, private networks stay allowed only on the same host, because whoever controls the old site chooses the new address, and
   // could point it into the archive's own network.
-  const allowed = plainHost(site.host) === plainHost(record.host) ? { networks } : {};
+  const allowed = keepNetworks || plainHost(site.host) === plainHost(record.host) ? { networks } : {};
   // A site that returns to an earlier address brings its present description along.
   const described = isBack ? Object.fromEntries(PUBLIC_SITE_FIELDS.map((name) => [name, record[name] ?? null])) : {};
   const { continuesAt: _unchanged, ...own } = known ?? {};

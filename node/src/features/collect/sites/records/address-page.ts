@@ -4,7 +4,7 @@ import type { SiteRecord } from "../../../../contract/collections/site-record.ts
 import { catalog } from "../../../../web/ui/catalog.ts";
 import { formTokenField } from "../../../../web/ui/elements.ts";
 import { notSavedNotice } from "../../../../web/ui/entries.ts";
-import { hiddenFields, textField } from "../../../../web/ui/form-controls.ts";
+import { checkbox, hiddenFields, textField } from "../../../../web/ui/form-controls.ts";
 import { type Html, html } from "../../../../web/ui/html.ts";
 import type { Language } from "../../../../web/ui/language.ts";
 import { pageOf } from "../../../../web/ui/layout.ts";
@@ -19,6 +19,8 @@ export interface AddressPreview extends NewAddress {
   readonly result: AddressChange["result"];
   /** The collection has a record for the new address already. */
   readonly isKnown: boolean;
+  /** The user may allow the site's private networks for the new host too. */
+  readonly offersNetworks: boolean;
 }
 
 export interface AddressForm {
@@ -55,17 +57,25 @@ function coverage(old: Site, site: Site, language: Language): Html {
   return html`<p class="notice site-evidence"><b>${t.coversHost(shown)}</b> ${warning}</p>`;
 }
 
-function effects(record: SiteRecord, { site, url, result, isKnown }: AddressPreview, language: Language): Html {
+function effects(
+  record: SiteRecord,
+  { site, url, result, isKnown, offersNetworks }: AddressPreview,
+  language: Language,
+): Html {
   const t = TEXTS[language];
   const isNew = result !== "same-site";
   const notes = [
     { continued: t.continued, replaced: t.replaced, "same-site": t.sameSite }[result],
     isNew && isKnown && t.known,
     isNew && (record.ignoreRobots === true || record.steps !== undefined) && t.losesPermissions,
-    record.networks !== undefined && plainHost(site.host) !== plainHost(record.host) && t.losesNetworks,
+    !offersNetworks &&
+      record.networks !== undefined &&
+      plainHost(site.host) !== plainHost(record.host) &&
+      t.losesNetworks,
   ];
   return html`<h2>${t.effects}</h2>${isNew ? coverage(record, site, language) : undefined}
-<ul>${notes.flatMap((note) => (note ? html`<li>${note}</li>` : []))}</ul><p><a href="${url}" rel="noreferrer">${t.open}</a></p>`;
+<ul>${notes.flatMap((note) => (note ? html`<li>${note}</li>` : []))}</ul><p><a href="${url}" rel="noreferrer">${t.open}</a></p>
+${offersNetworks ? html`<div class="fields">${checkbox("keepNetworks", t.keepNetworks(site.host), false, t.keepNetworksHint)}</div>` : undefined}`;
 }
 
 /** For several sites that are to be followed: each proposed address, with a link to its form. */

@@ -1,6 +1,7 @@
 /** `/_site/address`: changes the address of a site, after a preview of the address as it was last typed. */
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
+import { hasRole } from "../../../../archive/caller.ts";
 import { leadsToOwnRoot, parseSite } from "../../../../contract/collections/site-address.ts";
 import { type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
 import { siteEntryKey } from "../../../../contract/settings/sites.ts";
@@ -15,7 +16,7 @@ import { onPrimary } from "../../../member-routes.ts";
 import { notesPath } from "../../../read/site-list/paths.ts";
 import { trialOfSite } from "../../trials/views.ts";
 import type { FeatureNeeds } from "../needs.ts";
-import { plannedResult } from "./address-change.ts";
+import { type NewAddress, plannedResult, successorOf } from "./address-change.ts";
 import { type AddressPreview, addressPage, movedSitesPage } from "./address-page.ts";
 import { knownRecord, SITE_RECORD_OPERATIONS } from "./operations.ts";
 import { ADDRESS_PATH, addressPath } from "./paths.ts";
@@ -23,22 +24,27 @@ import { Address } from "./schemas.ts";
 
 const { call } = callsOf(SITE_RECORD_OPERATIONS);
 
-const Query = Type.Object({ collection: CollectionName, host: Address });
-const Form = Type.Object({ ...Query.properties, to: Address, shown: Type.Optional(Address) });
+const Query = Type.Object({ collection: CollectionName, host: Address, to: Type.Optional(Address) });
+const Form = Type.Object({
+  ...Query.properties,
+  to: Address,
+  shown: Type.Optional(Address),
+  keepNetworks: Type.Optional(Type.Boolean()),
+});
 
 export const siteAddressRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   app.get(ADDRESS_PATH, pageRoute(contributorIn("query.collection"), { querystring: Query }), ({ query }, reply) => {
     const record = knownRecord(options, query.collection, query.host);
-    return sendForm(options, reply, record, proposedUrl(options, record));
+    return sendForm(options, reply, record, query.to ?? proposedUrl(options, record));
   });
 
   app.post(ADDRESS_PATH, formRoute(contributorIn("body.collection"), { body: Form }), async (request, reply) => {
-    const { collection, host: address, to, shown } = request.body;
+    const { collection, host: address, to, shown, keepNetworks = false } = request.body;
     const record = knownRecord(options, collection, address);
     if (to !== shown) return sendForm(options, reply, record, to);
     let next = address;
     const refusal = await refusalOf(request, async () => {
-      next = (await call(options, request, "site-change-address", { collection, address, to })).address;
+      next = (await call(options, request, "site-change-address", { collection, address, to, keepNetworks })).address;
     });
     if (refusal !== undefined) return sendForm(options, reply.code(400), record, to, refusal);
     return reply.redirect(notesPath(collection, next), 303);
@@ -66,6 +72,13 @@ function proposedUrl(needs: FeatureNeeds, record: SiteRecord): string | undefine
   return state === "moved" ? run?.movedTo : run?.widerAddress;
 }
 
+/** Whether `keepNetworks` has an effect. It has none on the same host, or if the new address keeps settings of its own. */
+function canKeepNetworks(needs: FeatureNeeds, record: SiteRecord, to: NewAddress): boolean {
+  const networks = (keepNetworks: boolean) =>
+    successorOf(needs, record, { ...to, keepNetworks }, record.frequency).set.networks;
+  return networks(false) === undefined && networks(true) !== undefined;
+}
+
 async function sendForm(options: FeatureNeeds, reply: FastifyReply, record: SiteRecord, to?: string, failure?: string) {
   const { request } = reply;
   const key = siteEntryKey(record.collection, record.host, record.path);
@@ -77,7 +90,9 @@ async function sendForm(options: FeatureNeeds, reply: FastifyReply, record: Site
     refusal ??= await refusalOf(request, async () => {
       const asking = { caller: options.callerOf(request), signal: deadlineSignal(request, options.deadlineMs) };
       const result = await plannedResult(options, record, parsed, asking);
-      preview = { ...parsed, result, isKnown: options.siteRecords.get(record.collection, parsed.site) !== undefined };
+      const isKnown = options.siteRecords.get(record.collection, parsed.site) !== undefined;
+      const offersNetworks = hasRole(asking.caller, "administrator") && canKeepNetworks(options, record, parsed);
+      preview = { ...parsed, result, isKnown, offersNetworks };
     });
   }
   const { state, lastRun } = options.siteHistories.statusOf(record);

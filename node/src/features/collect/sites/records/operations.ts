@@ -109,6 +109,9 @@ export const SITE_RECORD_OPERATIONS = {
       collection: TypedName,
       address: Address,
       to: Type.String({ ...SITE_URL, description: "The new address" }),
+      keepNetworks: Type.Optional(
+        Type.Boolean({ description: "Its private networks stay allowed on another host. Only for administrators" }),
+      ),
     }),
     output: Type.Object({
       address: Type.String({ description: "The site's address now" }),
@@ -118,8 +121,8 @@ export const SITE_RECORD_OPERATIONS = {
       }),
     }),
     ...contributorOf("collection"),
-    run: (needs, { collection, address, to }, call) =>
-      changeAddress(needs, knownRecord(needs, collection, address), typedSite(to, "/to"), call),
+    run: (needs, { collection, address, to, keepNetworks }, call) =>
+      changeAddress(needs, knownRecord(needs, collection, address), { ...typedSite(to, "/to"), keepNetworks }, call),
     audit: "by-service",
     http: `POST ${PATH}/change-address`,
   }),

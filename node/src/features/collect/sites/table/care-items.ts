@@ -14,11 +14,11 @@ import { REMOVE_PATH } from "./paths.ts";
 import { comparisonLink } from "./run-items.ts";
 import {
   dayOf,
-  markOf,
   remediesFor,
   remedyButton,
   type StaffPlace,
   siteActions,
+  stateOrSuccessor,
   TABLE_TEXTS,
   targetLink,
   troubleText,
@@ -31,19 +31,22 @@ export function stateSection(
 ): Html {
   const t = TABLE_TEXTS[language];
   const { collection, record } = page;
-  const site = { address: record.address, frequency: record.frequency ?? "never", status };
+  const { address, frequency = "never", continuesAt } = record;
+  const site = { address, frequency, status, ...(continuesAt && { continuesAt }) };
   const url = startUrlOf(record);
   const copy = `${packagePath(collection)}?${new URLSearchParams({ site: record.address }).toString()}`;
   const crawling = html`<button class="minor" name="do" value="crawl">${t.crawlNow}</button><button class="minor" name="do" value="start">${TRIAL_TEXTS[language].bulk.start}</button>`;
+  // A site on trial has this link in the box of its trial.
+  const moving = html`<a class="button minor" href="${addressPath(collection, address)}">${t.form.changeAddress}</a>`;
   const buttons = html`${remediesFor(site, page).map((remedy) => remedyButton(remedy, site, page, language))}
-${record.isOnTrial ? undefined : crawling}${status.lastRun?.traps && html`<button class="minor" name="do" value="traps">${t.crawlWithTraps}</button>`}<a class="button minor" href="${addressPath(collection, record.address)}">${t.form.changeAddress}</a><button class="minor danger" formaction="${REMOVE_PATH}${REVIEW}">${t.remove}</button>`;
+${record.isOnTrial ? undefined : crawling}${status.lastRun?.traps && html`<button class="minor" name="do" value="traps">${t.crawlWithTraps}</button>`}${record.isOnTrial ? undefined : moving}<button class="minor danger" formaction="${REMOVE_PATH}${REVIEW}">${t.remove}</button>`;
   const { lastGoodMs, nextCrawlMs } = status;
   const lastGood =
     lastGoodMs &&
     html`<a href="${pagePath(collection, timestampOf(new Date(lastGoodMs)), url)}">${t.columns["last-good"]}: ${dayOf(lastGoodMs, language)}</a>`;
   const next =
     nextCrawlMs && html`<span class="facts">${t.columns["next-crawl"]}: ${dayOf(nextCrawlMs, language)}</span>`;
-  return html`<section aria-label="${t.columns.state}"><p class="actions">${record.isOnTrial ? undefined : markOf(status, language)}${next}</p>${troubleText(site, page, language)}
+  return html`<section aria-label="${t.columns.state}"><p class="actions">${record.isOnTrial ? undefined : stateOrSuccessor(site, collection, language)}${next}</p>${troubleText(site, page, language)}
 <p class="actions">${lastGood}${comparisonLink(site, page, language)}
 ${status.lastRun && html`<a href="${calendarPath(collection, url)}">${t.form.allDates}</a>`}<a href="${url}" rel="noreferrer">${t.form.live}</a>${targetLink(status, language)}${status.lastGoodMs ? html`<a href="${copy}">${t.form.download}</a>` : undefined}</p>
 ${siteActions(record.address, page, buttons)}</section>`;

@@ -66,18 +66,23 @@ async function* csvParts(records: readonly SiteRecord[], start: string): AsyncGe
   yield part;
 }
 
-async function rowsOf(needs: FeatureNeeds, collection: string, signal: AbortSignal): Promise<readonly RecordRow[]> {
+async function rowsOf(
+  needs: FeatureNeeds,
+  collection: string,
+  { caller, signal }: Call,
+): Promise<readonly RecordRow[]> {
   const { siteRecords, siteHistories, siteRuns, unrestricted } = needs;
   const soon = anySignal([signal, AbortSignal.timeout(USAGE_MS)]);
   const usage = await unrestricted.siteList.usage(collection, undefined, soon).catch(() => undefined);
   const runs = new Map(siteRuns.active().flatMap((run) => (run.collection === collection ? [[run.address, run]] : [])));
   return siteRecords.list(collection).map((record) => {
-    const { address, title = "", frequency = "never" } = record;
+    const { address, title = "", frequency = "never", continuesAt } = siteRecords.shownTo(caller, record);
     const [used, run] = [usage?.sites.get(address), runs.get(address)];
     const trial = trialOfSite(needs, record);
     const row = {
       ...(trial && { trial }),
       ...{ address, title, frequency, status: siteHistories.statusOf(record) },
+      ...(continuesAt && { continuesAt }),
       ...(used && { bytes: used.bytes }),
       ...(run && { run: { pages: run.pages, ...(run.obstacle && { obstacle: run.obstacle }) } }),
     };
@@ -96,8 +101,8 @@ export const SITE_TABLE_OPERATIONS = {
     }),
     output: SiteTableSchema,
     ...contributorOf("collection"),
-    run: async (needs, { collection, offset = 0, limit = Infinity, ...view }, { signal }): Promise<SiteTable> => {
-      const all = await rowsOf(needs, collection, signal);
+    run: async (needs, { collection, offset = 0, limit = Infinity, ...view }, call): Promise<SiteTable> => {
+      const all = await rowsOf(needs, collection, call);
       const rows = viewedRows(all, view);
       const needPerson = all.filter(({ row }) => row.status.needsPerson).length;
       return { all: all.length, needPerson, total: rows.length, sites: rows.slice(offset, offset + limit) };

@@ -6,7 +6,7 @@ import { CAPTURE_BOUNDS, CAPTURE_OPTIONS, CAPTURE_SWITCHES } from "../../../../c
 import type { SettingOwner } from "../../../../contract/settings/kinds.ts";
 import { SITE_LIMITS } from "../../../../contract/settings/sites.ts";
 import type { SiteStatus } from "../../../../model/sites/site-status.ts";
-import { formTokenField } from "../../../../web/ui/elements.ts";
+import { errorNotice, formTokenField } from "../../../../web/ui/elements.ts";
 import { notSavedNotice, ownerNote } from "../../../../web/ui/entries.ts";
 import { hiddenFields, inputField, linesField, selectField } from "../../../../web/ui/form-controls.ts";
 import { type Html, html, type Part } from "../../../../web/ui/html.ts";
@@ -19,6 +19,7 @@ import { exclusionsField, foldedFields } from "../../crawls/forms.ts";
 import { CRAWL_TEXTS } from "../../crawls/pages.ts";
 import type { TrialView } from "../../trials/schemas.ts";
 import { trialCheckbox, trialSection } from "../../trials/trial-items.ts";
+import { addressPath } from "../records/paths.ts";
 import { stateSection } from "./care-items.ts";
 import type { Cells, Column } from "./cells.ts";
 import { SHOWN } from "./limits.ts";
@@ -43,6 +44,8 @@ export interface SiteForm extends StaffPlace {
   readonly asksForTrial: boolean;
   readonly isAdministrator: boolean;
   readonly refusal: string | undefined;
+  /** The start page of a refused form, if it lies outside the site. */
+  readonly foreignStart: string | undefined;
 }
 
 export function siteFormPage(page: SiteForm, language: Language): string {
@@ -57,11 +60,20 @@ export function siteFormPage(page: SiteForm, language: Language): string {
   };
   const reset = html`<button class="minor" name="do" value="reset" formaction="${NOTES_PATH}${REVIEW}">${notes.reset}</button>`;
   const main = html`<nav class="site-trail" aria-label="${site.path}"><a href="${notesPath(collection)}">← ${t.card.title}</a></nav>
-<h1 class="site-evidence">${title}</h1>${record.title && html`<p class="facts site-evidence">${shownAddress(record)}</p>`}${notSavedNotice(page.refusal, language)}${isSinglePage(record.address) ? html`<p>${t.singlePage.note}</p>` : undefined}${trialSection(page.trial, page.formToken, language)}${status && stateSection(page, status, language)}${runsSection(record, page.runs, language)}
+<h1 class="site-evidence">${title}</h1>${record.title && html`<p class="facts site-evidence">${shownAddress(record)}</p>`}${refusalNotice(page, language)}${isSinglePage(record.address) ? html`<p>${t.singlePage.note}</p>` : undefined}${trialSection(page.trial, page.formToken, language)}${status && stateSection(page, status, language)}${runsSection(record, page.runs, language)}
 <form method="post" action="${NOTES_PATH}">${formTokenField(page.formToken)}${hiddenFields({ collection, host: record.host, path: record.path })}
 ${part("sites", t.form.public, publicFields(page, language))}${part("siteCare", t.form.private, privateFields(page, language))}
 <p class="actions"><button name="do" value="save">${notes.save}</button>${owners.sites === "user" && record.path === undefined ? reset : undefined}</p></form>${unsavedInputGuard(language)}`;
   return pageOf({ language, title, main, query: "" });
+}
+
+function refusalNotice({ collection, record, status, refusal, foreignStart }: SiteForm, language: Language) {
+  if (foreignStart === undefined) return notSavedNotice(refusal, language);
+  const { form, fields } = TABLE_TEXTS[language];
+  const link = html`<a href="${addressPath(collection, record.address, foreignStart)}">${form.changeAddress}</a>`;
+  return errorNotice(
+    html`${form.foreignStart(fields.startPage, shownAddress(record))} ${status && form.otherAddress(link)}`,
+  );
 }
 
 function limited(name: Exclude<keyof typeof SITE_LIMITS, "subject" | "subjects">, language: Language, hint?: Part) {

@@ -3,6 +3,7 @@ import Type, { type Static } from "typebox";
 import type { CrawlObstacle } from "../../../../collect/crawl/crawl-service.ts";
 import type { ValueOf } from "../../../../contract/schemas/schema-fields.ts";
 import { SITE_FREQUENCIES } from "../../../../contract/settings/site-care.ts";
+import { ContinuationSchema } from "../../../../contract/settings/sites.ts";
 import { SiteStatusSchema } from "../../../../model/sites/site-status.ts";
 import { TypedName } from "../../../curate/collection-settings/schemas.ts";
 import { TrialViewSchema } from "../../trials/schemas.ts";
@@ -36,6 +37,7 @@ const TableRowSchema = Type.Object({
   title: Type.String({ description: "Empty if its record has none" }),
   frequency: frequency("How often it is crawled"),
   status: SiteStatusSchema,
+  continuesAt: Type.Optional(ContinuationSchema),
   trial: Type.Optional(TrialViewSchema),
   bytes: Type.Optional(count("Stored bytes. Absent while they are not counted")),
   run: Type.Optional(

@@ -1,7 +1,7 @@
 /** Gathers and sends the staff's page of one site. */
 import type { FastifyReply } from "fastify";
 import { hasRole } from "../../../../archive/caller.ts";
-import { addressOfSite, parseSite } from "../../../../contract/collections/site-address.ts";
+import { addressOfSite, isInSite, parseSite } from "../../../../contract/collections/site-address.ts";
 import { type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
 import { siteEntryKey } from "../../../../contract/settings/sites.ts";
 import { sendPage } from "../../../../web/responses/send-page.ts";
@@ -43,12 +43,15 @@ export async function sendForm(
   const owners = { sites: settings.get("sites", key)?.owner, siteCare: settings.get("siteCare", key)?.owner };
   const status = (owners.sites ?? owners.siteCare) && siteHistories.statusOf(record);
   const trial = status && trialOfSite(options, record);
+  const shown = options.siteRecords.shownTo(callerOf(reply.request), record);
+  const start = refusal === undefined ? undefined : parseSite(typed.startPage ?? "").url;
   const page = {
     ...placeOf(options, reply.request, collection, status ? [{ address, status }] : []),
-    ...{ record, status, owners, refusal, view: {} },
+    ...{ record: shown, status, owners, refusal, view: {} },
+    foreignStart: start === undefined || isInSite(record, start) ? undefined : start,
     trial,
     runs: await shownRuns(options, reply.request, record, status, trial),
-    values: { ...formValuesOf(options.siteRecords.shownTo(callerOf(reply.request), record)), ...typed },
+    values: { ...formValuesOf(shown), ...typed },
     asksForTrial: typed.trial !== undefined,
     isAdministrator: hasRole(callerOf(reply.request), "administrator"),
   };

@@ -4,6 +4,7 @@
  */
 
 import { parseSite } from "../../../../contract/collections/site-address.ts";
+import { continuationText } from "../../../../contract/collections/site-continuation.ts";
 import { SITE_FREQUENCIES } from "../../../../contract/settings/site-care.ts";
 import type { SiteRemedy, SiteStatus } from "../../../../model/sites/site-status.ts";
 import { catalog } from "../../../../web/ui/catalog.ts";
@@ -13,7 +14,8 @@ import { FORMATS } from "../../../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../../../web/ui/html.ts";
 import type { Language } from "../../../../web/ui/language.ts";
 import { withdrawnPagesPath } from "../../../curate/takedowns/pages/pages.ts";
-import { shownAddress } from "../../../read/site-list/site-items.ts";
+import { notesPath } from "../../../read/site-list/paths.ts";
+import { SITE_TEXTS, shownAddress } from "../../../read/site-list/site-items.ts";
 import { evidenceOf, SITE_CARE_TEXTS } from "../care/evidence-items.ts";
 import { CHANGE_PATH, HIDE_PATH, tablePath } from "./paths.ts";
 import type { TableRow, TableView } from "./schemas.ts";
@@ -40,7 +42,7 @@ export interface StaffPlace {
   readonly view: TableView & { readonly page?: number };
 }
 
-type SiteState = Pick<TableRow, "address" | "status" | "frequency">;
+type SiteState = Pick<TableRow, "address" | "status" | "frequency" | "continuesAt">;
 
 export const dayOf = (ms: number, language: Language): Html => FORMATS[language].date(new Date(ms).toISOString());
 
@@ -58,6 +60,21 @@ export function markOf({ state, needsPerson }: Pick<SiteStatus, "state" | "needs
   return state === "fine" ? stateMark("good", text) : html`<span class="mark">${text}</span>`;
 }
 
+/** A site's state, and where it continues. An address that was given up without trouble has no state worth showing. */
+export function stateOrSuccessor(
+  { status, frequency, continuesAt: next }: SiteState,
+  collection: string,
+  language: Language,
+): Html {
+  if (next === undefined) return markOf(status, language);
+  const target =
+    next.collection === undefined
+      ? html`<a href="${notesPath(collection, next.address)}">${readableAddress(next.address)}</a>`
+      : continuationText(next);
+  const isGivenUp = frequency === "never" && status.cause === undefined;
+  return html`${isGivenUp ? undefined : markOf(status, language)} <span class="site-evidence">${SITE_TEXTS[language].site.continuesAt} ${target}</span>`;
+}
+
 /** Since when a site is in trouble, what its last crawl found, and what has been done about it. */
 export function troubleText(
   { address, status, frequency }: SiteState,
@@ -71,10 +88,13 @@ export function troubleText(
     ? html`${hidden.has(address) && cause ? t.hidden : t.closed}${withdrawals}`
     : undefined;
   if (cause === undefined) return closing && html`<p class="site-evidence">${closing}</p>`;
+  const showsForeign = status.remedies.includes("hide") && !hidden.has(address) && !asked.has(address);
   const notes = [
     isAccepted ? t.accepted : undefined,
     isAccepted || isConfirmed || frequency === "never" ? undefined : t.unconfirmed,
     closing,
+    showsForeign ? t.visible : undefined,
+    showsForeign && status.remedies.includes("stop") ? t.stopAlone : undefined,
     asked.has(address) ? t.asked : undefined,
   ];
   return html`<p class="site-evidence">${sinceMs && t.since(dayOf(sinceMs, language))} ${evidenceOf(status, language)} ${joined(notes, " ")}</p>`;

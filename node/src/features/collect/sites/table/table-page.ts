@@ -25,12 +25,12 @@ import type { SiteTable, TableRow, TableView } from "./schemas.ts";
 import {
   dayOf,
   frequencyOptions,
-  markOf,
   readableAddress,
   remediesFor,
   remedyButton,
   type StaffPlace,
   siteActions,
+  stateOrSuccessor,
   TABLE_TEXTS,
   targetLink,
   troubleText,
@@ -142,7 +142,7 @@ function row(site: TableRow, page: TablePage, language: Language): Html {
     html`<td data-column="${column}" data-label="${t.columns[column]}">${content ?? "–"}</td>`;
   return html`<tr><th scope="row"><div><input type="checkbox" form="bulk" name="${TICKED}${address}" aria-label="${t.bulk.tick(shown)}">
 <p><a href="${notesPath(page.collection, address)}" dir="auto">${title || shown}</a> ${title && html`<span class="facts">${shown}</span>`}</p></div></th>
-<td>${trial?.isOnTrial ? undefined : markOf(status, language)} ${trial && trialMark(trial, language)}</td>${cell("pages", counted && pageCount(counted, language))}
+<td>${trial?.isOnTrial ? undefined : stateOrSuccessor(site, page.collection, language)} ${trial && trialMark(trial, language)}</td>${cell("pages", counted && pageCount(counted, language))}
 ${cell("last-good", status.lastGoodMs && dayOf(status.lastGoodMs, language))}${cell("frequency", t.frequencies[site.frequency])}
 ${cell("next-crawl", nextCrawl(site, page.nowMs, language))}${cell("bytes", bytes ? FORMATS[language].size(bytes) : undefined)}</tr>`;
 }
