@@ -3,6 +3,7 @@ import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { SiteListing } from "../../../node/src/archive/services/site-list.ts";
+import { logIn } from "../../testkit/clients/logged-in.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { Administrator } from "../../testkit/federation/group-administrator.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
@@ -49,6 +50,7 @@ async function holderStores(text: string): Promise<boolean> {
   const files = entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
   return (await Promise.all(files.map((file) => readFile(file, "latin1")))).some((bytes) => bytes.includes(text));
 }
+const logInWith = (token: string) => logIn({ ...owner.node, loginLink: undefined, token });
 const records = (collection: string) => owner.place.ask("site-record-list", { collection });
 
 test("a chain of addresses is one card, survives a removal, and can be changed back", async () => {
@@ -101,14 +103,15 @@ test("a start page on another host leads to the preview, where only an administr
   await addCollection(collection, ["a.test"]);
   await site("save a.test --title Choir --private-networks true", collection);
   const token = await owner.place.ask("token-create", { name: "inner", role: "contributor", collection, days: 1 });
-  const preview = await get("/_site/address?collection=inner&host=a.test&to=b.test", token);
-  expect([preview.text.includes("not carried over"), preview.text.includes("keepNetworks")]).toEqual([true, false]);
+  const preview = await (await logInWith(token)).get("/_site/address?collection=inner&host=a.test&to=b.test");
+  expect(preview.text).toContain("Private networks are not carried over");
+  expect(preview.text).not.toContain("keepNetworks");
   const refused = await fetch(`${owner.node.webUrl}/api/v1/collections/inner/site-records/change-address`, {
     method: "POST",
     headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
     body: JSON.stringify({ address: "a.test", to: "b.test", keepNetworks: true }),
   });
-  expect(await refused.text()).toContain("needs an administrator");
+  expect(await refused.json()).toMatchObject({ status: 403, code: "role-too-low" });
   expect(await records(collection)).toHaveLength(1);
 
   const user = new Administrator(owner);
@@ -139,8 +142,15 @@ test("only those who may read another collection learn of it, also at a mirror",
     (await get("/_site?collection=first&host=one.test", owner.node.token)).text.includes("secret.test"),
   );
   const api = ["sites", "sites.xml", "sites/one.test", "site-records", "site-records.csv", "site-report", "site-table"];
-  const pages = ["/_site?collection=first&host=one.test", "/_site/notes?collection=first&host=one.test"];
-  for (const path of [...api.map((one) => `/api/v1/collections/first/${one}`), ...pages]) {
+  const contributor = await logInWith(token);
+  for (const path of ["/_site/notes?collection=first", "/_site/notes?collection=first&host=one.test"]) {
+    const { text } = await contributor.get(path);
+    expect([path, text.includes("Anglers"), text.includes("secret")]).toEqual([path, true, false]);
+  }
+  for (const path of [
+    ...api.map((one) => `/api/v1/collections/first/${one}`),
+    "/_site?collection=first&host=one.test",
+  ]) {
     const { status, text } = await get(path, token);
     expect([path, status, text.includes("secret")]).toEqual([path, 200, false]);
   }

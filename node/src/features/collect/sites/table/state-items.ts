@@ -75,12 +75,21 @@ export function stateOrSuccessor(
   return html`${isGivenUp ? undefined : markOf(status, language)} <span class="site-evidence">${SITE_TEXTS[language].site.continuesAt} ${target}</span>`;
 }
 
-/** Since when a site is in trouble, what its last crawl found, and what has been done about it. */
-export function troubleText(
-  { address, status, frequency }: SiteState,
-  { collection, mayHide, hidden, closed, asked }: StaffPlace,
+/** Warns that the captures of foreign content are public, also after a plain stop of the crawls. */
+function visibilityNote(
+  { address, status: { remedies } }: SiteState,
+  { hidden, asked }: StaffPlace,
   language: Language,
-): Html | undefined {
+): string | undefined {
+  const t = TABLE_TEXTS[language].state;
+  if (!remedies.includes("hide") || hidden.has(address) || asked.has(address)) return undefined;
+  return remedies.includes("stop") ? `${t.visible} ${t.stopAlone}` : t.visible;
+}
+
+/** Since when a site is in trouble, what its last crawl found, and what has been done about it. */
+export function troubleText(site: SiteState, place: StaffPlace, language: Language): Html | undefined {
+  const { address, status, frequency } = site;
+  const { collection, mayHide, hidden, closed, asked } = place;
   const t = TABLE_TEXTS[language].state;
   const { cause, sinceMs, isAccepted, isConfirmed } = status;
   const withdrawals = mayHide ? html` <a href="${withdrawnPagesPath(collection)}">${t.withdrawals}</a>` : undefined;
@@ -88,13 +97,11 @@ export function troubleText(
     ? html`${hidden.has(address) && cause ? t.hidden : t.closed}${withdrawals}`
     : undefined;
   if (cause === undefined) return closing && html`<p class="site-evidence">${closing}</p>`;
-  const showsForeign = status.remedies.includes("hide") && !hidden.has(address) && !asked.has(address);
   const notes = [
     isAccepted ? t.accepted : undefined,
     isAccepted || isConfirmed || frequency === "never" ? undefined : t.unconfirmed,
     closing,
-    showsForeign ? t.visible : undefined,
-    showsForeign && status.remedies.includes("stop") ? t.stopAlone : undefined,
+    visibilityNote(site, place, language),
     asked.has(address) ? t.asked : undefined,
   ];
   return html`<p class="site-evidence">${sinceMs && t.since(dayOf(sinceMs, language))} ${evidenceOf(status, language)} ${joined(notes, " ")}</p>`;
