@@ -8,14 +8,28 @@ import { TRIAL_OPERATIONS } from "./operations.ts";
 const { call } = callsOf(TRIAL_OPERATIONS);
 const NAMED_REFUSALS = 5;
 
-/** @returns for how many it was done, and why it was not for the others */
+interface Outcome {
+  /** For how many trials the action was done. */
+  readonly done: number;
+  /** Why it was not done for the others. */
+  readonly refusal: string | undefined;
+}
+
+interface Decided {
+  readonly done: readonly unknown[];
+  readonly refused: readonly { readonly name: string; readonly problem: string }[];
+}
+
 export async function decideTrials(
   options: Parameters<typeof call>[0] & FeatureNeeds,
   request: FastifyRequest,
   action: TrialAction,
   selection: { readonly collection: string; readonly names: string[] },
-): Promise<{ readonly done: number; readonly refusal: string | undefined }> {
-  const { done, refused } = await call(options, request, `trial-${action}`, selection);
+): Promise<Outcome> {
+  return outcomeOf(await call(options, request, `trial-${action}`, selection));
+}
+
+export function outcomeOf({ done, refused }: Decided): Outcome {
   const named = refused.slice(0, NAMED_REFUSALS).map(({ name, problem }) => `${name}: ${problem}`);
   const more = refused.length > named.length ? ` (+${refused.length - named.length})` : "";
   return { done: done.length, refusal: named.length === 0 ? undefined : named.join("; ") + more };

@@ -7,7 +7,7 @@ import { CollectionName } from "../../../web/responses/schemas.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { callsOf } from "../../calls.ts";
 import { onPrimary } from "../../member-routes.ts";
-import { decideTrials } from "./decide.ts";
+import { outcomeOf } from "./decide.ts";
 import { TRIAL_ACTIONS } from "./limits.ts";
 import type { FeatureNeeds } from "./needs.ts";
 import { TRIAL_OPERATIONS } from "./operations.ts";
@@ -58,7 +58,7 @@ export const trialPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
     const ticked = Object.keys(request.body).flatMap((key) => (key.startsWith(TICKED) ? key.slice(TICKED.length) : []));
     const names = name === undefined ? ticked : [name];
     if (names.length === 0) return send(reply.code(400), collection, { lacksChoice: true });
-    const { done, refusal } = await decideTrials(options, request, after, { collection, names });
+    const { done, refusal } = outcomeOf(await call(options, request, `trial-${after}`, { collection, names }));
     if (refusal !== undefined) return send(reply.code(400), collection, { done, after, refusal });
     return reply.redirect(trialsPath(collection, { done, after }), 303);
   });
