@@ -17,5 +17,6 @@ export const COMPLETE_STATUSES: ReadonlySet<string> = new Set(["ok", "not_needed
 export function omittedArchives({ peers }: Searched, nameOf: (nodeId: string) => string): OmittedArchive[] {
   return peers
     .filter(({ returned, status }) => returned > 0 || !COMPLETE_STATUSES.has(status))
-    .map(({ node_id: nodeId, returned }) => ({ nodeId, name: nameOf(nodeId), hasMatches: returned > 0 || null }));
+    .map(({ node_id: nodeId, returned }) => ({ nodeId, name: nameOf(nodeId), hasMatches: returned > 0 || null }))
+    .sort((one, other) => (one.nodeId < other.nodeId ? -1 : 1));
 }
