@@ -8,7 +8,7 @@ import type { Shelf } from "../history/file-state.ts";
 import { storedName } from "../history/stored-names.ts";
 import type { SettingsView } from "../settings/settings.ts";
 import { StorageError } from "../storage/errors.ts";
-import type { Trial } from "../trials/trial-list.ts";
+import type { TrialList } from "../trials/trial-list.ts";
 import type { NewFile } from "./new-file.ts";
 
 export interface RoomParts {
@@ -16,7 +16,7 @@ export interface RoomParts {
   readonly index: Pick<CaptureIndex, "read">;
   readonly settings: Pick<SettingsView, "get">;
   /** They share the quota of their parent. */
-  readonly trials?: () => readonly Trial[];
+  readonly trials: Pick<TrialList, "all" | "parentOf">;
 }
 
 /** Copies leave this much to the archive's own files, in addition to the reserve. */
@@ -32,7 +32,7 @@ export class Room {
 
   /** Bytes; infinite if there is no quota. */
   quotaOf(name: string): number {
-    const collection = this.#parentOf(name);
+    const collection = this.#parts.trials.parentOf(name);
     const { settings } = this.#parts;
     const entries = [settings.get("collections", collection), settings.get("mirrors", collection)];
     return Math.min(...entries.flatMap((entry) => entry?.value.quota ?? []));
@@ -40,10 +40,10 @@ export class Room {
 
   /** Bytes that the collection may still take. Negative if it has more than its quota. */
   async quotaLeft(name: string): Promise<number> {
-    const collection = this.#parentOf(name);
+    const collection = this.#parts.trials.parentOf(name);
     const quota = this.quotaOf(collection);
     if (!Number.isFinite(quota)) return quota;
-    const trials = this.#parts.trials?.().filter((one) => one.collection === collection && one.state !== "kept") ?? [];
+    const trials = this.#parts.trials.all().filter((one) => one.collection === collection && one.state !== "kept");
     const names = [collection, storedName(collection, "quarantine"), ...trials.map(({ id }) => id)];
     return quota - (await this.#parts.index.read("bytesAmong", names));
   }
@@ -78,19 +78,15 @@ export class Room {
   async admit(file: NewFile & { readonly sizeBytes: number }): Promise<Disposable> {
     using turn = new DisposableStack();
     if (Number.isFinite(this.quotaOf(file.collection)))
-      turn.use(await this.#turns.acquire(this.#parentOf(file.collection)));
+      turn.use(await this.#turns.acquire(this.#parts.trials.parentOf(file.collection)));
     const refusal = await this.#refusal(0, file);
     if (refusal !== undefined) throw refusal;
     return turn.move();
   }
 
-  #parentOf(name: string): string {
-    return this.#parts.trials?.().find(({ id }) => id === name)?.collection ?? name;
-  }
-
   async #refusal(bytes: number, file: NewFile): Promise<StorageError | undefined> {
     const { origin, sizeBytes = 0 } = file;
-    const collection = this.#parentOf(file.collection);
+    const collection = this.#parts.trials.parentOf(file.collection);
     const via = origin?.kind === "peer" ? origin.via : undefined;
     // An owner gets a collection back from its mirrors.
     const isRestored = via === "mirror" && this.#parts.settings.get("mirrors", collection) === undefined;

@@ -2,9 +2,9 @@
 import { messageOf } from "../../contract/coded-error.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
-import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { WriteFence } from "../../platform/lifecycle/write-fence.ts";
 import { background } from "../../platform/scheduling/background.ts";
+import { Wakeup } from "../../platform/scheduling/wakeup.ts";
 import type { ArchiveServices } from "../archive.ts";
 import type { AuditLogService } from "../edits/audit-log.ts";
 
@@ -24,8 +24,8 @@ export class TrialUpkeep implements Component {
   readonly name = "trial upkeep";
   readonly #parts: UpkeepParts;
   readonly #lifetime = new AbortController();
-  #changed = Promise.withResolvers<void>();
-  #running: Promise<unknown> = Promise.resolve();
+  readonly #wakeup = new Wakeup();
+  #running: Promise<void> = Promise.resolve();
 
   constructor(parts: UpkeepParts) {
     this.#parts = parts;
@@ -33,14 +33,9 @@ export class TrialUpkeep implements Component {
 
   async start(): Promise<void> {
     const { trials, settings } = this.#parts.services;
-    const { signal } = this.#lifetime;
-    const wake = (): void => this.#changed.resolve();
-    trials.onChange(wake);
-    settings.onChange("collections", wake);
-    const hourly = async (): Promise<void> => {
-      while (!signal.aborted) await background.pause(CHECK_MS, { signal, ref: false }).then(wake, () => undefined);
-    };
-    this.#running = Promise.all([this.#run(signal), hourly()]);
+    trials.onChange(this.#wakeup.wake);
+    settings.onChange("collections", this.#wakeup.wake);
+    this.#running = this.#run(this.#lifetime.signal);
   }
 
   async stop(): Promise<void> {
@@ -52,13 +47,11 @@ export class TrialUpkeep implements Component {
     const { fence, services, report } = this.#parts;
     while (!signal.aborted) {
       await fence.whenWritable(signal).catch(() => undefined);
-      this.#changed = Promise.withResolvers<void>();
-      const reasons = [this.#changed.promise];
-      if (services.trials.list().length > 0) reasons.push(services.holdings.nextChange());
+      if (services.trials.list().length > 0) void services.holdings.nextChange().then(this.#wakeup.wake);
       const problem = await this.#pass(signal);
       if (signal.aborted) return;
       report(problem);
-      if (problem === undefined) await untilAborted(Promise.race(reasons), signal).catch(() => undefined);
+      if (problem === undefined) await this.#wakeup.wait(signal, CHECK_MS);
       await background.pause(PAUSE_MS, { signal, ref: false }).catch(() => undefined);
     }
   }

@@ -196,7 +196,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     config,
     index,
     settings: { get: (kind, key) => settings.get(kind, key) },
-    trials: () => trialList.all(),
+    trials: { all: () => trialList.all(), parentOf: (name) => trialList.parentOf(name) },
   });
   const ingest = createIngest(
     parts,
