@@ -11,7 +11,7 @@ import { formsOf } from "../report/address-forms.ts";
 import type { TrapKind } from "../report/crawl-report.ts";
 import { isLoginUrl } from "../report/page-problems.ts";
 import { IS_START } from "./queue-order.ts";
-import { HINTS, type QueuedTarget, type Settled, type Target } from "./targets.ts";
+import { HINTS, isStartPage, type QueuedTarget, type Settled, type Target } from "./targets.ts";
 
 /** Junk in a row that makes a trap. Each page with content in the group allows as many more. */
 const LONGEST_RUN = 50;
@@ -44,7 +44,6 @@ interface Group {
 
 const UNKNOWN: Group = { run: 0, content: 0, has_led: 0, is_released: 0 };
 const isTrap = ({ run, content }: Group): boolean => run >= LONGEST_RUN * (1 + content);
-const isStart = ({ depth, level, origin }: Target): boolean => depth === 0 && level === 0 && origin === undefined;
 const isMarked = ({ isNoindex, original }: PageMarks): boolean => isNoindex || original !== undefined;
 /** Marked files are included, since many sites keep all their documents out of search engines. */
 const isData = (marks: PageMarks): boolean => marks.kind === "data" || (marks.kind === "file" && isMarked(marks));
@@ -66,14 +65,14 @@ export class MarkedGroups {
     if (redirect?.target !== undefined) return this.#recordRedirect(settled, redirect.target);
     if (settled.marks === undefined || target.level > 0 || target.origin === "linked") return settled;
     const marks = this.#heeded(settled, this.#withoutFaultyCanonical(target, settled.marks));
-    const verdict = isStart(target) ? undefined : this.#judge(settled, marks, isCopy);
+    const verdict = isStartPage(target) ? undefined : this.#judge(settled, marks, isCopy);
     this.#count(target, verdict);
     const isMarkedPage = marks.kind === "page" && isMarked(marks);
     const via = verdict === "junk" ? target.id : undefined;
     const hinted = (link: Target): Target => {
       if (link.level > 0 || link.origin === "sitemap") return link;
       // Readers try the links of a start page first.
-      if (isStart(target)) return { ...link, hint: HINTS.ordinary };
+      if (isStartPage(target)) return { ...link, hint: HINTS.ordinary };
       const isNofollow = marks.isNofollow || marks.nofollowLinks.has(link.url);
       return { ...link, via, hint: isNofollow ? HINTS.nofollow : isMarkedPage ? HINTS.ofMarkedPage : HINTS.ordinary };
     };
@@ -213,7 +212,7 @@ export class MarkedGroups {
   #heeded({ target, status }: Settled, marks: PageMarks): PageMarks {
     const { host } = new URL(target.url);
     const { isNoindex } = marks;
-    if (marks.kind === "page" && status === 200 && (isStart(target) || !isNoindex)) {
+    if (marks.kind === "page" && status === 200 && (isStartPage(target) || !isNoindex)) {
       this.#sql(
         "INSERT INTO marking_hosts VALUES (:host, :heeded) ON CONFLICT DO UPDATE SET is_heeded = 0 WHERE NOT :heeded",
       ).run({ host, heeded: Number(!isNoindex) });

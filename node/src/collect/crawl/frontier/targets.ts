@@ -146,3 +146,7 @@ export interface Settled {
   /** A link whose path segments repeat endlessly. */
   readonly repeatingLink: string | undefined;
 }
+
+/** A seed, or the address to which it redirects. */
+export const isStartPage = ({ depth, level, origin }: Target): boolean =>
+  depth === 0 && level === 0 && origin === undefined;

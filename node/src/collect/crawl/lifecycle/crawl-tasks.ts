@@ -1,4 +1,5 @@
 /** Turns crawls into tasks for the crawl thread, and decides which of them get a browser. */
+
 import { isSinglePage } from "../../../model/crawls/crawl-requests.ts";
 import type { BrowserLimit, BrowserPermit, BrowserWork } from "../../browser/browser-limit.ts";
 import type { SavedSessions } from "../../sessions/saved-sessions.ts";
@@ -12,6 +13,7 @@ import type { SiteTask } from "../sites/site-orders.ts";
 import type { CrawlDefinition } from "./crawl-definitions.ts";
 import type { CrawlPasswords } from "./crawl-passwords.ts";
 import { type CrawlRecord, isHalted, isIdle, isRunning } from "./crawl-record.ts";
+import { lacksTrial } from "./crawl-trials.ts";
 
 export interface CrawlTasksParts {
   readonly collections: () => readonly string[];
@@ -111,8 +113,7 @@ export class CrawlTasks {
     const obstacles: readonly (CrawlObstacle | false | undefined)[] = [
       !this.#parts.collections().includes(collection) && { kind: "collection", subject: collection },
       // Its trial could not be opened, and its files must not go into the collection.
-      trial === true &&
-        (crawl.record.trial?.isKept ?? crawl.record.trial === undefined) && { kind: "collection", subject: collection },
+      trial === true && lacksTrial(crawl.record) && { kind: "collection", subject: collection },
       // Otherwise it would archive login pages.
       session !== undefined && login === undefined && { kind: "session", subject: session },
       proxy?.passwordSecret !== undefined && proxyPassword === undefined && { kind: "proxy", subject: proxy.url },

@@ -11,6 +11,9 @@ export type TrialStore = Pick<Trials, "get" | "open" | "discard">;
 export const hasWaitingTrial = (trials: TrialStore, record: CrawlRecord | undefined): boolean =>
   trials.get(record?.trial?.id ?? "")?.state === "waiting";
 
+/** Whether the run has no trial, or only one from which the crawl has been released. */
+export const lacksTrial = ({ trial }: CrawlRecord): boolean => trial === undefined || trial.isKept === true;
+
 /** Whether the trial of the last run has been kept, and the crawl has not been released from it yet. */
 export const isJustKept = (trials: TrialStore, { trial }: CrawlRecord): boolean =>
   trial !== undefined && trial.isKept !== true && trials.get(trial.id)?.state === "kept";
@@ -26,7 +29,7 @@ export async function withTrial(
   record: CrawlRecord,
   nowMs: number,
 ): Promise<CrawlRecord> {
-  if (isOnTrial === true && (record.trial === undefined || record.trial.isKept === true)) {
+  if (isOnTrial === true && lacksTrial(record)) {
     const { id } = await trials.open({ collection, of: { kind: "crawl", key: name } }, "");
     const hasBegun = record.isOver || record.progress !== undefined;
     return { ...(hasBegun ? withNewRun(record, record.runKey, nowMs) : record), trial: { id } };

@@ -3,13 +3,10 @@ import type { Site } from "../../../contract/collections/site-address.ts";
 import { fieldOf } from "../../../model/captures/header-field.ts";
 import { type PageParts, pagePartsOf, type ShownText } from "../../site-care/page-parts.ts";
 import { type FetchedPage, payloadKey } from "../fetch/fetched-page.ts";
-import type { Target } from "../frontier/targets.ts";
+import { isStartPage, type Target } from "../frontier/targets.ts";
 import { decodedBody, type PageAnalysis } from "../links/page-links.ts";
 import { isHtmlType } from "../links/references.ts";
 import { isSuspect } from "../report/page-fingerprint.ts";
-
-export const isStartPage = ({ depth, level, origin }: Target): boolean =>
-  depth === 0 && level === 0 && origin === undefined;
 
 /** @returns `undefined` for feeds, and for resources other than frames */
 export async function partsOf(

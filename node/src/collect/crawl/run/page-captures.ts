@@ -22,6 +22,7 @@ import type { Frontier } from "../frontier/frontier.ts";
 import type { Problem } from "../frontier/problem-facts.ts";
 import {
   type FetchResult,
+  isStartPage,
   MAX_REPEATS,
   type QueuedTarget,
   type Redirected,
@@ -51,7 +52,7 @@ import type { LinkScope } from "../scope/scope.ts";
 import { renderedRecords } from "../warc/records.ts";
 import { gapsIn } from "./browser-gaps.ts";
 import type { CrawlTask } from "./crawl-calls.ts";
-import { isStartPage, partsOf } from "./fetched-parts.ts";
+import { partsOf } from "./fetched-parts.ts";
 import type { HostRotation } from "./host-rotation.ts";
 import { LoadedReferences } from "./loaded-references.ts";
 import { isOutOfTime } from "./run-limits.ts";
