@@ -88,6 +88,7 @@ test("a site names its traps, and one step crawls it with them, once", async () 
   expect(await command("state")).not.toContain("noindex");
   expect(await toolsAfter(() => command("crawl"))).toBe(54);
   expect(await toolsAfter(() => command("crawl", "--with-traps"))).toBe(60);
+  expect(await toolsAfter(() => command("change-address", site.url))).toBe(54);
   await archive.place.ask("site-record-remove", { collection, addresses: [site.url] });
 });
 

@@ -31,6 +31,7 @@ import { successorOf } from "../records/address-change.ts";
 import { adoptionRefusal, frequencyOf, sitesOfSeeds } from "./crawl-seeds.ts";
 import { evidenceOf } from "./evidence-items.ts";
 import { browserSeeds } from "./remembered-browser.ts";
+import { noteRunRequests } from "./run-requests.ts";
 
 const operation = operationsWith<FeatureNeeds>();
 
@@ -112,14 +113,7 @@ const onAll = (records: Records, set: SitePatch): readonly SiteChange[] => recor
 async function requestRuns(needs: Needs, { collection, records, withTraps }: Selection, call: Call): Promise<Records> {
   if (!needs.siteRuns.crawlsInto(collection)) throw new CrawlError("COLLECTION_UNKNOWN", { collection });
   if (records.some(needsAdministrator)) requireRole(call.caller, "administrator");
-  // A site on trial has no ordinary runs.
-  const [tried, ordinary] = [records.filter((one) => one.isOnTrial), records.filter((one) => !one.isOnTrial)];
-  await needs.siteRuns.trials.request(tried, call.author, withTraps);
-  await needs.siteHistories.update(
-    ordinary,
-    (history) => ({ ...history, requestedMs: Date.now(), withTraps }),
-    call.author,
-  );
+  await noteRunRequests(needs, records, call.author, withTraps);
   return records;
 }
 

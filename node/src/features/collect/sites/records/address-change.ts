@@ -10,6 +10,7 @@ import { siteEntryKey } from "../../../../contract/settings/sites.ts";
 import { staysCrawled } from "../../../../model/sites/site-status.ts";
 import { OperationError } from "../../../../operations/errors.ts";
 import type { Call } from "../../../../operations/operation.ts";
+import { noteRunRequests } from "../care/run-requests.ts";
 import type { FeatureNeeds } from "../needs.ts";
 
 export interface NewAddress {
@@ -124,14 +125,9 @@ export async function changeAddress(
   // A new site on trial is tried without a request.
   const needsRun = successor?.isOnTrial ? result === "same-site" : wasCrawled;
   if (successor !== undefined && needsRun && siteRecords.mayCrawl(successor, caller))
-    await requestRun(needs, successor, author);
+    await noteRunRequests(needs, [successor], author);
   return { address, result };
 }
 
 const startingAt = (change: SiteChange, url: string): SiteChange =>
   change.set.url === undefined ? change : { ...change, set: { ...change.set, url } };
-
-function requestRun({ siteRuns, siteHistories }: FeatureNeeds, site: SiteRecord, author: string): Promise<unknown> {
-  if (site.isOnTrial) return siteRuns.trials.request([site], author);
-  return siteHistories.update([site], (last) => ({ ...last, requestedMs: Date.now() }), author);
-}
