@@ -61,9 +61,6 @@ function sharesOfBytes(runs: readonly RunBytes[]): Shares {
 /** A number that is no part of a date, a time or an address. */
 const TOTAL = /(?<=^|\s|":)\d+(?=$|[\s,}])/g;
 
-/** Which peers a search asks depends on their copies at that moment, and says nothing about this archive's rows. */
-const withoutPeers = (text: string | undefined) => text?.replace(/,"omittedArchives":\[[^\]]*\]/, "");
-
 function expectUnchanged(now: VisibleState, before: VisibleState, shares: Shares, when: string): void {
   expect(Object.keys(now), when).toEqual(Object.keys(before));
   for (const [name, earlier] of Object.entries(before)) {
@@ -74,7 +71,7 @@ function expectUnchanged(now: VisibleState, before: VisibleState, shares: Shares
       const former = totals[at++] ?? "";
       return amounts.includes(Number(former) - Number(total)) ? former : total;
     });
-    expect.soft(withoutPeers(withShare), `${name} ${when}`).toBe(withoutPeers(earlier));
+    expect.soft(withShare, `${name} ${when}`).toBe(earlier);
   }
   expect(JSON.parse(now["site-list"] ?? "")).toMatchObject({ sites: [{ pages: 3, captures: 3 * RUNS }] });
 }

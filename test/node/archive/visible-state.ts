@@ -90,7 +90,9 @@ async function lookAtCollection(observer: Observer, { collection, site, word }: 
     note(`search ${collapse}`, await place.ask("search", { q: word, collapse, scope: "local", offset: 0, limit: 100 }));
   for (const rows of ["captures", "texts", "links"] as const)
     await read(`export ${rows}`, await place.ask("export-start", { rows, collections: [collection] }));
-  await read("export search", await place.ask("export-start", { rows: "texts", collections: [collection], q: word }));
+  // Otherwise its last line names peers, and which of them are asked varies.
+  const search = { rows: "texts", collections: [collection], q: word, scope: "local" } as const;
+  await read("export search", await place.ask("export-start", search));
   note("site-list", await place.ask("site-list", { collection, offset: 0, limit: 10 }));
   note("package", await packageAt(api, collection));
 }
