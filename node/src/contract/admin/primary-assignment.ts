@@ -28,6 +28,8 @@ export const PrimaryAssignmentSchema = Type.Object({
   /** The promotion began because the primary is about to stop. Members change their roles quickly, and stop only after it. */
   isSwitchover: Type.Optional(Type.Boolean()),
   fencing: Type.Optional(FencingSchema),
+  /** Former primaries whose volumes may have changes that this one lacks. Their files may be only in the bucket. */
+  unmerged: Type.Optional(Type.Array(Type.String({ minLength: 1, maxLength: 253 }), { maxItems: 64 })),
 });
 export type PrimaryAssignment = Static<typeof PrimaryAssignmentSchema>;
 
@@ -46,6 +48,8 @@ export const RoleReportSchema = Type.Object({
   isStopping: Type.Optional(Type.Boolean()),
   /** The member can give the ledger of its index in OpenSearch to a successor, or take it over. */
   canHandOverLedger: Type.Optional(Type.Boolean()),
+  /** The archive's files are in a bucket, and this member can give or take the role. Cache replicas never report it. */
+  hasBucketFailover: Type.Optional(Type.Boolean()),
   fencing: Type.Optional(FencingReportSchema),
 });
 export type RoleReport = Static<typeof RoleReportSchema>;
