@@ -1,7 +1,8 @@
 """Makes WARC files searchable with FastWARC, Resiliparse and Tantivy, and prints the processor time and some results as JSON.
 
 Like a node, it hashes each file, verifies both digests of each record, detects encodings and languages, and indexes the
-URL of each image. Words are stemmed and have positions, and texts are stored.
+URL of each image. Words are stemmed and have positions, and texts are stored. With `writtenForms`, the words
+are also indexed as they are written, with positions.
 """
 
 import hashlib
@@ -21,6 +22,8 @@ STEMMERS = {"ar": "arabic", "de": "german", "en": "english", "es": "spanish", "f
 LANGUAGES = [*STEMMERS, "other"]
 # The least processor time: more threads, or less memory, would write more segments and merge them.
 WRITER = {"heap_size": 256_000_000, "num_threads": 1}
+# Needs no language, so one pair of fields serves all. Languages without a stemmer have only written forms anyway.
+WRITTEN = "written"
 
 
 def create_index(folder):
@@ -31,8 +34,10 @@ def create_index(folder):
     for language in LANGUAGES:
         for name in ("title", "body"):
             schema.add_text_field(f"{name}_{language}", stored=True, tokenizer_name=language, index_option="position")
+    for name in ("title", "body"):
+        schema.add_text_field(f"{name}_{WRITTEN}", tokenizer_name=WRITTEN, index_option="position")
     index = tantivy.Index(schema.build(), path=folder)
-    for language in LANGUAGES:
+    for language in [*LANGUAGES, WRITTEN]:
         analyser = tantivy.TextAnalyzerBuilder(tantivy.Tokenizer.simple())
         analyser = analyser.filter(tantivy.Filter.remove_long(64)).filter(tantivy.Filter.lowercase())
         if language in STEMMERS:
@@ -41,7 +46,7 @@ def create_index(folder):
     return index
 
 
-def document_of(record):
+def document_of(record, has_written_forms):
     document = tantivy.Document()
     document.add_text("url", record.headers["WARC-Target-URI"])
     document.add_text("date", record.headers["WARC-Date"])
@@ -55,8 +60,9 @@ def document_of(record):
         text = extract_plain_text(tree, preserve_formatting=False, alt_texts=True)
         detected = detect_fast(text[:1000])[0]
         language = detected if detected in STEMMERS else "other"
-        document.add_text(f"title_{language}", tree.title or "")
-        document.add_text(f"body_{language}", text)
+        for form in [language, WRITTEN] if has_written_forms and language in STEMMERS else [language]:
+            document.add_text(f"title_{form}", tree.title or "")
+            document.add_text(f"body_{form}", text)
     return document
 
 
@@ -76,14 +82,14 @@ def main(job):
                     raise ValueError(f"wrong block digest in {record.record_id}")
                 if record.record_type == WarcRecordType.response:
                     record.parse_http()
-                    writer.add_document(document_of(record))
+                    writer.add_document(document_of(record, job["writtenForms"]))
     writer.commit()
     writer.wait_merging_threads()
     cpu_seconds = time.process_time() - began
 
     index.reload()
     searcher = index.searcher()
-    bodies = [f"body_{language}" for language in LANGUAGES]
+    bodies = [f"body_{language}" for language in ([WRITTEN, "other"] if job["writtenForms"] else LANGUAGES)]
     hits = [searcher.search(index.parse_query(query, bodies), 50).hits for query in job["queries"]]
     found = [[searcher.doc(address)["url"][0] for _score, address in of_query] for of_query in hits]
     print(json.dumps({"cpuSeconds": cpu_seconds, "hashSeconds": hash_seconds, "captures": searcher.num_docs, "found": found}))

@@ -16,14 +16,21 @@ export interface ChainIndexed extends Indexed {
   readonly hashSeconds: number;
 }
 
-/** @param index - a new folder */
+/**
+ * @param index - a new folder
+ * @param options - with `writtenForms`, the queries search only those
+ */
 export async function indexWithChain(
   files: readonly string[],
   index: string,
   queries: readonly string[],
+  options: { readonly writtenForms: boolean },
 ): Promise<ChainIndexed> {
   const { python } = await pythonEnv(PINS);
   await mkdir(index);
-  const { stdout } = await promisify(execFile)(python, [PROGRAM, JSON.stringify({ files, index, queries })]);
+  const { stdout } = await promisify(execFile)(python, [
+    PROGRAM,
+    JSON.stringify({ files, index, queries, ...options }),
+  ]);
   return JSON.parse(stdout) as ChainIndexed;
 }
