@@ -100,6 +100,8 @@ test("a crawl follows links in its scope, fetches embedded resources, and obeys 
   expect(secret.asked).toEqual([]);
   const metrics = await fetch(`${node.metricsUrl}/metrics`).then((answer) => answer.text());
   expect(metrics).toContain('archivestream_crawl_urls{crawl="site",outcome="excluded"} 1');
+  expect(metrics).toMatch(/^archivestream_crawl_open_requests 0$/m);
+  expect(metrics).toMatch(/^archivestream_crawl_open_requests_limit [1-9]\d*$/m);
 });
 
 test("a page behind a cookie is stored, and no other site gets the cookie", async () => {
