@@ -188,6 +188,7 @@ test("a running trial cannot be kept, survives a crash, and ends when it is disc
   await run(`trial discard ${dropped.url}`);
   expect(await ready(kept.address)).toMatchObject({ pages: 26 });
   expect(dropped.asked).not.toContain("/y");
+  expect(await run("trial keep --state fien")).toContain("fine, incomplete");
   await run("trial keep --state any");
   expect([await archive.shows(collection, kept.url), await archive.shows(collection, dropped.url)]).toEqual([
     true,

@@ -1,9 +1,11 @@
 /** `archive-node trial list|start|keep|discard`: runs of sites and crawls that only the staff sees. */
 import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
+import { SITE_STATES } from "../../model/sites/site-history.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
 import type { Commands } from "../declaration.ts";
+import { oneOf } from "../option-values.ts";
 import { printable } from "../printable.ts";
 import { tableOf } from "../table.ts";
 
@@ -18,7 +20,8 @@ const change = (action: keyof typeof DONE, description: string) =>
       ...COLLECTION,
       "--state STATE": "Instead of names: the trials that have ended with this state, such as `fine`, or `any`.",
     },
-    run: async ({ collection = "default", name: typed, state }, { call, show }) => {
+    run: async ({ collection = "default", name: typed, state: wanted }, { call, show }) => {
+      const state = wanted === undefined ? undefined : oneOf("--state", [...SITE_STATES, "any"] as const, wanted);
       if ((state === undefined) === (typed.length === 0)) throw badUsage("give either names or --state");
       const { trials } = state === undefined ? { trials: [] } : await call("trial-list", { collection });
       const ended = trials.filter((one) => one.stage === "ready" && (state === "any" || one.state === state));
