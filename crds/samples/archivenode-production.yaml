@@ -1,5 +1,6 @@
 # An archive with the settings that production installations usually need.
-# Create the Secrets library-identity, library-backups, library-login and library-chat first: see docs/operate/production.md.
+# Create the Secrets library-identity, library-bucket, library-backups, library-login and library-chat first:
+# see docs/operate/production.md.
 apiVersion: archivestream.io/v1alpha1
 kind: ArchiveNode
 metadata:
@@ -29,6 +30,13 @@ spec:
     # A StorageClass of your cluster (kubectl get storageclass). Cannot be changed later, like accessMode.
     className: standard
     retention: Retain
+    # The files are kept in this bucket, and the volumes hold the indexes and a cache. It cannot be removed later.
+    # Leave it out if all files fit on each volume.
+    objectStore:
+      endpoint: https://s3.example.org
+      bucket: library
+      credentialsRef:
+        name: library-bucket
   resources:
     requests:
       cpu: 500m
@@ -75,6 +83,8 @@ spec:
   failover:
     # Manual: a read replica becomes the primary only on request.
     mode: Automatic
+    # With a bucket, the second pod can replace the primary. The third only serves readers from a cache.
+    promotableReplica: true
   updateStrategy:
     type: RollingUpdate
     minReadySeconds: 10

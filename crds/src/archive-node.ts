@@ -124,7 +124,7 @@ export const ArchiveNodeSpecSchema = object(
       replicas: integer(
         {
           description:
-            "Number of pods, each with its own volume. One is the primary and accepts writes: the first, unless another was promoted. The others are read replicas, which copy its files and keep serving while it is unavailable. With `storage.objectStore` they read the files from the bucket instead: see `readers`. 0 hibernates the node and keeps the volumes, except those of cache replicas. This is the only field with a stored default, because `kubectl scale` cannot read an absent field.",
+            "Number of pods, each with its own volume. One is the primary and accepts writes: the first, unless another was promoted. The others are read replicas, which copy its files and keep serving while it is unavailable. With `storage.objectStore` they read the files from the bucket instead: see `readers` and `failover.promotableReplica`. 0 hibernates the node and keeps the volumes, except those of cache replicas. This is the only field with a stored default, because `kubectl scale` cannot read an absent field.",
           absent: "1, set by the API server.",
         },
         { minimum: 0, maximum: 32, default: 1 },

@@ -3,6 +3,7 @@
 export * from "./archive-collection.ts";
 export { RESERVED_COLLECTION_NAMES } from "./archive-node/collection.ts";
 export { type ArchiveDefaults, ArchiveDefaultsSchema, type DefaultName } from "./archive-node/defaults.ts";
+export * from "./archive-node/pod-layout.ts";
 export { ROLLOUT_STATES } from "./archive-node/rollout.ts";
 export * from "./archive-node.ts";
 export * from "./conditions/archive-collection.ts";

@@ -3,7 +3,7 @@
  * the result.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import { ACCEPT_LOSS, ANNOTATIONS, type ArchiveNodeStatus, LABELS } from "@archivestream/crds";
+import { ACCEPT_LOSS, ANNOTATIONS, type ArchiveNodeStatus, LABELS, hasPromotableReplica, isCacheReplica, type ArchiveNodeSpec } from "@archivestream/crds";
 import { type Cluster, type KubeObject, UserError } from "./cluster.ts";
 import { conditionOf } from "./conditions.ts";
 import { confirm } from "./confirm.ts";
@@ -29,8 +29,8 @@ export function primaryPod(archive: KubeObject): string {
   return primaryOf(archive)?.pod ?? `${archive.metadata.name}-0`;
 }
 
-/** The field of `spec.storage` that keeps the files outside the volumes. The replicas then have only a cache. */
-export function fileStoreOf(archive: KubeObject): string | undefined {
+/** The field of `spec.storage` that keeps the files outside the volumes. */
+function fileStoreOf(archive: KubeObject): string | undefined {
   return ["objectStore", "filesVolume"].find((field) => Object.hasOwn(archive.spec?.["storage"] ?? {}, field));
 }
 
@@ -38,13 +38,15 @@ export function fileStoreOf(archive: KubeObject): string | undefined {
 export async function promote(cluster: Cluster, name: string, options: PromoteOptions): Promise<number> {
   const archive = await cluster.get("archivenode", name);
   const store = fileStoreOf(archive);
-  if (store !== undefined) {
+  if (store !== undefined && !hasPromotableReplica(archive.spec as ArchiveNodeSpec)) {
     throw new UserError(
-      `archive ${name} has spec.storage.${store}, so no pod can be promoted: readers keep only a cache. If its primary is not ready, kubectl archive why ${name} shows the cause`,
+      `archive ${name} has spec.storage.${store}, so no pod can be promoted: readers keep only a cache. For a replica that can be promoted, set spec.failover.promotableReplica while the primary runs. If its primary is not ready, kubectl archive why ${name} shows the cause`,
     );
   }
   const primary = primaryOf(archive);
   if (primary === undefined) throw new UserError(`archive ${name} has no read replicas: raise spec.replicas`);
+  if (options.pod !== undefined && isCacheReplica(name, options.pod))
+    throw new UserError(`${options.pod} is a cache replica, which cannot be promoted`);
   const listed = await cluster.list("pods", `--selector=${LABELS.node}=${name}`);
   const pods = listed.filter(({ metadata }) => /^\d+$/.test(metadata.name.slice(name.length + 1)));
   const pod = chosenPod(primary, pods, options.pod);

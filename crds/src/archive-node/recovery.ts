@@ -39,7 +39,7 @@ export const restore = object(
 export const failover = object(
   {
     description:
-      "When a read replica replaces a failed primary without `kubectl archive promote`. Has no effect with `storage.objectStore` or `storage.filesVolume`: cache replicas cannot be promoted.",
+      "When a read replica replaces a failed primary without `kubectl archive promote`. With `storage.objectStore` or `storage.filesVolume`, that needs `promotableReplica`.",
     absent: "Automatically, after two minutes.",
   },
   {
@@ -56,6 +56,11 @@ export const failover = object(
         description:
           "How long the primary must not have served. Without a successor: how long it must have been unschedulable.",
         absent: "`2m`.",
+      }),
+      promotableReplica: boolean({
+        description:
+          "With `storage.objectStore` or `storage.filesVolume`, `true` makes the second pod of `replicas` one that can be promoted: `NAME-1`, with a volume of `storage.size`. Further pods are cache replicas. A change replaces the primary's pod. Without these fields, every replica can be promoted anyway.",
+        absent: "`false`: all replicas of such an archive are cache replicas, so it neither switches over nor fails over.",
       }),
     },
   },

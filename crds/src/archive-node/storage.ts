@@ -48,7 +48,7 @@ export function bucketFields(whose: string) {
       ),
       credentialsRef: reference({
         description:
-          "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. New contents need no restart. Without the two keys, access is as without a Secret.",
+          "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. Without `access-key-id`, the keys `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and `AWS_SESSION_TOKEN` are used. New values need no restart. Without the two keys, access is as without a Secret.",
         absent: "In an ArchiveNode, the role of `podTemplate.webIdentity`, if any. Otherwise requests are not signed.",
       }),
     },
@@ -186,7 +186,7 @@ export const storage = object(
 export const readers = object(
   {
     description:
-      "With `storage.objectStore` or `storage.filesVolume`, all pods but the primary run in the StatefulSet `NAME-reader`, and their volumes are caches. Otherwise this has no effect.",
+      "With `storage.objectStore` or `storage.filesVolume`, all pods but the primary and that of `failover.promotableReplica` run in the StatefulSet `NAME-reader`, and their volumes are caches. Otherwise this has no effect.",
     absent: "Cache volumes of `storage.size`.",
   },
   {
@@ -323,7 +323,7 @@ export const backup = object(
       timeZone: timeZone("backup-time-zone", "backup.timeZone"),
       destinationRef: reference({
         description:
-          "Secret with `endpoint` (URL of the S3 service), `bucket`, `access-key-id` and `secret-access-key`, and optionally `prefix`, `region`, `addressing`, `encryption`, `kms-key` (as in `storage.objectStore`), `session-token` and `ca.crt`. Without the two access keys, the role of `podTemplate.webIdentity` is used. For Azure Blob Storage: `provider` with the text `Azure`, `endpoint`, `bucket`, and `account-key` or `sas-token` unless `podTemplate.azureIdentity` is set.",
+          "Secret with `endpoint` (URL of the S3 service), `bucket`, `access-key-id` and `secret-access-key`, and optionally `prefix`, `region`, `addressing`, `encryption`, `kms-key` (as in `storage.objectStore`), `session-token` and `ca.crt`. The access keys can also have the names `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. Without them, the role of `podTemplate.webIdentity` is used. For Azure Blob Storage: `provider` with the text `Azure`, `endpoint`, `bucket`, and `account-key` or `sas-token` unless `podTemplate.azureIdentity` is set.",
       }),
       volume: object(
         {

@@ -25,6 +25,8 @@ export const ARCHIVE_NODE_CONDITIONS = {
         "A custodian or holder of a collection names a FederationPeer that does not exist, has no node id yet, or does not select this archive. That peer cannot mirror the collection. Create it, or correct the name.",
       CrawlsOff:
         "The spec is valid, but the crawls in `spec.crawl` do not run, because `spec.capabilities` is set and does not include `crawl`. Add it there, or remove the crawls.",
+      PromotionNotSupported:
+        "The spec is valid, but a pod runs a version that cannot promote a replica while the files are in a bucket or on a share. So `spec.failover.promotableReplica` only adds a cache. Set `spec.version` to the operator's release.",
       VolumesKept:
         "The spec is valid, but existing volumes keep their class and access mode. No action is required; to change them, create a new ArchiveNode and copy the files.",
     },
@@ -143,14 +145,14 @@ export const ARCHIVE_NODE_CONDITIONS = {
       FailingOver: "The successor is promoted as soon as the former primary can no longer accept writes. Wait.",
       Switchover:
         "The primary's pod was terminating, as in a drain or a rollout, and handed its role over. Nothing to do.",
-      ScaleDown: "The role moved to a pod that `spec.replicas` keeps. Nothing to do.",
+      ScaleDown: "The role moved to a pod that the spec keeps. Nothing to do.",
       Starting: "The promoted pod is starting as the primary. Wait.",
       WaitingForPrimary:
         "The former primary has neither given up its role nor terminated. Wait; if this lasts, do what the message says.",
       WaitingForReplica:
         "The pod to be promoted is not ready or lacks files, or no replica is current enough for an automatic failover. Wait, or promote a replica.",
-      Refused: "The annotation `archivestream.io/promote` names no pod of the archive. Correct or remove it.",
-      NotSupported: "A pod runs a version without promotions. Set `spec.version` to the operator's release.",
+      Refused: "The annotation `archivestream.io/promote` names no pod of the archive that can be promoted. Correct or remove it.",
+      NotSupported: "A pod runs a version without promotions, or without those for files in a bucket. Set `spec.version` to the operator's release.",
     },
   },
   CertificateValid: {

@@ -3,11 +3,11 @@
  * in the cluster, so the same command continues after an interruption.
  */
 
-import { ANNOTATIONS } from "@archivestream/crds";
+import { ANNOTATIONS, promotablePods, type ArchiveNodeSpec } from "@archivestream/crds";
 import { withoutJournalRepair } from "@archivestream/node/contract";
 import { type Cluster, type KubeObject, UserError } from "../cluster.ts";
 import { confirm } from "../confirm.ts";
-import { fileStoreOf, primaryPod } from "../promote.ts";
+import { primaryPod } from "../promote.ts";
 import { print } from "../terminal.ts";
 import {
   cacheObjects,
@@ -75,20 +75,19 @@ export async function rebuild(cluster: Cluster, name: string, options: RebuildOp
 
 /**
  * The names of the pods whose volumes must be rebuilt: the primary, and the replicas within `spec.replicas`. If the archive is
- * hibernated (`spec.replicas` is 0), every pod that still has a volume counts. If its files are in a bucket or on a share, only
- * the primary counts.
+ * hibernated (`spec.replicas` is 0), every pod that still has a volume counts. Cache replicas never count.
  *
  * @throws {UserError} if none of these pods has a bound volume
  */
 async function membersOf(cluster: Cluster, archive: KubeObject): Promise<readonly string[]> {
   const { name } = archive.metadata;
-  const replicas = Number(archive.spec?.["replicas"] ?? 1);
-  const hasStore = fileStoreOf(archive) !== undefined;
+  const spec = (archive.spec ?? {}) as ArchiveNodeSpec;
+  const used = promotablePods(spec.replicas === 0 ? { ...spec, replicas: Number.POSITIVE_INFINITY } : spec);
   const members = (await cluster.list("persistentvolumeclaims")).flatMap(({ metadata, status }) => {
     const ordinal = Number(/\d+$/.exec(metadata.name)?.[0]);
     const member = `${name}-${ordinal}`;
     const exists = status?.["phase"] === "Bound" && metadata.deletionTimestamp === undefined;
-    const isUsed = member === primaryPod(archive) || (!hasStore && (replicas === 0 || ordinal < replicas));
+    const isUsed = member === primaryPod(archive) || ordinal < used;
     return metadata.name === claimName(member) && exists && isUsed ? [member] : [];
   });
   if (members.length === 0) throw new UserError(`archive ${name} has no bound volume, so there is nothing to rebuild`);

@@ -1,5 +1,5 @@
 /** Reads the pods of archives, as far as the user's Kubernetes permissions allow. */
-import { type ArchiveNode, LABELS } from "@archivestream/crds";
+import { type ArchiveNode, LABELS, promotablePods } from "@archivestream/crds";
 import { type Cluster, type KubeObject, UserError } from "../cluster.ts";
 import { listAll } from "../listing.ts";
 
@@ -8,14 +8,14 @@ export type PodsOf = (archive: KubeObject) => readonly KubeObject[] | undefined;
 
 /**
  * The names of the pods that the archive should have, by the number of replicas in its status, but at most `spec.replicas`.
- * They are usually `NAME-0`, `NAME-1` and so on. If the archive's files are in a bucket or on a share, the pods after the first
+ * They are usually `NAME-0`, `NAME-1` and so on. If the archive's files are in a bucket or on a share, the cache replicas
  * are named `NAME-reader-0` and so on.
  */
 export function wantedPods(archive: KubeObject): readonly string[] {
   const { metadata, spec, status } = archive as KubeObject & ArchiveNode;
-  const hasReaders = (spec.storage?.objectStore ?? spec.storage?.filesVolume) !== undefined;
+  const promotable = promotablePods(spec);
   const length = Math.min(status?.effective?.replicas ?? 0, spec.replicas ?? 1);
-  return Array.from({ length }, (_none, at) => `${metadata.name}-${hasReaders && at > 0 ? `reader-${at - 1}` : at}`);
+  return Array.from({ length }, (_none, at) => `${metadata.name}-${at < promotable ? at : `reader-${at - promotable}`}`);
 }
 
 export function podsAmong(objects: readonly KubeObject[]): PodsOf {

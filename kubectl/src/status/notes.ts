@@ -5,7 +5,7 @@ import type {
   CrawlStatus,
   FederationGroupStatus,
 } from "@archivestream/crds";
-import { sharedMachineOf } from "@archivestream/crds";
+import { type ArchiveNode, hasPromotableReplica, mustBeApart, sharedMachineOf } from "@archivestream/crds";
 import type { KubeObject } from "../cluster.ts";
 import { progressText } from "../crawl-progress.ts";
 import { primaryPod } from "../promote.ts";
@@ -27,10 +27,14 @@ export function notesOf(object: KubeObject, podsOf: PodsOf): readonly string[] {
 /** The pods are more recent than the status, if they can be read. */
 function podMachineOf(object: KubeObject, podsOf: PodsOf): readonly string[] {
   if (object.kind !== "ArchiveNode") return [];
-  const pods = podsOf(object);
-  const { sharedMachine } = (object.status ?? {}) as ArchiveNodeStatus;
+  const archive = object as KubeObject & ArchiveNode;
+  const pods = podsOf(object)?.filter(({ metadata }) => mustBeApart(archive, metadata.name));
+  const { sharedMachine } = archive.status ?? {};
   const machine = pods === undefined ? sharedMachine : sharedMachineOf(pods.map(machineOf));
-  return machine === undefined ? [] : [`note: all its pods run on machine ${machine}, so none survives its failure`];
+  if (machine === undefined) return [];
+  if (hasPromotableReplica(archive.spec))
+    return [`note: both pods that can be its primary run on machine ${machine}, so it cannot fail over`];
+  return [`note: all its pods run on machine ${machine}, so none survives its failure`];
 }
 
 /** Collections with the same finding share a line. */

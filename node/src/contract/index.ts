@@ -31,6 +31,7 @@ export * from "./config/ports.ts";
 export * from "./config/public-url.ts";
 export * from "./config/redis-url.ts";
 export * from "./config/replay-mode.ts";
+export * from "./config/s3-key-names.ts";
 export * from "./config/source-and-crawl-checks.ts";
 export { isTimeZone, type Scheduled, zoneOf } from "./config/time-zone.ts";
 export * from "./config/variables.ts";

@@ -9,7 +9,7 @@ export interface StatefulSetObject extends KubeObject {
       readonly metadata?: Pick<ObjectMeta, "annotations">;
       readonly spec?: {
         readonly containers?: readonly { readonly image?: string }[];
-        readonly volumes?: readonly { readonly name: string }[];
+        readonly volumes?: readonly PodVolumeObject[];
       };
     };
     readonly volumeClaimTemplates?: readonly ClaimTemplateObject[];
@@ -22,6 +22,11 @@ export interface StatefulSetObject extends KubeObject {
     readonly updateRevision?: string;
     readonly currentRevision?: string;
   };
+}
+
+interface PodVolumeObject {
+  readonly name: string;
+  readonly secret?: { readonly secretName: string; readonly items?: readonly { readonly key: string }[] };
 }
 
 export interface ClaimObject extends KubeObject {

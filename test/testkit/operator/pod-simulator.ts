@@ -148,6 +148,8 @@ export class PodSimulator {
   readonly silent = new Set<string>();
   /** Whether the pods report the successor in their documents. */
   supportsFencing = false;
+  /** Whether the pods other than readers report that they can be promoted with files in a bucket. */
+  supportsBucketFailover = false;
   /** Tickets that the operator has returned. */
   confirmations = 0;
   /** Every pod's progress in announcing its departure to its peers. */
@@ -383,6 +385,7 @@ export class PodSimulator {
       state,
       ...(state === "Active" ? {} : { journalBytes: 0 }),
       hasSwitchover: true,
+      ...(this.supportsBucketFailover && !pod.includes("-reader-") && { hasBucketFailover: true }),
       ...this.#fencingReport(server, federation),
     };
     const member = pod === name && state !== "Released" ? { member: "primary" } : { member: "replica", behind };

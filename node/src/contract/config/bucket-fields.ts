@@ -34,7 +34,7 @@ export const BucketCredentials = Type.Optional(
   Type.String({
     ...PATH,
     description:
-      "Folder with the files `access-key-id` and `secret-access-key`, and optionally `session-token` and `ca.crt`. Without the two keys, the role of the process is used: see [Access with a role](object-storage.md#access-with-a-role). For Azure: `account-key` or `sas-token`; without them, the workload identity of the process.",
+      "Folder with the files `access-key-id` and `secret-access-key`, and optionally `session-token` and `ca.crt`. Without `access-key-id`, the files `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and `AWS_SESSION_TOKEN` are used. Without any keys, the role of the process is used: see [Access with a role](object-storage.md#access-with-a-role). For Azure: `account-key` or `sas-token`; without them, the workload identity of the process.",
     "x-absent": "the role of the process; without a role, requests are not signed",
   }),
 );

@@ -259,7 +259,7 @@ export const NodeConfigSchema = Type.Object({
       {
         destination: Type.Union([Type.String(PATH), BackupFolder], {
           description:
-            "An object with `folder`, or the path of a folder with the settings of a bucket: the files `endpoint`, `bucket`, `access-key-id` and `secret-access-key`, and optionally `prefix`, `region`, `addressing`, [`encryption`, `kms-key`](object-storage.md#encryption), `session-token` and `ca.crt`. Without the two keys, the role of the process is used. For [Azure](azure.md): `provider` with the text `Azure`, and `account-key` or `sas-token` instead of the two keys.",
+            "An object with `folder`, or the path of a folder with the settings of a bucket: the files `endpoint`, `bucket`, `access-key-id` and `secret-access-key`, and optionally `prefix`, `region`, `addressing`, [`encryption`, `kms-key`](object-storage.md#encryption), `session-token` and `ca.crt`. The two keys can also have the names `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. Without them, the role of the process is used. For [Azure](azure.md): `provider` with the text `Azure`, and `account-key` or `sas-token` instead of the two keys.",
         }),
         schedule: Type.Optional(
           Type.String({

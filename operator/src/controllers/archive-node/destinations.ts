@@ -5,10 +5,6 @@ type Spec = ArchiveNode["spec"];
 
 export const hasBackups = ({ backup }: Spec): boolean => (backup?.destinationRef ?? backup?.volume) !== undefined;
 
-/** Whether the pods' own volumes hold only some of the files. */
-export const hasFileStore = ({ storage }: Spec): boolean =>
-  (storage?.objectStore ?? storage?.filesVolume) !== undefined;
-
 /** The claims that take the place of buckets. */
 export function folderClaims({ storage, backup, restoreFrom }: Spec) {
   return [

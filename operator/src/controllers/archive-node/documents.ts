@@ -29,7 +29,7 @@ import type { ConfigDigests, Document, DocumentProblem, Documents } from "../../
 import { membersSince } from "../../documents/issued-documents.ts";
 import { type Issued, parseIssued, sequenced, toDocument } from "../../documents/sequences.ts";
 import type { EffectiveNode } from "./effective.ts";
-import { readersName, readersOf } from "./readers/reader-names.ts";
+import { readersName } from "./readers/reader-names.ts";
 import { assignmentOf, nodeConfig } from "./resources/node-config.ts";
 import { type DocumentRules, schemaProblem, validMembers } from "./valid-members.ts";
 
@@ -211,9 +211,9 @@ function federationOf({ node, federation, requests }: IssueContext): Omit<Federa
   return { node: node.name, ...content, ...assignmentOf(node), members: podsOf(node), ...(requests && { requests }) };
 }
 
-function podsOf({ name, replicas, spec }: EffectiveNode): string[] {
+function podsOf({ name, replicas, readers }: EffectiveNode): string[] {
   const named = (set: string, length: number) => Array.from({ length }, (_none, ordinal) => podName(set, ordinal));
-  return [...named(name, replicas), ...named(readersName(name), readersOf(spec))];
+  return [...named(name, replicas), ...named(readersName(name), readers)];
 }
 
 function sequencedAs<T extends object>(

@@ -5,14 +5,13 @@
  * before, by `defaults.ts`.
  */
 
-import type { ArchiveDefaults, ArchiveNode } from "@archivestream/crds";
+import { type ArchiveDefaults, type ArchiveNode, promotablePods } from "@archivestream/crds";
 import { quantityBytes } from "@archivestream/kube-runtime/client/quantity.ts";
 import type { CaptureOption, CollectionConfig } from "@archivestream/node/contract";
 import type { DocumentProblem } from "../../documents/issued-documents.ts";
 import { collectionsOf } from "../../model/collections.ts";
 import { type PrimaryRecord, podsNeeded, primaryRecord } from "../../model/primary-record.ts";
 import type { AppliedObjects } from "./collection-objects/declared.ts";
-import { hasFileStore } from "./destinations.ts";
 import { type Outgoing, type OutgoingDefaults, outgoingOf } from "./outgoing.ts";
 import { claimRecord } from "./resources/claim-metadata.ts";
 import { collectionOf, type PeerIds, unknownPeersOf } from "./settings/collections.ts";
@@ -61,8 +60,10 @@ export interface EffectiveNode {
   readonly version: string;
   readonly pullPolicy: string;
   readonly pullSecrets: readonly string[];
-  /** Number of pods. */
+  /** Number of pods in the primary's StatefulSet. */
   readonly replicas: number;
+  /** Number of cache replicas. */
+  readonly readers: number;
   readonly primary: PrimaryRecord;
   readonly collections: readonly CollectionConfig[];
   /** What its ArchiveCollections add. Their entries are among `collections`, after those of the spec. */
@@ -75,6 +76,8 @@ export interface EffectiveNode {
   readonly invalidEntries: readonly DocumentProblem[];
   /** Claims that the spec names, and that the pods cannot mount. */
   readonly missingClaims?: readonly string[];
+  /** Secrets whose keys of a bucket have the names that AWS uses. */
+  readonly awsSecrets?: readonly string[];
   /** Where the pods get collections, crawls, sources, notifications and roles. A change of the file restarts them. */
   readonly entriesIn: "document" | "file";
   /** Capture options that some of its pods may not know. Absent: none. */
@@ -130,7 +133,8 @@ export function effectiveNode(
     namespace: node.metadata.namespace,
     uid: node.metadata.uid,
     ...image,
-    replicas: podsNeeded(replicasOf(spec), primary),
+    replicas: podsNeeded(promotablePods(spec), primary),
+    readers: (spec.replicas ?? 1) - promotablePods(spec),
     primary,
     collections: collectionsOf(spec).map((collection) => collectionOf(collection, peerIds)),
     unknownPeers: unknownPeersOf(collectionsOf(spec), peerIds),
@@ -157,12 +161,6 @@ export function effectiveNode(
     trustRequire: spec.trust?.require ?? "KeyOrCA",
     spec,
   };
-}
-
-/** Pods of the primary's StatefulSet. With a bucket, the others are in that of the readers. */
-export function replicasOf(spec: Spec): number {
-  const { replicas = 1 } = spec;
-  return hasFileStore(spec) ? Math.min(1, replicas) : replicas;
 }
 
 /** Why the requested volumes are too small for an archive; undefined when they are large enough. */

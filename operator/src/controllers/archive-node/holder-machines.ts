@@ -3,7 +3,7 @@
  * copies. The result is shared with the operator's other controllers as the fact `sharedMachines`. An archive's primary
  * reports who holds each collection, and the holders' pods show where they run.
  */
-import { type ArchiveNode, LABELS } from "@archivestream/crds";
+import { type ArchiveNode, LABELS, hasFileStore } from "@archivestream/crds";
 import { type KubeObject, keyText } from "@archivestream/kube-runtime/client/objects.ts";
 import type { Change } from "@archivestream/kube-runtime/runtime/cache.ts";
 import type { PodObject } from "../../cluster/workload-objects.ts";
@@ -11,7 +11,6 @@ import type { SharedMachine } from "../../model/collection-delivery.ts";
 import { federationReports } from "../../model/facts.ts";
 import { idsOf } from "../../model/resolved-peers.ts";
 import type { ControllerContext } from "../../wiring/wiring.ts";
-import { hasFileStore } from "./destinations.ts";
 
 type Context = Pick<ControllerContext, "caches" | "facts" | "neighbourhoods">;
 

@@ -1,7 +1,7 @@
 /** Reads an ArchiveNode's children from the caches and extracts the fields that decisions need. */
-import { ANNOTATIONS, type ArchiveNode, isMachineDown, LABELS } from "@archivestream/crds";
+import { ANNOTATIONS, type ArchiveNode, isMachineDown, LABELS, promotablePods, hasFileStore } from "@archivestream/crds";
 import { type KubeObject, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
-import { MAX_BROWSER_PODS } from "@archivestream/node/contract";
+import { keyName, MAX_BROWSER_PODS } from "@archivestream/node/contract";
 import type { Caches } from "../../cluster/caches.ts";
 import { childNames, DATA_VOLUME } from "../../cluster/names.ts";
 import { OPTIONAL_KINDS } from "../../cluster/resource-types.ts";
@@ -9,9 +9,7 @@ import { balancerHosts } from "../../cluster/service-addresses.ts";
 import type { ClaimObject, ClaimTemplateObject, PodObject, StatefulSetObject } from "../../cluster/workload-objects.ts";
 import { type FactBoard, type NodeFacts, nodeFacts } from "../../model/facts.ts";
 import { primaryRecord } from "../../model/primary-record.ts";
-import { hasFileStore } from "./destinations.ts";
 import type { StoredDocuments } from "./documents.ts";
-import { replicasOf } from "./effective.ts";
 import type {
   ClaimTemplate,
   LeavingClaim,
@@ -37,7 +35,7 @@ export function observe(node: ArchiveNode, caches: Caches, facts: FactBoard): Ob
   const { name, namespace } = node.metadata;
   const statefulSet = caches.statefulSets.get({ namespace, name: childNames(name).statefulSet });
   const claims = caches.claims.numbered({ namespace, name: `${DATA_VOLUME}-${name}` });
-  const needed = Math.max(1, replicasOf(node.spec));
+  const needed = Math.max(1, promotablePods(node.spec));
   const pods = caches.pods.numbered({ namespace, name });
   return {
     statefulSet: statefulSet === undefined ? undefined : observedStatefulSet(statefulSet),
@@ -112,6 +110,9 @@ export function observedStatefulSet(object: StatefulSetObject): ObservedStateful
     claim: claimTemplate(spec.volumeClaimTemplates?.[0] ?? { spec: {} }),
     image: spec.template?.spec?.containers?.[0]?.image ?? "",
     mountsSettings: spec.template?.spec?.volumes?.some(({ name }) => name === SETTINGS_VOLUME) ?? false,
+    awsSecrets: (spec.template?.spec?.volumes ?? []).flatMap(({ secret }) =>
+      secret?.items?.some(({ key }) => key === keyName("access-key-id", "aws")) ? secret.secretName : [],
+    ),
     configDigest: spec.template?.metadata?.annotations?.[ANNOTATIONS.configHash],
     restrictionsDigest: metadata.annotations?.[ANNOTATIONS.restrictionsHash],
     podsHash: metadata.annotations?.[ANNOTATIONS.podsHash],

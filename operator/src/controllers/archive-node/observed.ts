@@ -36,6 +36,8 @@ export interface ObservedStatefulSet {
   readonly image: string;
   /** The pod template mounts the settings document. */
   readonly mountsSettings?: boolean;
+  /** Secrets whose keys of a bucket the pod template mounts from the names of AWS. */
+  readonly awsSecrets?: readonly string[];
   /** Digest of the configuration in the pod template. */
   readonly configDigest?: string | undefined;
   /** Digest of the restrictions in that configuration; absent where an older release applied it. */

@@ -3,7 +3,7 @@
  * Pure.
  */
 
-import { ANNOTATIONS } from "@archivestream/crds";
+import { ANNOTATIONS, hasFileStore } from "@archivestream/crds";
 import { documentDigest } from "@archivestream/kube-runtime/client/digest.ts";
 import { MAX_BROWSER_PODS } from "@archivestream/node/contract";
 import type { CalledServer } from "../../cluster/called-server.ts";
@@ -13,7 +13,6 @@ import type { Document, Documents } from "../../documents/issued-documents.ts";
 import { type EffectiveNode, type OperatorSettings, storageProblem } from "./effective.ts";
 import type { ObservedState } from "./observed.ts";
 import { primaryResponse } from "./observed.ts";
-import { readersOf } from "./readers/reader-names.ts";
 import {
   browserNetworkPolicy,
   browserPodCount,
@@ -60,7 +59,7 @@ export function plan({ node, observed, documents, settingsDocument, settings, ca
   const optional: readonly (readonly [wanted: boolean, child: Child])[] = [
     [node.spec.podTemplate?.serviceAccountName === undefined, serviceAccount(node)],
     [node.spec.networkPolicy?.mode !== "Disabled", networkPolicy(node, settings, called)],
-    [node.replicas + readersOf(node.spec) > 1, podDisruptionBudget(node)],
+    [node.replicas + node.readers > 1, podDisruptionBudget(node)],
     ...ofBrowser(node, settings, observed),
     ...ofOptionalKinds(node, observed).filter(([, { kind }]) => observed.optionalKinds.has(kind as OptionalKind)),
   ];
@@ -148,13 +147,16 @@ function statefulSetOf({ node, observed, documents }: Omit<PlanInput, "settings"
  *
  * A read replica is ready when it has copied the files of the first pod, and a StatefulSet replaces that one last. If
  * the first pod runs a release from before read replicas, each would wait for the other. So no pods are added until it
- * has been replaced, or reports that it supports replication.
+ * has been replaced, or reports that it supports replication. Likewise, a new replica of an archive with a bucket starts
+ * from a snapshot, so it waits while the primary still runs without the bucket.
  */
 export function replicasNow(node: EffectiveNode, observed: ObservedState): number {
   const { statefulSet: set } = observed;
   if (set === undefined || set.specReplicas === 0 || node.replicas <= set.specReplicas) return node.replicas;
+  const primary = primaryResponse(node, observed)?.status;
+  if (hasFileStore(node.spec) && primary !== undefined && primary.objectStore === undefined) return set.specReplicas;
   const isOfThisRelease = set.podsHash !== undefined && set.image === node.image;
   const isReplaced = isOfThisRelease && set.upToDate && set.updatedReplicas >= set.specReplicas;
-  const canBeCopied = primaryResponse(node, observed)?.status.member !== undefined;
+  const canBeCopied = primary?.member !== undefined;
   return isReplaced || canBeCopied ? node.replicas : set.specReplicas;
 }

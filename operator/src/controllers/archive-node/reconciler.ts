@@ -52,8 +52,9 @@ import {
 import type { PromotionStep } from "./promotion/promotion-step.ts";
 import { switchFencingOff } from "./promotion/suspended-fencing.ts";
 import { combinedArchive } from "./readers/combined-archive.ts";
-import { planCacheResize, withReaders } from "./readers/plan.ts";
+import { planCacheResize, withKeptReaders, withReaders } from "./readers/plan.ts";
 import { readersName } from "./readers/reader-names.ts";
+import { awsSecretsOf } from "./references/bucket-logins.ts";
 import type { ReferencedSecrets, References } from "./references/references.ts";
 import { missingClaims, withoutSourcesOn } from "./references/source-claims.ts";
 import { requeueMs } from "./requeue.ts";
@@ -145,7 +146,7 @@ async function reconcile(deps: Deps, stored: ArchiveNode, signal: AbortSignal): 
   const observed = observe(stored, deps.caches, deps.facts);
   const object = { ...stored, ...withDefaults(stored, turn.settings.defaults ?? {}, observed) };
   const peerIds = peerIdsOf(object, deps.neighbourhoods);
-  const wanted = effectiveNode(object, turn.settings, peerIds);
+  const wanted = withKeptReaders(effectiveNode(object, turn.settings, peerIds), observed);
   const { failure, ...entries } = await readEntries(
     deps,
     object,
@@ -201,7 +202,9 @@ async function converge(deps: Deps, archive: PeeredArchive, signal: AbortSignal)
   const missing = await missingClaims(object, readClaim, signal);
   const node = withGrownVolumes(withoutSourcesOn(missing, archive.node), cached);
   const observed = await withRefusal(client, { object, node, observed: cached, now }, signal);
-  const work = { ...archive, node, observed, ...(await deps.references.secrets(object, signal)) };
+  const secrets = await deps.references.secrets(object, signal);
+  const awsSecrets = awsSecretsOf({ ...archive.keyNames, ...secrets.backup?.keyNames }, observed);
+  const work = { ...archive, node: { ...node, awsSecrets }, observed, ...secrets };
 
   const done = await (node.spec.suspend === true ? keepAsIs : applyPlan)(deps, work, signal);
   const { settings = done.settings?.digest, configDigest = done.documents?.configDigest } = done.withheld ?? {};

@@ -5,6 +5,7 @@
 
 import type { S3ClientConfig } from "@aws-sdk/client-s3";
 import { messageOf } from "../../../contract/coded-error.ts";
+import { KEY_NAMES, type KeyNames, keyName } from "../../../contract/config/s3-key-names.ts";
 import { credentialAgent, type WebIdentity, webIdentity } from "../../../platform/config/env.ts";
 import type { BucketSettings } from "../bucket-service.ts";
 import { BucketError } from "../errors.ts";
@@ -16,8 +17,8 @@ import { requestHandler } from "./request-handler.ts";
 type CredentialProvider = Extract<S3ClientConfig["credentials"], (...args: never) => unknown>;
 
 /**
- * The folder has the files `access-key-id` and `secret-access-key`, and maybe `session-token`. Without keys there, or
- * without a folder, the role from the environment is used.
+ * The folder has the files `access-key-id` and `secret-access-key`, and maybe `session-token`, or the same under the names
+ * of AWS. Without keys there, or without a folder, the role from the environment is used.
  *
  * @returns `undefined` if requests are not signed
  */
@@ -55,13 +56,22 @@ interface Keys {
  * @throws {BucketError} `NO_SETTING` when it has only one of the two keys
  */
 async function keysIn(folder: string): Promise<Keys | undefined> {
+  for (const names of KEY_NAMES) {
+    const keys = await keysNamed(names, folder);
+    if (keys !== undefined) return keys;
+  }
+  return undefined;
+}
+
+async function keysNamed(names: KeyNames, folder: string): Promise<Keys | undefined> {
+  const readId = () => optionalSetting(folder, keyName("access-key-id", names));
   for (;;) {
-    const accessKeyId = await optionalSetting(folder, "access-key-id");
+    const accessKeyId = await readId();
     if (accessKeyId === undefined) return undefined;
-    const secretAccessKey = await setting(folder, "secret-access-key");
-    const sessionToken = await optionalSetting(folder, "session-token");
+    const secretAccessKey = await setting(folder, keyName("secret-access-key", names));
+    const sessionToken = await optionalSetting(folder, keyName("session-token", names));
     // The files of a Secret change together, maybe between two of these lines.
-    if ((await optionalSetting(folder, "access-key-id")) !== accessKeyId) continue;
+    if ((await readId()) !== accessKeyId) continue;
     return { accessKeyId, secretAccessKey, ...(sessionToken === undefined ? {} : { sessionToken }) };
   }
 }

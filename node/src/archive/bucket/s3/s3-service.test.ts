@@ -106,6 +106,30 @@ test("a session token that expires meanwhile is replaced by the one that the Sec
   expect(tokens).toEqual(["for some hours", "renewed"]);
 });
 
+const AWS_LOGIN = { AWS_ACCESS_KEY_ID: "aws", AWS_SECRET_ACCESS_KEY: "b", AWS_SESSION_TOKEN: "of aws" };
+
+test.each([
+  ["the names of AWS", AWS_LOGIN, ["aws", "of aws"]],
+  ["an empty access-key-id", { ...AWS_LOGIN, "access-key-id": "\n" }, ["aws", "of aws"]],
+  ["both sets of names", { ...AWS_LOGIN, "access-key-id": "own", "secret-access-key": "b" }, ["own", undefined]],
+])("a Secret with %s signs with one set of keys", async (_name, files, login) => {
+  await using secret = await secretOf(files);
+  const logins: unknown[] = [];
+  const answer: RequestListener = ({ headers }, response) => {
+    logins.push([/Credential=(\w+)/.exec(headers.authorization ?? "")?.[1], headers["x-amz-security-token"]]);
+    response.end();
+  };
+  await using service = await bucketOf(answer, { credentials: secret.path });
+  await service.bucket.delete("one", service.signal);
+  expect(logins).toEqual([login]);
+});
+
+test("an id is not completed by the secret key of the other set", async () => {
+  await using secret = await secretOf({ ...AWS_LOGIN, "access-key-id": "own" });
+  await using service = await bucketOf((_request, response) => response.end(), { credentials: secret.path });
+  await expect(service.bucket.delete("one", service.signal)).rejects.toThrow("has no key secret-access-key");
+});
+
 test.each([
   ["Path", "127.0.0.1", "/backups/one"],
   ["VirtualHost", "backups.s3.test", "/one"],

@@ -13,7 +13,7 @@ import { RESOURCES } from "../../../cluster/resource-types.ts";
 import { wholeSeconds } from "../../../model/kstatus.ts";
 import type { EffectiveNode } from "../effective.ts";
 import type { ObservedState, ObservedStatefulSet } from "../observed.ts";
-import { readersName, readersOf } from "../readers/reader-names.ts";
+import { readersName } from "../readers/reader-names.ts";
 
 interface EventObject extends KubeObject {
   readonly note?: string;
@@ -63,7 +63,7 @@ export async function withRefusal(
 function lackingPods(node: EffectiveNode, observed: ObservedState) {
   const sets = [
     { name: childNames(node.name).statefulSet, wanted: node.replicas, found: observed },
-    { name: readersName(node.name), wanted: readersOf(node.spec), found: observed.readers },
+    { name: readersName(node.name), wanted: node.readers, found: observed.readers },
   ];
   for (const { name, wanted, found } of sets) {
     const set = found?.statefulSet;

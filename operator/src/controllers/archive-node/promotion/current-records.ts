@@ -5,10 +5,9 @@
  * The cache of a new leader may lack the last changes of the previous one. And a command such as `kubectl replace` drops the
  * annotation, or puts an earlier one back. So this process remembers the newest record, and the claims carry a copy for the next.
  */
-import { ANNOTATIONS, type ArchiveNode } from "@archivestream/crds";
+import { ANNOTATIONS, type ArchiveNode, promotablePods } from "@archivestream/crds";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { isLater, type PrimaryRecord, primaryRecord, recordAnnotations } from "../../../model/primary-record.ts";
-import { replicasOf } from "../effective.ts";
 
 type Annotated = { readonly metadata: Pick<ArchiveNode["metadata"], "annotations"> };
 
@@ -48,7 +47,7 @@ export class CurrentRecords {
     const claims = cachedClaims(key);
     let record = this.#remembered(cached);
     if (record === undefined) {
-      if (replicasOf(cached.spec) <= 1 && [cached, ...claims].every((one) => textOf(one) === undefined)) return true;
+      if (promotablePods(cached.spec) <= 1 && [cached, ...claims].every((one) => textOf(one) === undefined)) return true;
       if (textOf(await readNode(key, signal)) !== textOf(cached)) return false;
       const copies = (await readClaims(key, signal)).map(recordOf);
       record = copies.filter((copy) => mayOverrule(copy, cached)).reduce(later, recordOf(cached));

@@ -5,11 +5,12 @@
  * the role, when every pod that could still hold the role is gone, or when the confirmations of a revoked term have
  * expired. Each step is recorded before the pods learn of it.
  */
-import { ACCEPT_LOSS } from "@archivestream/crds";
+import { ACCEPT_LOSS, promotablePods, isCacheReplica, hasFileStore, hasPromotableReplica } from "@archivestream/crds";
 import { podName } from "../../../cluster/names.ts";
 import { NO_RISK, type PrimaryRecord, primaryPod, type RecordedFencing } from "../../../model/primary-record.ts";
-import { type EffectiveNode, replicasOf } from "../effective.ts";
+import type { EffectiveNode } from "../effective.ts";
 import { podResponses, reportOf } from "../observed.ts";
+import { bucketFailoverObstacle } from "./bucket-failover.ts";
 import { bindingFencing, currentCandidates, failover, revoke, withOutage } from "./failover.ts";
 import { withoutMerged } from "./former-primaries.ts";
 import { hasReturned } from "./outage.ts";
@@ -68,8 +69,8 @@ function moveRole(input: PromotionInput): PromotionStep {
   if (primary.state === "Released") return whileReleased(input);
   if (primary.state === "Starting" && hasStarted(input)) return { next: { ...primary, state: "Active" } };
   const step = [switchover, requested, failover, scaleDown].map((plan): PromotionStep => plan(input)).reduce(preferred);
-  if (step.next === undefined || older[0] === undefined) return step;
-  return waitingStep("NotSupported", `pod ${older[0].pod} runs a version without promotions; upgrade it`);
+  const obstacle = older[0] ? `pod ${older[0].pod} runs a version without promotions; upgrade it` : bucketFailoverObstacle(input);
+  return step.next === undefined || obstacle === undefined ? step : waitingStep("NotSupported", obstacle);
 }
 
 /** A request that has to wait must not hold up a failover. */
@@ -99,8 +100,14 @@ function acceptsLoss(input: PromotionInput, ordinal: number): boolean {
 }
 
 function ordinalOf(node: EffectiveNode, pod: string | undefined): number | undefined {
-  const ordinals = Array.from({ length: Math.max(replicasOf(node.spec), node.primary.ordinal + 1) }, (_none, at) => at);
+  const ordinals = Array.from({ length: Math.max(promotablePods(node.spec), node.primary.ordinal + 1) }, (_none, at) => at);
   return ordinals.find((ordinal) => podName(node.name, ordinal) === pod);
+}
+
+function refusalOf({ name, spec }: EffectiveNode, pod: string): string {
+  if (isCacheReplica(name, pod)) return `${pod} is a cache replica, which cannot be promoted`;
+  if (hasFileStore(spec) && !hasPromotableReplica(spec)) return `${pod} cannot be promoted without spec.failover.promotableReplica`;
+  return `${pod} is not among the pods that spec.replicas asks for`;
 }
 
 function requested(input: PromotionInput): PromotionStep {
@@ -108,7 +115,7 @@ function requested(input: PromotionInput): PromotionStep {
   const pod = requestedPod(input);
   if (pod === undefined || pod === primaryPod(node)) return {};
   const ordinal = ordinalOf(node, pod);
-  if (ordinal === undefined) return waitingStep("Refused", `${pod} is not among the pods that spec.replicas asks for`);
+  if (ordinal === undefined) return waitingStep("Refused", refusalOf(node, pod));
   const target = memberAt(node, observed, ordinal);
   // When no pod is ready, any that responds is better than none.
   if (target === undefined || (!target.pod.ready && observed.pods.some(({ ready }) => ready))) {
@@ -128,13 +135,14 @@ function requested(input: PromotionInput): PromotionStep {
 }
 
 function scaleDown({ node, observed }: PromotionInput): PromotionStep {
-  const wanted = replicasOf(node.spec);
+  const wanted = promotablePods(node.spec);
   if (node.primary.ordinal < wanted || node.primary.state !== "Active") return {};
   const staying = candidatesOf(node, observed).find((one) => one.ordinal < wanted && isNearlyCurrent(one));
   if (staying !== undefined && podAt(node, observed, node.primary.ordinal)?.ready === true) {
     return planned(release(node.primary, staying.ordinal, "ScaleDown"));
   }
-  const message = `pod ${primaryPod(node)} is the primary, so it stays beyond spec.replicas until it and a pod with a lower number are ready and have the same files`;
+  const beyond = node.primary.ordinal < (node.spec.replicas ?? 1) ? "although it would be a cache replica," : "beyond spec.replicas";
+  const message = `pod ${primaryPod(node)} is the primary, so it stays ${beyond} until it and a pod with a lower number are ready and have the same files`;
   return waitingStep("WaitingForReplica", message);
 }
 

@@ -2,9 +2,11 @@
  * Chooses the primary's successor: the replica that would replace it in a failover. Also records whether the primary has
  * acknowledged the choice, because the operator relies on it only then. See docs/internals/fencing.md. Pure.
  */
+import { promotablePods } from "@archivestream/crds";
 import type { PrimaryRecord } from "../../../model/primary-record.ts";
-import { type EffectiveNode, replicasOf } from "../effective.ts";
+import type { EffectiveNode } from "../effective.ts";
 import { podResponses } from "../observed.ts";
+import { bucketFailoverObstacle } from "./bucket-failover.ts";
 import { candidatesOf, isNearlyCurrent, memberAt, podAt, silentSinceOf } from "./promotion-candidates.ts";
 import type { PromotionInput, PromotionStep } from "./promotion-step.ts";
 
@@ -30,7 +32,7 @@ export function withoutFencing({ fencing, ...rest }: PrimaryRecord): PrimaryReco
  * Cache replicas do not count here, because they cannot be promoted.
  */
 function wantsFencing({ spec }: EffectiveNode): boolean {
-  return spec.failover?.mode !== "Manual" && replicasOf(spec) > 1;
+  return spec.failover?.mode !== "Manual" && promotablePods(spec) > 1;
 }
 
 /**
@@ -56,8 +58,9 @@ export function correctFencing(input: PromotionInput): PrimaryRecord | undefined
     : { ...primary, fencing: { ...choice, ...(uid && { acknowledgedBy: uid }) } };
 }
 
-function hasOlderPod({ observed }: PromotionInput): boolean {
-  return podResponses(observed).some(({ report }) => report.status.role?.fencing === undefined);
+function hasOlderPod(input: PromotionInput): boolean {
+  const lacksFencing = podResponses(input.observed).some(({ report }) => report.status.role?.fencing === undefined);
+  return lacksFencing || bucketFailoverObstacle(input) !== undefined;
 }
 
 /**
@@ -80,7 +83,7 @@ export function chooseSuccessor(input: PromotionInput): PromotionStep {
   if (current?.pod.ready !== true || !mayChoose(input)) return {};
   const isWellPlaced = (ordinal: number): boolean => {
     const pod = podAt(node, observed, ordinal);
-    return ordinal < replicasOf(node.spec) && pod?.isUnscheduled !== true && pod?.machine !== current.pod.machine;
+    return ordinal < promotablePods(node.spec) && pod?.isUnscheduled !== true && pod?.machine !== current.pod.machine;
   };
   const fit = candidatesOf(node, observed).filter(
     (one) =>

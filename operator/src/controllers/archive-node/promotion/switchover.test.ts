@@ -197,3 +197,36 @@ test("a primary that is evicted during a requested promotion waits for it, and t
   expect(nextOf(pods, { record: { ...PLANNED, cause: "Requested" } })?.isSwitchover).toBe(true);
   expect(nextOf(pods, { record: { ...RELEASED, cause: "Requested" } })).toBeUndefined();
 });
+
+const BUCKET = { storage: { objectStore: { endpoint: "https://s3.example", bucket: "warcs" } } };
+const PROMOTABLE = { ...BUCKET, failover: { promotableReplica: true } };
+const OLDER: Pod = { says: { objectStore: { isWell: true } }, role: { fencing: {} } };
+const ABLE: Pod = { ...OLDER, role: { fencing: {}, hasBucketFailover: true } };
+const WITHOUT_BUCKET: Pod = { role: { fencing: {} } };
+
+test.each<[string, Pod, Pod, boolean]>([
+  ["both support it", ABLE, ABLE, true],
+  ["the bucket has reached only the replica", WITHOUT_BUCKET, ABLE, true],
+  ["the bucket has reached only the primary", ABLE, WITHOUT_BUCKET, false],
+  ["the primary is older", OLDER, ABLE, false],
+  ["the replica is older", ABLE, OLDER, false],
+])("with a bucket, whether the role can move if %s", (_name, primary, replica, canMove) => {
+  const spec = PROMOTABLE;
+  expect(nextOf([{ ...primary, ...LEAVING }, replica], { spec })?.successor).toBe(canMove ? 1 : undefined);
+  expect(nextOf([primary, replica], { spec })?.fencing?.successor).toBe(canMove ? 1 : undefined);
+  const { next, waiting } = planPromotion(inputOf([primary, replica], { spec, request: "alpha-1@0" }));
+  expect(next?.state ?? waiting?.reason).toBe(canMove ? "Released" : "NotSupported");
+});
+
+test("a rollback of the second pod ends its time as the successor", () => {
+  const record: PrimaryRecord = { ...ACTIVE, lastChoice: 1, fencing: { choice: 1, successor: 1 } };
+  expect(nextOf([ABLE, OLDER], { spec: PROMOTABLE, record })).toEqual({ ...ACTIVE, lastChoice: 1 });
+});
+
+test.each<[ArchiveNodeSpec, string, string]>([
+  [PROMOTABLE, "alpha-reader-0", "is a cache replica"],
+  [BUCKET, "alpha-1", "without spec.failover.promotableReplica"],
+])("with %j, a request for %s is refused", (spec, pod, message) => {
+  const { waiting } = planPromotion(inputOf([ABLE, ABLE], { spec, request: `${pod}@0` }));
+  expect(waiting).toEqual({ reason: "Refused", message: expect.stringContaining(message) as string });
+});

@@ -2,10 +2,12 @@
  * Decides about a switchover: the planned promotion that begins when the primary is about to stop. Either its pod is
  * deleted, as in a drain or a rollout, or it reports that it was told to stop, as when its machine shuts down. Pure.
  */
+import { promotablePods } from "@archivestream/crds";
 import { type PrimaryRecord, primaryPod } from "../../../model/primary-record.ts";
-import { type EffectiveNode, replicasOf } from "../effective.ts";
+import type { EffectiveNode } from "../effective.ts";
 import { type LeavingPod, type ObservedPod, type ObservedState, reportOf } from "../observed.ts";
 import { enabledOpenSearch } from "../resources/node-config.ts";
+import { bucketFailoverObstacle } from "./bucket-failover.ts";
 import { candidatesOf, isNearlyCurrent, type Member, podAt } from "./promotion-candidates.ts";
 
 interface Archive {
@@ -29,7 +31,7 @@ export function switchover(archive: Archive): { readonly next?: PrimaryRecord } 
   // is still alive.
   if (report.isTerminating !== true && role?.isStopping !== true) return {};
   const isServing = member === "primary" && (phase === "Serving" || phase === "Degraded");
-  if (!isServing || !canSwitch(node, role)) return {};
+  if (!isServing || !canSwitch(node, role) || bucketFailoverObstacle(archive) !== undefined) return {};
   const best = possibleSuccessors(archive).find(isFollowing);
   if (best === undefined) return {};
   return { next: { term, state: "Released", ordinal, successor: best.ordinal, isPlanned: true, isSwitchover: true } };
@@ -85,7 +87,7 @@ function possibleSuccessors(archive: Archive): readonly Member[] {
   const isUnordered = node.updateStrategy === "OnDelete" || set.strategy?.type === "RollingUpdate";
   const revisions = [set.updateRevision, ...(isUnordered ? [leaving.revision] : [])];
   const stays = ({ ordinal, pod }: Member) =>
-    ordinal < replicasOf(node.spec) && pod.machine !== leaving.machine && revisions.includes(pod.revision);
+    ordinal < promotablePods(node.spec) && pod.machine !== leaving.machine && revisions.includes(pod.revision);
   const isAble = ({ status, role }: Member) =>
     status.phase === "Serving" && role.isStopping !== true && role.term === node.primary.term && canSwitch(node, role);
   const behind = ({ status }: Member) => status.behind ?? 0;

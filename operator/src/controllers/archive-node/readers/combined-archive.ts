@@ -1,7 +1,6 @@
 /** Joins the primary's StatefulSet and that of the readers into the one archive that the status describes. Pure. */
 import type { EffectiveNode } from "../effective.ts";
 import type { ObservedState, ObservedStatefulSet } from "../observed.ts";
-import { readersOf } from "./reader-names.ts";
 
 interface Archive {
   readonly node: EffectiveNode;
@@ -9,7 +8,7 @@ interface Archive {
 }
 
 export function combinedArchive({ node, observed }: Archive): Archive {
-  const whole = { ...node, replicas: node.replicas + readersOf(node.spec) };
+  const whole = { ...node, replicas: node.replicas + node.readers };
   const { readers, statefulSet } = observed;
   if (readers === undefined) return { node: whole, observed };
   return {

@@ -5,12 +5,13 @@
 import { ANNOTATIONS } from "@archivestream/crds";
 import { quantityBytes } from "@archivestream/kube-runtime/client/quantity.ts";
 import { type Child, childMetadata } from "../../../cluster/ownership.ts";
+import { primaryPod } from "../../../model/primary-record.ts";
 import { type EffectiveNode, MIN_STORAGE_SIZE } from "../effective.ts";
 import type { ClaimTemplate, ObservedState, ObservedStatefulSet } from "../observed.ts";
 import { podResponses } from "../observed.ts";
 import type { Plan } from "../plan.ts";
 import { readersStatefulSet } from "../resources/readers.ts";
-import { readersName, readersOf } from "./reader-names.ts";
+import { readersName } from "./reader-names.ts";
 
 interface Archive {
   readonly node: EffectiveNode;
@@ -25,10 +26,17 @@ export interface CacheResize {
   readonly replaced: ObservedStatefulSet | undefined;
 }
 
+/** A reader whose place a promotable replica takes stays until that one is ready. */
+export function withKeptReaders(node: EffectiveNode, { readers, pods }: ObservedState): EffectiveNode {
+  const lacking = (node.spec.replicas ?? 1) - Math.max(1, pods.filter(({ ready }) => ready).length);
+  const kept = Math.min(lacking, readers?.statefulSet?.specReplicas ?? 0);
+  return kept > node.readers ? { ...node, readers: kept } : node;
+}
+
 export function withReaders(planned: Plan, archive: Archive): Plan {
   const { node, observed } = archive;
   const { pods: primary } = planned;
-  if (readersOf(node.spec) === 0) {
+  if (node.readers === 0) {
     const metadata = childMetadata(node, readersName(node.name));
     const left = observed.readers === undefined ? [] : [{ apiVersion: "apps/v1", kind: "StatefulSet", metadata }];
     return { ...planned, remove: [...planned.remove, ...left] };
@@ -39,10 +47,10 @@ export function withReaders(planned: Plan, archive: Archive): Plan {
   // Without a snapshot of a primary that uses the bucket, a new reader would copy every file.
   const mayExist = observed.readers !== undefined || primaryStatus(observed)?.objectStore !== undefined;
   const isReplaced = set?.terminating === true || planCacheResize(archive).replaced !== undefined;
-  const areReady = isRolledOut(set, readers) && (set?.readyReplicas ?? 0) >= readersOf(node.spec);
+  const areReady = isRolledOut(set, readers) && (set?.readyReplicas ?? 0) >= node.readers;
   return {
     ...planned,
-    apply: mayExist && !isReplaced && !mustKeepReaders(archive) ? [...planned.apply, readers] : planned.apply,
+    apply: mayExist && !isReplaced && !mustKeepReaders(readers, archive) ? [...planned.apply, readers] : planned.apply,
     pods: areReady ? primary : untilReadersServe(primary, archive),
   };
 }
@@ -50,7 +58,7 @@ export function withReaders(planned: Plan, archive: Archive): Plan {
 export function planCacheResize({ node, observed: { readers } }: Archive): CacheResize {
   const { size } = cacheTemplate(node);
   const set = readers?.statefulSet;
-  if (readers === undefined || readersOf(node.spec) === 0) return { size, claims: [], replaced: undefined };
+  if (readers === undefined || node.readers === 0) return { size, claims: [], replaced: undefined };
   const smaller = readers.claims.filter(
     ({ bound, requested }) => bound && quantityBytes(requested) < quantityBytes(size),
   );
@@ -80,9 +88,14 @@ function isRolledOut(set: ObservedStatefulSet | undefined, wanted: Child): boole
   return set?.upToDate === true && set.podsHash === podsHashOf(wanted) && set.updatedReplicas >= set.specReplicas;
 }
 
-/** Readers keep their pods while the primary is down or being replaced, as after two changes in quick succession. */
-function mustKeepReaders({ node, observed: { statefulSet: set, readers, pods } }: Archive): boolean {
+/**
+ * Readers keep their pods while a pod of the primary's StatefulSet is down or being replaced, as after two changes in quick
+ * succession. To change their number, only the primary is needed.
+ */
+function mustKeepReaders(wanted: Child, { node, observed: { statefulSet: set, readers, pods } }: Archive): boolean {
   if ((readers?.statefulSet?.readyReplicas ?? 0) === 0 || node.updateStrategy === "OnDelete") return false;
+  if (readers?.statefulSet?.podsHash === podsHashOf(wanted))
+    return !pods.some(({ name, ready }) => ready && name === primaryPod(node));
   const isSettled = set?.upToDate === true && set.updatedReplicas >= set.specReplicas;
   return !(isSettled && pods.length > 0 && pods.every(({ ready }) => ready));
 }
@@ -90,8 +103,8 @@ function mustKeepReaders({ node, observed: { statefulSet: set, readers, pods } }
 /** @returns undefined while the primary keeps its pod */
 function untilReadersServe(primary: Child, { node, observed }: Archive): Child | undefined {
   const { statefulSet: set, readers, pods } = observed;
-  // Replicas from before the bucket was added stay until the readers can take over.
-  const replicas = Math.min(set?.specReplicas ?? pods.length, node.replicas + readersOf(node.spec));
+  // Replicas that the spec no longer asks for, as after a bucket was added, stay until the readers can take over.
+  const replicas = Math.min(set?.specReplicas ?? pods.length, node.replicas + node.readers);
   if (replicas > node.replicas) return { ...primary, spec: { ...(primary["spec"] as object), replicas } };
   // The primary is updated last, unless it is failing: readers may be waiting for it, and the update may be the repair.
   const isHealthy =

@@ -1,6 +1,6 @@
-/** How many readers an archive has, and what their objects are called. Pure. */
-import type { ArchiveNode } from "@archivestream/crds";
-import { hasFileStore } from "../destinations.ts";
+/** What the objects of an archive's readers are called. Pure. */
+import { LABELS } from "@archivestream/crds";
+import { podSelector } from "../../../cluster/ownership.ts";
 
 /**
  * Name of the volume claim template. Not `data`, so that no reader adopts a retained volume of an archive called
@@ -13,7 +13,19 @@ export const CACHE_VOLUME = "cache";
  */
 export const readersName = (node: string): string => `${node}-reader`;
 
-/** With a bucket, every pod but the primary is a reader. */
-export function readersOf(spec: ArchiveNode["spec"]): number {
-  return hasFileStore(spec) ? Math.max(0, (spec.replicas ?? 1) - 1) : 0;
+const COMPONENT = "reader";
+
+/** In addition to the labels of all pods, by which the Services and the NetworkPolicy find readers too. */
+export const READER_LABELS = { [LABELS.appComponent]: COMPONENT } as const;
+
+export interface PodSelector {
+  readonly matchLabels: Readonly<Record<string, string>>;
+  readonly matchExpressions?: readonly object[];
 }
+
+export const allPods = (node: string): PodSelector => ({ matchLabels: podSelector(node) });
+
+export const withoutReaders = (node: string): PodSelector => ({
+  ...allPods(node),
+  matchExpressions: [{ key: LABELS.appComponent, operator: "NotIn", values: [COMPONENT] }],
+});

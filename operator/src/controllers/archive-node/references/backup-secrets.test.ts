@@ -24,6 +24,7 @@ test.each([
   ["the role of a ServiceAccount that the user made", PLACE, { serviceAccountName: "archive" }],
   ["a SAS token", { ...AZURE, "sas-token": encode("sig=a") }, undefined],
   ["its workload identity", AZURE, { azureIdentity }],
+  ["keys from Rook", { ...PLACE, AWS_ACCESS_KEY_ID: encode("a"), AWS_SECRET_ACCESS_KEY: encode("b") }, undefined],
   ["access keys", { ...PLACE, "access-key-id": encode("a"), "secret-access-key": encode("b") }, undefined],
 ])("a node can be backed up with %s", async (_name, data, podTemplate) => {
   expect(await find(data, podTemplate)).toMatchObject({ servers: [{ port: 9000 }], problem: undefined });
@@ -43,6 +44,8 @@ test.each([
   ["no keys and no role", PLACE, undefined, "has no access-key-id, secret-access-key"],
   ["only a role of another provider", AZURE, { webIdentity }, "has no account-key or sas-token"],
   ["an unknown provider", { ...PLACE, provider: encode("Blob") }, { webIdentity }, "set it to S3 or Azure"],
+  ["half of Rook's keys", { ...PLACE, AWS_ACCESS_KEY_ID: encode("a") }, { webIdentity }, "has no AWS_SECRET_ACCESS_KEY"],
+  ["half of each set", { ...PLACE, "access-key-id": encode("a"), AWS_SECRET_ACCESS_KEY: encode("b") }, undefined, "has no secret-access-key"],
   ["half of the keys", { ...PLACE, "access-key-id": encode("a") }, { webIdentity }, "has no secret-access-key"],
 ])("a Secret with %s is reported", async (_name, data, podTemplate, message) => {
   const problem = { reason: "SecretInvalid", message: expect.stringContaining(message) as string };

@@ -5,11 +5,12 @@
 
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
+import { keyName } from "@archivestream/node/contract";
 import { type CalledServer, calledServer } from "../../../cluster/called-server.ts";
 import type { NamedWatch } from "../../../cluster/named-watch.ts";
 import type { SourceProblem } from "../../../model/authorities.ts";
 import { type DefaultedNode, fieldOrigin } from "../defaults.ts";
-import { LOGIN_KEYS, mayHaveRole, type Provider } from "./bucket-logins.ts";
+import { type KeyNamesOfSecrets, keyNamesIn, LOGIN_KEYS, mayHaveRole, type Provider } from "./bucket-logins.ts";
 import { SecretFindings } from "./secret-findings.ts";
 
 export interface BackupFinding {
@@ -21,6 +22,7 @@ export interface BackupFinding {
   readonly lacksOnlyKeys?: boolean;
   /** Why a new archive cannot be restored from a backup. */
   readonly restoreProblem: SourceProblem | undefined;
+  readonly keyNames?: KeyNamesOfSecrets;
 }
 
 export interface BackupSecretsDeps {
@@ -63,8 +65,13 @@ export class BackupSecrets {
       };
       const problem = problemAt(destination, to);
       const lacksOnlyKeys = problem !== undefined && problemAt(destination, to, ["S3"]) === undefined;
+      const keyNames = found.flatMap(([name, data]) => {
+        const names = keyNamesIn(data);
+        return names === undefined ? [] : [[name, names] as const];
+      });
       return {
         servers,
+        ...(keyNames.length > 0 && { keyNames: Object.fromEntries(keyNames) }),
         problem,
         ...(lacksOnlyKeys ? { lacksOnlyKeys } : {}),
         restoreProblem: problemAt("spec.restoreFrom.backupRef", from),
@@ -92,7 +99,7 @@ function problemOf(
   if (provider === undefined) {
     return { reason: "SecretInvalid", message: `key provider of Secret ${name} is unknown; set it to S3 or Azure` };
   }
-  const logins = LOGIN_KEYS[provider];
+  const logins = LOGIN_KEYS[provider].map((keys) => keys.map((key) => keyName(key, keyNamesIn(data))));
   const usesRole = withRole.includes(provider) && logins.flat().every(lacks);
   const hasLogin = usesRole || logins.some((keys) => !keys.some(lacks));
   const lackedLogin = hasLogin ? [] : [logins.map((keys) => keys.filter(lacks).join(", ")).join(" or ")];

@@ -56,7 +56,7 @@ export class OperatorFiles {
       if (contents === undefined) unresolved.push(problem);
       else credentials[folder] = contents;
     }
-    return { unresolved, files: { ...findings.files, credentials } };
+    return { ...findings, unresolved, files: { ...findings.files, credentials } };
   }
 
   /** Publishes changes until `signal` aborts. */

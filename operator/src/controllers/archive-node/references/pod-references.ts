@@ -7,7 +7,7 @@
 import { createHash } from "node:crypto";
 import { type ArchiveNode, INVITATION_KEY, variableField } from "@archivestream/crds";
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
-import { packCatalog } from "@archivestream/node/contract";
+import { type KeyNames, keyName, packCatalog } from "@archivestream/node/contract";
 import type { NamedWatch } from "../../../cluster/named-watch.ts";
 import type { SourceProblem } from "../../../model/authorities.ts";
 import { type DefaultedNode, fieldOrigin } from "../defaults.ts";
@@ -23,7 +23,7 @@ import {
 } from "../resources/mounts.ts";
 import { enabledOpenSearch } from "../resources/node-config.ts";
 import type { EntryFiles } from "../settings/entry-paths.ts";
-import { LOGIN_KEYS, mayHaveRole, type Provider } from "./bucket-logins.ts";
+import { type KeyNamesOfSecrets, keyNamesIn, LOGIN_KEYS, mayHaveRole, type Provider } from "./bucket-logins.ts";
 import { SecretFindings } from "./secret-findings.ts";
 
 type Spec = ArchiveNode["spec"];
@@ -51,6 +51,8 @@ interface Need {
   /** An object with nothing but a CA is valid too: it is for a client without credentials. */
   readonly mayBeCaOnly?: true;
   readonly mayBeEmpty?: true;
+  /** It may have the keys of a bucket, under either set of names. The pods get them under this project's names. */
+  readonly mayBeOfBucket?: true;
   /** Another object reports what is wrong with it. */
   readonly isReportedElsewhere?: true;
   /** The keys that are delivered with the settings document. */
@@ -68,6 +70,7 @@ interface Finding {
   readonly problem: SourceProblem | undefined;
   /** Base64, by delivered key. */
   readonly contents: Readonly<Record<string, string>>;
+  readonly keyNames?: KeyNames;
   /** Of a seed list. */
   readonly sha256?: string;
   /** Packed. */
@@ -77,6 +80,7 @@ interface Finding {
 export interface PodFindings {
   readonly unresolved: readonly SourceProblem[];
   readonly files: EntryFiles;
+  readonly keyNames?: KeyNamesOfSecrets;
 }
 
 export class PodReferences {
@@ -108,7 +112,8 @@ export class PodReferences {
     }
     const { catalogs, problems } = catalogsOf(findings);
     const unresolved = [...findings.flatMap(({ problem }) => problem ?? []), ...problems];
-    return { unresolved, files: { ...filesOf(findings), ...(catalogs.size > 0 && { catalogs }) } };
+    const keyNames = Object.fromEntries(findings.flatMap((one) => (one.keyNames ? [[one.reference.name, one.keyNames]] : [])));
+    return { unresolved, keyNames, files: { ...filesOf(findings), ...(catalogs.size > 0 && { catalogs }) } };
   }
 
   /** Drops the state of a deleted node. */
@@ -119,8 +124,9 @@ export class PodReferences {
 
 function findingOf(reference: Reference, found: KeyedObject | undefined): Finding {
   const { kind = "Secret", delivered = [] } = reference;
+  const keyNames = reference.mayBeOfBucket && keyNamesIn(found?.data);
   const base64Of = (key: string) => {
-    const text = found?.data?.[key];
+    const text = found?.data?.[keyName(key, keyNames)];
     return kind === "Secret" || text === undefined
       ? (text ?? found?.binaryData?.[key])
       : Buffer.from(text).toString("base64");
@@ -135,8 +141,9 @@ function findingOf(reference: Reference, found: KeyedObject | undefined): Findin
   if (reference.language) return catalogFinding(reference, problemOf(reference, found), Object.values(contents)[0]);
   const seeds = contents[SEEDS_FILE];
   const hash = seeds !== undefined && { sha256: createHash("sha256").update(seeds, "base64").digest("hex") };
-  const problem = reference.isReportedElsewhere ? undefined : problemOf(reference, found);
-  return { reference, problem, contents, ...hash };
+  const keys = reference.keys.map((set) => set.map((key) => keyName(key, keyNames)));
+  const problem = reference.isReportedElsewhere ? undefined : problemOf({ ...reference, keys }, found);
+  return { reference, problem, contents, ...hash, ...(keyNames && { keyNames }) };
 }
 
 function caFinding(reference: Reference, problem: SourceProblem | undefined, base64 = ""): Finding {
@@ -253,10 +260,10 @@ function referencesOf(spec: Spec): readonly Reference[] {
       }),
     ),
     ...(spec.allowInBrowser?.credentialsRefs ?? []).flatMap((reference) =>
-      at(reference, { field: "spec.allowInBrowser.credentialsRefs", keys: [["host"]] }),
+      at(reference, { field: "spec.allowInBrowser.credentialsRefs", keys: [["host"]], mayBeOfBucket: true }),
     ),
     ...(spec.allowInCollections?.credentials ?? []).flatMap(({ secretRef }) =>
-      at(secretRef, { field: "spec.allowInCollections.credentials", keys: [["host"]], delivered: SOURCE_KEYS }),
+      at(secretRef, { field: "spec.allowInCollections.credentials", keys: [["host"]], delivered: SOURCE_KEYS, mayBeOfBucket: true }),
     ),
     ...(spec.translations ?? []).flatMap(({ language, catalogRef }) => {
       const [field, delivered] = [`spec.translations[${language}].catalogRef`, [`${language}.arb`]];
@@ -283,7 +290,7 @@ function outgoingReferences({ outgoingProxy, additionalCAs, crawl = [], allowInC
 
 /** Pods that may have a role need no access keys. */
 function bucketNeed(field: string, spec: Spec, provider: Provider = "S3"): Need {
-  return { field, keys: mayHaveRole(spec, provider) ? [[]] : LOGIN_KEYS[provider], mayBeCaOnly: true };
+  return { field, keys: mayHaveRole(spec, provider) ? [[]] : LOGIN_KEYS[provider], mayBeCaOnly: true, mayBeOfBucket: true };
 }
 
 /** Running pods do not notice that one of these is gone, but the next pod would not start. */

@@ -3,7 +3,6 @@ import { archiveNode } from "../../../../../test/testkit/operator/archive-node-b
 import { SETTINGS } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import { inheritedNames } from "../defaults.ts";
 import { type EffectiveNode, effectiveNode } from "../effective.ts";
-import { readersOf } from "../readers/reader-names.ts";
 import { missingClaims, withoutSourcesOn } from "../references/source-claims.ts";
 import { nodeConfig } from "./node-config.ts";
 import { podTemplate } from "./pod-template.ts";
@@ -26,7 +25,7 @@ test("one claim for files, backups, a restore and a source is one volume, which 
       { name: "claim-0", mountPath: "/etc/archive-node/volumes/share", readOnly: true },
     ]),
   );
-  expect([node.replicas, readersOf(node.spec)]).toEqual([1, 2]);
+  expect([node.replicas, node.readers]).toEqual([1, 2]);
   expect(inheritedNames(node.spec)).not.toContain("backup");
 });
 

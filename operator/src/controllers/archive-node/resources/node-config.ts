@@ -1,4 +1,5 @@
 /** Converts the spec to the configuration file that a node reads at start. Its entries come from `settings/file-entries.ts`. */
+import { hasFileStore } from "@archivestream/crds";
 import {
   type BackupPolicy,
   DEFAULT_LIMITS,
@@ -13,6 +14,7 @@ import { timesForNode } from "../../../cluster/schedule.ts";
 import { NO_RISK } from "../../../model/primary-record.ts";
 import { hasBackups } from "../destinations.ts";
 import type { EffectiveNode } from "../effective.ts";
+import { unmergedPods } from "../promotion/former-primaries.ts";
 import { fileEntries } from "../settings/file-entries.ts";
 import { allowInBrowserOf } from "./allow-in-browser.ts";
 import { MOUNTS, OPENSEARCH_CA_FILE, REDIS_FILES } from "./mounts.ts";
@@ -86,9 +88,12 @@ export function assignmentOf(node: EffectiveNode): Pick<FederationDocument, "pri
       ...(fencing.isRevoked && { isRevoked: true }),
     },
   };
+  // The primary keeps the objects in the bucket that the changes of these pods may need.
+  const unmerged = hasFileStore(node.spec) ? unmergedPods(node) : [];
+  const notes = { ...lossless, ...failover, ...switchover, ...fenced, ...(unmerged.length > 0 && { unmerged }) };
   return term === 0 && state === "Active" && fenced === undefined
     ? {}
-    : { primary: { term, state, ...memberAt(node, ordinal), ...lossless, ...failover, ...switchover, ...fenced } };
+    : { primary: { term, state, ...memberAt(node, ordinal), ...notes } };
 }
 
 /** The node reads the namespace for its backups from this URL. */

@@ -1,11 +1,12 @@
 /** The pod of a node: containers under Pod Security `restricted`, its files mounted as folders. */
 
-import { ANNOTATIONS, LABELS } from "@archivestream/crds";
+import { ANNOTATIONS, LABELS, hasPromotableReplica } from "@archivestream/crds";
 import { OUTGOING_VARIABLES, type PortName, SETTINGS_VARIABLES } from "@archivestream/node/contract";
 import { childNames, DATA_VOLUME } from "../../../cluster/names.ts";
-import { childLabels, podSelector } from "../../../cluster/ownership.ts";
+import { childLabels } from "../../../cluster/ownership.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { CA_FILE, OUTGOING_FOLDERS } from "../outgoing.ts";
+import { allPods, type PodSelector, withoutReaders } from "../readers/reader-names.ts";
 import { azureEnvironment, azurePodLabels } from "./azure-identity.ts";
 import { browserEnvironment } from "./browser.ts";
 import { CONFIG_FILE, MOUNTS, PROGRAM, WEB_IDENTITY_TOKEN_FILE } from "./mounts.ts";
@@ -63,7 +64,8 @@ export function podTemplate(node: EffectiveNode, configDigest: string) {
         ...new Map(volumes.map(({ volume }) => [volume.name, volume])).values(),
         ...additionalVolumes(wanted ?? {}),
       ],
-      ...placement(node),
+      // Readers must not bring the primary and the pod that would replace it together on one machine.
+      ...placement(node, (hasPromotableReplica(node.spec) ? withoutReaders : allPods)(node.name)),
       ...(node.pullSecrets.length ? { imagePullSecrets: node.pullSecrets.map((name) => ({ name })) } : {}),
     },
   };
@@ -142,35 +144,38 @@ function webIdentityEnvironment({ spec }: EffectiveNode) {
   ];
 }
 
-/** Where the pods may run: the allow-listed part of spec.podTemplate, and how they spread. */
-function placement(node: EffectiveNode) {
+/**
+ * Where the pods may run: the allow-listed part of spec.podTemplate, and how they spread.
+ *
+ * @param others - the pods that they keep away from
+ */
+export function placement(node: EffectiveNode, others: PodSelector) {
   const { priorityClassName, runtimeClassName, nodeSelector, tolerations } = node.spec.podTemplate ?? {};
-  const topologySpreadConstraints = topologySpread(node);
+  const topologySpreadConstraints = topologySpread(node, others);
   return defined({
     priorityClassName,
     runtimeClassName,
     nodeSelector,
     tolerations,
-    affinity: affinityOf(node),
+    affinity: affinityOf(node, others),
     topologySpreadConstraints,
   });
 }
 
 /** The scheduler ignores both constraints of `Auto` on machines without a zone, so `Auto` also adds an anti-affinity. */
-function affinityOf({ name, spec, entriesIn }: EffectiveNode) {
+function affinityOf({ spec, entriesIn }: EffectiveNode, labelSelector: PodSelector) {
   const { affinity } = spec.podTemplate ?? {};
   const isAuto = (spec.scheduling?.topologySpread?.mode ?? "Auto") === "Auto";
   // Pods of releases without the settings document are not restarted for this.
   if (!isAuto || entriesIn !== "document" || affinity?.podAntiAffinity !== undefined) return affinity;
-  const podAffinityTerm = { topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: podSelector(name) } };
+  const podAffinityTerm = { topologyKey: "kubernetes.io/hostname", labelSelector };
   const podAntiAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }] };
   return { ...affinity, podAntiAffinity };
 }
 
 /** `Auto` spreads over zones, then machines, and never keeps a pod from running. */
-function topologySpread(node: EffectiveNode) {
+function topologySpread(node: EffectiveNode, labelSelector: PodSelector) {
   const wanted = node.spec.scheduling?.topologySpread;
-  const labelSelector = { matchLabels: podSelector(node.name) };
   if (wanted?.mode === "Disabled") return [];
   if (wanted?.mode === "Custom") return (wanted.constraints ?? []).map((one) => ({ ...one, labelSelector }));
   return ["topology.kubernetes.io/zone", "kubernetes.io/hostname"].map((topologyKey) => ({

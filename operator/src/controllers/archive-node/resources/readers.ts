@@ -1,21 +1,15 @@
 /**
  * The StatefulSet of the readers: the pods of the primary's StatefulSet, with a cache in the place of the data volume.
  */
-import { ANNOTATIONS, LABELS } from "@archivestream/crds";
+import { ANNOTATIONS } from "@archivestream/crds";
 import { documentDigest } from "@archivestream/kube-runtime/client/digest.ts";
 import { DATA_VOLUME } from "../../../cluster/names.ts";
 import { type Child, childMetadata, podSelector } from "../../../cluster/ownership.ts";
 import type { EffectiveNode } from "../effective.ts";
 import type { ClaimTemplate } from "../observed.ts";
-import { CACHE_VOLUME, readersName, readersOf } from "../readers/reader-names.ts";
-import type { podTemplate } from "./pod-template.ts";
+import { allPods, CACHE_VOLUME, READER_LABELS, readersName } from "../readers/reader-names.ts";
+import { placement, type podTemplate } from "./pod-template.ts";
 import { claimTemplate } from "./stateful-set.ts";
-
-/**
- * In addition to the labels of all pods, by which the Services, the NetworkPolicy and the disruption budget find
- * readers too.
- */
-const READER_LABELS = { [LABELS.appComponent]: "reader" } as const;
 
 interface ReadersInput {
   readonly node: EffectiveNode;
@@ -30,7 +24,7 @@ export function readersStatefulSet({ node, primary, claim }: ReadersInput): Chil
   const initContainers = pod.initContainers && { initContainers: pod.initContainers.map(withCache) };
   const template = {
     metadata: { ...metadata, labels: { ...metadata.labels, ...READER_LABELS } },
-    spec: { ...pod, ...initContainers, containers: pod.containers.map(withCache) },
+    spec: { ...pod, ...placement(node, allPods(node.name)), ...initContainers, containers: pod.containers.map(withCache) },
   };
   const cache = claimTemplate(node, claim);
   return {
@@ -41,7 +35,7 @@ export function readersStatefulSet({ node, primary, claim }: ReadersInput): Chil
     },
     spec: {
       ...spec,
-      replicas: readersOf(node.spec),
+      replicas: node.readers,
       selector: { matchLabels: { ...podSelector(node.name), ...READER_LABELS } },
       // A new reader starts from a snapshot, and withdrawals would not be applied to a volume without a pod.
       persistentVolumeClaimRetentionPolicy: { whenScaled: "Delete", whenDeleted: "Delete" },

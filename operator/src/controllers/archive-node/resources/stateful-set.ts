@@ -3,10 +3,12 @@
  * claim templates never change once the StatefulSet exists.
  */
 
+import { hasPromotableReplica } from "@archivestream/crds";
 import { childNames, DATA_VOLUME } from "../../../cluster/names.ts";
 import { type Child, childMetadata, podSelector } from "../../../cluster/ownership.ts";
 import type { EffectiveNode } from "../effective.ts";
 import type { ClaimTemplate, UpdateStrategy } from "../observed.ts";
+import { allPods, withoutReaders } from "../readers/reader-names.ts";
 import { azureAccountAnnotations } from "./azure-identity.ts";
 import { recordedMetadata } from "./claim-metadata.ts";
 import { podTemplate } from "./pod-template.ts";
@@ -99,7 +101,8 @@ export function serviceAccount(node: EffectiveNode): Child {
 
 /**
  * Lets a drain evict all pods but one, because there is no quorum to protect. With a single pod it could only block the
- * drain, so none is created.
+ * drain, so none is created. If a replica can be promoted, the pod that stays must be able to take uploads, so readers
+ * do not count.
  */
 export function podDisruptionBudget(node: EffectiveNode): Child {
   return {
@@ -110,7 +113,7 @@ export function podDisruptionBudget(node: EffectiveNode): Child {
       minAvailable: 1,
       // A pod that is not ready serves no requests, and must not block the drain of its machine.
       unhealthyPodEvictionPolicy: "AlwaysAllow",
-      selector: { matchLabels: podSelector(node.name) },
+      selector: (hasPromotableReplica(node.spec) ? withoutReaders : allPods)(node.name),
     },
   };
 }

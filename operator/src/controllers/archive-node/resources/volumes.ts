@@ -3,6 +3,7 @@
  * are optional: pods start without them, the status reports what is missing, and the node finds the files once they
  * exist.
  */
+import { keyName } from "@archivestream/node/contract";
 import { childNames } from "../../../cluster/names.ts";
 import { folderClaims } from "../destinations.ts";
 import type { EffectiveNode } from "../effective.ts";
@@ -24,7 +25,11 @@ import {
 import { enabledOpenSearch } from "./node-config.ts";
 
 export interface PodVolume {
-  readonly volume: { readonly name: string; readonly persistentVolumeClaim?: { readonly claimName: string } };
+  readonly volume: {
+    readonly name: string;
+    readonly persistentVolumeClaim?: { readonly claimName: string };
+    readonly secret?: { readonly secretName: string; readonly items?: readonly { readonly key: string; readonly path: string }[] };
+  };
   readonly mount: { readonly name: string; readonly mountPath: string; readonly readOnly?: true };
 }
 
@@ -50,9 +55,9 @@ const CREDENTIALS = volumeAt(
 
 /** The order is part of the pod template: changing it restarts every archive. */
 export function podVolumes(
-  node: Pick<EffectiveNode, "name" | "spec" | "entriesIn" | "missingClaims">,
+  node: Pick<EffectiveNode, "name" | "spec" | "entriesIn" | "missingClaims" | "awsSecrets">,
 ): readonly PodVolume[] {
-  const { name, spec } = node;
+  const { name, spec, awsSecrets = [] } = node;
   const hasDocument = node.entriesIn === "document";
   const { objectStore } = spec.storage ?? {};
   const names = childNames(name);
@@ -85,7 +90,15 @@ export function podVolumes(
     ...allowedVolumes(spec, hasDocument ? ingestClaims(spec) : []),
     volumeAt({ name: "temporary", mountPath: MOUNTS.temporary }, { emptyDir: {} }),
   ];
-  return [...volumes, ...folderVolumes(node, volumes)];
+  return [...volumes.map((one) => withKeyNames(one, awsSecrets)), ...folderVolumes(node, volumes)];
+}
+
+/** The files keep this project's names, so pods of every release find them. */
+function withKeyNames({ volume, mount }: PodVolume, awsSecrets: readonly string[]): PodVolume {
+  const { secret } = volume;
+  if (secret?.items === undefined || !awsSecrets.includes(secret.secretName)) return { volume, mount };
+  const items = secret.items.map(({ key, path }) => ({ key: keyName(key, "aws"), path }));
+  return { volume: { ...volume, secret: { ...secret, items } }, mount };
 }
 
 /** @param others - the volume of a source on the same claim is replaced, and the source's mount stays read-only */

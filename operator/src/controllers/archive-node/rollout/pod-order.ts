@@ -5,9 +5,10 @@
  * Kubernetes would go by the pods' numbers, so with several pods it rolls out only the templates that others write, as
  * `kubectl rollout restart` does: see docs/internals/decisions/operator.md#the-order-of-pods.
  */
+import { promotablePods } from "@archivestream/crds";
 import { podName } from "../../../cluster/names.ts";
 import { primaryPod } from "../../../model/primary-record.ts";
-import { type EffectiveNode, replicasOf } from "../effective.ts";
+import type { EffectiveNode } from "../effective.ts";
 import {
   type ObservedPod,
   type ObservedPods,
@@ -206,7 +207,7 @@ function catchingUp(
   primary: ObservedPod,
   replicas: readonly ObservedPod[],
 ): readonly ObservedPod[] {
-  if (node.spec.failover?.mode === "Manual" || replicasOf(node.spec) <= 1) return [];
+  if (node.spec.failover?.mode === "Manual" || promotablePods(node.spec) <= 1) return [];
   const elsewhere = replicas.filter(({ machine }) => machine !== primary.machine);
   const members = candidatesOf(node, observed).filter(({ pod, role }) => elsewhere.includes(pod) && role.hasSwitchover);
   if (members.some((member) => isNearlyCurrent(member) && member.role.journalBytes === undefined)) return [];

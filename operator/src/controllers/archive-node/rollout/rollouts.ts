@@ -1,12 +1,12 @@
 /** Keeps the record of each archive, moves it on when its turn has come, and tells the fleet how the archive fares. */
-import { type ArchiveNode, type ArchiveNodeStatus, LABELS, LAST_WAVE } from "@archivestream/crds";
+import { type ArchiveNode, type ArchiveNodeStatus, LABELS, LAST_WAVE, promotablePods } from "@archivestream/crds";
 import { keyOf, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { canonicalJson } from "@archivestream/node/contract";
 import { childNames } from "../../../cluster/names.ts";
 import { wholeSeconds } from "../../../model/kstatus.ts";
 import type { ControllerContext } from "../../../wiring/wiring.ts";
 import { inheritedSecrets, withoutRemovedRoles } from "../defaults.ts";
-import { type EffectiveNode, effectiveImage, type OperatorSettings, replicasOf } from "../effective.ts";
+import { type EffectiveNode, effectiveImage, type OperatorSettings } from "../effective.ts";
 import { observedStatefulSet } from "../observe.ts";
 import type { ObservedState } from "../observed.ts";
 import type { References } from "../references/references.ts";
@@ -228,7 +228,7 @@ function withParts(known: Known, spec: ArchiveNode["spec"]): Known {
 
 function activityOf(spec: ArchiveNode["spec"], { archive: set }: StatefulSets, health: Health): Member["activity"] {
   if (spec.suspend === true) return "suspended";
-  if (replicasOf(spec) === 0) return "hibernated";
+  if (promotablePods(spec) === 0) return "hibernated";
   if (spec.updateStrategy?.type === "OnDelete" || health === "broken" || health === "stalled") return "brokenOrManual";
   return health === "serving" && set !== undefined && set.readyReplicas >= set.specReplicas ? "running" : "starting";
 }

@@ -22,6 +22,7 @@ import { type ObjectsInput, withObjects, withUnknownObjects } from "../collectio
 import { type CrawlObjects, lastCrawls } from "../crawl-objects/crawl-objects.ts";
 import type { DefaultedNode } from "../defaults.ts";
 import type { EffectiveNode } from "../effective.ts";
+import type { KeyNamesOfSecrets } from "../references/bucket-logins.ts";
 import type { References } from "../references/references.ts";
 import { pinsOf, withLastCollections } from "./default-collections.ts";
 import type { EntryFiles } from "./entry-paths.ts";
@@ -46,6 +47,7 @@ export interface Entries {
   readonly files: EntryFiles | undefined;
   /** What is wrong with the Secrets and ConfigMaps that the pods use. */
   readonly unresolved: readonly SourceProblem[];
+  readonly keyNames?: KeyNamesOfSecrets | undefined;
 }
 
 /**
@@ -74,14 +76,14 @@ export async function readEntries(
         : withObjects(node, objects, undefined);
     const groups = declared ?? lastGroups(await previousDocument(deps, wanted, signal));
     const invitations = groups.flatMap(invitationSecretOf);
-    const { files, unresolved } = await deps.references.ofPods(
+    const { files, unresolved, keyNames } = await deps.references.ofPods(
       { ...object, spec: node.spec },
       node.entriesIn,
       signal,
       invitations,
     );
     const crawlObjects = await deps.crawlObjects.of(object, () => previousDocument(deps, wanted, signal), signal);
-    return { node, unresolved, files: { ...files, crawlObjects, otherArchives, groups } };
+    return { node, unresolved, keyNames, files: { ...files, crawlObjects, otherArchives, groups } };
   } catch (error) {
     const previous = await previousDocument(deps, wanted, signal).catch(() => undefined);
     const seedContents = deps.settingsIssuer.issued(wanted)?.seedLists ?? new Map<string, string>();

@@ -10,6 +10,7 @@ import type { Verdict } from "../../../model/kstatus.ts";
 import { hasBackups } from "../destinations.ts";
 import { type EffectiveNode, storageProblem } from "../effective.ts";
 import type { ObservedState } from "../observed.ts";
+import { bucketFailoverObstacle } from "../promotion/bucket-failover.ts";
 import { timeoutsRefusal } from "../resources/route-timeouts.ts";
 import { hasTlsRoute, isRouted } from "../resources/routes.ts";
 import { scheduleProblem } from "../schedules.ts";
@@ -69,6 +70,8 @@ function notesOn({ node, notImplemented, observed }: AcceptedInput): readonly No
   }
   const unconfirmed = unconfirmedOpenSearch(node);
   if (unconfirmed !== undefined) notes.push(["OpenSearchNotEnabled", unconfirmed]);
+  const obstacle = bucketFailoverObstacle({ node, observed });
+  if (obstacle !== undefined) notes.push(["PromotionNotSupported", `spec.failover.promotableReplica has no effect, because ${obstacle}`]);
   const unrouted = unroutedMessage(node, observed);
   if (unrouted !== undefined) notes.push(["GatewayIncomplete", unrouted]);
   if (isRouted(node) && timeoutsRefusal(node, observed.httpRoute) !== undefined) {

@@ -1,7 +1,7 @@
 /** Whether the pods can use their bucket, their Redis and their OpenSearch, according to their reports. Pure. */
 
+import { hasFileStore } from "@archivestream/crds";
 import { type AdminOpenSearch, OPENSEARCH_FAULTS } from "@archivestream/node/contract";
-import { hasFileStore } from "../destinations.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { type ObservedState, podResponses, primaryResponse } from "../observed.ts";
 import { enabledOpenSearch } from "../resources/node-config.ts";

@@ -1,10 +1,10 @@
 /** Writes the status messages about a pod whose machine is down or unreachable: which machine it is, and what to do. Pure. */
-import { failoverRemedy, machineRemedy, onDownMachine } from "@archivestream/crds";
+import { failoverRemedy, isCacheReplica, machineRemedy, onDownMachine } from "@archivestream/crds";
 import { podName } from "../../../cluster/names.ts";
 import { primaryPod } from "../../../model/primary-record.ts";
-import { hasFileStore } from "../destinations.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { type ObservedState, reportOf } from "../observed.ts";
+import { bucketFailoverObstacle } from "../promotion/bucket-failover.ts";
 
 interface Archive {
   readonly node: EffectiveNode;
@@ -53,6 +53,8 @@ function hasReadySuccessor({ node, observed }: Archive): boolean {
 
 function failoverObstacle({ node, observed }: Archive): string | undefined {
   if (node.replicas <= 1) return "it has only one pod";
-  if (hasFileStore(node.spec)) return "its replicas have only a cache of the files";
-  return observed.pods.some(({ ready }) => ready) ? undefined : "no replica is ready";
+  if (node.replicas - node.readers <= 1) return "its replicas have only a cache of the files";
+  const isReady = observed.pods.some(({ name, ready }) => ready && !isCacheReplica(node.name, name));
+  if (isReady) return bucketFailoverObstacle({ node, observed });
+  return node.readers === 0 ? "no replica is ready" : "only cache replicas are ready";
 }

@@ -1,13 +1,7 @@
 /**
  * Computes the status of an ArchiveNode from observations and decisions. Pure; unknown facts keep their stored value.
  */
-import type {
-  ArchiveNode,
-  ArchiveNodeConditionType,
-  ArchiveNodeReason,
-  ArchiveNodeStatus,
-  Condition,
-} from "@archivestream/crds";
+import { type ArchiveNode, type ArchiveNodeConditionType, type ArchiveNodeReason, type ArchiveNodeStatus, type Condition, mustBeApart } from "@archivestream/crds";
 import { sharedMachineOf } from "@archivestream/crds";
 import { quantityBytes } from "@archivestream/kube-runtime/client/quantity.ts";
 import { PORTS, REPLAY_ADVICE, REPLAY_MODES } from "@archivestream/node/contract";
@@ -74,6 +68,7 @@ export function archiveNodeStatus(object: ArchiveNode, input: ConditionInput): A
     ...one,
     state: stateAfterLoss(one.state, loss),
   }));
+  const spreadPods = [...observed.pods, ...observed.leavingPods].filter(({ name }) => mustBeApart(object, name));
   return {
     ...kept,
     observedGeneration: object.metadata.generation ?? 0,
@@ -88,10 +83,7 @@ export function archiveNodeStatus(object: ArchiveNode, input: ConditionInput): A
     },
     replicas: statefulSet?.replicas ?? 0,
     readyReplicas: statefulSet?.readyReplicas ?? 0,
-    ...defined(
-      "sharedMachine",
-      sharedMachineOf([...observed.pods, ...observed.leavingPods].map(({ machine }) => machine)),
-    ),
+    ...defined("sharedMachine", sharedMachineOf(spreadPods.map(({ machine }) => machine))),
     selector: Object.entries(podSelector(node.name))
       .map(([key, value]) => `${key}=${value}`)
       .join(","),

@@ -6,7 +6,6 @@ import { childNames, DATA_VOLUME, podName } from "../../../cluster/names.ts";
 import { primaryPod } from "../../../model/primary-record.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { type ObservedClaim, type ObservedState, primaryResponse } from "../observed.ts";
-import { readersOf } from "../readers/reader-names.ts";
 import { MOUNTS } from "../resources/mounts.ts";
 import { fullClaims, type VolumeGrowth } from "../volumes/volume-growth.ts";
 import { type Decision, storedOrPending, verdict } from "./verdict.ts";
@@ -64,7 +63,7 @@ function growingMessage({ storage, replicas }: EffectiveNode, claims: readonly s
 
 function claimsCondition(node: EffectiveNode, observed: ObservedState): Decision {
   const expected = Array.from(
-    { length: node.replicas - readersOf(node.spec) },
+    { length: node.replicas - node.readers },
     (_, ordinal) => `${DATA_VOLUME}-${podName(childNames(node.name).statefulSet, ordinal)}`,
   );
   const bound = new Set(observed.claims.filter((claim) => claim.bound).map((claim) => claim.name));

@@ -1,0 +1,31 @@
+/** Whether the pods of an archive with `failover.promotableReplica` run a version that supports it. Pure. */
+import { hasPromotableReplica, isCacheReplica } from "@archivestream/crds";
+import { primaryPod } from "../../../model/primary-record.ts";
+import type { EffectiveNode } from "../effective.ts";
+import { type ObservedState, reportOf } from "../observed.ts";
+
+interface Archive {
+  readonly node: EffectiveNode;
+  readonly observed: ObservedState;
+}
+
+/**
+ * Says why the role must not move. A replica of an earlier release evicts files that only the primary has, and a primary of
+ * one deletes objects that its successor may need. While a bucket is being added, a pod that lacks it is in the way only once
+ * the primary uses it.
+ *
+ * @returns `undefined` if no pod that responds is in the way
+ */
+export function bucketFailoverObstacle({ node, observed }: Archive): string | undefined {
+  if (!hasPromotableReplica(node.spec)) return undefined;
+  const responses = [...observed.pods, ...observed.leavingPods].flatMap((pod) => {
+    const report = reportOf(observed, pod);
+    return report?.state === "answered" && !isCacheReplica(node.name, pod.name) ? { ...report.status, pod: pod.name } : [];
+  });
+  const unable = responses.filter(({ role }) => role?.hasBucketFailover !== true);
+  const older = unable.find(({ objectStore }) => objectStore !== undefined);
+  if (older !== undefined)
+    return `pod ${older.pod} runs a version that cannot promote a replica while the files are in a bucket or on a share; set spec.version to the operator's release`;
+  const isInUse = responses.some(({ pod, objectStore }) => pod === primaryPod(node) && objectStore !== undefined);
+  return isInUse && unable[0] ? `pod ${unable[0].pod} does not use the bucket or share yet; wait until it is replaced` : undefined;
+}
