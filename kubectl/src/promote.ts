@@ -3,7 +3,15 @@
  * the result.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import { ACCEPT_LOSS, ANNOTATIONS, type ArchiveNodeStatus, LABELS, hasPromotableReplica, isCacheReplica, type ArchiveNodeSpec } from "@archivestream/crds";
+import {
+  ACCEPT_LOSS,
+  ANNOTATIONS,
+  type ArchiveNodeSpec,
+  type ArchiveNodeStatus,
+  hasPromotableReplica,
+  isCacheReplica,
+  LABELS,
+} from "@archivestream/crds";
 import { type Cluster, type KubeObject, UserError } from "./cluster.ts";
 import { conditionOf } from "./conditions.ts";
 import { confirm } from "./confirm.ts";

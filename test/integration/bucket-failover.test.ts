@@ -40,8 +40,11 @@ const primary = async () => (await world.node(NAME))?.status?.primary;
 const uidOf = async (pod: string) => (await world.get("Pod", pod))?.metadata.uid;
 const promote = (request: string | null) =>
   world.edit("ArchiveNode", NAME, { metadata: { annotations: { [ANNOTATIONS.promote]: request } } });
-const putSecret = (name: string, stringData: object) =>
-  put(world.admin, { apiVersion: "v1", kind: "Secret", metadata: { name, namespace: NAMESPACE }, stringData }, world.signal);
+
+function putSecret(name: string, stringData: object) {
+  const secret = { apiVersion: "v1", kind: "Secret", metadata: { name, namespace: NAMESPACE }, stringData };
+  return put(world.admin, secret, world.signal);
+}
 
 async function assignment(): Promise<FederationDocument["primary"]> {
   const stored = await world.get<KubeObject & { data: Record<string, string> }>("ConfigMap", `${NAME}-federation`);
@@ -133,16 +136,20 @@ test("keys with the names of AWS reach the pods under the usual names, also whil
   expect(await mountedKey()).toEqual({ key: "access-key-id", path: "access-key-id" });
   await world.remove("Secret", "rook");
   await putSecret("rook", { AWS_ACCESS_KEY_ID: "aws", AWS_SECRET_ACCESS_KEY: "b" });
-  await expect.poll(mountedKey, { timeout: WAIT.deadlineMs }).toEqual({ key: "AWS_ACCESS_KEY_ID", path: "access-key-id" });
+  await expect
+    .poll(mountedKey, { timeout: WAIT.deadlineMs })
+    .toEqual({ key: "AWS_ACCESS_KEY_ID", path: "access-key-id" });
   const s3 = { ...objectStore, bucket: "incoming" };
   await edit({ ingest: [{ name: "incoming", s3 }] });
   await settled("alpha-0", "alpha-reader-0", "alpha-reader-1");
   const delivered = () => operator.standIn.settingsOf(`${NAMESPACE}/alpha-0`)?.credentials["rook"];
-  await expect.poll(delivered, { timeout: WAIT.deadlineMs }).toEqual({ "access-key-id": btoa("aws"), "secret-access-key": btoa("b") });
-  await world.until(NAME, "ResolvedRefs", "True");
+  await expect
+    .poll(delivered, { timeout: WAIT.deadlineMs })
+    .toEqual({ "access-key-id": btoa("aws"), "secret-access-key": btoa("b") });
+  await world.until(NAME, "ConfigSynced", "True");
 
   await world.remove("Secret", "rook");
-  await world.until(NAME, "ResolvedRefs", "False");
+  await world.reason(NAME, "ConfigSynced", "SecretNotFound");
   await world.quiet();
   expect(await mountedKey()).toMatchObject({ key: "AWS_ACCESS_KEY_ID" });
 });

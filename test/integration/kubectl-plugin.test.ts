@@ -182,6 +182,14 @@ test("promote says that an archive with a bucket has no promotion", async () => 
   expect(await archive("status")).toContain("primary: offloaded-0");
 });
 
+test("promote chooses the second pod of an archive with a bucket, and refuses a cache replica", async () => {
+  await world.edit("ArchiveNode", "offloaded", { spec: { replicas: 3, failover: { promotableReplica: true } } });
+  await expect
+    .poll(() => archive("promote", "offloaded", "--dry-run"), { timeout: 60_000 })
+    .toContain("offloaded-1 will replace offloaded-0");
+  await expect(archive("promote", "offloaded", "offloaded-reader-0")).rejects.toThrow("is a cache replica");
+});
+
 async function sealingKeysOf(name: string): Promise<readonly Buffer[]> {
   const secret = await world.get<KubeObject & { data: Record<string, string> }>("Secret", `${name}-keys`);
   return parseSealingKeys(Buffer.from(secret?.data[KEY_FILES.sealingKeys] ?? "", "base64").toString());

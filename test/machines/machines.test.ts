@@ -12,17 +12,8 @@ import { drain, freeze, kill, partition, repair, stopControlPlane } from "../../
 import { runOnMachine } from "../../tools/cluster/machines.mjs";
 import { givenCluster } from "../testkit/cluster/e2e-cluster.ts";
 import { applyObjects } from "../testkit/cluster/peering-in-cluster.ts";
-import {
-  brokenPromises,
-  countWarnings,
-  hasSucceeded,
-  isWrite,
-  type LoggedRequest,
-  lostWrites,
-  requestsIn,
-  simultaneousWrites,
-} from "../testkit/machines/client-log.ts";
-import { type ClientPod, startClient } from "../testkit/machines/client-pod.ts";
+import { countWarnings, isWrite, type LoggedRequest } from "../testkit/machines/client-log.ts";
+import type { ClientPod } from "../testkit/machines/client-pod.ts";
 import {
   type ArchiveKind,
   MachineArchives,
@@ -31,7 +22,7 @@ import {
   NAMESPACE,
   PATIENCE,
 } from "../testkit/machines/machine-archives.ts";
-import { reportOutages } from "../testkit/machines/outage-report.ts";
+import { failedAtServices, judge, untilSecondPodsWrite } from "../testkit/machines/scenario.ts";
 import { mistakeAndRevert, restart, upgrade } from "../testkit/machines/spec-changes.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
@@ -63,35 +54,9 @@ async function archiveInBucket(): Promise<ArchiveKind> {
   return { pods: ["bucket-0", "bucket-reader-0"], storage: { objectStore } };
 }
 
-/** Runs the events under a client, brings all machines back, and judges the client's log. */
-async function judged(scenario: string, events: (client: ClientPod) => Promise<void>) {
-  await using client = await startClient(archives);
-  try {
-    await client.untilServed(archives.names);
-    try {
-      await events(client);
-    } finally {
-      await repair(cluster);
-    }
-    await archives.untilReady();
-    await client.untilServed(archives.names);
-    await client.untilNext("a write at a pod", archives.names, isAcknowledgedByPod);
-    await client.beginInventories();
-    const poll = { timeout: PATIENCE.deadlineMs / 2, interval: PATIENCE.everyMs };
-    await expect.poll(async () => lostWrites(await client.log()), poll).toEqual([]);
-    const log = await client.log();
-    expect(simultaneousWrites(log)).toEqual([]);
-    expect(brokenPromises(log)).toEqual([]);
-    return requestsIn(log);
-  } finally {
-    await reportOutages(scenario, archives, await client.log());
-  }
-}
+const judged = (scenario: string, events: (client: ClientPod) => Promise<void>) => judge(archives, scenario, events);
 
-const isAcknowledgedByPod = (one: LoggedRequest) => one.pod !== undefined && isWrite(one) && hasSucceeded(one);
 const isUnconfirmed = ({ failure }: LoggedRequest) => failure === "503 primary-unconfirmed";
-const failedAtServices = (requests: readonly LoggedRequest[]) =>
-  requests.filter((one) => one.pod === undefined && !hasSucceeded(one));
 
 const operatorLease = (field: string) =>
   archives.kubectl("-n", OPERATOR_NAMESPACE, "get", `lease/${RELEASE}`, "-o", `jsonpath={.spec.${field}}`);
@@ -101,11 +66,7 @@ async function arrange(operatorMachine: string): Promise<void> {
   for (const name of WITH_FAILOVER) expect(await archives.untilSuccessor(name)).toBe(`${name}-1`);
 }
 
-async function untilFailedOver(client: ClientPod): Promise<void> {
-  const isBySuccessor = (one: LoggedRequest) => isAcknowledgedByPod(one) && one.pod === `${one.archive}-1`;
-  await client.untilNext("a write at the successor", WITH_FAILOVER, isBySuccessor);
-  await client.untilServed(WITH_FAILOVER);
-}
+const untilFailedOver = (client: ClientPod) => untilSecondPodsWrite(client, WITH_FAILOVER);
 
 describe.skipIf(givenCluster())("archives on several machines", () => {
   beforeAll(async () => {

@@ -60,7 +60,8 @@ export const failover = object(
       promotableReplica: boolean({
         description:
           "With `storage.objectStore` or `storage.filesVolume`, `true` makes the second pod of `replicas` one that can be promoted: `NAME-1`, with a volume of `storage.size`. Further pods are cache replicas. A change replaces the primary's pod. Without these fields, every replica can be promoted anyway.",
-        absent: "`false`: all replicas of such an archive are cache replicas, so it neither switches over nor fails over.",
+        absent:
+          "`false`: all replicas of such an archive are cache replicas, so it neither switches over nor fails over.",
       }),
     },
   },

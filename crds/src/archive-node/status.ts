@@ -136,7 +136,8 @@ export const ArchiveNodeStatusSchema = object(
       readyReplicas: count({ description: "Pods that are ready." }),
       sharedMachine: string(
         {
-          description: "The machine on which all scheduled pods run, if there are several. With `spec.failover.promotableReplica`, cache replicas do not count. Affects no condition.",
+          description:
+            "The machine on which all scheduled pods run, if there are several. With `spec.failover.promotableReplica`, cache replicas do not count. Affects no condition.",
           absent: "The archive has at most one scheduled pod, or runs on several machines.",
         },
         { maxLength: 253 },

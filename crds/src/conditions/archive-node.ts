@@ -151,8 +151,10 @@ export const ARCHIVE_NODE_CONDITIONS = {
         "The former primary has neither given up its role nor terminated. Wait; if this lasts, do what the message says.",
       WaitingForReplica:
         "The pod to be promoted is not ready or lacks files, or no replica is current enough for an automatic failover. Wait, or promote a replica.",
-      Refused: "The annotation `archivestream.io/promote` names no pod of the archive that can be promoted. Correct or remove it.",
-      NotSupported: "A pod runs a version without promotions, or without those for files in a bucket. Set `spec.version` to the operator's release.",
+      Refused:
+        "The annotation `archivestream.io/promote` names no pod of the archive that can be promoted. Correct or remove it.",
+      NotSupported:
+        "A pod runs a version without promotions, or without those for files in a bucket. Set `spec.version` to the operator's release.",
     },
   },
   CertificateValid: {

@@ -3,7 +3,7 @@
  * in the cluster, so the same command continues after an interruption.
  */
 
-import { ANNOTATIONS, promotablePods, type ArchiveNodeSpec } from "@archivestream/crds";
+import { ANNOTATIONS, type ArchiveNodeSpec, promotablePods } from "@archivestream/crds";
 import { withoutJournalRepair } from "@archivestream/node/contract";
 import { type Cluster, type KubeObject, UserError } from "../cluster.ts";
 import { confirm } from "../confirm.ts";

@@ -15,7 +15,10 @@ export function wantedPods(archive: KubeObject): readonly string[] {
   const { metadata, spec, status } = archive as KubeObject & ArchiveNode;
   const promotable = promotablePods(spec);
   const length = Math.min(status?.effective?.replicas ?? 0, spec.replicas ?? 1);
-  return Array.from({ length }, (_none, at) => `${metadata.name}-${at < promotable ? at : `reader-${at - promotable}`}`);
+  return Array.from(
+    { length },
+    (_none, at) => `${metadata.name}-${at < promotable ? at : `reader-${at - promotable}`}`,
+  );
 }
 
 export function podsAmong(objects: readonly KubeObject[]): PodsOf {

@@ -1,5 +1,6 @@
 /** A bucket that pods can reach: SeaweedFS in the network namespace of the cluster's machine. */
-import { writeFile } from "node:fs/promises";
+import { createHash } from "node:crypto";
+import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { inMachineNetwork } from "../../../tools/cluster/kind.mjs";
 import { output, succeeds } from "../../../tools/scripts/command.mjs";
@@ -50,5 +51,18 @@ export async function startBucketInCluster(cluster: E2eCluster, clusterName: str
       `${endpoint}/${BUCKET.name}/${key}`,
     ]);
   };
-  return { ...BUCKET, endpoint, put, [Symbol.asyncDispose]: () => running.disposeAsync() };
+  /** The SHA-256 of those of these objects that exist, by their names below the prefix. */
+  const hashes = async (prefix: string, names: readonly string[]): Promise<ReadonlyMap<string, string>> => {
+    await using copies = await tempDir("cluster-objects");
+    const urls = names.map((name) => `${endpoint}/${BUCKET.name}/${prefix}${name}`);
+    await succeeds("env", [...inside, ...curl, "--silent", "--output-dir", copies.path, "--remote-name-all", ...urls]);
+    const hashOf = async (name: string) =>
+      createHash("sha256")
+        .update(await readFile(join(copies.path, name)))
+        .digest("hex");
+    return new Map(
+      await Promise.all((await readdir(copies.path)).map(async (name) => [name, await hashOf(name)] as const)),
+    );
+  };
+  return { ...BUCKET, endpoint, put, hashes, [Symbol.asyncDispose]: () => running.disposeAsync() };
 }

@@ -12,6 +12,19 @@ export interface LoggedRequest {
   readonly failure?: string | undefined;
   /** The replicas that the response warned of. Absent without a warning. */
   readonly lacking?: readonly string[] | undefined;
+  /** Of an uploaded file, as the client computed it. */
+  readonly sha256?: string | undefined;
+}
+
+/** A search through the Service for a word that every page of the stock has. */
+export interface Search {
+  readonly kind: "search";
+  readonly archive: string;
+  readonly pod?: undefined;
+  readonly sentMs: number;
+  /** `silent`: pages are missing, and the response does not say so. */
+  readonly outcome: "complete" | "partial" | "silent" | "failed";
+  readonly detail?: string;
 }
 
 /** The pages that a pod shows right after it has begun to acknowledge writes. */
@@ -28,7 +41,9 @@ export interface Inventory {
   readonly pages: readonly string[];
 }
 
-export type ClientLog = readonly (LoggedRequest | Inventory | Takeover)[];
+export type ClientLog = readonly (LoggedRequest | Inventory | Takeover | Search)[];
+
+export const searchesIn = (log: ClientLog): readonly Search[] => log.filter((entry) => entry.kind === "search");
 
 export const requestsIn = (log: ClientLog): readonly LoggedRequest[] =>
   log.filter((entry) => "page" in entry).toSorted((one, other) => one.sentMs - other.sentMs);

@@ -55,6 +55,7 @@ async function createPod(archives: MachineArchives): Promise<void> {
     writeHost: `${name}.${domain}`,
     readHost: `${name}-read.${domain}`,
     pods: archives.podsOf(name).map((pod) => ({ pod, host: `${pod}.${name}-headless.${domain}` })),
+    stock: archives.stockOf(name),
   });
   const container = {
     name: "client",

@@ -2,14 +2,14 @@
  * Reads, uploads and takes pages down, through the Services of archives and at each of their pods, and prints every
  * request as a line of JSON. After SIGUSR2 it prints which pages each pod shows instead. Runs in a pod that has only this file.
  */
-import { randomUUID } from "node:crypto";
+import { createHash, randomUUID } from "node:crypto";
 import { Resolver } from "node:dns/promises";
 import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
-import type { ClientLog, LoggedRequest } from "./client-log.ts";
+import type { ClientLog, LoggedRequest, Search } from "./client-log.ts";
 
 export interface ClientArchive {
   readonly name: string;
@@ -18,6 +18,8 @@ export interface ClientArchive {
   readonly writeHost: string;
   readonly readHost: string;
   readonly pods: readonly Required<Target>[];
+  /** The number of pages that the client uploads first, and then keeps searching. */
+  readonly stock?: number | undefined;
 }
 
 interface Target {
@@ -39,6 +41,8 @@ const RESPONSE_MS = 35_000;
 const NO_FORWARDING = { via: "1.1 read-replica" };
 const COLLECTION = "/api/v1/collections/default";
 const SITE = `https://run-${randomUUID().slice(0, 8)}.example/`;
+
+const STOCK = { word: "lichen", words: 200, pagesPerFile: 500 };
 
 const resolver = new Resolver();
 let isWriting = true;
@@ -67,14 +71,33 @@ async function send({ host, pod }: Target, path: string, headers = {}, body?: Bu
   throw new Error(`${response.statusCode} ${/"code":"([^"]+)"/.exec(received)?.[1] ?? received.slice(0, 200)}`);
 }
 
-function warcRecord(page: string): Buffer {
-  const block = `HTTP/1.1 200 OK\r\nContent-Type: text/html\r\n\r\n<title>Moss</title><p>${SITE}${page}`;
+const sha256Of = (content: Buffer | string) => createHash("sha256").update(content).digest("hex");
+
+const fileOf = (...pages: string[]) =>
+  Buffer.concat(pages.map((page) => warcRecord(`${SITE}${page}`, `${SITE}${page}`, randomUUID())));
+
+/** Has the same bytes for every client, so the stock does not grow from one scenario to the next. */
+function stockFile(first: number, pages: number): Buffer {
+  const records = Array.from({ length: pages }, (_none, at) => {
+    const number = first + at;
+    const words = Array.from(
+      { length: STOCK.words },
+      (_word, place) => `w${((number + 1) * (place + 7) ** 2) % 20_011}`,
+    );
+    const id = `00000000-0000-4000-8000-${String(number).padStart(12, "0")}`;
+    return warcRecord(`https://stock.example/${number}`, `${STOCK.word} ${words.join(" ")}`, id);
+  });
+  return Buffer.concat(records);
+}
+
+function warcRecord(url: string, content: string, id: string): Buffer {
+  const block = `HTTP/1.1 200 OK\r\nContent-Type: text/html\r\n\r\n<title>Moss</title><p>${content}`;
   const head = [
     "WARC/1.1",
     "WARC-Type: response",
-    `WARC-Record-ID: <urn:uuid:${randomUUID()}>`,
+    `WARC-Record-ID: <urn:uuid:${id}>`,
     "WARC-Date: 2024-01-01T00:00:00Z",
-    `WARC-Target-URI: ${SITE}${page}`,
+    `WARC-Target-URI: ${url}`,
     "Content-Type: application/http;msgtype=response",
     `Content-Length: ${block.length}`,
   ];
@@ -86,7 +109,14 @@ async function whileWriting(everyMs: number, action: (turn: number) => Promise<u
   for (let turn = 1; isWriting; turn++) await Promise.all([action(turn), delay(everyMs)]);
 }
 
-async function useArchive({ name: archive, token, writeHost, readHost, pods }: ClientArchive): Promise<void> {
+async function useArchive({
+  name: archive,
+  token,
+  writeHost,
+  readHost,
+  pods,
+  stock = 0,
+}: ClientArchive): Promise<void> {
   const headersFor = (type: string) => ({ authorization: `Bearer ${token}`, "content-type": type });
   /** Each file has one page that stays, and one that may be taken down. So a lost file cannot pass for a takedown. */
   const removable: string[] = [];
@@ -98,13 +128,14 @@ async function useArchive({ name: archive, token, writeHost, readHost, pods }: C
     { host, pod }: Target,
     page: string,
     action: () => Promise<Received>,
+    sha256?: string,
   ) {
     const sentMs = Date.now();
     const { failure, lacking } = await action().then(
       (received) => ({ failure: undefined, lacking: received.lacking }),
       (error: Error) => ({ failure: error.message, lacking: undefined }),
     );
-    print({ kind, archive, pod, page, sentMs, endedMs: Date.now(), failure, lacking });
+    print({ kind, archive, pod, page, sentMs, endedMs: Date.now(), failure, lacking, sha256 });
     if (kind !== "read" && pod !== undefined) {
       if (failure !== undefined) primaries.delete(pod);
       // After a failure, the next acknowledged write tries again.
@@ -119,15 +150,16 @@ async function useArchive({ name: archive, token, writeHost, readHost, pods }: C
     primaries.add(target.pod);
   }
 
-  const upload = (target: Target, ...pages: string[]) =>
-    send(target, `${COLLECTION}/warcs`, headersFor("application/warc"), Buffer.concat(pages.map(warcRecord)));
+  const upload = (target: Target, file: Buffer) =>
+    send(target, `${COLLECTION}/warcs`, headersFor("application/warc"), file);
 
   async function write(target: Target, turn: number) {
     const page = turn % 3 === 0 ? removable.shift() : undefined;
     if (page === undefined) {
       const file = files++;
       const [kept, other] = [`${file}/kept`, `${file}/removable`];
-      if (await logged("upload", target, kept, () => upload(target, kept, other))) removable.push(other);
+      const content = fileOf(kept, other);
+      if (await logged("upload", target, kept, () => upload(target, content), sha256Of(content))) removable.push(other);
       return;
     }
     const body = JSON.stringify({ address: `${SITE}${page}`, reason: "personal data" });
@@ -150,14 +182,40 @@ async function useArchive({ name: archive, token, writeHost, readHost, pods }: C
     print({ kind: "inventory", archive, pod: target.pod, pages: await pagesAt(target) });
   }
 
+  async function search(): Promise<Pick<Search, "outcome" | "detail">> {
+    const { body } = await send({ host: readHost }, `/api/v1/search?q=${STOCK.word}&scope=local&limit=1`);
+    const { total, coverage } = JSON.parse(body) as { total: number; coverage: { local: { status: string } } };
+    if (coverage.local.status !== "ok") return { outcome: "partial", detail: `${coverage.local.status}: ${total}` };
+    return total === stock ? { outcome: "complete" } : { outcome: "silent", detail: String(total) };
+  }
+
+  async function printSearch() {
+    const sentMs = Date.now();
+    const result = await search().catch((error: Error) => ({ outcome: "failed", detail: error.message }) as const);
+    print({ kind: "search", archive, sentMs, ...result });
+  }
+
+  async function loadStock() {
+    for (let first = 0; first < stock; first += STOCK.pagesPerFile)
+      await untilSuccess(() =>
+        upload({ host: writeHost }, stockFile(first, Math.min(STOCK.pagesPerFile, stock - first))),
+      );
+    await untilSuccess(async () => {
+      const result = await search();
+      if (result.outcome !== "complete") throw new Error(`the stock is not indexed: ${result.detail}`);
+    });
+  }
+
   const keepReading = (target: Target, everyMs: number) =>
     whileWriting(everyMs, () => logged("read", target, "first", () => read(target)));
 
-  await untilSuccess(() => upload({ host: writeHost }, "first"));
+  if (stock > 0) await loadStock();
+  await untilSuccess(() => upload({ host: writeHost }, fileOf("first")));
   for (const target of [...pods, { host: readHost }]) await untilSuccess(() => read(target));
   await Promise.all([
     whileWriting(EVERY_MS.writeAtService, (turn) => write({ host: writeHost }, turn)),
     keepReading({ host: readHost }, EVERY_MS.readAtService),
+    stock > 0 && whileWriting(EVERY_MS.readAtService, printSearch),
     ...pods.map((pod) => whileWriting(EVERY_MS.writeAtPod, (turn) => write(pod, turn))),
     ...pods.map((pod) => keepReading(pod, EVERY_MS.readAtPod)),
   ]);

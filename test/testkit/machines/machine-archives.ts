@@ -16,6 +16,10 @@ export interface ArchiveKind {
   /** The volumes cannot move, and alternate between the workers. */
   readonly isLocal?: boolean;
   readonly storage?: object;
+  readonly failover?: object;
+  readonly index?: object;
+  /** The number of pages that the client keeps searching. */
+  readonly stock?: number;
 }
 
 /** Starts the cluster, or removes the faults and archives of an earlier run from it. */
@@ -57,6 +61,10 @@ export class MachineArchives {
     return this.#kinds[name]?.pods ?? [];
   }
 
+  stockOf(name: string): number | undefined {
+    return this.#kinds[name]?.stock;
+  }
+
   primaryOf(name: string): Promise<string> {
     return this.field(`archivenode/${name}`, "{.status.primary.pod}");
   }
@@ -71,7 +79,7 @@ export class MachineArchives {
       })),
     );
     await createVolumes(this.cluster, claims);
-    const archives = kinds.map(([name, { pods, storage }]) => ({
+    const archives = kinds.map(([name, { pods, storage, failover, index }]) => ({
       apiVersion: "archivestream.io/v1alpha1",
       kind: "ArchiveNode",
       metadata: { namespace: NAMESPACE, name },
@@ -79,7 +87,8 @@ export class MachineArchives {
         replicas: pods.length,
         storage: { size: "1Gi", ...storage },
         browser: { mode: "Never" },
-        failover: { delay: failoverDelay },
+        failover: { delay: failoverDelay, ...failover },
+        index,
       },
     }));
     await applyObjects(this.cluster, ...archives);

@@ -4,7 +4,15 @@ import { join } from "node:path";
 import { OPERATOR_NAMESPACE } from "../../../demo/kubernetes/release.mjs";
 import { table } from "../../bench/table.ts";
 import { reportsOf } from "../../run/reports.mjs";
-import { type ClientLog, countWarnings, hasSucceeded, isWrite, outageOf, requestsIn } from "./client-log.ts";
+import {
+  type ClientLog,
+  countWarnings,
+  hasSucceeded,
+  isWrite,
+  outageOf,
+  requestsIn,
+  searchesIn,
+} from "./client-log.ts";
 import type { MachineArchives } from "./machine-archives.ts";
 
 const HEAD = [
@@ -31,9 +39,20 @@ function outageTable(names: readonly string[], log: ClientLog): string {
   return table(HEAD, rows);
 }
 
+/** For each outcome, how many searches had it, and the time from the first of them to the last. */
+function searchTable(log: ClientLog): readonly string[] {
+  const groups = Map.groupBy(searchesIn(log), ({ archive, outcome }) => `${archive}: ${outcome}`);
+  const rows = [...groups].map(([name, all]) => [
+    name,
+    all.length,
+    ((all.at(-1)?.sentMs ?? 0) - (all[0]?.sentMs ?? 0)) / 1_000,
+  ]);
+  return rows.length === 0 ? [] : [table(["searches", "number", "first to last, s"], rows)];
+}
+
 export async function reportOutages(scenario: string, archives: MachineArchives, log: ClientLog): Promise<void> {
   const folder = join(reportsOf("machines"), scenario);
-  const outages = outageTable(archives.names, log);
+  const outages = [outageTable(archives.names, log), ...searchTable(log)].join("\n\n");
   process.stdout.write(`\n${scenario}, with logs in ${folder}\n\n${outages}\n\n`);
   const printed = (...args: string[]) => archives.kubectl(...args).catch(String);
   const logs = ["logs", "--selector=app.kubernetes.io/instance", "--prefix", "--tail=2000", "--ignore-errors"];

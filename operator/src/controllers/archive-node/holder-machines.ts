@@ -3,7 +3,7 @@
  * copies. The result is shared with the operator's other controllers as the fact `sharedMachines`. An archive's primary
  * reports who holds each collection, and the holders' pods show where they run.
  */
-import { type ArchiveNode, LABELS, hasFileStore } from "@archivestream/crds";
+import { type ArchiveNode, hasFileStore, LABELS } from "@archivestream/crds";
 import { type KubeObject, keyText } from "@archivestream/kube-runtime/client/objects.ts";
 import type { Change } from "@archivestream/kube-runtime/runtime/cache.ts";
 import type { PodObject } from "../../cluster/workload-objects.ts";

@@ -1,5 +1,12 @@
 /** Reads an ArchiveNode's children from the caches and extracts the fields that decisions need. */
-import { ANNOTATIONS, type ArchiveNode, isMachineDown, LABELS, promotablePods, hasFileStore } from "@archivestream/crds";
+import {
+  ANNOTATIONS,
+  type ArchiveNode,
+  hasFileStore,
+  isMachineDown,
+  LABELS,
+  promotablePods,
+} from "@archivestream/crds";
 import { type KubeObject, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { keyName, MAX_BROWSER_PODS } from "@archivestream/node/contract";
 import type { Caches } from "../../cluster/caches.ts";
@@ -110,9 +117,7 @@ export function observedStatefulSet(object: StatefulSetObject): ObservedStateful
     claim: claimTemplate(spec.volumeClaimTemplates?.[0] ?? { spec: {} }),
     image: spec.template?.spec?.containers?.[0]?.image ?? "",
     mountsSettings: spec.template?.spec?.volumes?.some(({ name }) => name === SETTINGS_VOLUME) ?? false,
-    awsSecrets: (spec.template?.spec?.volumes ?? []).flatMap(({ secret }) =>
-      secret?.items?.some(({ key }) => key === keyName("access-key-id", "aws")) ? secret.secretName : [],
-    ),
+    awsSecrets: awsSecretsIn(object),
     configDigest: spec.template?.metadata?.annotations?.[ANNOTATIONS.configHash],
     restrictionsDigest: metadata.annotations?.[ANNOTATIONS.restrictionsHash],
     podsHash: metadata.annotations?.[ANNOTATIONS.podsHash],
@@ -131,6 +136,12 @@ export function observedStatefulSet(object: StatefulSetObject): ObservedStateful
         : { type: "RollingUpdate", partition: spec.updateStrategy?.rollingUpdate?.partition ?? 0 },
     podRestrictions: metadata.annotations?.[ANNOTATIONS.podRestrictions],
   };
+}
+
+function awsSecretsIn({ spec }: StatefulSetObject): readonly string[] {
+  return (spec.template?.spec?.volumes ?? []).flatMap(({ secret }) =>
+    secret?.items?.some(({ key }) => key === keyName("access-key-id", "aws")) ? secret.secretName : [],
+  );
 }
 
 /**

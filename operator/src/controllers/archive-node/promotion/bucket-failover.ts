@@ -20,12 +20,16 @@ export function bucketFailoverObstacle({ node, observed }: Archive): string | un
   if (!hasPromotableReplica(node.spec)) return undefined;
   const responses = [...observed.pods, ...observed.leavingPods].flatMap((pod) => {
     const report = reportOf(observed, pod);
-    return report?.state === "answered" && !isCacheReplica(node.name, pod.name) ? { ...report.status, pod: pod.name } : [];
+    return report?.state === "answered" && !isCacheReplica(node.name, pod.name)
+      ? { ...report.status, pod: pod.name }
+      : [];
   });
   const unable = responses.filter(({ role }) => role?.hasBucketFailover !== true);
   const older = unable.find(({ objectStore }) => objectStore !== undefined);
   if (older !== undefined)
     return `pod ${older.pod} runs a version that cannot promote a replica while the files are in a bucket or on a share; set spec.version to the operator's release`;
   const isInUse = responses.some(({ pod, objectStore }) => pod === primaryPod(node) && objectStore !== undefined);
-  return isInUse && unable[0] ? `pod ${unable[0].pod} does not use the bucket or share yet; wait until it is replaced` : undefined;
+  return isInUse && unable[0]
+    ? `pod ${unable[0].pod} does not use the bucket or share yet; wait until it is replaced`
+    : undefined;
 }

@@ -47,7 +47,8 @@ export class CurrentRecords {
     const claims = cachedClaims(key);
     let record = this.#remembered(cached);
     if (record === undefined) {
-      if (promotablePods(cached.spec) <= 1 && [cached, ...claims].every((one) => textOf(one) === undefined)) return true;
+      if (promotablePods(cached.spec) <= 1 && [cached, ...claims].every((one) => textOf(one) === undefined))
+        return true;
       if (textOf(await readNode(key, signal)) !== textOf(cached)) return false;
       const copies = (await readClaims(key, signal)).map(recordOf);
       record = copies.filter((copy) => mayOverrule(copy, cached)).reduce(later, recordOf(cached));

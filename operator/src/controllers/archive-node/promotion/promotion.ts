@@ -5,7 +5,7 @@
  * the role, when every pod that could still hold the role is gone, or when the confirmations of a revoked term have
  * expired. Each step is recorded before the pods learn of it.
  */
-import { ACCEPT_LOSS, promotablePods, isCacheReplica, hasFileStore, hasPromotableReplica } from "@archivestream/crds";
+import { ACCEPT_LOSS, hasFileStore, hasPromotableReplica, isCacheReplica, promotablePods } from "@archivestream/crds";
 import { podName } from "../../../cluster/names.ts";
 import { NO_RISK, type PrimaryRecord, primaryPod, type RecordedFencing } from "../../../model/primary-record.ts";
 import type { EffectiveNode } from "../effective.ts";
@@ -69,7 +69,9 @@ function moveRole(input: PromotionInput): PromotionStep {
   if (primary.state === "Released") return whileReleased(input);
   if (primary.state === "Starting" && hasStarted(input)) return { next: { ...primary, state: "Active" } };
   const step = [switchover, requested, failover, scaleDown].map((plan): PromotionStep => plan(input)).reduce(preferred);
-  const obstacle = older[0] ? `pod ${older[0].pod} runs a version without promotions; upgrade it` : bucketFailoverObstacle(input);
+  const obstacle = older[0]
+    ? `pod ${older[0].pod} runs a version without promotions; upgrade it`
+    : bucketFailoverObstacle(input);
   return step.next === undefined || obstacle === undefined ? step : waitingStep("NotSupported", obstacle);
 }
 
@@ -100,13 +102,17 @@ function acceptsLoss(input: PromotionInput, ordinal: number): boolean {
 }
 
 function ordinalOf(node: EffectiveNode, pod: string | undefined): number | undefined {
-  const ordinals = Array.from({ length: Math.max(promotablePods(node.spec), node.primary.ordinal + 1) }, (_none, at) => at);
+  const ordinals = Array.from(
+    { length: Math.max(promotablePods(node.spec), node.primary.ordinal + 1) },
+    (_none, at) => at,
+  );
   return ordinals.find((ordinal) => podName(node.name, ordinal) === pod);
 }
 
 function refusalOf({ name, spec }: EffectiveNode, pod: string): string {
   if (isCacheReplica(name, pod)) return `${pod} is a cache replica, which cannot be promoted`;
-  if (hasFileStore(spec) && !hasPromotableReplica(spec)) return `${pod} cannot be promoted without spec.failover.promotableReplica`;
+  if (hasFileStore(spec) && !hasPromotableReplica(spec))
+    return `${pod} cannot be promoted without spec.failover.promotableReplica`;
   return `${pod} is not among the pods that spec.replicas asks for`;
 }
 
@@ -141,7 +147,8 @@ function scaleDown({ node, observed }: PromotionInput): PromotionStep {
   if (staying !== undefined && podAt(node, observed, node.primary.ordinal)?.ready === true) {
     return planned(release(node.primary, staying.ordinal, "ScaleDown"));
   }
-  const beyond = node.primary.ordinal < (node.spec.replicas ?? 1) ? "although it would be a cache replica," : "beyond spec.replicas";
+  const beyond =
+    node.primary.ordinal < (node.spec.replicas ?? 1) ? "although it would be a cache replica," : "beyond spec.replicas";
   const message = `pod ${primaryPod(node)} is the primary, so it stays ${beyond} until it and a pod with a lower number are ready and have the same files`;
   return waitingStep("WaitingForReplica", message);
 }

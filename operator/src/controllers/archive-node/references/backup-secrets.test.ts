@@ -44,8 +44,18 @@ test.each([
   ["no keys and no role", PLACE, undefined, "has no access-key-id, secret-access-key"],
   ["only a role of another provider", AZURE, { webIdentity }, "has no account-key or sas-token"],
   ["an unknown provider", { ...PLACE, provider: encode("Blob") }, { webIdentity }, "set it to S3 or Azure"],
-  ["half of Rook's keys", { ...PLACE, AWS_ACCESS_KEY_ID: encode("a") }, { webIdentity }, "has no AWS_SECRET_ACCESS_KEY"],
-  ["half of each set", { ...PLACE, "access-key-id": encode("a"), AWS_SECRET_ACCESS_KEY: encode("b") }, undefined, "has no secret-access-key"],
+  [
+    "half of Rook's keys",
+    { ...PLACE, AWS_ACCESS_KEY_ID: encode("a") },
+    { webIdentity },
+    "has no AWS_SECRET_ACCESS_KEY",
+  ],
+  [
+    "half of each set",
+    { ...PLACE, "access-key-id": encode("a"), AWS_SECRET_ACCESS_KEY: encode("b") },
+    undefined,
+    "has no secret-access-key",
+  ],
   ["half of the keys", { ...PLACE, "access-key-id": encode("a") }, { webIdentity }, "has no secret-access-key"],
 ])("a Secret with %s is reported", async (_name, data, podTemplate, message) => {
   const problem = { reason: "SecretInvalid", message: expect.stringContaining(message) as string };

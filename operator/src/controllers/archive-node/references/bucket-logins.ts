@@ -25,14 +25,22 @@ export type KeyNamesOfSecrets = Readonly<Record<string, KeyNames>>;
 
 /** @param data - of a Secret, in base64 */
 export function keyNamesIn(data: Readonly<Record<string, string>> | undefined): KeyNames | undefined {
-  return KEY_NAMES.find((names) => Buffer.from(data?.[keyName("access-key-id", names)] ?? "", "base64").toString().trim() !== "");
+  return KEY_NAMES.find(
+    (names) =>
+      Buffer.from(data?.[keyName("access-key-id", names)] ?? "", "base64")
+        .toString()
+        .trim() !== "",
+  );
 }
 
 /**
  * The Secrets whose keys the pods mount from the names of AWS. Mounting both sets from every Secret would restart all
  * existing archives. A Secret without keys stays mounted as it is, so that deleting and recreating it restarts no pod.
  */
-export function awsSecretsOf(found: KeyNamesOfSecrets, { statefulSet }: Pick<ObservedState, "statefulSet">): readonly string[] {
+export function awsSecretsOf(
+  found: KeyNamesOfSecrets,
+  { statefulSet }: Pick<ObservedState, "statefulSet">,
+): readonly string[] {
   const mounted = Object.fromEntries((statefulSet?.awsSecrets ?? []).map((name) => [name, "aws"]));
   return Object.entries({ ...mounted, ...found }).flatMap(([name, names]) => (names === "aws" ? name : []));
 }

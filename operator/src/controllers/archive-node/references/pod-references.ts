@@ -112,7 +112,9 @@ export class PodReferences {
     }
     const { catalogs, problems } = catalogsOf(findings);
     const unresolved = [...findings.flatMap(({ problem }) => problem ?? []), ...problems];
-    const keyNames = Object.fromEntries(findings.flatMap((one) => (one.keyNames ? [[one.reference.name, one.keyNames]] : [])));
+    const keyNames = Object.fromEntries(
+      findings.flatMap((one) => (one.keyNames ? [[one.reference.name, one.keyNames]] : [])),
+    );
     return { unresolved, keyNames, files: { ...filesOf(findings), ...(catalogs.size > 0 && { catalogs }) } };
   }
 
@@ -263,7 +265,12 @@ function referencesOf(spec: Spec): readonly Reference[] {
       at(reference, { field: "spec.allowInBrowser.credentialsRefs", keys: [["host"]], mayBeOfBucket: true }),
     ),
     ...(spec.allowInCollections?.credentials ?? []).flatMap(({ secretRef }) =>
-      at(secretRef, { field: "spec.allowInCollections.credentials", keys: [["host"]], delivered: SOURCE_KEYS, mayBeOfBucket: true }),
+      at(secretRef, {
+        field: "spec.allowInCollections.credentials",
+        keys: [["host"]],
+        delivered: SOURCE_KEYS,
+        mayBeOfBucket: true,
+      }),
     ),
     ...(spec.translations ?? []).flatMap(({ language, catalogRef }) => {
       const [field, delivered] = [`spec.translations[${language}].catalogRef`, [`${language}.arb`]];
@@ -290,7 +297,12 @@ function outgoingReferences({ outgoingProxy, additionalCAs, crawl = [], allowInC
 
 /** Pods that may have a role need no access keys. */
 function bucketNeed(field: string, spec: Spec, provider: Provider = "S3"): Need {
-  return { field, keys: mayHaveRole(spec, provider) ? [[]] : LOGIN_KEYS[provider], mayBeCaOnly: true, mayBeOfBucket: true };
+  return {
+    field,
+    keys: mayHaveRole(spec, provider) ? [[]] : LOGIN_KEYS[provider],
+    mayBeCaOnly: true,
+    mayBeOfBucket: true,
+  };
 }
 
 /** Running pods do not notice that one of these is gone, but the next pod would not start. */

@@ -1,6 +1,6 @@
 /** The pod of a node: containers under Pod Security `restricted`, its files mounted as folders. */
 
-import { ANNOTATIONS, LABELS, hasPromotableReplica } from "@archivestream/crds";
+import { ANNOTATIONS, hasPromotableReplica, LABELS } from "@archivestream/crds";
 import { OUTGOING_VARIABLES, type PortName, SETTINGS_VARIABLES } from "@archivestream/node/contract";
 import { childNames, DATA_VOLUME } from "../../../cluster/names.ts";
 import { childLabels } from "../../../cluster/ownership.ts";

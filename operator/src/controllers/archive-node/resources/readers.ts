@@ -24,7 +24,12 @@ export function readersStatefulSet({ node, primary, claim }: ReadersInput): Chil
   const initContainers = pod.initContainers && { initContainers: pod.initContainers.map(withCache) };
   const template = {
     metadata: { ...metadata, labels: { ...metadata.labels, ...READER_LABELS } },
-    spec: { ...pod, ...placement(node, allPods(node.name)), ...initContainers, containers: pod.containers.map(withCache) },
+    spec: {
+      ...pod,
+      ...placement(node, allPods(node.name)),
+      ...initContainers,
+      containers: pod.containers.map(withCache),
+    },
   };
   const cache = claimTemplate(node, claim);
   return {

@@ -28,7 +28,10 @@ export interface PodVolume {
   readonly volume: {
     readonly name: string;
     readonly persistentVolumeClaim?: { readonly claimName: string };
-    readonly secret?: { readonly secretName: string; readonly items?: readonly { readonly key: string; readonly path: string }[] };
+    readonly secret?: {
+      readonly secretName: string;
+      readonly items?: readonly { readonly key: string; readonly path: string }[];
+    };
   };
   readonly mount: { readonly name: string; readonly mountPath: string; readonly readOnly?: true };
 }

@@ -1,8 +1,15 @@
 /**
  * Computes the status of an ArchiveNode from observations and decisions. Pure; unknown facts keep their stored value.
  */
-import { type ArchiveNode, type ArchiveNodeConditionType, type ArchiveNodeReason, type ArchiveNodeStatus, type Condition, mustBeApart } from "@archivestream/crds";
-import { sharedMachineOf } from "@archivestream/crds";
+import {
+  type ArchiveNode,
+  type ArchiveNodeConditionType,
+  type ArchiveNodeReason,
+  type ArchiveNodeStatus,
+  type Condition,
+  mustBeApart,
+  sharedMachineOf,
+} from "@archivestream/crds";
 import { quantityBytes } from "@archivestream/kube-runtime/client/quantity.ts";
 import { PORTS, REPLAY_ADVICE, REPLAY_MODES } from "@archivestream/node/contract";
 import { childNames } from "../../../cluster/names.ts";
