@@ -227,6 +227,6 @@ test.each<[ArchiveNodeSpec, string, string]>([
   [PROMOTABLE, "alpha-reader-0", "is a cache replica"],
   [BUCKET, "alpha-1", "without spec.failover.promotableReplica"],
 ])("with %j, a request for %s is refused", (spec, pod, message) => {
-  const { waiting } = planPromotion(inputOf([ABLE, ABLE], { spec, request: `${pod}@0` }));
+  const { waiting } = planPromotion(inputOf([{}, {}], { spec, request: `${pod}@0` }));
   expect(waiting).toEqual({ reason: "Refused", message: expect.stringContaining(message) as string });
 });
