@@ -2,12 +2,12 @@
 import { surt } from "../archive/captures/surt.ts";
 import { withoutTracking } from "../archive/captures/tracking-parameters.ts";
 import { keysBeginning, onlyKey } from "../archive/catalog/key-ranges.ts";
-import type { RevisitCursor } from "../archive/catalog/revisits.ts";
 import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
 import type { SearchService } from "../archive/services/search-services.ts";
 import { digestKey, parseDigest } from "../archive/warc/digest.ts";
 import { ALL_TIMES, type HiddenCaptures, hiddenCaptures, hidingOf } from "../archive/withdrawals/hidden-captures.ts";
 import { shownCaptures } from "../archive/withdrawals/hidden-preview.ts";
+import { withContent } from "../archive/withdrawals/same-content.ts";
 import { fieldOf } from "../model/captures/header-field.ts";
 import { type AddressInTime, addressProblem, hiddenPeriod, isPrefix } from "../model/takedowns/address-in-time.ts";
 import type { RelatedAddress, RelatedAddresses } from "../model/takedowns/page-withdrawal.ts";
@@ -20,7 +20,7 @@ import { readPrefix, referencesOf } from "./capture-references.ts";
 import { phrasesOf } from "./quoted-phrases.ts";
 
 const LIMITS = {
-  /** The limits `addresses` and `searchMs` apply separately to each search: same path, same content, redirects, images and quotations. */
+  /** The limits `addresses` and `searchMs` apply separately to each search: same path, redirects, images and quotations. */
   addresses: 30,
   searchMs: 3_000,
   ownCaptures: 1_000,
@@ -28,6 +28,8 @@ const LIMITS = {
   textBytes: 1024 ** 2,
   addressChars: 2_048,
 } as const;
+/** A copy shows all that the page did, so this search should end by itself. Its limits are for large sites and common images. */
+const OF_SAME_CONTENT = { addresses: 1_000, searchMs: 20_000 } as const;
 const BATCH = 1_000;
 const INDEX_NAMES = ["index.html", "index.htm", "index.php", "default.aspx"];
 const MEDIA = /^(?:image|audio|video)\//i;
@@ -68,9 +70,8 @@ export async function relatedAddresses(
   // Whoever takes down one script or style sheet is looking for its copies.
   const isNoise = !isPrefix(page.address) && own.some(isStock) ? () => false : isStock;
   // Only captures with status 200 are compared, because redirects and error pages have the same bytes all over a site.
-  const oldestFirst = own
-    .filter((one) => (one.status ?? 200) === 200 && !isNoise(one))
-    .sort((a, b) => Number(a.timestamp) - Number(b.timestamp));
+  const isCompared = (one: StoredCapture) => (one.status ?? 200) === 200 && !isNoise(one);
+  const oldestFirst = own.filter(isCompared).sort((a, b) => Number(a.timestamp) - Number(b.timestamp));
   const versions = new Map(oldestFirst.map((one) => [digestKey(one.digest), one]));
 
   async function* samePath(signal: AbortSignal) {
@@ -86,20 +87,20 @@ export async function relatedAddresses(
     );
   }
 
-  /**
-   * Finds other addresses with the same bytes. Digests are not indexed, so this scans the collection's captures until the
-   * time limit.
-   */
+  /** Finds other addresses with the same bytes as any capture of the page, also beyond `ownCaptures`. */
   async function* sameContent(signal: AbortSignal) {
-    const digests = [...versions.keys()].filter((one) => one !== EMPTY_DIGEST && parseDigest(one) !== undefined);
-    if (digests.length === 0) return;
-    let after: RevisitCursor | undefined;
-    do {
-      const query = { collection, digests, isAnyType: true, after, limit: BATCH };
-      const { captures, next } = await deps.captures.read("revisits", query, signal);
-      yield* captures.filter((one) => digests.includes(digestKey(one.digest)) && !isNoise(one));
-      after = next;
-    } while (after !== undefined);
+    const digests = new Set<string>();
+    async function* copies() {
+      for await (const batch of withContent(deps.captures, { collection, digests, isAnyType: true }, signal))
+        yield* batch.filter((one) => !isNoise(one));
+      digests.clear();
+    }
+    for await (const capture of capturesIn(ranges, signal)) {
+      const digest = digestKey(capture.digest);
+      if (isCompared(capture) && digest !== EMPTY_DIGEST && parseDigest(digest) !== undefined) digests.add(digest);
+      if (digests.size === BATCH) yield* copies();
+    }
+    yield* copies();
   }
 
   /**
@@ -174,8 +175,8 @@ export async function relatedAddresses(
   const isNew = (key: string, time: string) =>
     time >= timeFrom && time <= timeTo && !found.has(key) && !isOwn(key, time);
 
-  async function add(kind: RelatedAddress["kind"], captures: AsyncIterable<Sighting>): Promise<void> {
-    const most = found.size + LIMITS.addresses;
+  async function add(kind: RelatedAddress["kind"], captures: AsyncIterable<Sighting>, limit: number): Promise<void> {
+    const most = found.size + limit;
     for await (const { url, timestamp } of captures) {
       // A final `*` is escaped, because a withdrawal would read the address as a prefix.
       const address = withoutTracking(url).replace(/\*$/, "%2A").replaceAll(" ", "%20");
@@ -193,7 +194,8 @@ export async function relatedAddresses(
     ["image", images],
     ["quotation", quotations],
   ] as const) {
-    await add(kind, search(anySignal([caller, AbortSignal.timeout(LIMITS.searchMs)]))).catch(() => {
+    const { addresses, searchMs } = kind === "same-content" ? OF_SAME_CONTENT : LIMITS;
+    await add(kind, search(anySignal([caller, AbortSignal.timeout(searchMs)])), addresses).catch(() => {
       // A timeout or a damaged file only marks the list as incomplete, because neither may prevent a takedown.
       caller.throwIfAborted();
       isCut = true;

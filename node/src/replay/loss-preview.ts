@@ -1,12 +1,12 @@
 /** Counts the captures that a change would hide or show, and the revisits that would lose their content. */
 import { type AccessScope, hiddenRangesOf, isVisible } from "../archive/catalog/access.ts";
 import type { CaptureIndex } from "../archive/catalog/capture-index.ts";
-import type { RevisitCursor } from "../archive/catalog/revisits.ts";
 import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
 import { digestKey } from "../archive/warc/digest.ts";
 import type { FileSource } from "../archive/warc/index.ts";
 import { ALL_TIMES } from "../archive/withdrawals/hidden-captures.ts";
 import { type Gain, type Loss, summaryOf, variantsOf } from "../archive/withdrawals/hidden-preview.ts";
+import { revisitsAt, withContent } from "../archive/withdrawals/same-content.ts";
 import { anySignal } from "../platform/lifecycle/any-signal.ts";
 import { losesOriginal } from "./raw-capture.ts";
 
@@ -27,8 +27,6 @@ type Batches = AsyncIterable<readonly StoredCapture[]>;
 
 const LIMIT_MS = 3_000;
 const BATCH = 1_000;
-/** Most revisits have the URL of their original. This many URLs are looked up before all revisits are read. */
-const FIRST_KEYS = 1_000;
 
 export async function previewLoss(deps: LossDeps, change: Change, signal: AbortSignal): Promise<Loss> {
   const { before, after } = change;
@@ -138,16 +136,7 @@ async function* revisitsIn(
   { keys, digests }: Readonly<Record<"keys" | "digests", ReadonlySet<string>>>,
   signal: AbortSignal,
 ): Batches {
-  if (keys.size === 0) return;
-  const anyTime = { keyTo: undefined, timeFrom: undefined, timeTo: undefined, descending: false };
-  for (const keyFrom of [...keys].slice(0, FIRST_KEYS))
-    yield* captures.scan(collection, { keyFrom, ...anyTime }, signal);
-  // Once all keys are looked up, a revisit can only depend on them by its digest.
-  const query = { collection, digests: Math.max(keys.size, digests.size) <= FIRST_KEYS ? [...digests] : undefined };
-  let after: RevisitCursor | undefined;
-  do {
-    const page = await captures.read("revisits", { ...query, after, limit: BATCH }, signal);
-    yield page.captures;
-    after = page.next;
-  } while (after !== undefined);
+  // Most revisits have the URL of their original.
+  yield* revisitsAt(captures, collection, keys, signal);
+  yield* withContent(captures, { collection, digests, isAnyType: false }, signal);
 }

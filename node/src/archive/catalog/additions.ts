@@ -2,13 +2,14 @@
  * Tables and indexes that spare frequent queries a pass over all files. They are not a migration, which would prevent a
  * rollback: triggers keep them correct while an earlier program writes the catalog.
  *
- * None has an entry for each capture, because SQLite would sort all of those in memory to create it.
+ * None is created with an entry for each capture, because SQLite would sort all of those in memory.
  */
 
 import type { DatabaseSync } from "node:sqlite";
 import { ATTACHMENTS, UNREAD_FILES } from "./attachments.ts";
 import { FILE_COPIES } from "./file-copies.ts";
 import { RECORD_IDS } from "./record-ids.ts";
+import { TAKEDOWN_INDEX } from "./takedown-index.ts";
 
 const addToTotals = (row: "new" | "old", sign: "+" | "-"): string =>
   `INSERT INTO collection_totals
@@ -45,6 +46,7 @@ const ADDITIONS = {
   attachments: ATTACHMENTS,
   blobs_unread: UNREAD_FILES,
   record_ids: RECORD_IDS,
+  takedown_index: TAKEDOWN_INDEX,
 };
 
 /** Call it in a transaction, after `indexNotes` and `followJournal`. */

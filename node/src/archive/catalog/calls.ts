@@ -22,6 +22,7 @@ import type { FoundIds, RecordIdReads } from "./record-ids.ts";
 import type { RevisitCursor, RevisitsInput } from "./revisits.ts";
 import type { CaptureName, SameCaptureReads } from "./same-captures.ts";
 import type { CaptureRange, StoredCapture } from "./stored-capture.ts";
+import type { TakedownReads } from "./takedown-index.ts";
 import type { VariantsInput } from "./tracked-keys.ts";
 
 export interface CatalogFiles {
@@ -175,6 +176,8 @@ export type CatalogWrites = {
   /** For files that an earlier release has indexed. */
   readonly attach: (files: readonly FileAttachments[]) => void;
   readonly identify: (found: FoundIds) => void;
+  /** One step. @returns false if there was nothing to do */
+  readonly extendTakedownIndex: () => boolean;
   /** Stores all of these values or none. */
   readonly edit: (input: WriteEdits) => void;
   /** Journal lines that are not in the catalog yet, at most `limit`, and fewer if they are long. */
@@ -256,6 +259,7 @@ export type JournalReads = {
 
 export type CatalogReads = JournalReads &
   HistoryReads &
+  TakedownReads &
   CandidateReads & {
     readonly edit: (input: Pick<Edit, "kind" | "key">) => Edit | undefined;
     readonly edits: (input: EditsInput) => readonly Edit[];
@@ -364,6 +368,11 @@ export type CatalogReads = JournalReads &
       readonly captures: readonly StoredCapture[];
       readonly next: RevisitCursor | undefined;
     };
+    /** Those of the captures with these ids that the collection lists. */
+    readonly capturesOf: (input: {
+      readonly collection: string;
+      readonly ids: readonly number[];
+    }) => readonly StoredCapture[];
     readonly originalFiles: (input: OriginalFilesInput) => readonly (string | undefined)[];
     /** The first file of a collection whose hash is at least `from`. */
     readonly sample: (input: { readonly collection: string; readonly from: string }) => CatalogBlob | undefined;

@@ -181,6 +181,11 @@ export class CaptureIndex implements CaptureReader {
     }
   }
 
+  /** See `CatalogWrites`. It changes no result of a lookup, and never gets the reserve. */
+  async extendTakedownIndex(signal: AbortSignal): Promise<boolean> {
+    return this.#detectDamage(this.#checked(this.#writer).call("extendTakedownIndex", undefined as never, signal));
+  }
+
   async unread(limit: number, signal: AbortSignal) {
     return this.#detectDamage(this.#checked(this.#writer).call("unread", limit, signal));
   }

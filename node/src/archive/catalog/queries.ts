@@ -30,6 +30,7 @@ import { recordIdReads } from "./record-ids.ts";
 import { revisitIds } from "./revisits.ts";
 import { sameCaptureReads } from "./same-captures.ts";
 import type { StoredCapture } from "./stored-capture.ts";
+import { takedownReads } from "./takedown-index.ts";
 import { totalQueries } from "./totals.ts";
 import { storedVariants } from "./tracked-keys.ts";
 
@@ -166,13 +167,18 @@ function scanForTimes(
 
 /** The ids of a withdrawn file are used again, perhaps by another collection. */
 const OF_IDS = `SELECT ${CAPTURE_COLUMNS} FROM json_each(:ids) asked CROSS JOIN captures t ON t.id = asked.value
-  CROSS JOIN blobs b ON b.sequence = t.blob WHERE ${IN_COLLECTION}`;
+  CROSS JOIN blobs b ON b.sequence = t.blob WHERE ${IN_COLLECTION} AND ${isUnrepeated("t.blob")}`;
+
+function capturesOf(database: DatabaseSync, collection: string, ids: readonly number[]): readonly StoredCapture[] {
+  return prepared(database, OF_IDS)
+    .all({ ids: JSON.stringify(ids), collection })
+    .map(toCapture);
+}
 
 function revisits(database: DatabaseSync, passedPerCall: number): CatalogReads["revisits"] {
   return (input) => {
     const { ids, next } = revisitIds(database, input, passedPerCall);
-    const rows = prepared(database, OF_IDS).all({ ids: JSON.stringify(ids), collection: input.collection });
-    return { captures: rows.map(toCapture), next };
+    return { captures: capturesOf(database, input.collection, ids), next };
   };
 }
 
@@ -378,6 +384,8 @@ export function catalogQueries(
     ...historyQueries(database),
     scan: (input) => scan(database, input, passedPerCall),
     revisits: revisits(database, passedPerCall),
+    capturesOf: ({ collection, ids }) => capturesOf(database, collection, ids),
+    ...takedownReads(database),
     allTimes: (input) => allTimes(database, input),
     captureTimes: (input) => captureTimes(database, input),
     blob: ({ collection, hash, onShelf }) =>

@@ -1,12 +1,12 @@
-/** Finds the revisits of a collection. No index has the type, so the captures of its files are read in pieces. */
+/** Finds the revisits of a collection by passing the captures of its files, or those of some keys, in parts. */
 
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../storage/database.ts";
 import { parseDigest, toBase32 } from "../warc/digest.ts";
 import { isUnrepeated } from "./file-copies.ts";
+import { type FilePosition, nextPieces } from "./file-pieces.ts";
 
-/** The sequence of a file, and the last of its captures that was read. */
-export type RevisitCursor = { readonly file: number; readonly id: number };
+export type RevisitCursor = FilePosition;
 
 export interface RevisitsInput {
   readonly collection: string;
@@ -21,8 +21,6 @@ export interface RevisitsInput {
 const FILES = `SELECT sequence, first_id, last_id FROM blobs INDEXED BY blobs_by_collection
   WHERE collection = (SELECT id FROM collections WHERE name = ?) AND sequence >= ? AND ${isUnrepeated("sequence")}
   ORDER BY sequence`;
-/** Reading the row of a file takes about as long as passing this many captures. */
-const FILE_COST = 10;
 
 /** The start of a digest, without its label and what differs between the variants of an encoding. */
 const startOf = (digest: string): string =>
@@ -45,25 +43,44 @@ export function revisitIds(
   { collection, digests, isAnyType = false, after, limit }: RevisitsInput,
   passedPerCall: number,
 ): { readonly ids: readonly number[]; readonly next: RevisitCursor | undefined } {
-  const pieces: (readonly [file: number, first: number, last: number])[] = [];
-  let left = passedPerCall;
-  let end: RevisitCursor | undefined;
-  for (const row of prepared(database, FILES).iterate(collection, after?.file ?? 0)) {
-    const file = Number(row["sequence"]);
-    const first = file === after?.file ? after.id + 1 : Number(row["first_id"]);
-    const last = Math.min(Number(row["last_id"]), first + left - 1);
-    if (last < first) continue;
-    pieces.push([file, first, last]);
-    left -= last - first + 1 + FILE_COST;
-    if (left > 0) continue;
-    end = { file, id: last };
-    break;
-  }
+  const files = prepared(database, FILES).iterate(collection, after?.file ?? 0);
+  const { pieces, cost, end } = nextPieces(files, after, passedPerCall);
   const found = prepared(database, IN_PIECES).all({
     pieces: JSON.stringify(pieces),
     digests: digests === undefined ? null : JSON.stringify(digests.flatMap(spellingsOf)),
     isAnyType: Number(isAnyType),
     limit,
   }) as RevisitCursor[];
-  return { ids: found.map(({ id }) => id), next: found[limit - 1] ?? end };
+  return { ids: found.map(({ id }) => id), next: found[limit - 1] ?? (cost < passedPerCall ? undefined : end) };
+}
+
+/** `at` is the place of the key in the list. */
+export type KeyPosition = { readonly at: number; readonly timestamp: number; readonly id: number };
+
+export interface KeyRevisitsInput {
+  readonly collection: string;
+  readonly keys: readonly string[];
+  readonly after: KeyPosition | undefined;
+  /** How many captures are passed. */
+  readonly limit: number;
+}
+
+const OF_KEY = `SELECT id, timestamp, type FROM captures INDEXED BY captures_by_key
+  WHERE collection = (SELECT id FROM collections WHERE name = ?) AND urlkey = ? AND (timestamp, id) > (?, ?)
+  ORDER BY timestamp, id LIMIT ? + 0`;
+
+export function revisitIdsOfKeys(
+  database: DatabaseSync,
+  { collection, keys, after, limit }: KeyRevisitsInput,
+): { readonly ids: readonly number[]; readonly next: KeyPosition | undefined } {
+  const ids: number[] = [];
+  let left = limit;
+  for (const [at, key] of keys.entries().drop(after?.at ?? 0)) {
+    const from = at === after?.at ? [after.timestamp, after.id] : [-1, 0];
+    for (const { id, timestamp, type } of prepared(database, OF_KEY).all(collection, key, ...from, left)) {
+      if (type === "revisit") ids.push(Number(id));
+      if (--left === 0) return { ids, next: { at, timestamp: Number(timestamp), id: Number(id) } };
+    }
+  }
+  return { ids, next: undefined };
 }

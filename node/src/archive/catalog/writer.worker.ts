@@ -27,6 +27,7 @@ import { storeRecordIds } from "./record-ids.ts";
 import { namedEntries, rename } from "./same-name.ts";
 import { MIGRATIONS, UPDATE_TIMES } from "./schema.ts";
 import { keyOf, type SupersededLines, supersededLines } from "./superseded-lines.ts";
+import { extendTakedownIndex } from "./takedown-index.ts";
 import { deleteBlob, recordWithdrawal } from "./withdrawal.ts";
 
 /** Records the journal offset up to which lines are applied. */
@@ -267,6 +268,7 @@ export const main = await threadMain((files: CatalogFiles) => {
       const { database } = open();
       inTransaction(database, () => storeRecordIds(database, found));
     },
+    extendTakedownIndex: () => extendTakedownIndex(open().database),
     withdraw,
     edit: ({ edits, journalEnd }) => {
       write(edits, journalEnd, (database) => {

@@ -2,7 +2,7 @@
  * One round of work, called a pass, on all erasures. An erasure removes a page from the stored files: it replaces each file
  * that has the page by a copy without it. A pass finds these files, takes the next step for each (write the copy, or take down
  * the original), and reports what is left. Passes never overlap, so two erasures never rewrite one file at the same time. After
- * a start of the node, the first pass searches all files again.
+ * a start of the node, the first pass looks for the pages again.
  */
 import { messageOf } from "../../contract/coded-error.ts";
 import type { ErasureObstacle } from "../../model/takedowns/page-erasure.ts";

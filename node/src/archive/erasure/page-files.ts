@@ -14,6 +14,7 @@ import { surt } from "../captures/surt.ts";
 import { type AccessScope, isVisible } from "../catalog/access.ts";
 import type { Attachment } from "../catalog/attachments.ts";
 import type { CatalogBlob } from "../catalog/blob-row.ts";
+import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { EditService } from "../edits/edits.ts";
 import type { FileHistory } from "../history/file-history.ts";
 import type { FileName } from "../history/file-state.ts";
@@ -29,6 +30,7 @@ import { hiddenCaptures, hidingOf } from "../withdrawals/hidden-captures.ts";
 import type { Loss } from "../withdrawals/hidden-preview.ts";
 import { knownVersions } from "../withdrawals/known-versions.ts";
 import type { RecordIds } from "../withdrawals/record-ids.ts";
+import { candidateFiles } from "./candidate-files.ts";
 import type { Erasure, Rewrite } from "./erasure-store.ts";
 import { ErasureError } from "./errors.ts";
 import { erasedCaptures, scopeWithout } from "./page-scope.ts";
@@ -36,6 +38,7 @@ import type { Rewritten } from "./rewrite-file.ts";
 import { UnreadFiles, type UnreadParts } from "./unread-files.ts";
 
 interface PageFileParts extends UnreadParts {
+  readonly index: Pick<CaptureIndex, "read" | "scan" | "attach">;
   readonly parser: Pick<ArchiveParser, "findPages" | "findAttached" | "rewrite">;
   readonly recordIds: Pick<RecordIds, "learn" | "noteErased" | "unattributed">;
   readonly blobs: Pick<BlobStore, "checkRoom">;
@@ -83,14 +86,28 @@ export class PageFiles {
     { after, only }: { readonly after: number; readonly only?: string },
     signal: AbortSignal,
   ): Promise<{ readonly files: readonly FileWithPages<Page>[]; readonly sequence: number }> {
+    const { index } = this.#parts;
     const files: FileWithPages<Page>[] = [];
-    for (let sequence = after; ; ) {
-      const batch = await this.#parts.index.read("blobsAfter", { sequence, limit: FILES_PER_CALL }, signal);
-      const wanted = batch.filter(({ collection }) => only === undefined || collection === only);
-      const [first, last] = [wanted[0], wanted.at(-1)];
-      if (first && last) await findAttachments(this.#parts, { after: first.sequence - 1, last: last.sequence }, signal);
+    const isWanted = ({ collection }: CatalogBlob) => only === undefined || collection === only;
+    const add = async (wanted: readonly CatalogBlob[]): Promise<void> => {
       for (const [name, blobs] of Map.groupBy(wanted, ({ collection }) => collection))
         files.push(...(await this.#among(name, blobs, pages, signal)));
+    };
+    // A later search passes only the new files, which costs less than looking up each page again.
+    const { sequences, last: indexed } =
+      after === 0 ? await candidateFiles(index, pages, only, signal) : { sequences: [], last: after };
+    for (let at = 0; at < sequences.length; at += FILES_PER_CALL) {
+      const wanted = (await index.read("blobsOf", sequences.slice(at, at + FILES_PER_CALL), signal)).filter(isWanted);
+      for (const { sequence } of wanted)
+        await findAttachments(this.#parts, { after: sequence - 1, last: sequence }, signal);
+      await add(wanted);
+    }
+    for (let sequence = indexed; ; ) {
+      const batch = await index.read("blobsAfter", { sequence, limit: FILES_PER_CALL }, signal);
+      const wanted = batch.filter(isWanted);
+      const [first, last] = [wanted[0], wanted.at(-1)];
+      if (first && last) await findAttachments(this.#parts, { after: first.sequence - 1, last: last.sequence }, signal);
+      await add(wanted);
       sequence = batch.at(-1)?.sequence ?? sequence;
       if (batch.length < FILES_PER_CALL) return { files, sequence };
     }

@@ -55,7 +55,7 @@ export interface PageWithdrawalService
     hashes: readonly string[],
     signal: AbortSignal,
   ): Promise<ReadonlySet<string>>;
-  /** Other addresses of the collection that may belong to the page. It takes about fifteen seconds at most. */
+  /** Other addresses of the collection that may belong to the page. It takes about half a minute at most. */
   relatedTo(collection: string, page: AddressInTime, signal: AbortSignal): Promise<RelatedAddresses>;
   /** The hashes of the present and former files that are known to have captures of the page. */
   filesEverWith(collection: string, page: AddressInTime, signal: AbortSignal): Promise<readonly string[]>;

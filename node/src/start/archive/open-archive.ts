@@ -47,6 +47,7 @@ import { TrialList } from "../../archive/trials/trial-list.ts";
 import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
 import { noteVersions } from "../../archive/withdrawals/known-versions.ts";
 import { RecordIds } from "../../archive/withdrawals/record-ids.ts";
+import { TakedownIndexer } from "../../archive/withdrawals/takedown-indexer.ts";
 import { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-counts.ts";
 import { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
 import type { NodeConfig } from "../../contract/config/config-schema.ts";
@@ -230,6 +231,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   const withdrawnPages = new WithdrawnPages(edits, (collection) => withdrawalCounts.add(collection, "pages"));
   const collections = () => collectionList.all();
   const recordIds = new RecordIds({ index, parser, edits, withdrawnPages, collections, fileEvents, logger });
+  const takedownIndexer = new TakedownIndexer({ index, fileEvents, logger });
   for (const kind of LOGIN_KINDS) edits.cached(kind);
   const tags = new Tags(edits);
   const trialList: TrialList = new TrialList(edits);
@@ -291,6 +293,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     volume.stop();
     await unfinished.stop();
     await recordIds.stop();
+    await takedownIndexer.stop();
     await watch.stop();
     await journalFixity.stop();
     await siteList.stop();
@@ -343,6 +346,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     siteList.start();
     unfinished.start();
     recordIds.start();
+    takedownIndexer.start();
   };
   return {
     name: "archive",

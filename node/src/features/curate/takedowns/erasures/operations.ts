@@ -46,7 +46,7 @@ export const ERASURE_OPERATIONS = {
     }),
     output: ErasureStatusSchema,
     ...adminOf("collection"),
-    // The time limit is long, because the operation first searches all files of the collection.
+    // The time limit is long, because the operation first searches all files that the takedown index does not cover yet.
     timeoutMs: 5 * 60_000,
     run: async (needs, { loseRevisits, skipHolders: skipsHolders = false, ...input }, call) => {
       const { collection } = input;

@@ -1,0 +1,183 @@
+/** Searches with the takedown index find what a pass over all captures finds, however far the index has come. */
+import { hash as digestOf } from "node:crypto";
+import { DatabaseSync } from "node:sqlite";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { appendedUrl } from "../captures/post-append.ts";
+import { surt } from "../captures/surt.ts";
+import { candidateFiles } from "../erasure/candidate-files.ts";
+import { scopeWithout } from "../erasure/page-scope.ts";
+import { followJournal } from "../history/history-table.ts";
+import { digestKey, toBase32 } from "../warc/digest.ts";
+import { revisitsAt, withContent } from "../withdrawals/same-content.ts";
+import { isVisible } from "./access.ts";
+import { addLookups } from "./additions.ts";
+import { storeAttachments } from "./attachments.ts";
+import type { ScanPosition } from "./calls.ts";
+import type { CaptureIndex } from "./capture-index.ts";
+import type { Journal } from "./journal.ts";
+import { indexNotes } from "./notes.ts";
+import { catalogQueries } from "./queries.ts";
+import { MIGRATIONS } from "./schema.ts";
+import type { CaptureRange, StoredCapture } from "./stored-capture.ts";
+import { extendTakedownIndex } from "./takedown-index.ts";
+import { deleteBlob, recordWithdrawal } from "./withdrawal.ts";
+
+const RUNS = { seed: 20_270_105, numRuns: 60 };
+const NAMES = ["town", "club", "withdrawn.town"];
+const signal = new AbortController().signal;
+
+const PAGES = ["a.org/ann", "a.org/anna", "a.org/ann/cv", "a.org/ann?id=1", "b.a.org/", "c.org/ann"];
+const page = fc.constantFrom(...PAGES).map((one) => `https://${one}`);
+const tracked = fc.oneof(
+  page,
+  page.map((one) => `${one}${one.includes("?") ? "&" : "?"}fbclid=x`),
+);
+const timestamp = fc.constantFrom("20230101000000", "20240101000000", "20250101000000");
+const bytesOf = (content: number) => digestOf("sha1", String(content), "buffer");
+const digest = fc.nat(9).chain((content) => {
+  const bytes = bytesOf(content);
+  return fc.constantFrom(`sha1:${toBase32(bytes)}`, `SHA-1: ${bytes.toString("hex")}`, bytes.toString("base64"), "-");
+});
+const address = fc.oneof(
+  tracked.map((url) => ({ url, urlkey: surt(url), method: undefined })),
+  tracked.map((url) => ({ url, urlkey: surt(appendedUrl(url, "POST", "1=a&z=b")), method: "POST" })),
+  fc
+    .tuple(fc.constantFrom("urn:text:", "screenshot:", "youtube-dl:00001:"), tracked)
+    .map(([name, url]) => ({ url: name + url, urlkey: surt(name + url), method: undefined })),
+);
+const capture = fc.record({ address, timestamp, digest, type: fc.constantFrom("response", "revisit") });
+const rarely = <T>(value: fc.Arbitrary<T>) => fc.option(value, { freq: 2, nil: undefined });
+const file = fc.record({
+  collection: fc.nat(NAMES.length - 1),
+  captures: fc.oneof(fc.array(capture, { maxLength: 2 }), fc.array(capture, { maxLength: 60, size: "max" })),
+  unreadable: rarely(tracked),
+  attachedTo: rarely(fc.record({ urlkey: tracked.map((url) => surt(url)), timestamp })),
+});
+type File = typeof file extends fc.Arbitrary<infer Value> ? Value : never;
+/** After each file, one of the latest may be withdrawn, and the index takes some steps. */
+const history = fc.array(fc.tuple(file, rarely(fc.nat(3)), fc.nat(20)), { minLength: 4, maxLength: 20 });
+
+function catalogAfter(steps: readonly (readonly [File, number | undefined, number])[], perStep: number) {
+  const database = new DatabaseSync(":memory:");
+  for (const step of MIGRATIONS) database.exec(step);
+  indexNotes(database);
+  followJournal(database, {} as Journal, 0);
+  addLookups(database);
+  for (const [at, name] of NAMES.entries()) database.prepare("INSERT INTO collections VALUES (?, ?)").run(at + 1, name);
+  const addFile =
+    database.prepare(`INSERT INTO blobs (collection, hash, size, format, compression, records, captures, damaged,
+    received_at, first_id, last_id) SELECT ?1, ?2, 1, 'warc', 'gzip', 1, ?3, ?4, '', ifnull(max(id), 0) + 1, ifnull(max(id), 0) + ?3
+    FROM captures`);
+  const addCapture =
+    database.prepare(`INSERT INTO captures (blob, collection, urlkey, url, method, timestamp, type, digest,
+    offset, mime, length, skip) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, '-', 1, 0)`);
+  const files = new Map<number, File & { readonly hash: string }>();
+  for (const [at, [one, gone, indexing]] of steps.entries()) {
+    const damaged = JSON.stringify(one.unreadable === undefined ? [] : [{ uri: one.unreadable }]);
+    const sequence = Number(addFile.run(one.collection + 1, `f${at}`, one.captures.length, damaged).lastInsertRowid);
+    for (const [offset, { address: to, ...row }] of one.captures.entries()) {
+      const values = [to.urlkey, to.url, to.method ?? null, Number(row.timestamp), row.type, row.digest, offset];
+      addCapture.run(sequence, one.collection + 1, ...values);
+    }
+    const records = one.attachedTo ? [{ offset: 1_000, skip: 0, pages: [one.attachedTo] }] : [];
+    storeAttachments(database, { sequence, records });
+    files.set(sequence, { ...one, hash: `f${at}` });
+    for (let left = indexing; left > 0; left--) extendTakedownIndex(database, perStep);
+    const withdrawn = gone === undefined ? undefined : [...files.keys()].at(-1 - gone);
+    if (withdrawn === undefined) continue;
+    deleteBlob(database, withdrawn, recordWithdrawal(database, 1, { collection: "", hash: "", withdrawnAt: "" }, 0));
+    files.delete(withdrawn);
+  }
+  const queries = catalogQueries(database, 7);
+  const index = {
+    // The index goes on between any two calls, and each result is short.
+    read: async (name: keyof typeof queries, input?: object) => {
+      extendTakedownIndex(database, perStep);
+      return queries[name]((input && "limit" in input ? { ...input, limit: 3 } : input) as never);
+    },
+    async *scan(collection: string, range: CaptureRange) {
+      let after: ScanPosition | undefined;
+      do {
+        const batch = queries.scan({ collection, range, after, limit: 5 });
+        yield batch.captures;
+        after = batch.next;
+      } while (after !== undefined);
+    },
+  } as unknown as CaptureIndex;
+  return { database, files, index, [Symbol.dispose]: () => database.close() };
+}
+
+const perStep = fc.constantFrom(1, 4, 30);
+const placesOf = async (batches: AsyncIterable<readonly StoredCapture[]>) =>
+  new Set((await Array.fromAsync(batches)).flat().map(({ hash, place }) => `${hash} ${place.offset}`));
+
+test("the captures with some content, and the revisits of some keys, are those that a scan finds", async () => {
+  const contents = fc.array(fc.nat(9), { maxLength: 4 });
+  const property = fc.asyncProperty(history, perStep, contents, fc.boolean(), async (steps, size, asked, isAnyType) => {
+    using catalog = catalogAfter(steps, size);
+    const scanned = (fits: (one: File["captures"][number]) => boolean) =>
+      new Set(
+        [...catalog.files.values()]
+          .filter(({ collection }) => collection === 0)
+          .flatMap(({ hash, captures }) => captures.flatMap((one, at) => (fits(one) ? `${hash} ${at}` : []))),
+      );
+    const digests = new Set(asked.map((content) => `sha1:${toBase32(bytesOf(content))}`));
+    expect(await placesOf(withContent(catalog.index, { collection: "town", digests, isAnyType }, signal))).toEqual(
+      scanned((one) => (isAnyType || one.type === "revisit") && digests.has(digestKey(one.digest))),
+    );
+    const keys = new Set(asked.map((at) => surt(`https://${PAGES[at] ?? "d.org"}`)));
+    expect(await placesOf(revisitsAt(catalog.index, "town", keys, signal))).toEqual(
+      scanned((one) => one.type === "revisit" && keys.has(one.address.urlkey)),
+    );
+  });
+  await fc.assert(property, RUNS);
+});
+
+test("each indexed file with any record of an erased page is a candidate", async () => {
+  const erased = fc.record({
+    address: fc.oneof(page, fc.constantFrom("https://a.org/ann/*", "https://a.org/ann?*", "*.a.org")),
+    from: rarely(fc.constant("2024")),
+    to: rarely(fc.constant("2024")),
+  });
+  let found = 0;
+  const property = fc.asyncProperty(history, perStep, erased, async (steps, size, one) => {
+    using catalog = catalogAfter(steps, size);
+    const { sequences, last } = await candidateFiles(catalog.index, [one], undefined, signal);
+    const scope = scopeWithout([one]);
+    for (const [sequence, { captures, unreadable, attachedTo }] of catalog.files) {
+      const hasPage =
+        captures.some((row) => !isVisible(scope, { ...row.address, timestamp: row.timestamp })) ||
+        (attachedTo !== undefined && !isVisible(scope, attachedTo)) ||
+        (unreadable !== undefined && scope.hidings?.[0]?.hides(surt(unreadable), undefined) === true);
+      if (!hasPage || sequence > last) continue;
+      found += 1;
+      expect(sequences).toContain(sequence);
+    }
+  });
+  await fc.assert(property, { ...RUNS, numRuns: 150 });
+  expect(found).toBeGreaterThan(200);
+});
+
+test("other files are no candidates, except those in the trash, and no address stays when its file goes", async () => {
+  const withText = (url: string, collection = 0): File => {
+    const text = { url: `urn:text:${url}`, urlkey: surt(`urn:text:${url}`), method: undefined };
+    const captures = [{ address: text, timestamp: "20240101000000", digest: "-", type: "response" as const }];
+    return { collection, captures, unreadable: undefined, attachedTo: undefined };
+  };
+  const files = [withText("https://a.org/ann"), withText("https://a.org/bob"), withText("https://a.org/eve", 1)];
+  using catalog = catalogAfter(
+    files.map((one) => [one, undefined, 5]),
+    1,
+  );
+  const { database, index } = catalog;
+  database.exec("UPDATE collections SET name = 'trash.town' WHERE name = 'club'");
+  const candidates = (only?: string) => candidateFiles(index, [{ address: "https://a.org/ann" }], only, signal);
+  expect([await candidates(), await candidates("town")]).toEqual([
+    { sequences: [1, 3], last: 3 },
+    { sequences: [1], last: 3 },
+  ]);
+  deleteBlob(database, 1, 4);
+  const left = database.prepare("SELECT page_key FROM page_keys").all();
+  expect(left.map((row) => row["page_key"])).toEqual(["org,a)/bob", "org,a)/eve"]);
+});
