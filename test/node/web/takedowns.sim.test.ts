@@ -6,6 +6,8 @@
  */
 
 import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
@@ -14,6 +16,7 @@ import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-b
 import { startWebsite } from "../../testkit/servers/website.ts";
 import { simulatedBucket } from "../../testkit/simulation/bucket.ts";
 import { world } from "../../testkit/simulation/world.ts";
+import { waitUntil } from "../../testkit/wait-until.ts";
 
 const at = (path: string) => `https://town.example/${path}`;
 const ANN = '<title>Ann</title><img src="/ann.png"><script src="/site.js"></script><p>Ann Miller';
@@ -129,6 +132,33 @@ test("the preview offers feeds and pages that quote a page, and neither its temp
   expect(await offered(at("rhoda"))).toEqual(quoting);
   expect((await offered(at("*"))).filter((one) => one.includes("other.example"))).toEqual([]);
   expect(await offered(at("theme.css"))).toEqual(["same-content https://other.example/theme.css"]);
+});
+
+test("all copies of a page are offered, and its erasure finds each file, also among thousands of indexed captures", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  await owner.declare({ name: collection, fullText: false });
+  const some = (count: number, make: (number: number) => Buffer) =>
+    Array.from({ length: count }, (_none, n) => make(n));
+  const upload = (...records: readonly Buffer[]) => owner.api.upload(gzipEach(records), collection);
+  await upload(record("ann", ANN), ...some(40, (n) => record(`copy/${n}`, ANN)));
+  await upload(
+    warcRecord({ type: "resource", uri: `urn:text:${at("ann")}`, block: "Ann Miller" }),
+    record("bob", "Bob"),
+  );
+  await upload(...some(4_200, (n) => record(`other/${n}`, `${n}`, "image/png")));
+  await world.pass("5s");
+  using catalog = new DatabaseSync(join(owner.place.dataDir, "catalog.db"), { readOnly: true });
+  const isIndexed = () => catalog.prepare("SELECT file FROM takedown_index").get()?.["file"] === 4;
+  await waitUntil("the index of the three files", isIndexed, { deadlineMs: 30_000 });
+  await upload(record("late-copy", ANN), record("ann", "a later version"));
+  const page = { collection, address: at("ann") };
+  const { related, isCut } = await owner.place.ask("withdrawn-page-related", page);
+  expect([related.filter(({ kind }) => kind === "same-content").length, isCut]).toEqual([41, false]);
+  const { id } = await owner.place.ask("erase-page", { ...page, reason: "asked" });
+  await world.pass("20s");
+  const { state, files } = await owner.place.ask("erasure-show", { collection, id });
+  expect([state, files.length]).toEqual(["complete", 3]);
 });
 
 test("if a ticked page cannot be erased, it and the later ones are hidden, and the record says so", async () => {

@@ -7,6 +7,7 @@ import { type HiddenCaptures, hidingOf } from "../withdrawals/hidden-captures.ts
 import { type AccessScope, isVisible } from "./access.ts";
 import { attachmentsOf, filesWithAttached } from "./attachments.ts";
 import { textOf } from "./blob-row.ts";
+import { keysBeginning } from "./key-ranges.ts";
 import { storedVariants, type VariantsInput } from "./tracked-keys.ts";
 
 export interface FilesWithCapturesInput {
@@ -50,13 +51,30 @@ export function filesWithCaptures(
   });
 }
 
-/** One pass for all files, because their ranges of keys may overlap. */
-const FORMER = `WITH asked AS MATERIALIZED (
-    SELECT k.* FROM withdrawn INDEXED BY withdrawn_by_hash CROSS JOIN withdrawn_keys k ON k.withdrawal = sequence
-    WHERE hash IN (SELECT value FROM json_each(:hashes)) AND collection = (SELECT id FROM collections WHERE name = :collection))
-  SELECT w.hash, f.urlkey, f.timestamp FROM withdrawn_captures f CROSS JOIN withdrawn w ON w.sequence = f.withdrawal
-  WHERE f.urlkey BETWEEN (SELECT min(first_key) FROM asked) AND (SELECT max(last_key) FROM asked)
-    AND f.withdrawal IN (SELECT withdrawal FROM asked)`;
+const KNOWN_FORMER = `SELECT sequence, hash FROM withdrawn INDEXED BY withdrawn_by_hash
+  WHERE hash IN (SELECT value FROM json_each(:hashes)) AND collection = (SELECT id FROM collections WHERE name = :collection)
+    AND EXISTS (SELECT 1 FROM withdrawn_keys WHERE withdrawal = sequence)`;
+const FORMER = "SELECT * FROM withdrawn_captures WHERE urlkey >= ? AND urlkey < ? ORDER BY urlkey";
+/** The first part of a reversed host. No key that begins with it wraps an address. */
+const TOP_DOMAIN = /^[\w+.:-]*[,)]/;
+
+/** The captures of all former files that lie in the ranges, have one of the paths and a query, or may wrap an address. */
+function* formerCaptures(database: DatabaseSync, ranges: readonly HiddenCaptures[], paths: Iterable<string>) {
+  for (const { keyFrom, keyTo } of [...ranges, ...Array.from(paths, (path) => keysBeginning(`${path}?`))])
+    yield* prepared(database, FORMER).iterate(keyFrom, keyTo);
+  for (let from: string | undefined = ""; from !== undefined; ) {
+    let domain: string | undefined;
+    for (const row of prepared(database, FORMER).iterate(from, keysBeginning("").keyTo)) {
+      domain = TOP_DOMAIN.exec(String(row["urlkey"]))?.[0];
+      if (domain !== undefined) break;
+      yield row;
+    }
+    // The next character in ASCII, which skips all keys of the domain.
+    from = domain?.replace(/,$/, "-").replace(/\)$/, "*");
+  }
+}
+
+const pathOf = (key: string): string => key.split("?")[0] ?? "";
 
 /** The same, also for files that have left the collection. A file whose captures are not known counts as having some. */
 export function filesThatMayHave(database: DatabaseSync, input: FilesWithCapturesInput): readonly string[] {
@@ -66,12 +84,15 @@ export function filesThatMayHave(database: DatabaseSync, input: FilesWithCapture
   if (gone.length === 0) return [...found];
   const scope = { name: "", cutoff: undefined, hidings: [hidingOf(captures)] };
   // The address of a form is not stored, and its key has the fields among the parameters. So only its path is compared.
-  const paths = new Set(captures.map(({ keyFrom }) => keyFrom.split("?")[0]));
-  for (const row of prepared(database, FORMER).iterate({ collection, hashes: JSON.stringify(gone) })) {
-    const [hash, urlkey] = [String(row["hash"]), String(row["urlkey"])];
-    const isOfForm = urlkey.includes("__wb_method=") && paths.has(urlkey.split("?")[0]);
+  const paths = new Set(captures.map(({ keyFrom }) => pathOf(keyFrom)));
+  const known = prepared(database, KNOWN_FORMER).all({ collection, hashes: JSON.stringify(gone) });
+  const hashOf = new Map(known.map(({ sequence, hash }) => [sequence, String(hash)]));
+  for (const hash of hashOf.values()) unknown.delete(hash);
+  for (const row of known.length === 0 ? [] : formerCaptures(database, captures, paths)) {
+    const [hash, urlkey] = [hashOf.get(row["withdrawal"]), String(row["urlkey"])];
+    if (hash === undefined) continue;
+    const isOfForm = urlkey.includes("__wb_method=") && paths.has(pathOf(urlkey));
     if (isOfForm || !isVisible(scope, { urlkey, timestamp: timestampText(Number(row["timestamp"])) })) found.add(hash);
-    unknown.delete(hash);
   }
   const attached = new Set(attachmentsOf(database, { collection, ranges: captures }).map(({ hash }) => hash));
   return [...new Set([...found, ...unknown, ...gone.filter((hash) => attached.has(hash))])];

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { appendedUrl } from "../captures/post-append.ts";
 import { surt } from "../captures/surt.ts";
 import { candidateFiles } from "../erasure/candidate-files.ts";
-import { scopeWithout } from "../erasure/page-scope.ts";
+import { erasedCaptures, scopeWithout } from "../erasure/page-scope.ts";
 import { followJournal } from "../history/history-table.ts";
 import { digestKey, toBase32 } from "../warc/digest.ts";
 import { revisitsAt, withContent } from "../withdrawals/same-content.ts";
@@ -50,13 +50,32 @@ const capture = fc.record({ address, timestamp, digest, type: fc.constantFrom("r
 const rarely = <T>(value: fc.Arbitrary<T>) => fc.option(value, { freq: 2, nil: undefined });
 const file = fc.record({
   collection: fc.nat(NAMES.length - 1),
-  captures: fc.oneof(fc.array(capture, { maxLength: 2 }), fc.array(capture, { maxLength: 60, size: "max" })),
+  captures: fc.oneof(fc.array(capture, { maxLength: 3 }), fc.array(capture, { maxLength: 60, size: "max" })),
   unreadable: rarely(tracked),
   attachedTo: rarely(fc.record({ urlkey: tracked.map((url) => surt(url)), timestamp })),
 });
 type File = typeof file extends fc.Arbitrary<infer Value> ? Value : never;
 /** After each file, one of the latest may be withdrawn, and the index takes some steps. */
 const history = fc.array(fc.tuple(file, rarely(fc.nat(3)), fc.nat(20)), { minLength: 4, maxLength: 20 });
+
+function addFile(database: DatabaseSync, hash: string, one: File): number {
+  const addBlob =
+    database.prepare(`INSERT INTO blobs (collection, hash, size, format, compression, records, captures, damaged,
+    received_at, first_id, last_id) SELECT ?1, ?2, 1, 'warc', 'gzip', 1, ?3, ?4, '', ifnull(max(id), 0) + 1, ifnull(max(id), 0) + ?3
+    FROM captures`);
+  const addCapture =
+    database.prepare(`INSERT INTO captures (blob, collection, urlkey, url, method, timestamp, type, digest,
+    offset, mime, length, skip) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, '-', 1, 0)`);
+  const damaged = JSON.stringify(one.unreadable === undefined ? [] : [{ uri: one.unreadable }]);
+  const sequence = Number(addBlob.run(one.collection + 1, hash, one.captures.length, damaged).lastInsertRowid);
+  for (const [offset, { address: to, ...row }] of one.captures.entries()) {
+    const values = [to.urlkey, to.url, to.method ?? null, Number(row.timestamp), row.type, row.digest, offset];
+    addCapture.run(sequence, one.collection + 1, ...values);
+  }
+  const records = one.attachedTo ? [{ offset: 1_000, skip: 0, pages: [one.attachedTo] }] : [];
+  storeAttachments(database, { sequence, records });
+  return sequence;
+}
 
 function catalogAfter(steps: readonly (readonly [File, number | undefined, number])[], perStep: number) {
   const database = new DatabaseSync(":memory:");
@@ -65,24 +84,9 @@ function catalogAfter(steps: readonly (readonly [File, number | undefined, numbe
   followJournal(database, {} as Journal, 0);
   addLookups(database);
   for (const [at, name] of NAMES.entries()) database.prepare("INSERT INTO collections VALUES (?, ?)").run(at + 1, name);
-  const addFile =
-    database.prepare(`INSERT INTO blobs (collection, hash, size, format, compression, records, captures, damaged,
-    received_at, first_id, last_id) SELECT ?1, ?2, 1, 'warc', 'gzip', 1, ?3, ?4, '', ifnull(max(id), 0) + 1, ifnull(max(id), 0) + ?3
-    FROM captures`);
-  const addCapture =
-    database.prepare(`INSERT INTO captures (blob, collection, urlkey, url, method, timestamp, type, digest,
-    offset, mime, length, skip) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, '-', 1, 0)`);
   const files = new Map<number, File & { readonly hash: string }>();
   for (const [at, [one, gone, indexing]] of steps.entries()) {
-    const damaged = JSON.stringify(one.unreadable === undefined ? [] : [{ uri: one.unreadable }]);
-    const sequence = Number(addFile.run(one.collection + 1, `f${at}`, one.captures.length, damaged).lastInsertRowid);
-    for (const [offset, { address: to, ...row }] of one.captures.entries()) {
-      const values = [to.urlkey, to.url, to.method ?? null, Number(row.timestamp), row.type, row.digest, offset];
-      addCapture.run(sequence, one.collection + 1, ...values);
-    }
-    const records = one.attachedTo ? [{ offset: 1_000, skip: 0, pages: [one.attachedTo] }] : [];
-    storeAttachments(database, { sequence, records });
-    files.set(sequence, { ...one, hash: `f${at}` });
+    files.set(addFile(database, `f${at}`, one), { ...one, hash: `f${at}` });
     for (let left = indexing; left > 0; left--) extendTakedownIndex(database, perStep);
     const withdrawn = gone === undefined ? undefined : [...files.keys()].at(-1 - gone);
     if (withdrawn === undefined) continue;
@@ -108,6 +112,11 @@ function catalogAfter(steps: readonly (readonly [File, number | undefined, numbe
   return { database, files, index, [Symbol.dispose]: () => database.close() };
 }
 
+const erased = fc.record({
+  address: fc.oneof(page, fc.constantFrom("https://a.org/ann/*", "https://a.org/ann?*", "*.a.org")),
+  from: rarely(fc.constant("2024")),
+  to: rarely(fc.constant("2024")),
+});
 const perStep = fc.constantFrom(1, 4, 30);
 const placesOf = async (batches: AsyncIterable<readonly StoredCapture[]>) =>
   new Set((await Array.fromAsync(batches)).flat().map(({ hash, place }) => `${hash} ${place.offset}`));
@@ -135,11 +144,6 @@ test("the captures with some content, and the revisits of some keys, are those t
 });
 
 test("each indexed file with any record of an erased page is a candidate", async () => {
-  const erased = fc.record({
-    address: fc.oneof(page, fc.constantFrom("https://a.org/ann/*", "https://a.org/ann?*", "*.a.org")),
-    from: rarely(fc.constant("2024")),
-    to: rarely(fc.constant("2024")),
-  });
   let found = 0;
   const property = fc.asyncProperty(history, perStep, erased, async (steps, size, one) => {
     using catalog = catalogAfter(steps, size);
@@ -157,6 +161,33 @@ test("each indexed file with any record of an erased page is a candidate", async
   });
   await fc.assert(property, { ...RUNS, numRuns: 150 });
   expect(found).toBeGreaterThan(200);
+});
+
+test("the former files that may have a page are those that a pass over their captures finds", () => {
+  const property = fc.property(history, erased, (steps, one) => {
+    using catalog = catalogAfter(steps, 30);
+    const { database } = catalog;
+    const files = [...catalog.files].filter(([, { collection }]) => collection === 0);
+    for (const [sequence, { hash }] of files)
+      deleteBlob(
+        database,
+        sequence,
+        recordWithdrawal(database, 1, { collection: "town", hash, withdrawnAt: "" }, sequence),
+      );
+    const [captures, scope] = [erasedCaptures(one), scopeWithout([one])];
+    const pathOf = (key: string) => key.split("?")[0];
+    const mayBeOfPage = ({ address: { urlkey, method }, timestamp: time }: File["captures"][number]) =>
+      !isVisible(scope, { urlkey, timestamp: time }) ||
+      (method !== undefined && captures.some(({ keyFrom }) => pathOf(keyFrom) === pathOf(urlkey)));
+    const expected = files.filter(
+      ([, { captures: all, attachedTo }]) =>
+        all.length === 0 || all.some(mayBeOfPage) || (attachedTo && !isVisible(scope, attachedTo)),
+    );
+    const hashesOf = (some: typeof files) => some.map(([, { hash }]) => hash);
+    const found = catalogQueries(database).filesThatMayHave({ collection: "town", hashes: hashesOf(files), captures });
+    expect(new Set(found)).toEqual(new Set(hashesOf(expected)));
+  });
+  fc.assert(property, { ...RUNS, numRuns: 150 });
 });
 
 test("other files are no candidates, except those in the trash, and no address stays when its file goes", async () => {

@@ -5056,6 +5056,7 @@ export interface Texts {
       readonly redirect: string;
       readonly image: string;
       readonly "other-collection": string;
+      readonly more: (addresses: number) => string;
       readonly view: string;
       readonly cut: string;
     };

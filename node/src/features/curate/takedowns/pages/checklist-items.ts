@@ -11,6 +11,8 @@ import { shownName } from "../../../../web/ui/slots.ts";
 import { WITHDRAW_TEXTS } from "../files/pages.ts";
 
 const FIELD = "also-";
+/** Further addresses of one kind are folded, so that the buttons of the form stay in reach. */
+const UNFOLDED = 30;
 
 /**
  * Renders a checkbox for each address that could be withdrawn together with a page. None is ticked at first, because other
@@ -23,10 +25,15 @@ export function checklist({ related, isCut }: RelatedAddresses, language: Langua
     const name = kind === "other-collection" ? shownName(collection) : urlText(address);
     return html`<label class="tick"><input type="checkbox" name="${FIELD}${related.indexOf(one)}" value="${collection} ${address}"> <span>${name} <a href="${calendarPath(collection, address)}" target="_blank">${t.view}</a></span></label>`;
   };
+  const items = (same: readonly RelatedAddress[]) => {
+    const folded = same.slice(UNFOLDED);
+    const more = html`<details><summary>${t.more(folded.length)}</summary>${folded.map(item)}</details>`;
+    return html`${same.slice(0, UNFOLDED).map(item)}${folded.length === 0 ? undefined : more}`;
+  };
   const groups = Array.from(
     Map.groupBy(related, ({ kind }) => kind),
     ([kind, same]) =>
-      html`<fieldset><legend>${t[kind]}</legend>${same.map(item)}${kind === "quotation" ? html`<p class="hint">${t.quotationHint}</p>` : undefined}</fieldset>`,
+      html`<fieldset><legend>${t[kind]}</legend>${items(same)}${kind === "quotation" ? html`<p class="hint">${t.quotationHint}</p>` : undefined}</fieldset>`,
   );
   return html`${groups.length === 0 ? undefined : html`<p>${t.introduction}</p>`}${groups}${isCut ? html`<p class="hint">${t.cut}</p>` : undefined}`;
 }
