@@ -15,7 +15,7 @@ const endless: LossDeps = {
     async *scan(_collection, _range, signal) {
       for (;;) yield await setImmediate([CAPTURE], { signal });
     },
-    read: () => Promise.reject(new Error("not reached")),
+    read: (_name, _input, signal) => setImmediate({ ids: [], next: {} } as never, { signal }),
   },
   open: () => Promise.reject(new Error("not reached")),
   limitMs: 200,

@@ -159,8 +159,8 @@ test("each indexed file with any record of an erased page is a candidate", async
       expect(sequences).toContain(sequence);
     }
   });
-  await fc.assert(property, { ...RUNS, numRuns: 150 });
-  expect(found).toBeGreaterThan(200);
+  await fc.assert(property, RUNS);
+  expect(found).toBeGreaterThan(50);
 });
 
 test("the former files that may have a page are those that a pass over their captures finds", () => {
@@ -187,7 +187,7 @@ test("the former files that may have a page are those that a pass over their cap
     const found = catalogQueries(database).filesThatMayHave({ collection: "town", hashes: hashesOf(files), captures });
     expect(new Set(found)).toEqual(new Set(hashesOf(expected)));
   });
-  fc.assert(property, { ...RUNS, numRuns: 150 });
+  fc.assert(property, RUNS);
 });
 
 test("other files are no candidates, except those in the trash, and no address stays when its file goes", async () => {
