@@ -118,8 +118,12 @@ const erased = fc.record({
   to: rarely(fc.constant("2024")),
 });
 const perStep = fc.constantFrom(1, 4, 30);
-const placesOf = async (batches: AsyncIterable<readonly StoredCapture[]>) =>
-  new Set((await Array.fromAsync(batches)).flat().map(({ hash, place }) => `${hash} ${place.offset}`));
+
+async function placesOf(batches: AsyncIterable<readonly StoredCapture[]>): Promise<ReadonlySet<string>> {
+  const places = new Set<string>();
+  for await (const batch of batches) for (const { hash, place } of batch) places.add(`${hash} ${place.offset}`);
+  return places;
+}
 
 test("the captures with some content, and the revisits of some keys, are those that a scan finds", async () => {
   const contents = fc.array(fc.nat(9), { maxLength: 4 });
