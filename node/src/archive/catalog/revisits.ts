@@ -75,7 +75,7 @@ export function revisitIdsOfKeys(
 ): { readonly ids: readonly number[]; readonly next: KeyPosition | undefined } {
   const ids: number[] = [];
   let left = limit;
-  for (const [at, key] of keys.entries().drop(after?.at ?? 0)) {
+  for (const [at, key] of [...keys.entries()].slice(after?.at)) {
     const from = at === after?.at ? [after.timestamp, after.id] : [-1, 0];
     for (const { id, timestamp, type } of prepared(database, OF_KEY).all(collection, key, ...from, left)) {
       if (type === "revisit") ids.push(Number(id));

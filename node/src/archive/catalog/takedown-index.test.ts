@@ -33,7 +33,7 @@ const tracked = fc.oneof(
   page,
   page.map((one) => `${one}${one.includes("?") ? "&" : "?"}fbclid=x`),
 );
-const timestamp = fc.constantFrom("20230101000000", "20240101000000", "20250101000000");
+const timestamp = fc.constantFrom<string>("20230101000000", "20240101000000", "20250101000000");
 const bytesOf = (content: number) => digestOf("sha1", String(content), "buffer");
 const digest = fc.nat(9).chain((content) => {
   const bytes = bytesOf(content);
