@@ -7,6 +7,7 @@ import { createReflectorMetrics } from "@archivestream/kube-runtime/runtime/refl
 import { Registry } from "prom-client";
 import { createCollectionMetrics } from "../../node/src/archive/collections/metrics.ts";
 import { createIngestMetrics } from "../../node/src/archive/ingest/metrics.ts";
+import { createFixityMetrics } from "../../node/src/archive/integrity/metrics.ts";
 import { createPeerReadMetrics, createReplicaMetrics } from "../../node/src/archive/replica/metrics.ts";
 import { createVolumeMetrics } from "../../node/src/archive/storage/metrics.ts";
 import { createBackupMetrics, createDrillMetrics } from "../../node/src/buckets/backup/metrics.ts";
@@ -49,6 +50,7 @@ export function nodeMetrics(): Registry {
   createBackupMetrics(registry);
   createDrillMetrics(registry);
   createOffloadMetrics(registry);
+  createFixityMetrics(registry, { completedMs: undefined, checkedShare: 0 });
   createReplicaMetrics(registry, { files: none, seconds: none });
   createPeerReadMetrics(registry);
   createPeerMetrics(registry, {

@@ -41,6 +41,7 @@ import { createAuthentication } from "../web/requests/authenticate.ts";
 import type { PrimaryForwarding } from "../web/requests/primary-forwarding.ts";
 import { forwardTunnels } from "../web/tunnels/tunnel-ends.ts";
 import type { PublicAppOptions } from "./apps/public-app.ts";
+import { createFixityPass } from "./archive/fixity-pass.ts";
 import { type Base, openBase } from "./base.ts";
 import { ControlServer } from "./control/control-server.ts";
 import { isMemberProof, memberCredentials, memberProof } from "./control/member-proof.ts";
@@ -193,7 +194,7 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
       createMemberRepair({ members: [following.primary], stored: services.stored, blobs: archive.blobs, logger }),
       followPlaces({ ...services, ...following, blobs: archive.blobs, isCurrent: () => follower.behind === 0 }),
       // A reader of a bucket is never promoted.
-      ...(reader === undefined ? [crawls, progress] : reader.beforeListeners),
+      ...(reader === undefined ? [crawls, progress, createFixityPass(base, "replica")] : reader.beforeListeners),
       ...(openId === undefined ? [] : [openId]),
       // The listeners start once the replica has caught up with the primary.
       ...listeners,

@@ -2,7 +2,8 @@
 import { open } from "node:fs/promises";
 import { join } from "node:path";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
-import { SCRUB_PACE } from "../../../node/src/federation/sync/repair/scrub.ts";
+import { FIXITY_PACE } from "../../../node/src/archive/integrity/fixity-pass.ts";
+import { REPAIR_AGAIN_MS } from "../../../node/src/federation/sync/sync.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { put } from "../../testkit/operator/operator-installation.ts";
 import { testAuthority } from "../../testkit/servers/certificate-authority.ts";
@@ -183,10 +184,10 @@ export const ARCHIVE_FAULTS: Scenarios = {
       await using stored = await open(storedPath(pod.volume.path, file.sha256), "r+");
       await stored.write("damage", 100);
     }
-    await pod.skip(SCRUB_PACE.restMs);
+    await pod.skip(FIXITY_PACE.restMs);
     await alert.fires({ namespace: place.namespace, pod: "alpha-0" });
     await place.upload("alpha", file);
-    await pod.skip(SCRUB_PACE.againMs);
+    await pod.skip(REPAIR_AGAIN_MS);
     await alert.resolves();
   },
 };

@@ -105,7 +105,7 @@ test.skipIf(S3_PROGRAM === undefined)("a file whose object was replaced is resto
     address: () => a.url,
     dataDir: folder.path,
     objectStore,
-    scrubPace: { restMs: 0, passMs: 100, againMs: 100, bytesPerSecond: 1024 * MIB },
+    checksEveryMs: 100,
     beforeSync: async (archive) => {
       await storeFile(archive, "default", file.bytes);
       await using _ = await offloading({ ...configOf(folder.path, PUBLIC), objectStore }, archive, OWN);

@@ -15,7 +15,6 @@ import { failingVolume } from "../../testkit/volumes/failing-volume.ts";
 import { runsWithoutError } from "../../testkit/volumes/no-hard-links.ts";
 
 const MIB = 1024 ** 2;
-const SOON = { restMs: 0, passMs: 100, againMs: 100, bytesPerSecond: 1024 * MIB };
 
 const VOLUME_BYTES = 256 * MIB;
 const onFailingDisk = test.skipIf(!runsWithoutError(() => failingVolume(VOLUME_BYTES)[Symbol.dispose]()));
@@ -32,7 +31,7 @@ onFailingDisk("unreadable sectors are fetched from a peer, into a new file", asy
     dataDir: volume.path,
     policies: [{ name: "copies", intervalSeconds: 3_600 }],
   };
-  const b = await puller({ ...options, scrubPace: SOON });
+  const b = await puller({ ...options, checksEveryMs: 100 });
   await untilPolicyLine(b, ({ held }) => held === 1);
   const path = b.archive.services.stored.pathOf(hash);
   const before = await stat(path);
@@ -49,7 +48,7 @@ test("repair fetches one piece for a changed byte and the tail for a truncated f
   const a = await holder();
   const { bytes, sha256: hash } = sampleFile({ name: "precious", pages: 1, padding: randomBytes(5 * MIB) });
   await storeFile(a.archive, "default", bytes);
-  const b = await puller({ address: () => a.url, scrubPace: SOON });
+  const b = await puller({ address: () => a.url, checksEveryMs: 100 });
   await untilPolicyLine(b, ({ held }) => held === 1);
   const path = b.archive.services.stored.pathOf(hash);
   const isWhole = async () => (await readFile(path)).equals(bytes);
@@ -71,7 +70,7 @@ test("a peer with a different copy changes nothing here, and the damage is repor
   const a = await holder();
   const { bytes, sha256: hash } = sampleFile({ name: "both", pages: 1, padding: randomBytes(MIB) });
   await storeFile(a.archive, "default", bytes);
-  const b = await puller({ address: () => a.url, scrubPace: SOON });
+  const b = await puller({ address: () => a.url, checksEveryMs: 100 });
   await untilPolicyLine(b, ({ held }) => held === 1);
   for (const [{ archive }, value] of [
     [a, 1],

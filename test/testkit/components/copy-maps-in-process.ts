@@ -185,6 +185,7 @@ export class MappedArchive {
       },
       stored: {
         damaged,
+        total: async () => ({ files: 0, bytes: 0 }),
         onVerified: (listener) => {
           this.#verified = listener;
         },

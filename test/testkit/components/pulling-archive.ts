@@ -4,6 +4,7 @@ import { generateKeyPairSync, type KeyPairKeyObjectResult } from "node:crypto";
 import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { Registry } from "prom-client";
+import { FixityPass } from "../../../node/src/archive/integrity/fixity-pass.ts";
 import type { NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import type { FederationDocument, PolicyEntry } from "../../../node/src/contract/documents/documents.ts";
 import type { PieceListSigner, ReconcileService } from "../../../node/src/features/federate/peer-api/sync-options.ts";
@@ -11,11 +12,11 @@ import { Bans } from "../../../node/src/federation/peers/bans.ts";
 import { createSyncMetrics } from "../../../node/src/federation/sync/metrics.ts";
 import { OwnLists } from "../../../node/src/federation/sync/pieces/own-lists.ts";
 import { Inventories } from "../../../node/src/federation/sync/reconcile/inventories.ts";
-import type { ScrubPace } from "../../../node/src/federation/sync/repair/scrub.ts";
 import type { AuditPace } from "../../../node/src/federation/sync/replication/audits.ts";
 import type { CopySites } from "../../../node/src/federation/sync/replication/copy-placement.ts";
 import type { PolicyLine } from "../../../node/src/federation/sync/report.ts";
 import { createSync, type Sync } from "../../../node/src/federation/sync/sync.ts";
+import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { createLogger } from "../../../node/src/platform/observability/logging.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
 import { type TempDir, tempDir } from "../temp-dir.ts";
@@ -126,7 +127,8 @@ export interface PullerOptions extends ArchiveOptions {
   readonly collections?: NodeConfig["collections"];
   /** Runs after the archive has started and before syncing begins. */
   readonly beforeSync?: (archive: Archive) => Promise<void>;
-  readonly scrubPace?: ScrubPace;
+  /** Runs fixity passes and repairs at this interval. */
+  readonly checksEveryMs?: number;
   readonly auditPace?: AuditPace;
   readonly evidence?: typeof noEvidence;
   /** Absent: all nodes respond, have equal free space, and have nothing in common. */
@@ -151,7 +153,8 @@ async function onFolder(options: PullerOptions, held: Awaited<ReturnType<typeof 
     `${CALLERS.trusted.authorization}${options.session ?? options.nodeId ?? ""}`,
   );
   const registry = new Registry();
-  const { nodeId = SELF } = options;
+  const { nodeId = SELF, checksEveryMs } = options;
+  const logger = createLogger("error", "test");
   const document: FederationDocument = {
     sequence: 1,
     issuedAt: "2026-01-02T03:04:05Z",
@@ -170,10 +173,10 @@ async function onFolder(options: PullerOptions, held: Awaited<ReturnType<typeof 
     federation: () => document,
     onSettingsChange: (listener) => void held.archive.services.settings.onChange("collections", listener),
     metrics: createSyncMetrics(registry),
-    logger: createLogger("error", "test"),
+    logger,
     evidence: options.evidence ?? noEvidence,
     fromBucket: async () => false,
-    ...(options.scrubPace && { scrubPace: options.scrubPace }),
+    ...(checksEveryMs !== undefined && { repairAgainMs: checksEveryMs }),
     ...(options.auditPace && { auditPace: options.auditPace }),
     signer: () => ({ nodeId, serviceKey: serviceKeyOf(nodeId).privateKey }),
     serviceKeyOf: (peer) => serviceKeyOf(peer).publicKey,
@@ -181,10 +184,17 @@ async function onFolder(options: PullerOptions, held: Awaited<ReturnType<typeof 
     sites: options.sites ?? alike(nodeId),
   });
   await sync.start(AbortSignal.timeout(DEADLINE_MS));
+  const checked = { file: dataFiles(held.config.dataDir).fixity, stored: held.archive.services.stored, logger };
+  const fixity =
+    checksEveryMs === undefined
+      ? undefined
+      : new FixityPass({ ...checked, copyMap: "kept" }, { restMs: 0, intervalMs: checksEveryMs });
+  await fixity?.start();
   let isOver = false;
   const stop = async () => {
     if (isOver) return;
     isOver = true;
+    await fixity?.stop();
     await sync.stop(AbortSignal.timeout(DEADLINE_MS));
     await calls[Symbol.asyncDispose]();
   };

@@ -289,6 +289,12 @@ export type CatalogReads = JournalReads &
       readonly sequence: number;
       readonly limit: number;
     }) => readonly Pick<CatalogBlob, "sequence" | "hash" | "size">[];
+    /** The files whose hashes sort after `after`, up to and including `last`, in that order and each only once. */
+    readonly sizesByHash: (input: {
+      readonly after: string;
+      readonly last: string;
+      readonly limit: number;
+    }) => readonly Pick<CatalogBlob, "hash" | "size">[];
     /** The same for the files that were not read to their end, unless they are beyond the limits. */
     readonly unfinishedAfter: (input: { readonly sequence: number; readonly limit: number }) => readonly CatalogBlob[];
     /** Captures of one file in stored order, from a capture on. */
@@ -398,6 +404,8 @@ export type CatalogReads = JournalReads &
     /** The highest sequence of a file that is held; 0 when there is none. */
     readonly lastSequence: () => number;
     readonly count: () => { readonly blobs: number; readonly captures: number };
+    /** Of all collections. A file counts once for each collection that has it. */
+    readonly storedTotal: () => { readonly files: number; readonly bytes: number };
     readonly namesWithFiles: () => readonly string[];
     /** One entry per non-empty collection. */
     readonly totals: () => readonly CatalogTotals[];

@@ -412,6 +412,14 @@ export function catalogQueries(
       )
         .all(page)
         .map((row) => ({ sequence: Number(row["sequence"]), hash: String(row["hash"]), size: Number(row["size"]) })),
+    sizesByHash: (range) =>
+      prepared(
+        database,
+        `SELECT hash, size FROM blobs INDEXED BY blobs_by_hash WHERE hash > :after AND hash <= :last
+         GROUP BY hash ORDER BY hash LIMIT :limit + 0`,
+      )
+        .all(range)
+        .map((row) => ({ hash: String(row["hash"]), size: Number(row["size"]) })),
     blobsNamed: (name) => blobs(LISTED_COLUMNS, NAMED, name),
     unfinishedAfter: (page) => blobs(LISTED_COLUMNS, UNFINISHED_AFTER, page),
     blobCaptures: ({ sequence, skip, limit }) =>

@@ -14,6 +14,7 @@ const TOTALS = `SELECT c.name, t.files - ${repeated("1")} AS files, t.bytes - ${
   (SELECT max(last_time) FROM blobs INDEXED BY blobs_by_last_time WHERE collection = c.id AND last_time IS NOT NULL) AS last
   ${WITH_FILES}`;
 const COUNT = "SELECT total(files) AS blobs, total(captures) AS captures FROM collection_totals";
+const STORED = "SELECT total(files) AS files, total(bytes) AS bytes FROM collection_totals";
 const OF_COLLECTION = "collection = (SELECT id FROM collections WHERE name = :collection)";
 const BYTES = `SELECT bytes FROM collection_totals WHERE ${OF_COLLECTION}`;
 const BYTES_AMONG = `SELECT total(t.bytes) AS bytes FROM json_each(?) n CROSS JOIN collections c ON c.name = n.value
@@ -22,7 +23,7 @@ const HAS_SIZE = `SELECT 1 FROM blobs INDEXED BY blobs_by_size WHERE size = :siz
 
 export function totalQueries(
   database: DatabaseSync,
-): Pick<CatalogReads, "totals" | "namesWithFiles" | "count" | "bytes" | "bytesAmong" | "hasSize"> {
+): Pick<CatalogReads, "totals" | "namesWithFiles" | "count" | "storedTotal" | "bytes" | "bytesAmong" | "hasSize"> {
   return {
     totals: () =>
       prepared(database, TOTALS)
@@ -42,6 +43,10 @@ export function totalQueries(
     count: () => {
       const row = prepared(database, COUNT).get();
       return { blobs: Number(row?.["blobs"]), captures: Number(row?.["captures"]) };
+    },
+    storedTotal: () => {
+      const row = prepared(database, STORED).get();
+      return { files: Number(row?.["files"]), bytes: Number(row?.["bytes"]) };
     },
     bytes: (collection) => Number(prepared(database, BYTES).get({ collection })?.["bytes"] ?? 0),
     bytesAmong: (names) => Number(prepared(database, BYTES_AMONG).get(JSON.stringify(names))?.["bytes"]),

@@ -51,7 +51,7 @@ const TRUSTED_MS = 3_600_000;
 const MAX_REMEMBERED = 10_000;
 /** Files up to this size are verified before their first byte is sent, also for a range. */
 const SMALL_BYTES = 1024 ** 2;
-/** Further suspicions are dropped; the next reader or the scrub raises them again. */
+/** Further suspicions are dropped; the next reader or the fixity pass raises them again. */
 const MAX_SUSPECTS = 1_000;
 
 export class FileIntegrity {

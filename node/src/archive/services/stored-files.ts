@@ -9,6 +9,13 @@ export interface StoredFiles {
   readonly damaged: DamageList;
   /** All files of the catalog, oldest first, once for each collection that has them. */
   all(signal: AbortSignal): AsyncIterable<CatalogFile>;
+  /** The files whose hashes sort after `after`, up to and including `last`, in that order and each only once. */
+  inHashOrder(
+    range: { readonly after: string; readonly last: string; readonly limit: number },
+    signal: AbortSignal,
+  ): Promise<readonly CatalogFile[]>;
+  /** The number and size of the files in `all`, without reading the list. */
+  total(signal: AbortSignal): Promise<{ readonly files: number; readonly bytes: number }>;
   /** See `FileLocation.isSampled`. */
   isSampled(hash: string): Promise<boolean>;
   /** The name of the source from which it is read in place; `undefined` if the archive has its own copy. */

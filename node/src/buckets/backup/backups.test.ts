@@ -46,6 +46,8 @@ function backupsIn(dataDir: string, parts: Partial<BackupsParts>) {
         () => {},
       ),
       all: async function* () {},
+      inHashOrder: unexpected,
+      total: unexpected,
       isSampled: unexpected,
       sourceOf: unexpected,
       placesOf: () => [],

@@ -63,6 +63,11 @@ export const PROBLEM_KINDS = {
     "Give its top folder the pod's fsGroup and mode 2770.",
   ),
   "file-damaged": error("storage", "a stored file is missing or damaged", "Upload or restore an intact copy."),
+  "fixity-overdue": error(
+    "storage",
+    "the stored files have not all been checked for too long",
+    "Check that the volume, the bucket and all sources can be read, and fast enough. The log names a file that cannot.",
+  ),
   "key-damaged": error("storage", "a key file is missing or damaged", "Import the exported identity key."),
   "files-unknown": warning(
     "storage",

@@ -8,7 +8,7 @@ import { count, flag, list, optionalText, stateOf, text, type ValueOf } from "..
 import { SafetySchema } from "./collection-safety.ts";
 import { SHORTAGES } from "./federation-reports.ts";
 
-/** A copy counts for this long after its holder has verified it: the scrub period, and time to finish a pass. */
+/** A copy counts for this long after its holder has verified it: the interval of the fixity pass, and a margin. */
 export const VERIFICATION_VALID_DAYS = 45;
 
 export const COPY_STATES = {

@@ -1,6 +1,6 @@
 /**
  * Runs the mapping as a component of the node. At first, its thread starts only when a collection has a number of copies or a mirror,
- * when someone asks, or else before the first scrub, whose results it stores.
+ * when someone asks, or else before the first fixity pass, whose results it stores.
  */
 
 import { existsSync } from "node:fs";

@@ -70,7 +70,7 @@ export interface CopyMapParts {
     signal: AbortSignal,
   ) => Promise<AuditOutcome>;
   readonly holdings: Pick<HoldingQueries, "changes" | "nextChange" | "withdrawnOf" | "filesOf">;
-  readonly stored: Pick<StoredFiles, "check" | "onVerified"> & {
+  readonly stored: Pick<StoredFiles, "check" | "onVerified" | "total"> & {
     readonly damaged: Pick<StoredFiles["damaged"], "snapshot">;
   };
   readonly history: Pick<FileHistory, "freedOf">;

@@ -4,6 +4,7 @@
  * files, from which it is repaired.
  */
 
+import { readingRate } from "../../archive/integrity/fixity-pass.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
 import { Throttle } from "../../platform/limits/throttle.ts";
 import { delayUntil, ReconcileQueue, type Requeue } from "../../platform/scheduling/reconcile-queue.ts";
@@ -15,13 +16,15 @@ import { VALID_MS } from "./plan.ts";
 import type { OwnFiles, SizedFile } from "./store/calls.ts";
 
 const MIB = 1024 ** 2;
-const BYTES_PER_SECOND = { requested: 128 * MIB, renewal: 32 * MIB } as const;
+const REQUESTED_BYTES_PER_SECOND = 128 * MIB;
 const PAGE = 200;
 const RENEWAL_MS = 3_600_000;
 const NEVER = Number.POSITIVE_INFINITY;
 const PROGRESS_MS = 1_000;
-/** The scrub normally comes first, but it starts over after each restart, and only samples files in a bucket. */
+/** The fixity pass normally comes first, but it only samples files in a bucket. */
 const RENEW_AFTER_MS = VALID_MS - 7 * DAY_MS;
+/** If all files are due at once, they are read within this time, and thus before their verifications expire. */
+const RENEW_WITHIN_MS = 6 * DAY_MS;
 
 /**
  * How long after a run the next one waits if a peer requests it. Peers can thus use a fifth of the time at most, and read
@@ -135,7 +138,7 @@ export class Verifier {
   async #checkDisputed(collection: MappedCollection): Promise<void> {
     const { monotonicMs } = this.#parts;
     const beganMs = monotonicMs();
-    const throttle = new Throttle(() => BYTES_PER_SECOND.requested, monotonicMs);
+    const throttle = new Throttle(() => REQUESTED_BYTES_PER_SECOND, monotonicMs);
     const hashes = this.#uncheckedDisputes(collection).slice(0, COPY_LISTS.disputedFiles);
     const listed = await collection.call("find", { collection: collection.name, hashes });
     const files = listed.filter(({ pattern }) => isClaim(markAt(pattern, OWN_SLOT)));
@@ -164,13 +167,14 @@ export class Verifier {
 
   /** Files that cannot be checked stay due. They are skipped, and end the pass if there are many. */
   async #renewAll({ name, call }: MappedCollection): Promise<void> {
-    const { nowMs, monotonicMs, refresh } = this.#parts;
-    const throttle = new Throttle(() => BYTES_PER_SECOND.renewal, monotonicMs);
+    const { stored, nowMs, monotonicMs, refresh, signal } = this.#parts;
     const query = { collection: name, beforeMs: nowMs() - RENEW_AFTER_MS, limit: PAGE };
     for (let tried = new Set<string>(); ; ) {
       const due = await call("due", query);
       const untried = due.filter(({ hash }) => !tried.has(hash));
       if (untried.length === 0) return;
+      const bytesPerSecond = readingRate((await stored.total(signal)).bytes, RENEW_WITHIN_MS);
+      const throttle = new Throttle(() => bytesPerSecond, monotonicMs);
       for (const file of untried) await this.#check(file, throttle);
       await refresh();
       tried = new Set(due.map(({ hash }) => hash));
@@ -180,7 +184,7 @@ export class Verifier {
   /** @returns false if some file could not be checked */
   async #verifyAll(collection: MappedCollection, progress: Verification): Promise<boolean> {
     const { monotonicMs, refresh } = this.#parts;
-    const throttle = new Throttle(() => BYTES_PER_SECOND.requested, monotonicMs);
+    const throttle = new Throttle(() => REQUESTED_BYTES_PER_SECOND, monotonicMs);
     await refresh();
     const total = await collection.call("ownTotal", { collection: collection.name });
     let [isComplete, shownMs] = [true, Number.NEGATIVE_INFINITY];
@@ -203,12 +207,13 @@ export class Verifier {
   /** @returns `undefined` if the failure says nothing about the file @throws the signal's reason */
   async #check({ hash, size }: SizedFile, throttle: Throttle): Promise<boolean | undefined> {
     const { stored, logger, signal } = this.#parts;
-    const isIntact = await stored.check(hash, signal, true).catch((error: unknown) => {
+    const checked = stored.check(hash, signal, true).catch((error: unknown) => {
       signal.throwIfAborted();
       logger.error({ err: error, hash }, "a stored file cannot be checked");
       return undefined;
     });
-    await throttle.pass(size, signal);
+    // The time of the reading counts towards the wait.
+    const [isIntact] = await Promise.all([checked, throttle.pass(size, signal)]);
     return isIntact;
   }
 }

@@ -52,7 +52,6 @@ import { Puller } from "./policies/puller.ts";
 import { Transfers } from "./progress/transfers.ts";
 import { type FeedPosition, Inventories } from "./reconcile/inventories.ts";
 import { type RepairSources, repairPass } from "./repair/repair-sources.ts";
-import { SCRUB_PACE, type ScrubPace, scrub } from "./repair/scrub.ts";
 import { AUDIT_PACE, type AuditPace } from "./replication/audits.ts";
 import type { CopyEvidence } from "./replication/copy-evidence.ts";
 import type { CopyKeeping } from "./replication/copy-keeping.ts";
@@ -94,8 +93,8 @@ export interface SyncParts extends FederationSource {
   readonly evidence: () => CopyEvidence;
   readonly metrics: SyncMetrics;
   readonly fromBucket: RepairSources["fromBucket"];
-  /** Replaces `SCRUB_PACE`. */
-  readonly scrubPace?: ScrubPace;
+  /** Replaces `REPAIR_AGAIN_MS`. */
+  readonly repairAgainMs?: number;
   /** Replaces `AUDIT_PACE`. */
   readonly auditPace?: AuditPace;
   readonly logger: Logger;
@@ -148,6 +147,8 @@ export interface Sync extends Component {
 
 /** Very low, because a peer may serve many readers under a low bandwidth limit, one kibibyte at a time. */
 const PACE = { windowMs: 20_000, windowBytes: 1_024 };
+/** The longest pause between two attempts to repair a file. */
+export const REPAIR_AGAIN_MS = 3_600_000;
 const TRUSTED_PEER = { kind: "peer", nodeId: "", isTrusted: true } as const;
 const CLOCKS = { nowMs: () => Date.now(), monotonicMs: () => performance.now() };
 
@@ -274,17 +275,17 @@ export function createSync(parts: SyncParts): Sync {
   };
 }
 
-/** Runs the background tasks: scrubbing, repairs, audits and monitoring of peer availability. */
+/** Runs the background tasks: repairs, audits and monitoring of peer availability. */
 function runBackgroundTasks(
   parts: BackgroundParts,
   { keeping, placement, spare }: Copies,
   lifetime: AbortSignal,
 ): Promise<unknown> {
-  const { scrubPace = SCRUB_PACE, auditPace = AUDIT_PACE } = parts;
+  const { repairAgainMs = REPAIR_AGAIN_MS, auditPace = AUDIT_PACE } = parts;
   const { archive, metrics, logger, changes, announcements, originals } = parts;
   const { stored } = archive;
   const sources = repairSources(parts);
-  const repairs = { stored, logger, ...CLOCKS, found: metrics.scrubbed, againMs: scrubPace.againMs };
+  const repairs = { stored, logger, ...CLOCKS, found: metrics.scrubbed, againMs: repairAgainMs };
   onFileChange(archive.holdings, () => {
     changes.filesChanged();
     announcements.filesChanged();
@@ -298,7 +299,6 @@ function runBackgroundTasks(
   return Promise.all([
     ...[originals, changes, placement, spare].map(({ queue }) => queue.runUntil(lifetime)),
     sendStopNotices({ ...CLOCKS, ...targets, calls: parts.calls, mayKnow }, lifetime),
-    scrub({ stored, logger }, scrubPace, lifetime),
     repairFiles({ ...repairs, beginPass: () => repairPass(sources) }, lifetime),
     keeping.run(auditPace, lifetime),
   ]);

@@ -338,6 +338,11 @@ export const FILE_STATES = {
     keep: "member",
     contents: "journal lines that were handed over after a promotion, and copies of damaged ones",
   }),
+  fixity: defineState({
+    file: "fixity.json",
+    keep: "member",
+    contents: "the place of the [fixity pass](fixity-and-limits.md#the-fixity-pass), and when it was last complete",
+  }),
   damaged: defineState({
     file: "damaged-files.txt",
     keep: "member",

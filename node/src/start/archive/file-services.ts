@@ -45,6 +45,8 @@ export function storedFiles({ index, blobs, ingest, integrity, volume, fileEvent
   return {
     damaged: integrity.damaged,
     all: (signal) => catalogFilesOf(index, signal),
+    inHashOrder: ({ after, last, limit }, signal) => index.read("sizesByHash", { after, last, limit }, signal),
+    total: (signal) => index.read("storedTotal", undefined as never, signal),
     isSampled: async (hash) => (await blobs.locations.stateOf(hash))?.location.isSampled !== false,
     sourceOf: (hash) => sourceOf({ blobs }, hash),
     check: (hash, signal, isComplete) => unlessAborted(integrity.check(hash, isComplete), signal),
