@@ -23,6 +23,7 @@ import { reasonOf } from "../errors.ts";
 import { readOffloadState } from "../offloading.ts";
 import type { Identity } from "../own-folder.ts";
 import { RemovedContent } from "./removed-content.ts";
+import { type GrowthLimit, SnapshotGrowth } from "./snapshot-growth.ts";
 import { snapshotsIn, writeSnapshot } from "./write-snapshot.ts";
 
 export interface IndexSnapshotsParts {
@@ -46,6 +47,7 @@ interface Current {
   readonly filesUpTo: number;
   /** Its full-text index, if it has one, contains at least the files up to this sequence. */
   readonly textUpTo?: number | undefined;
+  /** Earlier releases read it. */
   readonly createdAtMs: number;
   /** Until then neither withdrawals nor new files replace it. */
   readonly keptUntilMs: number;
@@ -58,8 +60,11 @@ interface Stored {
   readonly current?: Current;
 }
 
-/** When new files make a snapshot due: after some time, or earlier when a new replica would have to read many of them. */
-const REFRESH = { afterMs: 6 * 3_600_000, files: 1_000, bytes: 4 * 1024 ** 3 } as const;
+/** When new files make a snapshot due. A restore is more urgent than the start of a further replica. */
+const GROWTH = {
+  forReaders: { share: 0.05, minBytes: 256 * 1024 ** 2 },
+  afterBackup: { share: 0.01, minBytes: 0 },
+} as const satisfies Record<string, GrowthLimit>;
 /** A snapshot is kept for a multiple of the time that it took, so that replicas can download it while withdrawals keep coming. */
 const KEPT = { factor: 10, longestMs: 3_600_000 } as const;
 const PAUSE = { shortestMs: 500, idleMs: 60_000 } as const;
@@ -68,14 +73,13 @@ const RETRY = { firstMs: 15_000, maxMs: 240_000 } as const;
 const SENDING_MS = 600_000;
 /** How long a backup waits for its snapshot, and a snapshot for the bucket of the backups. */
 const BACKUP_WAIT_MS = 30_000;
-/** A backup replaces the snapshot when the files that it lacks exceed this share of the catalog's download. */
-const LACKING_SHARE = 0.25;
 
 export class IndexSnapshots implements Component, SnapshotSource {
   readonly name = "index snapshots";
   readonly #parts: IndexSnapshotsParts;
   readonly #file: string;
   readonly #removed: RemovedContent;
+  readonly #growth: SnapshotGrowth;
   readonly #lifetime = new AbortController();
   #running: Promise<void> = Promise.resolve();
   #requested = Promise.withResolvers<void>();
@@ -95,6 +99,7 @@ export class IndexSnapshots implements Component, SnapshotSource {
   constructor(parts: IndexSnapshotsParts) {
     this.#parts = parts;
     this.#removed = new RemovedContent(parts.services);
+    this.#growth = new SnapshotGrowth(parts.services);
     this.#file = dataFiles(parts.config.dataDir).snapshot;
   }
 
@@ -189,7 +194,7 @@ export class IndexSnapshots implements Component, SnapshotSource {
     if (this.#hasReaders && this.#stored.isOnlyForBackups) await this.#store(this.#stored);
     await this.#deleteLeftovers(folder, signal);
     await this.#record(folder, signal);
-    if (!(await this.#isDue(signal))) return false;
+    if (this.#awaited === undefined && !(await this.#isDue(signal))) return false;
     this.#awaited ??= await holdings.lastSequence(signal);
     if (!(await this.#isSent(this.#awaited, signal))) return true;
     // While the full-text index still has withdrawn text, the snapshot would be obsolete at once.
@@ -218,16 +223,11 @@ export class IndexSnapshots implements Component, SnapshotSource {
     const { offloads } = this.#parts.services;
     const hasEngineChanged = (current.snapshot.fullText === undefined) !== (offloads.textUpTo() === undefined);
     const isObsolete = current.origin !== origin || hasEngineChanged || current.snapshot.id === this.#unusable;
-    const hasWithdrawn = !isObsolete && (await this.#hasWithdrawn(current, signal));
+    // Restores and replicas drop the files that their journal has withdrawn, so a file that only grows costs no snapshot.
+    const hasWithdrawn = !isObsolete && (await this.#removed.existsAfter(current.withdrawnUpTo, signal));
     if (hasWithdrawn && Date.now() < current.keptUntilMs) return true;
     if (isObsolete || hasWithdrawn) await this.#store({});
     return false;
-  }
-
-  /** A restore drops the files that its journal lacks, so a crawl whose files keep growing need not cost snapshots. */
-  #hasWithdrawn({ withdrawnUpTo }: Current, signal: AbortSignal): Promise<boolean> {
-    if (this.#hasReaders) return this.#hasWithdrawalAfter(withdrawnUpTo, signal);
-    return this.#removed.existsAfter(withdrawnUpTo, signal);
   }
 
   /** The next step retries after a failure, which must delay neither read replicas nor takedowns. */
@@ -257,11 +257,7 @@ export class IndexSnapshots implements Component, SnapshotSource {
     // A replica also reads the files whose text the snapshot lacks. A new one helps once the index has caught up.
     const hasCaughtUp = (offloads.textUpTo() ?? 0) >= filesUpTo;
     const from = hasCaughtUp ? Math.min(filesUpTo, textUpTo) : filesUpTo;
-    const added = await offloads.filesAfter(from, REFRESH.files, signal);
-    const bytes = added.reduce((sum, { size }) => sum + size, 0);
-    if (added.length >= REFRESH.files || bytes >= REFRESH.bytes) return true;
-    if (isAfterBackup) return bytes > LACKING_SHARE * current.snapshot.catalog.sizeBytes;
-    return added.length > 0 && Date.now() >= current.createdAtMs + REFRESH.afterMs;
+    return this.#growth.reaches(from, isAfterBackup ? GROWTH.afterBackup : GROWTH.forReaders, signal);
   }
 
   async #create(folder: string, origin: string, signal: AbortSignal): Promise<void> {
