@@ -1,190 +1,257 @@
 /**
- * Follows the files and withdrawals of the catalog, and marks the hosts that they change. Summaries count only files up to
- * the stored position, so `file_sites` names every host that a withdrawal can affect.
+ * Applies the files and withdrawals of the catalog to the stored pages. The generators yield after each short step, and only
+ * one of them runs at a time. An interrupted one starts again without harm.
+ *
+ * The catalog forgets the captures of a withdrawn file, so `file_keys` has the keys, and `file_sites` the hosts, to which a
+ * file may have added. `followed` has the first capture of each collection that has not been applied.
  */
 
 import type { DatabaseSync } from "node:sqlite";
-import { type ClassifiedFields, isContent } from "../../archive/captures/record-class.ts";
-import { HELD_SINCE, isUnrepeated } from "../../archive/catalog/file-copies.ts";
-import { sitePageFormat } from "../../archive/catalog/sites/site-keys.ts";
-import type { Days, StoredAmount } from "../../archive/services/site-list.ts";
+import { keysBeginning, onlyKey } from "../../archive/catalog/key-ranges.ts";
 import { inTransaction, prepared } from "../../archive/storage/database.ts";
-import type { FileFacts, HostCapture } from "./host-tally.ts";
-import type { StoredPage } from "./page-starts.ts";
-import { ON_HOST } from "./site-layout.ts";
-import { markHost, markInFile, type SiteId, summaryOf } from "./site-rows.ts";
-import type { TalliedCapture } from "./site-tally.ts";
-import { CLEAR, OUTDATE } from "./site-view.ts";
+import type { CatalogReads } from "./catalog-reads.ts";
+import { packed, unpacked } from "./packed.ts";
+import { needsRow, type PageStore } from "./page-store.ts";
+import type { KeptCapture } from "./page-tally.ts";
+import { hostPart, ON_HOST } from "./site-layout.ts";
+import { markHost, markInFile, type SiteId } from "./site-rows.ts";
+import { UsageTally } from "./site-usage.ts";
+import type { SiteView, SiteViews } from "./site-view.ts";
+import type { Task } from "./tasks.ts";
 
-/** Captures that are read without a break. */
-const STEP = 1_000;
+/** Captures that are read, and pages that are updated, without a break. */
+const STEP = { captures: 1_000, pages: 250 };
+/** Captures that are applied together in the order of their keys, so that a page of the database is written once for all. */
+const BATCH = 100_000;
 /** The length of the longest host with a port. */
 const MAX_SITE_CHARS = 261;
 
-const KIND = `CASE WHEN method IS NOT NULL OR timestamp = 0 OR url NOT LIKE 'http%' OR length(url) > 2048 THEN NULL
-  ELSE tallied_kind(type, url, mime, coalesce(status, 200)) END`;
-const IS_REDIRECT = "redirect IS NOT NULL AND status <> 304 AND method IS NULL AND length(redirect) <= 2048";
-const HOSTS_OF_CAPTURES = `SELECT substr(urlkey, 1, instr(urlkey, ')')) AS site, count(${KIND}) AS pages,
-  json_group_array(urlkey) FILTER (WHERE ${IS_REDIRECT}) AS redirects FROM captures
-  WHERE id BETWEEN :first AND :last GROUP BY 1`;
-const CAPTURES_OF_HOST = `SELECT id, urlkey, url, timestamp AS time, digest, ${KIND} AS kind, blob AS file,
-  iif(skip = 0, length, 0) AS bytes, iif(${IS_REDIRECT}, redirect, NULL) AS redirect
-  FROM captures INDEXED BY captures_by_key WHERE collection = (SELECT id FROM collections WHERE name = :collection)
-  AND (urlkey, timestamp, id) > (:urlkey, :time, :id) AND urlkey < :keyTo AND ${isUnrepeated("blob")}
-  ORDER BY urlkey, timestamp, id LIMIT ${STEP}`;
-const NEXT_FILE = `SELECT sequence, hash, first_id, last_id, c.name FROM blobs b JOIN collections c ON c.id = b.collection
-  WHERE sequence > ? ORDER BY sequence LIMIT 1`;
-const EPOCH = "SELECT value FROM meta WHERE name = 'epoch'";
-const FILES = "blobs b JOIN collections c ON c.id = b.collection";
-const DAY = `replace(substr(${HELD_SINCE}, 1, 10), '-', '')`;
-const NEW_COPIES = `SELECT f.id, b.sequence FROM file_copies f LEFT JOIN collections c ON c.name = f.collection
-  LEFT JOIN blobs b ON b.collection = c.id AND b.hash = f.copy WHERE f.id > ? ORDER BY f.id`;
-const OF_FILE = `(collection, site) IN (SELECT s.collection, s.site FROM file_sites f CROSS JOIN sites s
-  ON s.collection = f.collection AND s.site >= f.site AND s.site < f.site || '!' WHERE file = ?)`;
-const HAS_RECORD = `SELECT 1 FROM usage WHERE ${ON_HOST}`;
+type Steps = Generator<void, void>;
+/** A capture, by the sequence of its file and its id. Types, not interfaces: they are parameters of statements. */
+type Cursor = { readonly file: number; readonly capture: number };
+type Position = { epoch: string; file: number; hash: string; withdrawal: number; copy: number };
 
-function kindOf(record: ClassifiedFields): HostCapture["kind"] {
-  if (record.type === "revisit") return isContent(record) ? "revisit" : null;
-  return sitePageFormat(record) ?? null;
+interface Batch {
+  /** By key. */
+  readonly added: ReadonlyMap<string, readonly KeptCapture[]>;
+  readonly usage: UsageTally;
+  /** The capture after it, and the highest id in it. */
+  readonly cursor: Cursor;
+  readonly lastId: number;
 }
 
+const positionIn = (database: DatabaseSync): Position => prepared(database, "SELECT * FROM position").get() as Position;
+const isBefore = ({ file, id }: KeptCapture, cursor: Cursor): boolean =>
+  file < cursor.file || (file === cursor.file && id < cursor.capture);
+const isOnHost = ({ urlkey }: KeptCapture): boolean => urlkey.slice(0, MAX_SITE_CHARS).includes(")");
+
 /** False after a rebuild, and after the catalog was replaced by an older one or by that of another member. */
-export function followsCatalog(database: DatabaseSync, catalog: DatabaseSync): boolean {
-  const { epoch, file = 0, hash = "", withdrawal = 0 } = database.prepare("SELECT * FROM position").get() ?? {};
+export function followsCatalog(database: DatabaseSync, catalog: CatalogReads): boolean {
+  const { epoch, file, hash, withdrawal } = positionIn(database);
   if (epoch === "") return withdrawal === 0;
-  const hasPosition = `SELECT 1 WHERE (:withdrawal = 0 OR EXISTS (SELECT 1 FROM withdrawn WHERE sequence = :withdrawal))
-    AND (EXISTS (SELECT 1 FROM blobs WHERE sequence = :file AND hash = :hash)
-    OR EXISTS (SELECT 1 FROM withdrawn WHERE blob = :file AND hash = :hash))`;
-  const isSame = epoch === catalog.prepare(EPOCH).get()?.["value"];
-  return isSame && catalog.prepare(hasPosition).get({ file, hash, withdrawal }) !== undefined;
+  return epoch === catalog.epoch && catalog.hasPosition({ file, hash, withdrawal });
+}
+
+/** Call it before a sequence is stored, so that `followsCatalog` notices a catalog in which it means another file. */
+export function notePosition(database: DatabaseSync, catalog: CatalogReads, file: number): void {
+  const hash = file > positionIn(database).file ? catalog.hashOf(file) : undefined;
+  if (hash === undefined) return;
+  prepared(database, "UPDATE position SET epoch = ?, file = ?, hash = ?").run(catalog.epoch, file, hash);
+}
+
+export interface FollowerParts {
+  readonly database: DatabaseSync;
+  readonly catalog: CatalogReads;
+  readonly pages: PageStore;
+  readonly views: SiteViews;
 }
 
 export class CatalogFollower {
-  /** Changes with each withdrawal. */
-  withdrawal: number;
-  #file: number;
-  /** The last row of `file_copies` that was seen. */
-  #copy: number;
-  readonly #database: DatabaseSync;
-  readonly #catalog: DatabaseSync;
+  readonly #parts: FollowerParts;
 
-  constructor(database: DatabaseSync, catalog: DatabaseSync) {
-    this.#database = database;
-    this.#catalog = catalog;
-    catalog.function("tallied_kind", { deterministic: true }, (type, url, mime, status) =>
-      kindOf({ type: String(type), url: String(url), mime: String(mime), status: Number(status) }),
-    );
-    const position = database.prepare("SELECT * FROM position").get();
-    this.#file = Number(position?.["file"]);
-    this.withdrawal = Number(position?.["withdrawal"]);
-    this.#copy = Number(catalog.prepare("SELECT max(id) AS last FROM file_copies").get()?.["last"] ?? 0);
+  constructor(parts: FollowerParts) {
+    this.#parts = parts;
   }
 
-  /** The sequence of the catalog's last file. */
-  get lastFile(): number {
-    return Number(prepared(this.#catalog, "SELECT max(sequence) AS last FROM blobs").get()?.["last"] ?? 0);
+  /** The last withdrawal whose captures have left the pages. */
+  get withdrawal(): number {
+    return positionIn(this.#parts.database).withdrawal;
   }
 
-  hasFilesOf(collection: string): boolean {
-    const sql = "SELECT 1 FROM blobs WHERE collection = (SELECT id FROM collections WHERE name = ?) AND sequence > ?";
-    return prepared(this.#catalog, sql).get(collection, this.#file) !== undefined;
+  /** Whether a file was withdrawn, or has begun or ceased to be a copy. */
+  get hasChangedFiles(): boolean {
+    const { database, catalog } = this.#parts;
+    const { withdrawal, copy } = positionIn(database);
+    if (catalog.withdrawalAfter(withdrawal) !== undefined || catalog.copiesAfter(copy).length > 0) return true;
+    return this.#unappliedRepeats().length > 0;
   }
 
-  applyWithdrawals(): void {
-    this.#markCopies();
-    const sql = "SELECT sequence, blob FROM withdrawn WHERE sequence > ? ORDER BY sequence";
-    const withdrawn = prepared(this.#catalog, sql).all(this.withdrawal);
-    if (withdrawn.length === 0) return;
-    const last = Number(withdrawn.at(-1)?.["sequence"]);
-    inTransaction(this.#database, () => {
-      for (const { blob = 0 } of withdrawn) {
-        prepared(this.#database, `UPDATE sites ${CLEAR} WHERE ${OF_FILE}`).run(blob);
-        prepared(this.#database, "DELETE FROM file_sites WHERE file = ?").run(blob);
-      }
-      prepared(this.#database, "UPDATE position SET withdrawal = ?").run(last);
-    });
-    this.withdrawal = last;
+  hasFiles(collection: string, upTo = Number.POSITIVE_INFINITY): boolean {
+    const next = this.#parts.catalog.fileFrom(collection, this.#cursorOf(collection).file);
+    return next !== undefined && next.file <= upTo;
   }
 
-  /** A holder learns only after a file has arrived that it is a copy, so its sites may have been counted with it. */
-  #markCopies(): void {
-    for (const { id, sequence = null } of prepared(this.#catalog, NEW_COPIES).all(this.#copy)) {
-      prepared(this.#database, `UPDATE sites ${OUTDATE} WHERE ${OF_FILE}`).run(sequence);
-      this.#copy = Number(id);
+  #cursorOf(collection: string): Cursor {
+    const sql = "SELECT file, capture FROM followed WHERE collection = ?";
+    return (prepared(this.#parts.database, sql).get(collection) as Cursor | undefined) ?? { file: 0, capture: 0 };
+  }
+
+  /** Applies one batch of the collection's files up to this sequence. */
+  *addFiles(view: SiteView, upTo: number): Steps {
+    const { database, catalog, pages } = this.#parts;
+    const { collection } = view;
+    const { added, usage, cursor, lastId } = yield* this.#readBatch(view, upTo);
+    const withAdded = (stored: readonly KeptCapture[], urlkey: string): readonly KeptCapture[] => {
+      const own = added.get(urlkey) ?? [];
+      const files = new Map(own.map(({ id, file }) => [id, file]));
+      if (stored.length > 0 || !own.some(needsRow))
+        return [...stored.filter(({ id, file }) => files.get(id) !== file), ...own];
+      // Earlier revisits of this key were left out while it had no row.
+      const earlier = [...catalog.entriesIn(collection, onlyKey(urlkey))]
+        .filter(({ id }) => id <= lastId && !files.has(id))
+        .flatMap((entry) => catalog.captureOf(entry) ?? []);
+      return [...earlier.filter((one) => one.kind === "revisit" && isBefore(one, cursor)), ...own];
+    };
+    for (const keys of inSteps([...added.keys()].sort())) {
+      pages.update(view, keys, withAdded);
+      yield;
     }
+    inTransaction(database, () => {
+      usage.store(database, catalog, collection);
+      const sql = "INSERT OR REPLACE INTO followed VALUES (:collection, :file, :capture)";
+      prepared(database, sql).run({ collection, ...cursor });
+    });
   }
 
-  /** Marks the sites of the files up to this sequence. It yields after each step. */
-  *readFiles(upTo: number): Generator<void, void> {
-    const database = this.#database;
-    const epoch = String(prepared(this.#catalog, EPOCH).get()?.["value"]);
-    while (this.#file < upTo) {
-      const row = prepared(this.#catalog, NEXT_FILE).get(this.#file);
-      if (row === undefined) return;
-      const [file, end] = [Number(row["sequence"]), Number(row["last_id"])];
-      for (let first = Number(row["first_id"]); first <= end; first += STEP) {
-        const sites = prepared(this.#catalog, HOSTS_OF_CAPTURES).all({ first, last: Math.min(end, first + STEP - 1) });
-        inTransaction(database, () => {
-          for (const { site, pages, redirects } of sites) {
-            const id = { collection: String(row["name"]), site: String(site) };
-            this.#mark(file, id, pages !== 0 || this.#leadsToHome(id, String(redirects)));
-          }
-        });
-        yield;
-      }
-      const position = { epoch, file, hash: String(row["hash"]) };
-      prepared(database, "UPDATE position SET epoch = :epoch, file = :file, hash = :hash").run(position);
-      this.#file = file;
+  *#readBatch(view: SiteView, upTo: number): Generator<void, Batch> {
+    const { catalog } = this.#parts;
+    const { collection } = view;
+    const [kept, usage] = [[] as KeptCapture[], new UsageTally()];
+    let [cursor, lastId] = [this.#cursorOf(collection), 0];
+    for (let read = 0; read < BATCH; ) {
+      const file = catalog.fileFrom(collection, cursor.file);
+      if (file === undefined || file.file > upTo) break;
+      const first = Math.max(file.firstId, file.file === cursor.file ? cursor.capture : 0);
+      const last = Math.min(file.lastId, first + STEP.captures - 1);
+      const captures = catalog.capturesIn(file.file, first, last).filter(isOnHost);
+      for (const capture of captures) usage.add(view.layout, capture);
+      const wanted = captures.filter((capture) => capture.kind !== null || needsRow(capture));
+      this.#noteKeys(collection, file.file, first, wanted);
+      kept.push(...wanted);
+      cursor = last < file.lastId ? { file: file.file, capture: last + 1 } : { file: file.file + 1, capture: 0 };
+      [read, lastId] = [read + captures.length + 1, Math.max(lastId, last)];
+      yield;
+    }
+    return { added: Map.groupBy(kept, ({ urlkey }) => urlkey), usage, cursor, lastId };
+  }
+
+  #noteKeys(collection: string, file: number, first: number, captures: readonly KeptCapture[]): void {
+    const { database, catalog } = this.#parts;
+    const keys = [...new Set(captures.map(({ urlkey }) => urlkey))].sort();
+    inTransaction(database, () => {
+      notePosition(database, catalog, file);
+      if (keys.length === 0) return;
+      prepared(database, "INSERT OR IGNORE INTO file_keys VALUES (?, ?, ?, ?)").run(
+        file,
+        first,
+        collection,
+        packed(keys),
+      );
+      for (const site of new Set(keys.map(hostPart))) markInFile(database, { collection, site }, file);
+    });
+  }
+
+  /** Removes the files of the withdrawals up to this sequence. */
+  *removeFiles(upTo: number): Steps {
+    const { database, catalog } = this.#parts;
+    for (;;) {
+      const next = catalog.withdrawalAfter(this.withdrawal);
+      if (next === undefined || next.sequence > upTo) return;
+      yield* this.#updatePagesOf(next.file, (stored) => stored.filter(({ file }) => file !== next.file));
+      inTransaction(database, () => {
+        this.#markUsageOf(next.file);
+        for (const table of ["file_keys", "file_sites", "file_usage"])
+          prepared(database, `DELETE FROM ${table} WHERE file = ?`).run(next.file);
+        prepared(database, "UPDATE position SET withdrawal = ?, epoch = ?").run(next.sequence, catalog.epoch);
+      });
       yield;
     }
   }
 
-  /** Whether one of the redirects lies on the way from the host's root to its home page. @param redirects - keys, as JSON */
-  #leadsToHome(id: SiteId, redirects: string): boolean {
-    const keys = redirects === "[]" ? undefined : summaryOf(this.#database, id)?.way?.keys;
-    return keys !== undefined && (JSON.parse(redirects) as string[]).some((key) => keys.includes(key));
-  }
-
-  #mark(file: number, id: SiteId, changesCard: boolean): void {
-    if (id.site === "" || id.site.length > MAX_SITE_CHARS) return;
-    // Other captures change only the stored bytes, which are counted for sites with a record.
-    if (!changesCard && prepared(this.#database, HAS_RECORD).get(id) === undefined) return;
-    markInFile(this.#database, id, file);
-    markHost(this.#database, id);
-  }
-
-  factsOf(file: number): FileFacts {
-    const sql = `SELECT ${DAY} AS day, size / max(captures, 1) AS bytes FROM ${FILES} WHERE sequence = ?`;
-    const { day = "", bytes = 0 } = prepared(this.#catalog, sql).get(file) ?? {};
-    return { day: String(day), bytesPerCapture: Number(bytes) };
-  }
-
-  /** Sums up the files of a collection that arrived on these days. */
-  arrivedIn(collection: string, days: Days): StoredAmount {
-    const sql = `SELECT total(captures) AS captures, total(size) AS bytes FROM ${FILES}
-      WHERE c.name = :collection AND ${isUnrepeated("sequence")} AND ${DAY} BETWEEN :from AND :to`;
-    const { captures, bytes } = prepared(this.#catalog, sql).get({ collection, ...days }) ?? {};
-    return { captures: Number(captures), bytes: Number(bytes) };
-  }
-
-  /** The captures of a host, or of one key on it. */
-  *capturesOf({ collection, site }: SiteId, key?: string): Generator<readonly HostCapture[], void> {
-    const range = { collection, keyTo: key === undefined ? `${site}\x7f` : `${key} ` };
-    for (let after = { urlkey: key ?? site, time: 0, id: 0 }; ; ) {
-      const rows = prepared(this.#catalog, CAPTURES_OF_HOST).all({ ...range, ...after }) as unknown as HostCapture[];
-      yield rows.filter(({ file }) => file <= this.#file);
-      const last = rows[STEP - 1];
-      if (last === undefined) return;
-      after = { urlkey: last.urlkey, time: last.time, id: last.id };
+  /** A holder learns only after a file has arrived that it is a copy, and a copy counts once its original is withdrawn. */
+  *followCopies(): Steps {
+    const { database, catalog, pages } = this.#parts;
+    const repeated = catalog.repeatedFiles();
+    const begin = (file: number) => prepared(database, "INSERT OR REPLACE INTO repeats VALUES (?, 0)").run(file);
+    inTransaction(database, () => {
+      for (const { id, file } of catalog.copiesAfter(positionIn(database).copy)) {
+        if (file !== null) begin(file);
+        prepared(database, "UPDATE position SET copy = ?").run(id);
+      }
+    });
+    const files = this.#unappliedRepeats(repeated);
+    inTransaction(database, () => files.map(begin));
+    pages.repeated = repeated;
+    for (const file of files) {
+      yield* this.#updatePagesOf(file);
+      inTransaction(database, () => {
+        prepared(database, "UPDATE file_usage SET day = ? WHERE file = ?").run(catalog.factsOf(file).day, file);
+        this.#markUsageOf(file);
+        const end = repeated.has(file) ? "UPDATE repeats SET is_applied = 1" : "DELETE FROM repeats";
+        prepared(database, `${end} WHERE file = ?`).run(file);
+      });
+      yield;
     }
   }
 
-  /** @returns `undefined` if the file has been withdrawn */
-  placeOf({ id }: Pick<TalliedCapture, "id">): StoredPage | undefined {
-    const sql = "SELECT hash, offset, length, skip FROM captures t JOIN blobs b ON b.sequence = t.blob WHERE id = ?";
-    const row = prepared(this.#catalog, sql).get(id);
-    if (row === undefined) return undefined;
-    const place = { offset: Number(row["offset"]), length: Number(row["length"]), skip: Number(row["skip"]) };
-    return { hash: String(row["hash"]), place };
+  #unappliedRepeats(repeated = this.#parts.catalog.repeatedFiles()): readonly number[] {
+    const unapplied = new Set(repeated);
+    for (const row of prepared(this.#parts.database, "SELECT * FROM repeats").all()) {
+      const file = Number(row["file"]);
+      if (row["is_applied"] === 1 && repeated.has(file)) unapplied.delete(file);
+      else unapplied.add(file);
+    }
+    return [...unapplied];
   }
+
+  *#updatePagesOf(file: number, change?: (stored: readonly KeptCapture[]) => readonly KeptCapture[]): Steps {
+    const { database, pages, views } = this.#parts;
+    const next = prepared(database, "SELECT * FROM file_keys WHERE file = ? AND capture > ? ORDER BY capture LIMIT 1");
+    for (let row = next.get(file, -1); row !== undefined; row = next.get(file, Number(row["capture"]))) {
+      for (const keys of inSteps(unpacked(row["keys"]) as readonly string[])) {
+        pages.update(views.of(String(row["collection"])), keys, change);
+        yield;
+      }
+    }
+  }
+
+  #markUsageOf(file: number): void {
+    const { database } = this.#parts;
+    for (const id of prepared(database, "SELECT collection, site FROM file_usage WHERE file = ?").all(file))
+      markHost(database, id as SiteId);
+  }
+
+  /** Sums up the usage on a host whose records have changed. Only this reads all captures of a host. */
+  *measure(view: SiteView, task: Task): Steps {
+    const { database, catalog } = this.#parts;
+    const { collection, layout } = view;
+    const [usage, cursor] = [new UsageTally(), this.#cursorOf(collection)];
+    const hasUsage = cursor.file > 0 && layout.has(task.keyFrom);
+    for (const entry of hasUsage ? catalog.entriesIn(collection, keysBeginning(task.keyFrom)) : []) {
+      const capture = catalog.captureOf(entry);
+      if (capture !== undefined && isBefore(capture, cursor)) usage.add(layout, capture);
+      yield;
+    }
+    inTransaction(database, () => {
+      const id = { collection, site: task.keyFrom };
+      prepared(database, `DELETE FROM file_usage WHERE ${ON_HOST}`).run(id);
+      usage.store(database, catalog, collection);
+      markHost(database, id);
+      view.tasks.advance(task, undefined);
+    });
+  }
+}
+
+function* inSteps(keys: readonly string[]): Generator<readonly string[], void> {
+  for (let at = 0; at < keys.length; at += STEP.pages) yield keys.slice(at, at + STEP.pages);
 }

@@ -1,7 +1,6 @@
 /** Decides whether a host is a site or only supplies parts of other sites, and finds its front page and title. */
-import type { TalliedSite } from "./host-tally.ts";
 import type { PageStart } from "./page-starts.ts";
-import { isRoot, type TalliedCapture } from "./site-tally.ts";
+import { type CountedPage, isRoot, type KeptCapture } from "./page-tally.ts";
 
 export interface FrontPage {
   /** Position among the main pages. */
@@ -12,22 +11,28 @@ export interface FrontPage {
   readonly basis: string;
 }
 
+interface Candidates {
+  /** The best first. */
+  readonly mainPages: readonly CountedPage[];
+  /** The number of all pages. */
+  readonly pages: number;
+  /** The first main page is the one to which the site's root leads. */
+  readonly hasHome: boolean;
+  readonly isPrefix: boolean;
+}
+
 const CANDIDATES = 3;
 /** Scripts write the text of some sites. Frames of trackers have no text either, but there are few on one host. */
 const PAGES_OF_APPLICATION = 10;
 
 /** Equal for captures with the same content. */
-export const contentKeyOf = ({ id, digest }: TalliedCapture): string => (digest === "-" ? String(id) : digest);
+export const contentKeyOf = ({ file, id, digest }: KeptCapture): string => (digest === "-" ? `${file} ${id}` : digest);
 
-/**
- * @param read - gives `undefined` for a capture that cannot be read
- * @param hasHome - the first main page is the one to which the site's root leads
- */
+/** @param read - gives `undefined` for a capture that cannot be read */
 export async function frontPageOf(
-  { described: { mainPages, pages }, record }: TalliedSite,
+  { mainPages, pages, hasHome, isPrefix }: Candidates,
   known: FrontPage | undefined,
-  read: (capture: TalliedCapture) => Promise<PageStart | undefined>,
-  hasHome = false,
+  read: (capture: KeptCapture) => Promise<PageStart | undefined>,
 ): Promise<FrontPage> {
   const candidates = mainPages.slice(0, CANDIDATES).map(({ latest }) => latest);
   const isLarge = pages >= PAGES_OF_APPLICATION;
@@ -37,7 +42,7 @@ export async function frontPageOf(
   let lastResort: FrontPage | undefined;
   for (const [at, capture] of candidates.entries()) {
     const start = await read(capture);
-    const isTitleEnough = isLarge || (hasHome && at === 0) || isRoot(capture.urlkey) || record?.path !== undefined;
+    const isTitleEnough = isLarge || (hasHome && at === 0) || isRoot(capture.urlkey) || isPrefix;
     if (start === undefined) return { at, title: "", isSite: isTitleEnough, ...lastResort, basis: "" };
     if (!hasContent(start, isTitleEnough)) continue;
     const front = { at, title: start.title, isSite: true, basis };

@@ -32,6 +32,8 @@ export interface PageStart {
   readonly isLogin?: boolean;
 }
 
+export type PageFiles = Pick<FileLocations, "open">;
+
 export interface StoredPage {
   readonly hash: string;
   readonly place: RecordPlace;
@@ -50,10 +52,10 @@ const SCRIPT_TARGET = /\blocation(?:(?:\.href)?\s*=|\.replace\()\s*["']([^"']+)[
 const PASSWORD_FIELD = /\btype=["']?password\b/i;
 
 export class PageStarts implements AsyncDisposable {
-  readonly #files: FileLocations;
+  readonly #files: PageFiles;
   readonly #opened = new Map<string, Promise<FileSource>>();
 
-  constructor(files: FileLocations) {
+  constructor(files: PageFiles) {
     this.#files = files;
   }
 

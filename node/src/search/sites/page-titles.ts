@@ -1,6 +1,5 @@
 /** The titles of the main pages of sites. They are read when a reader first opens the page of a site. */
-import type { FileLocations } from "../../archive/locations/file-locations.ts";
-import { PageStarts, type StoredPage } from "./page-starts.ts";
+import { type PageFiles, PageStarts, type StoredPage } from "./page-starts.ts";
 
 const MAX_TITLES = 5_000;
 /** Sites whose pages are read at the same time. */
@@ -9,12 +8,12 @@ const MAX_READING = 8;
 const keyOf = ({ hash, place }: StoredPage): string => `${hash} ${place.offset} ${place.skip}`;
 
 export class PageTitles {
-  readonly #files: FileLocations;
+  readonly #files: PageFiles;
   /** `undefined` while the page is being read. */
   readonly #titles = new Map<string, string | undefined>();
   #reading = 0;
 
-  constructor(files: FileLocations) {
+  constructor(files: PageFiles) {
     this.#files = files;
   }
 

@@ -4,19 +4,17 @@ import { openForWriting } from "../../archive/storage/database.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
 import { removeDatabase } from "../index/schema.ts";
 
-/** Values of the column `due`. An `outdated` site may have more visible captures, a `cleared` one fewer. */
-export const DUE = { no: 0, outdated: 1, cleared: 2 } as const;
+/** Values of the column `due`. The card of a `trimmed` site has lost captures that are no longer visible. */
+export const DUE = { no: 0, outdated: 1, trimmed: 2 } as const;
 
 /** The columns that filters read are in each index, so that a list never reads the table. */
 const listIndex = (name: string, order: string): string =>
   `CREATE INDEX sites_by_${name} ON sites (collection, ${order}, site, years, words, listed) WHERE listed = 1`;
 
 /**
- * `site` is a key of `site-layout.ts`, such as `org,example)`. Times are 14 digits as numbers: `first` and `last`
- * of the captures that were counted, `hidden_first` and `hidden_last` of those that rules hid, and `embargoed` of the
- * first one under embargo.
+ * `site` is a key of `site-layout.ts`, such as `org,example)`. Times are 14 digits as numbers.
  */
-const MIGRATIONS = [
+export const MIGRATIONS = [
   `CREATE TABLE position (epoch TEXT NOT NULL, file INTEGER NOT NULL, hash TEXT NOT NULL, withdrawal INTEGER NOT NULL);
    INSERT INTO position VALUES ('', 0, '', 0);
    CREATE TABLE applied (collection TEXT PRIMARY KEY, ranges TEXT NOT NULL, notes TEXT NOT NULL);
@@ -28,7 +26,7 @@ const MIGRATIONS = [
      first INTEGER, last INTEGER, hidden_first INTEGER, hidden_last INTEGER, embargoed INTEGER,
      PRIMARY KEY (collection, site)) WITHOUT ROWID;
    CREATE TABLE summaries (collection TEXT NOT NULL, site TEXT NOT NULL, json TEXT NOT NULL, UNIQUE (collection, site));
-   CREATE TRIGGER clear_summary AFTER UPDATE OF due ON sites WHEN new.due = ${DUE.cleared}
+   CREATE TRIGGER clear_summary AFTER UPDATE OF due ON sites WHEN new.due = ${DUE.trimmed}
      BEGIN DELETE FROM summaries WHERE collection = new.collection AND site = new.site; END;
    CREATE INDEX sites_due ON sites (collection, due DESC, featured DESC, captures DESC) WHERE due > 0;
    CREATE INDEX sites_unread ON sites (is_unread) WHERE is_unread = 1;
@@ -54,20 +52,42 @@ const MIGRATIONS = [
    ALTER TABLE sites ADD COLUMN redirect_last INTEGER;
    CREATE INDEX sites_redirected ON sites (collection, redirect_last) WHERE redirect_last IS NOT NULL;
    UPDATE sites SET due = ${DUE.outdated} WHERE due = ${DUE.no} AND captures > 0`,
+  // `page-store.ts` describes `pages`, `page_order` and `counts`; `catalog-follower.ts` the tables of files. The stored cards
+  // stay until all files have been read again.
+  `DROP TRIGGER clear_summary; DROP INDEX sites_embargoed; DROP INDEX sites_redirected;
+   ${["hidden_first", "hidden_last", "embargoed", "has_redirect", "redirect_last"].map((name) => `ALTER TABLE sites DROP COLUMN ${name};`).join("")}
+   ALTER TABLE sites ADD COLUMN counts TEXT;
+   UPDATE sites SET due = ${DUE.outdated} WHERE due = ${DUE.no};
+   ALTER TABLE applied ADD COLUMN embargo INTEGER NOT NULL DEFAULT 0;
+   ALTER TABLE position ADD COLUMN copy INTEGER NOT NULL DEFAULT 0;
+   CREATE TABLE followed (collection TEXT PRIMARY KEY, file INTEGER NOT NULL, capture INTEGER NOT NULL) WITHOUT ROWID;
+   CREATE TABLE file_keys (
+     file INTEGER NOT NULL, capture INTEGER NOT NULL, collection TEXT NOT NULL, keys BLOB NOT NULL, UNIQUE (file, capture));
+   CREATE TABLE repeats (file INTEGER PRIMARY KEY, is_applied INTEGER NOT NULL);
+   CREATE TABLE file_usage (
+     file INTEGER NOT NULL, site TEXT NOT NULL, collection TEXT NOT NULL, day TEXT NOT NULL, captures INTEGER NOT NULL,
+     bytes REAL NOT NULL, PRIMARY KEY (file, site)) WITHOUT ROWID;
+   CREATE INDEX file_usage_by_site ON file_usage (collection, site, file, day, captures, bytes);
+   CREATE TABLE pages (
+     collection TEXT NOT NULL, urlkey TEXT NOT NULL, hidden INTEGER, embargoed INTEGER, share TEXT NOT NULL,
+     captures BLOB NOT NULL, UNIQUE (collection, urlkey));
+   CREATE INDEX pages_hidden ON pages (collection, hidden, urlkey) WHERE hidden IS NOT NULL;
+   CREATE INDEX pages_embargoed ON pages (collection, embargoed) WHERE embargoed IS NOT NULL;
+   CREATE TABLE page_order (
+     collection TEXT NOT NULL, site TEXT NOT NULL, axis INTEGER NOT NULL, value INTEGER NOT NULL, path TEXT NOT NULL,
+     file INTEGER NOT NULL, capture INTEGER NOT NULL, captures INTEGER NOT NULL,
+     PRIMARY KEY (collection, site, axis, value, path)) WITHOUT ROWID;
+   CREATE TABLE tasks (
+     id INTEGER PRIMARY KEY AUTOINCREMENT, collection TEXT NOT NULL, kind TEXT NOT NULL, key_from TEXT NOT NULL,
+     key_to TEXT NOT NULL, time_from INTEGER NOT NULL, time_to INTEGER NOT NULL);
+   CREATE INDEX tasks_by_kind ON tasks (kind, collection)`,
 ];
 
-/**
- * @param isUsable - whether the content belongs to the catalog
- * @throws {StorageError}
- */
-export function openSiteDatabase(file: string, isUsable: (database: DatabaseSync) => boolean): DatabaseSync {
-  let database: DatabaseSync | undefined;
+/** Replaces a file that is damaged or of a later version. @throws {StorageError} */
+export function openSiteDatabase(file: string): DatabaseSync {
   try {
-    database = opened(file);
-    if (isUsable(database)) return database;
-    database.close();
+    return opened(file);
   } catch (error) {
-    database?.close();
     if (!(error instanceof StorageError && ["INDEX_DAMAGED", "INDEX_NEWER"].includes(error.code))) throw error;
   }
   removeDatabase(file);

@@ -1,24 +1,26 @@
 /**
- * Brings the summaries of sites up to date, in short steps between which its thread answers queries. All sites of a host
- * are counted together, in one pass over its captures.
+ * Brings the list of sites up to date, in short steps between which its thread answers queries. It first trims cards, then
+ * updates the pages that have changed, and then makes the cards of their hosts.
  */
-import type { DatabaseSync } from "node:sqlite";
 import { setImmediate as nextTurn, setTimeout as pause } from "node:timers/promises";
-import type { FileLocations } from "../../archive/locations/file-locations.ts";
 import { inTransaction, prepared } from "../../archive/storage/database.ts";
-import type { CatalogFollower } from "./catalog-follower.ts";
-import { type HostCapture, HostTally } from "./host-tally.ts";
-import { PageStarts } from "./page-starts.ts";
+import { makeCard } from "./card-maker.ts";
+import type { CardTrimmer } from "./card-trimmer.ts";
+import type { CatalogFollower, FollowerParts } from "./catalog-follower.ts";
+import { type PageFiles, PageStarts } from "./page-starts.ts";
+import type { KeptCapture } from "./page-tally.ts";
+import { hasRecounts, recountSome } from "./recounts.ts";
 import { DUE } from "./schema.ts";
-import { frontOf } from "./site-front.ts";
-import { hostPart, ON_HOST } from "./site-layout.ts";
-import { type CountedSite, markInFile, type SiteId, storeSummary, summaryOf } from "./site-rows.ts";
+import type { SiteCard } from "./site-card.ts";
+import { hostPart, type KeyedSite, ON_HOST, sitesOn } from "./site-layout.ts";
+import { cardOf, type SiteId, storeCard } from "./site-rows.ts";
+import { storeUsage } from "./site-usage.ts";
 import type { SiteView } from "./site-view.ts";
 
 const SLICE_MS = 5;
 /** While files keep arriving, the builder pauses this long after each slice. */
 const BUSY = { pauseMs: 45, forMs: 2_000 };
-/** Sites that are stored together, unless counting them takes longer than this. */
+/** Hosts that are stored together, unless making their cards takes longer than this. */
 const BATCH = { sites: 64, ms: 250 };
 /** Sites whose front pages are read at the same time. */
 const AT_ONCE = 8;
@@ -27,16 +29,10 @@ const NEXT_DUE = `SELECT site FROM sites INDEXED BY sites_due WHERE collection =
   ORDER BY due DESC, featured DESC, captures DESC LIMIT ?`;
 const IS_DUE = `SELECT 1 FROM sites WHERE ${ON_HOST} AND +due > 0`;
 
-interface TalliedHost {
-  readonly id: SiteId;
-  readonly tally: HostTally;
-}
-
-export interface BuilderParts {
-  readonly database: DatabaseSync;
+export interface BuilderParts extends FollowerParts {
   readonly follower: CatalogFollower;
-  readonly files: FileLocations;
-  readonly views: ReadonlyMap<string, SiteView>;
+  readonly trimmer: CardTrimmer;
+  readonly files: PageFiles;
 }
 
 export class SiteBuilder {
@@ -61,14 +57,20 @@ export class SiteBuilder {
     prepared(this.#parts.database, sql).run();
   }
 
-  hasWork(collection: string): boolean {
-    if (this.#parts.views.get(collection)?.isClearing === true) return true;
-    return this.#dueIn(collection, 1).length > 0 || this.#parts.follower.hasFilesOf(collection);
+  hasWork(view: SiteView): boolean {
+    return this.#dueIn(view.collection, 1).length > 0 || this.#isCounting(view);
   }
 
-  /** Has the site counted before the others. @returns whether it is due */
-  prefer({ collection, site }: SiteId): boolean {
-    const id = { collection, site: hostPart(site) };
+  /** Whether pages are left to update, so that it is not known yet which cards will change. */
+  #isCounting(view: SiteView, upTo?: number): boolean {
+    const { database, follower, trimmer } = this.#parts;
+    if (trimmer.isBehind(view) || follower.hasChangedFiles) return true;
+    return hasRecounts(database, view) || follower.hasFiles(view.collection, upTo);
+  }
+
+  /** Has the site's card made before the others. @returns whether it may change */
+  prefer(view: SiteView, site: string): boolean {
+    const id = { collection: view.collection, site: hostPart(site) };
     if (prepared(this.#parts.database, IS_DUE).get(id) === undefined) return false;
     const wanted = this.#wanted.get(id.collection) ?? new Set();
     if (wanted.size < BATCH.sites) this.#wanted.set(id.collection, wanted.add(id.site));
@@ -88,17 +90,42 @@ export class SiteBuilder {
   }
 
   async #run(): Promise<void> {
-    const { follower, views } = this.#parts;
+    const { catalog, follower, trimmer, views } = this.#parts;
     this.failure = undefined;
-    this.#lastFile = follower.lastFile;
-    while ([...views.keys()].some((collection) => this.hasWork(collection))) {
-      for (const _step of follower.readFiles(follower.lastFile)) await this.#giveWay();
-      // Collections take turns, so that a large one does not delay the others.
-      for (let hasDue = true; hasDue; ) {
-        hasDue = false;
-        for (const [collection, view] of views) hasDue = (await this.#sumUpNext(collection, view)) || hasDue;
+    this.#lastFile = catalog.lastFile;
+    await this.#finish(follower.followCopies());
+    while (views.untrimmed().length > 0) await this.#giveWay(true);
+    while (follower.hasChangedFiles || views.current().some((view) => this.hasWork(view))) {
+      // Later files wait for the next round, so that a constant stream of them does not hold back the cards.
+      const upTo = catalog.lastFile;
+      for (let hasMore = true; hasMore; ) {
+        hasMore = false;
+        if (follower.hasChangedFiles) {
+          await this.#giveWay(true);
+          await this.#finish(follower.removeFiles(trimmer.withdrawal));
+          await this.#finish(follower.followCopies());
+        }
+        // Collections take turns, so that a large one does not delay the others.
+        for (const view of views.current()) hasMore = (await this.#advance(view, upTo)) || hasMore;
       }
     }
+  }
+
+  /** @returns whether there was something to do */
+  async #advance(view: SiteView, upTo: number): Promise<boolean> {
+    const { database, follower, pages } = this.#parts;
+    const host = view.tasks.next("measure");
+    if (recountSome(database, pages, view)) await this.#giveWay();
+    else if (host !== undefined) await this.#finish(follower.measure(view, host));
+    else if (follower.hasFiles(view.collection, upTo)) await this.#finish(follower.addFiles(view, upTo));
+    else if (this.#isCounting(view, upTo)) await this.#giveWay(true);
+    else return this.#makeNextCards(view);
+    return true;
+  }
+
+  async #finish(steps: Iterable<void>): Promise<void> {
+    for (const _step of steps) await this.#giveWay();
+    await this.#giveWay();
   }
 
   #dueIn(collection: string, limit: number): string[] {
@@ -108,93 +135,51 @@ export class SiteBuilder {
   }
 
   /** @returns whether a site was due */
-  async #sumUpNext(collection: string, view: SiteView): Promise<boolean> {
-    const { database, follower, files } = this.#parts;
-    if (view.isClearing) {
-      await this.#giveWay(true);
-      return true;
-    }
+  async #makeNextCards(view: SiteView): Promise<boolean> {
+    const { database, catalog, pages, trimmer, files } = this.#parts;
+    const { collection } = view;
     const due = [...(this.#wanted.get(collection) ?? new Set(this.#dueIn(collection, BATCH.sites).map(hostPart)))];
     this.#wanted.delete(collection);
     if (due.length === 0) return false;
-    const [version, withdrawal, endMs] = [view.version, follower.withdrawal, performance.now() + BATCH.ms];
-    const hosts: TalliedHost[] = [];
-    const counted: CountedSite[] = [];
+    const [version, withdrawal, endMs] = [view.version, trimmer.withdrawal, performance.now() + BATCH.ms];
+    const made: { readonly site: KeyedSite; readonly card: SiteCard | undefined }[] = [];
     await using starts = new PageStarts(files);
+    const source = { rules: view, pages, read: (page: KeptCapture) => starts.read(catalog.placeOf(page)) };
     do {
-      const ids = due.splice(0, AT_ONCE).map((site) => ({ collection, site }));
-      const tallied = await this.#tally(ids, view);
-      hosts.push(...tallied);
-      counted.push(...(await this.#withFrontPages(tallied, view, starts)));
+      const sites = due.splice(0, AT_ONCE).flatMap((host) => sitesOn(view.layout, host));
+      while (sites.length > 0) {
+        const making = sites.splice(0, AT_ONCE).map(async (site) => {
+          return { site, card: await makeCard(site, cardOf(database, { collection, site: site.key }), source) };
+        });
+        made.push(...(await Promise.all(making)));
+        await this.#giveWay();
+      }
     } while (due.length > 0 && performance.now() < endMs && this.#wanted.size === 0);
-    // Otherwise the sites stay due, and are summed up under the new restrictions.
-    if (version === view.version && !view.isClearing && withdrawal === follower.withdrawal) {
-      inTransaction(database, () => {
-        for (const { id, tally } of hosts) for (const file of tally.files.keys()) markInFile(database, id, file);
-        for (const one of counted) storeSummary(database, one, view.notes.get(one.id.site));
-      });
-    }
+    // Otherwise the sites stay due, and their cards are made under the new restrictions.
+    if (version !== view.version || withdrawal !== trimmer.withdrawal || trimmer.isBehind(view)) return true;
+    inTransaction(database, () => {
+      for (const { site, card } of made) {
+        storeCard(database, { collection, site: site.key }, card, view.notes.get(site.key), DUE.no);
+        storeUsage(database, collection, site);
+      }
+      for (const site of new Set(made.map((one) => hostPart(one.site.key)))) this.#removeEmpty({ collection, site });
+    });
     return true;
   }
 
-  async #tally(ids: readonly SiteId[], view: SiteView): Promise<TalliedHost[]> {
-    const { follower } = this.#parts;
-    const tallied: TalliedHost[] = [];
-    for (const id of ids) {
-      const tally = new HostTally(id.site, view.layout.get(id.site) ?? [], view.scope, (file) =>
-        follower.factsOf(file),
-      );
-      for (const captures of follower.capturesOf(id)) {
-        for (const capture of captures) tally.add(capture);
-        await this.#giveWay();
-      }
-      tallied.push({ id, tally });
-    }
-    return tallied;
-  }
-
-  async #withFrontPages(
-    hosts: readonly TalliedHost[],
-    { scope }: SiteView,
-    starts: PageStarts,
-  ): Promise<CountedSite[]> {
-    const { database, follower } = this.#parts;
-    const sites = hosts.flatMap(({ id, tally }) =>
-      tally.finish().map((one) => ({ site: { ...one, id: { ...id, site: one.key } }, host: tally })),
-    );
-    const counted: CountedSite[] = [];
-    while (sites.length > 0) {
-      const reading = sites.splice(0, AT_ONCE).map(async ({ site, host }) => {
-        const front = await frontOf(site, summaryOf(database, site.id), {
-          scope,
-          isInSite: (url) => host.siteOf(url) === site.key,
-          capturesAt: (key) => this.#capturesAt(site.id, key),
-          read: (page) => starts.read(follower.placeOf(page)),
-        });
-        return { ...site, ...front };
-      });
-      counted.push(...(await Promise.all(reading)));
-      await this.#giveWay();
-    }
-    return counted;
-  }
-
-  async *#capturesAt(id: SiteId, key: string): AsyncGenerator<HostCapture, void> {
-    for (const captures of this.#parts.follower.capturesOf(id, key)) {
-      yield* captures;
-      await this.#giveWay();
-    }
+  #removeEmpty(host: SiteId): void {
+    prepared(this.#parts.database, `DELETE FROM sites WHERE ${ON_HOST} AND counts IS NULL`).run(host);
   }
 
   async #giveWay(isSliceOver = false): Promise<void> {
     const nowMs = performance.now();
     if (nowMs < this.#sliceEndMs && !isSliceOver) return;
-    const { lastFile } = this.#parts.follower;
+    const { lastFile } = this.#parts.catalog;
     if (lastFile !== this.#lastFile) this.#busyUntilMs = nowMs + BUSY.forMs;
     this.#lastFile = lastFile;
     await (nowMs < this.#busyUntilMs ? pause(BUSY.pauseMs) : nextTurn());
-    // Their lists are empty meanwhile, so this does not wait for a large site or file.
-    for (const view of this.#parts.views.values()) if (view.isClearing) view.clearSome();
+    // Readers check each card meanwhile, so this does not wait for a large file.
+    this.#parts.trimmer.step();
     this.#sliceEndMs = performance.now() + SLICE_MS;
   }
 }

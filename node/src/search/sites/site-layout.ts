@@ -9,13 +9,13 @@
  * range from a host's key to the key of any of its captures includes all sites of that host.
  */
 import { surt } from "../../archive/captures/surt.ts";
-import { addressOfSite, isInSite, parseSite, type Site } from "../../contract/collections/site-address.ts";
+import { addressOfSite, isInSite, parseSite, type Site, siteFinder } from "../../contract/collections/site-address.ts";
 import type { SiteNote } from "../../contract/settings/sites.ts";
 import type { CardDoubt } from "../../model/sites/site-status.ts";
 
 /**
  * A site that needs special handling when its captures are counted. Either curators have made a record for it, or it is a
- * host whose captures may give a wrong title and picture for the list of sites. When a field changes, the captures of the
+ * host whose captures may give a wrong title and picture for the list of sites. When a field changes, the pages of the
  * host are counted again.
  */
 export interface RecordedSite extends Site {
@@ -71,6 +71,41 @@ export type SiteLayout = ReadonlyMap<string, readonly RecordedSite[]>;
 
 export const layoutOf = (sites: readonly RecordedSite[]): SiteLayout =>
   Map.groupBy(sites, ({ host }) => rowKeyOf({ host }));
+
+/** A site with its key. A host that needs no special handling has no `laidOut`. */
+export interface KeyedSite {
+  readonly key: string;
+  readonly laidOut?: RecordedSite | undefined;
+}
+
+export const hasRecord = ({ laidOut }: KeyedSite): boolean => laidOut !== undefined && laidOut.lacksRecord !== true;
+
+/** The host as a whole, and then its sites with a path. */
+export function sitesOn(layout: SiteLayout, host: string): readonly [KeyedSite, ...KeyedSite[]] {
+  const all = layout.get(host) ?? [];
+  const prefixes = all.flatMap((laidOut) => (laidOut.path ? { key: rowKeyOf(laidOut), laidOut } : []));
+  return [{ key: host, laidOut: all.find(({ path }) => path === undefined) }, ...prefixes];
+}
+
+const finders = new WeakMap<readonly RecordedSite[], (url: string) => KeyedSite>();
+
+/** A capture belongs to the site with the longest path that matches its URL, or else to the host as a whole. */
+export function siteOf(
+  layout: SiteLayout,
+  { urlkey, url }: { readonly urlkey: string; readonly url: string },
+): KeyedSite {
+  const host = hostPart(urlkey);
+  const all = layout.get(host);
+  if (all === undefined) return { key: host };
+  let finder = finders.get(all);
+  if (finder === undefined) {
+    const [whole, ...prefixes] = sitesOn(layout, host);
+    const find = siteFinder(prefixes.flatMap((site) => (site.laidOut ? { ...site.laidOut, site } : [])));
+    finder = (text) => (prefixes.length === 0 ? whole : (find(text)?.site ?? whole));
+    finders.set(all, finder);
+  }
+  return finder(url);
+}
 
 /** The keys that only one of the two maps has, or whose values differ when they are compared as JSON. */
 export function changedKeys<T>(before: ReadonlyMap<string, T>, after: ReadonlyMap<string, T>): readonly string[] {

@@ -8,8 +8,9 @@ import { plainHost, type SiteNote } from "../../contract/settings/sites.ts";
 import type { SiteOrder } from "../../model/sites/site-orders.ts";
 import type { PickedSite } from "./best-sites.ts";
 import { continuedSites } from "./continued-sites.ts";
+import { listedSite, type SiteCard } from "./site-card.ts";
 import { rowKeyOf } from "./site-layout.ts";
-import { folded, listedSite, type SiteId, type StoredSummary, summaryOf } from "./site-rows.ts";
+import { cardOf, folded } from "./site-rows.ts";
 
 const ORDERS: Readonly<Record<SiteOrder, string>> = {
   featured: "featured DESC, captures DESC",
@@ -24,32 +25,73 @@ const HAS_ALL_WORDS = " AND NOT EXISTS (SELECT 1 FROM json_each(?) WHERE instr(w
 const IS_NOT_AMONG = " AND site NOT IN (SELECT value FROM json_each(?))";
 const MAX_TOTALS = 1_000;
 
+/** How often a page is read again to fill the places of cards that no longer belong on it. */
+const REFILLS = 3;
+/** Cards before the requested ones that a filter trims. */
+const MAX_TRIMMED = 1_000;
+
+export interface ListSource {
+  readonly database: DatabaseSync;
+  readonly collection: string;
+  readonly notes: ReadonlyMap<string, SiteNote>;
+  /** Present while stored cards may name hidden captures. It removes them from one card, which must precede each use. */
+  readonly trim?: ((site: string) => void) | undefined;
+}
+
 const listedIn = (order: SiteOrder): string =>
   `FROM sites INDEXED BY sites_by_${order} WHERE collection = ? AND listed = 1`;
 
 export function listSites(
-  database: DatabaseSync,
-  collection: string,
+  source: ListSource,
   { sort = "featured", q = "", year, offset = 0, limit }: SiteQuery,
-  notes: ReadonlyMap<string, SiteNote>,
 ): Omit<SiteListing, "isUpdating"> {
+  const { database, collection, notes, trim } = source;
   const all = wordsOf(q);
   const words = all.slice(0, SEPARATE_WORDS);
   const further = all.length > words.length ? [JSON.stringify(all.slice(words.length))] : [];
   const years = year === undefined ? [] : [String(year)];
   const filters = [...words.map(() => " AND instr(words, ?)"), ...years.map(() => " AND instr(years, ?)")];
   // A filter may match only the earlier address or its years, so it shows that address as a card of its own.
-  const continued = filters.length > 0 ? [] : continuedSites(notes, (site) => isListed(database, { collection, site }));
+  const continued = filters.length > 0 ? [] : continuedSites(notes, (site) => isListed(source, site));
   const merged = continued.length > 0 ? [JSON.stringify(continued)] : [];
-  const from =
-    listedIn(sort) + [...merged.map(() => IS_NOT_AMONG), ...filters, ...further.map(() => HAS_ALL_WORDS)].join("");
+  const conditions = [...merged.map(() => IS_NOT_AMONG), ...filters, ...further.map(() => HAS_ALL_WORDS)].join("");
   const values = [collection, ...merged, ...words, ...years, ...further];
-  const { keys, total } = pageOf(database, { from, values, order: `${ORDERS[sort]}, site`, offset, limit });
+  const selection = { from: listedIn(sort) + conditions, values, order: `${ORDERS[sort]}, site`, offset, limit };
+  const isKept = (site: string): boolean => {
+    trim?.(site);
+    const sql = `SELECT 1 FROM sites WHERE collection = ? AND listed = 1${conditions} AND site = ?`;
+    return prepared(database, sql).get(...values, site) !== undefined;
+  };
+  const { keys, total } =
+    trim === undefined ? pageOf(database, selection) : trimmedPage(database, selection, isKept, filters.length > 0);
   const sites = keys.flatMap((site) => {
-    const summary = summaryOf(database, { collection, site });
-    return summary === undefined ? [] : listedSite(summary, notes.get(site));
+    const card = cardOf(database, { collection, site });
+    return card === undefined ? [] : listedSite(card, notes.get(site));
   });
-  return { sites, total, period: periodOf(database, collection) };
+  return { sites, total, period: trim === undefined ? periodOf(database, collection) : periodAmong(sites) };
+}
+
+/** A filter may match the title of a hidden capture, so its total and its offset count only cards that were trimmed. */
+function trimmedPage(
+  database: DatabaseSync,
+  selection: Selection,
+  isKept: (site: string) => boolean,
+  isFiltered: boolean,
+): { keys: readonly string[]; total: number } {
+  const skipped = isFiltered ? Math.min(selection.offset, MAX_TRIMMED) : 0;
+  if (isFiltered && skipped < selection.offset) return { keys: [], total: 0 };
+  const wanted = { ...selection, offset: selection.offset - skipped, limit: selection.limit + skipped };
+  for (let refills = 0; ; refills += 1) {
+    const { keys, total } = pageOf(database, wanted);
+    const kept = keys.filter(isKept);
+    if (kept.length < keys.length && refills < REFILLS) continue;
+    return { keys: kept.slice(skipped), total: isFiltered ? kept.length : total };
+  }
+}
+
+function periodAmong(sites: SiteListing["sites"]): SiteListing["period"] {
+  const years = sites.flatMap(({ first, last }) => [first, last]).map((time) => Number(time.slice(0, 4)));
+  return years.length === 0 ? undefined : { from: Math.min(...years), to: Math.max(...years) };
 }
 
 interface Selection {
@@ -115,26 +157,25 @@ function periodOf(database: DatabaseSync, collection: string): SiteListing["peri
 
 /** The first of the wanted sites that are listed. */
 export function pickSites(
-  database: DatabaseSync,
-  collection: string,
+  source: ListSource,
   { wanted, limit }: { readonly wanted: readonly Site[]; readonly limit?: number },
-  notes: ReadonlyMap<string, SiteNote>,
 ): readonly PickedSite[] {
   const picked: PickedSite[] = [];
   for (const [at, one] of wanted.entries()) {
     const site = rowKeyOf(one);
-    const summary = listedSummary(database, { collection, site });
-    if (summary !== undefined) picked.push({ at, site: listedSite(summary, notes.get(site)) });
+    const card = listedCard(source, site);
+    if (card !== undefined) picked.push({ at, site: listedSite(card, source.notes.get(site)) });
     if (picked.length === limit) break;
   }
   return picked;
 }
 
-function isListed(database: DatabaseSync, id: SiteId): boolean {
-  const sql = "SELECT 1 FROM sites WHERE collection = :collection AND site = :site AND listed = 1";
-  return prepared(database, sql).get(id) !== undefined;
+function isListed({ database, collection, trim }: ListSource, site: string): boolean {
+  trim?.(site);
+  const sql = "SELECT 1 FROM sites WHERE collection = ? AND site = ? AND listed = 1";
+  return prepared(database, sql).get(collection, site) !== undefined;
 }
 
-export function listedSummary(database: DatabaseSync, id: SiteId): StoredSummary | undefined {
-  return isListed(database, id) ? summaryOf(database, id) : undefined;
+export function listedCard(source: ListSource, site: string): SiteCard | undefined {
+  return isListed(source, site) ? cardOf(source.database, { collection: source.collection, site }) : undefined;
 }

@@ -1,16 +1,27 @@
 /**
- * Applies the current restrictions and notes of a collection to its stored sites. It runs before every read. A site whose
- * summary may describe a hidden capture is cleared, and so is not listed until it has been summed up again.
+ * The restrictions, notes and sites under which a collection is counted. They are applied before every read: a change is
+ * stored at once, together with the tasks that follow from it.
  */
 import type { DatabaseSync } from "node:sqlite";
 import { type AccessScope, scopeOf } from "../../archive/catalog/access.ts";
+import { type KeyRange, keysBeginning } from "../../archive/catalog/key-ranges.ts";
 import { inTransaction, prepared } from "../../archive/storage/database.ts";
 import { ALL_TIMES, type HiddenCaptures, type Hiding, hidingOf } from "../../archive/withdrawals/hidden-captures.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { SiteNote, SiteSetting } from "../../contract/settings/sites.ts";
-import { DUE } from "./schema.ts";
-import { changedKeys, hostPart, layoutOf, type RecordedSite, rowKeyOf, type SiteLayout } from "./site-layout.ts";
+import { timestampOf } from "../../model/captures/timestamp.ts";
+import {
+  changedKeys,
+  hasRecord,
+  hostPart,
+  layoutOf,
+  type RecordedSite,
+  rowKeyOf,
+  type SiteLayout,
+  sitesOn,
+} from "./site-layout.ts";
 import { applyNote, markHost, removeRecord } from "./site-rows.ts";
+import { Tasks } from "./tasks.ts";
 import { uncovered } from "./uncovered-ranges.ts";
 
 /** Members are JSON, which is cheaper to send to a thread and to compare than objects. */
@@ -26,160 +37,155 @@ export interface ViewInput {
   readonly layout: string;
 }
 
-export const CLEAR = `SET due = ${DUE.cleared}, listed = 0, name = NULL, words = NULL, first = NULL, last = NULL`;
-export const OUTDATE = `SET due = max(due, ${DUE.outdated})`;
-/** Sites that are cleared without a break. */
-const CLEAR_STEP = 250;
-const IN_KEYS = "collection = :collection AND site >= :keyFrom AND site < :keyTo";
-const clearWhere = (source: string, condition: string): string =>
-  `UPDATE sites ${CLEAR} WHERE collection = :collection AND site IN (SELECT site FROM ${source} WHERE ${condition})
-   RETURNING site`;
-const CLEAR_RANGE = clearWhere(
-  "sites",
-  `${IN_KEYS} AND +first <= :timeTo AND +last >= :timeFrom ORDER BY site LIMIT :limit`,
-);
-const CLEAR_EMBARGOED = clearWhere(
-  "sites INDEXED BY sites_by_newest",
-  "collection = :collection AND listed = 1 AND last > :cutoff LIMIT :limit",
-);
-
-/** What differs from the restrictions and notes in the table `applied`. */
-interface Change {
-  /** Newly hidden, as far as their sites have not been cleared yet. */
-  readonly hidden: readonly HiddenCaptures[];
-  readonly shown: readonly HiddenCaptures[];
-  /** JSON. */
+/** A row of the table `applied`. A type, not an interface: it is passed as the parameters of a statement. */
+type Applied = Pick<ViewInput, "notes" | "layout"> & {
+  /** `HiddenCaptures[]`, of rules and of withdrawn pages. */
   readonly ranges: string;
-  readonly notes: string;
-  readonly notesBefore: string;
-  readonly layout: string;
-  readonly layoutBefore: string;
-}
+  /** In seconds; 0 if there is none, or if it is part of the ranges. */
+  readonly embargo: number;
+};
+
+const NOTHING: Applied = { ranges: "[]", notes: "[]", layout: "[]", embargo: 0 };
 
 export class SiteView {
-  notes: ReadonlyMap<string, SiteNote> = new Map();
-  layout: SiteLayout = new Map();
-  /** Closed until the first `apply`. */
+  readonly collection: string;
+  readonly tasks: Tasks;
+  notes: ReadonlyMap<string, SiteNote>;
+  layout: SiteLayout;
   scope: AccessScope;
-  /** Changes when a summary that is being made could no longer be stored. */
+  /** Changes when a card that is being made could no longer be stored. */
   version = 0;
-  /** Stored sites may still describe hidden captures, so none may be read. `clearSome` continues the work. */
-  isClearing = false;
-  #change: Change | undefined;
+  /** False until the first `apply`. The view is then the stored one, which serves only to remove withdrawn files. */
+  isCurrent = false;
+  #applied: Applied;
+  #hidings: readonly Hiding[] | undefined;
   readonly #database: DatabaseSync;
-  readonly #collection: string;
   readonly #config = parsedOnce((json) => JSON.parse(json) as CollectionConfig);
   readonly #withdrawn = parsedOnce((json) => hidingOf(JSON.parse(json) as HiddenCaptures[]));
-  #applied: { readonly hidings: readonly Hiding[]; readonly notes: string; readonly layout: string } | undefined;
 
   constructor(database: DatabaseSync, collection: string) {
     this.#database = database;
-    this.#collection = collection;
-    this.scope = { name: collection, cutoff: ALL_TIMES.timeFrom };
+    this.collection = collection;
+    this.tasks = new Tasks(database, collection);
+    const sql = "SELECT ranges, notes, layout, embargo FROM applied WHERE collection = ?";
+    this.#applied = (prepared(database, sql).get(collection) as Applied | undefined) ?? NOTHING;
+    const { ranges, notes, layout, embargo } = this.#applied;
+    this.notes = notesIn(notes);
+    this.layout = layoutIn(layout);
+    const cutoff = embargo > 0 ? timestampOf(new Date(Date.now() - embargo * 1_000)) : undefined;
+    this.scope = { name: collection, cutoff, hidings: [hidingOf(rangesIn(ranges))] };
   }
 
-  apply({ config, withdrawn, notes, layout }: ViewInput, now: Date): void {
-    const scope = scopeOf(this.#config(config), now, this.#withdrawn(withdrawn));
+  apply({ config: json, withdrawn, notes, layout }: ViewInput, now: Date): void {
+    const config = this.#config(json);
+    const scope = scopeOf(config, now, this.#withdrawn(withdrawn));
     const { hidings = [] } = scope;
     const before = this.#applied;
-    const isSame = before?.hidings.length === hidings.length && hidings.every((one, at) => one === before.hidings[at]);
-    const [hasNewNotes, hasNewLayout] = [before?.notes !== notes, before?.layout !== layout];
-    const isChanged = !isSame || hasNewNotes || hasNewLayout;
-    if (isChanged) {
-      this.#change = this.#changeTo(hidings, notes, layout);
-      this.#applied = { hidings, notes, layout };
-      if (hasNewNotes) this.notes = notesIn(notes);
-      if (hasNewLayout) this.layout = layoutIn(layout);
-      if (!isSame || hasNewLayout) this.version += 1;
+    const isSame = this.#hidings?.length === hidings.length && hidings.every((one, at) => one === this.#hidings?.[at]);
+    const ranges = isSame ? before.ranges : JSON.stringify(hidings.flatMap((hiding) => hiding.ranges()));
+    const after = { ranges, notes, layout, embargo: scope.cutoff === undefined ? 0 : config.embargoSeconds };
+    const countsAlike = ranges === before.ranges && layout === before.layout && after.embargo === before.embargo;
+    if (!countsAlike || notes !== before.notes) this.#change(after, Number(scope.cutoff));
+    if (!countsAlike) this.version += 1;
+    [this.scope, this.#hidings, this.isCurrent] = [scope, hidings, true];
+  }
+
+  #change(after: Applied, cutoff: number): void {
+    const { collection } = this;
+    const before = this.#applied;
+    const notes = after.notes === before.notes ? this.notes : notesIn(after.notes);
+    const layout = after.layout === before.layout ? this.layout : layoutIn(after.layout);
+    const noted = notes === this.notes ? [] : changedKeys(this.notes, notes);
+    inTransaction(this.#database, () => {
+      if (after.ranges !== before.ranges) this.#applyRanges(rangesIn(before.ranges), rangesIn(after.ranges));
+      if (after.embargo > before.embargo) this.hideAfter(keysBeginning(""), cutoff);
+      if (layout !== this.layout) this.#applyLayout(layout);
+      for (const site of noted) applyNote(this.#database, { collection, site }, notes.get(site));
+      const sql = "INSERT OR REPLACE INTO applied VALUES (:collection, :ranges, :notes, :layout, :embargo)";
+      prepared(this.#database, sql).run({ collection, ...after });
+    });
+    [this.#applied, this.notes, this.layout] = [after, notes, layout];
+  }
+
+  /** Has the captures after a time removed from cards and counts. */
+  hideAfter(keys: KeyRange, time: number): void {
+    this.#hide({ ...keys, timeFrom: String(time + 1), timeTo: ALL_TIMES.timeTo });
+  }
+
+  #hide(range: HiddenCaptures): void {
+    const times = { timeFrom: Number(range.timeFrom), timeTo: Number(range.timeTo) };
+    this.tasks.add("trim", { keyFrom: hostPart(range.keyFrom), keyTo: range.keyTo, ...times });
+    this.#count(range);
+  }
+
+  #count(range: KeyRange): void {
+    for (const keys of withTrackedKeys(range)) this.tasks.add("count", keys);
+  }
+
+  #applyRanges(before: readonly HiddenCaptures[], after: readonly HiddenCaptures[]): void {
+    for (const range of uncovered(after, before)) this.#hide(range);
+    // A period that moves with the hour reveals few of the pages in its range of keys.
+    let revealed = -1;
+    for (const range of uncovered(before, after)) {
+      if (range.timeTo === ALL_TIMES.timeTo) this.#count(range);
+      else revealed = Math.max(revealed, Number(range.timeTo));
     }
-    this.scope = scope;
-    if (isChanged || !this.isClearing) this.clearSome();
+    if (revealed >= 0) this.tasks.add("reveal", { ...keysBeginning(""), timeTo: revealed });
   }
 
-  clearSome(): void {
-    this.isClearing = true;
-    const change = this.#change;
-    if (change !== undefined) this.#change = inTransaction(this.#database, () => this.#advance(change));
-    if (this.#change !== undefined) return;
-    const values = { collection: this.#collection, cutoff: Number(this.scope.cutoff ?? ALL_TIMES.timeTo) };
-    this.#run(
-      `UPDATE sites INDEXED BY sites_embargoed ${OUTDATE}, embargoed = NULL WHERE collection = :collection AND embargoed <= :cutoff`,
-      values,
-    );
-    this.#run(
-      `UPDATE sites INDEXED BY sites_redirected ${OUTDATE}, redirect_last = NULL WHERE collection = :collection AND redirect_last > :cutoff`,
-      values,
-    );
-    const cleared = prepared(this.#database, CLEAR_EMBARGOED).all({ ...values, limit: CLEAR_STEP });
-    this.isClearing = cleared.length === CLEAR_STEP;
-  }
-
-  #changeTo(hidings: readonly Hiding[], notes: string, layout: string): Change | undefined {
-    const stored = prepared(this.#database, "SELECT * FROM applied WHERE collection = ?").get(this.#collection);
-    const [rangesBefore, notesBefore] = [String(stored?.["ranges"] ?? "[]"), String(stored?.["notes"] ?? "[]")];
-    const layoutBefore = String(stored?.["layout"] ?? "[]");
-    const after = hidings.flatMap((hiding) => hiding.ranges());
-    const ranges = JSON.stringify(after);
-    if (rangesBefore === ranges && notesBefore === notes && layoutBefore === layout) return undefined;
-    const before = JSON.parse(rangesBefore) as HiddenCaptures[];
-    const texts = { ranges, notes, notesBefore, layout, layoutBefore };
-    return { hidden: uncovered(after, before), shown: uncovered(before, after), ...texts };
-  }
-
-  /** The change is recorded last, so an interrupted one starts again. @returns what is left of it */
-  #advance(change: Change): Change | undefined {
-    let limit = CLEAR_STEP;
-    for (const [at, range] of change.hidden.entries()) {
-      const cleared = prepared(this.#database, CLEAR_RANGE).all({ ...this.#valuesOf(range), limit });
-      this.#outdateRedirected(range);
-      limit -= cleared.length;
-      if (limit > 0) continue;
-      const sites = cleared.map((row) => String(row["site"])).sort();
-      return { ...change, hidden: [{ ...range, keyFrom: sites.at(-1) ?? "" }, ...change.hidden.slice(at + 1)] };
-    }
-    this.#finish(change);
-    return undefined;
-  }
-
-  #finish({ shown, ranges, notes, notesBefore, layout, layoutBefore }: Change): void {
-    const collection = this.#collection;
-    for (const range of shown) {
-      this.#outdateRedirected(range);
-      const hadHidden = "hidden_first <= :timeTo AND hidden_last >= :timeFrom";
-      this.#run(`UPDATE sites ${OUTDATE} WHERE ${IN_KEYS} AND ${hadHidden}`, this.#valuesOf(range));
-    }
-    if (layout !== layoutBefore) this.#applyLayout(layoutIn(layoutBefore));
-    for (const site of notes === notesBefore ? [] : changedKeys(notesIn(notesBefore), this.notes))
-      applyNote(this.#database, { collection, site }, this.notes.get(site));
-    const applied = { collection, ranges, notes, layout };
-    this.#run("INSERT OR REPLACE INTO applied VALUES (:collection, :ranges, :notes, :layout)", applied);
-  }
-
-  /** The stored times of a site are those of its pages, so they do not tell whether the range has one of its redirects. */
-  #outdateRedirected(range: HiddenCaptures): void {
-    const { collection, keyFrom, keyTo } = this.#valuesOf(range);
-    this.#run(`UPDATE sites ${OUTDATE} WHERE ${IN_KEYS} AND has_redirect = 1`, { collection, keyFrom, keyTo });
-  }
-
-  #applyLayout(before: SiteLayout): void {
-    const collection = this.#collection;
-    for (const host of changedKeys(before, this.layout)) {
-      const kept = new Set(this.layout.get(host)?.map(rowKeyOf));
-      const removed = (before.get(host) ?? []).map(rowKeyOf).filter((site) => !kept.has(site));
-      for (const site of removed) removeRecord(this.#database, { collection, site }, site !== host);
+  #applyLayout(after: SiteLayout): void {
+    const { collection } = this;
+    for (const host of changedKeys(this.layout, after)) {
+      const recorded = (layout: SiteLayout) =>
+        sitesOn(layout, host).flatMap((site) => (hasRecord(site) ? site.key : []));
+      const [had, has] = [new Set(recorded(this.layout)), new Set(recorded(after))];
+      for (const site of had.difference(has)) removeRecord(this.#database, { collection, site }, site !== host);
+      if (had.symmetricDifference(has).size > 0) this.tasks.add("measure", keysBeginning(host));
+      this.tasks.add("count", keysBeginning(host));
       markHost(this.#database, { collection, site: host });
     }
   }
+}
 
-  #valuesOf({ keyFrom, keyTo, timeFrom, timeTo }: HiddenCaptures) {
-    const times = { timeFrom: Number(timeFrom), timeTo: Number(timeTo) };
-    return { collection: this.#collection, keyFrom: hostPart(keyFrom), keyTo, ...times };
+/** The views of the collections that the thread has dealt with. */
+export class SiteViews {
+  readonly #database: DatabaseSync;
+  readonly #views = new Map<string, SiteView>();
+
+  constructor(database: DatabaseSync) {
+    this.#database = database;
   }
 
-  #run(sql: string, values: Readonly<Record<string, string | number>>): void {
-    prepared(this.#database, sql).run(values);
+  of(collection: string): SiteView {
+    const view = this.#views.get(collection) ?? new SiteView(this.#database, collection);
+    this.#views.set(collection, view);
+    return view;
+  }
+
+  /** Those with cards to trim, whether they are current or not. */
+  untrimmed(): readonly SiteView[] {
+    const rows = prepared(this.#database, "SELECT DISTINCT collection FROM tasks WHERE kind = 'trim'").all();
+    return rows.map(({ collection }) => this.of(String(collection)));
+  }
+
+  current(): readonly SiteView[] {
+    return [...this.#views.values()].filter(({ isCurrent }) => isCurrent);
   }
 }
+
+/** A restriction also covers its addresses with tracking parameters, which sort anywhere among the queries of their paths. */
+function withTrackedKeys({ keyFrom, keyTo }: KeyRange): readonly KeyRange[] {
+  const pathOf = (key: string): string => key.replace(/\?.*/s, "");
+  // A path that begins the last key may be in the range without a query, and beyond it with one.
+  const beginnings = Array.from(pathOf(keyTo), (_char, at) => keyTo.slice(0, at + 1));
+  const paths = [
+    ...[keyFrom, keyTo].filter((key) => key.includes("?")).map(pathOf),
+    ...beginnings.filter((path) => path.includes(")/") && path >= keyFrom && `${path}?` >= keyTo),
+  ];
+  return [{ keyFrom, keyTo }, ...Array.from(new Set(paths), (path) => keysBeginning(`${path}?`))];
+}
+
+const rangesIn = (json: string): readonly HiddenCaptures[] => JSON.parse(json) as HiddenCaptures[];
 
 const layoutIn = (json: string): SiteLayout => layoutOf(JSON.parse(json) as RecordedSite[]);
 
