@@ -7,9 +7,11 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { ListedSite } from "../../../node/src/archive/services/site-list.ts";
+import { removeDatabase } from "../../../node/src/search/index/schema.ts";
 import { type LoggedIn, logIn } from "../../testkit/clients/logged-in.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { NodeArchive, sha256Of } from "../../testkit/clients/uploads.ts";
+import { writeEarlierSites } from "../../testkit/components/site-list-parts.ts";
 import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import type { TestNode } from "../../testkit/nodes/test-node.ts";
 import { gzipEach, type HttpSpec, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
@@ -128,20 +130,19 @@ test("cards that were stored before redirects were followed are counted again", 
   await setRules("stored");
   await archive.upload(gzipEach([redirect("/", HOME), ...PAGES]), "stored");
   await expectTitles("stored", "Welcome");
-  const restartAfter = async (sql: string) => {
-    await stop();
-    {
-      using database = new DatabaseSync(join(folder.path, "sites.db"));
-      database.exec(sql);
-    }
-    await start();
-  };
-  await restartAfter(
-    "UPDATE summaries SET json = json_set(json_remove(json, '$.way'), '$.frontPage.title', 'Log in', '$.frontPage.basis', '[false]')",
-  );
+  const file = join(folder.path, "sites.db");
+  await stop();
+  {
+    using database = new DatabaseSync(file);
+    database.exec("UPDATE summaries SET json = json_set(json, '$.frontPage.title', 'Log in')");
+  }
+  await start();
   await expectTitles("stored", "Log in");
-  await restartAfter(`DROP INDEX sites_redirected; ALTER TABLE sites DROP COLUMN redirect_last;
-    ALTER TABLE sites DROP COLUMN has_redirect; PRAGMA user_version = 4`);
+  await stop();
+  removeDatabase(file);
+  const card = { collection: "stored", url: "http://town.example/login", timestamp: "20200304050607", title: "Log in" };
+  writeEarlierSites(file, 4, card, { epoch: "", file: 0, hash: "" });
+  await start();
   await expectTitles("stored", "Welcome");
 });
 

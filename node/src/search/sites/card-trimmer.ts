@@ -151,7 +151,9 @@ export class CardTrimmer {
       if (!isShownIn(view.scope, entry)) continue;
       captures += 1;
       const capture = this.#parts.catalog.captureOf(entry);
-      if (capture !== undefined && canStandIn(capture)) return capture;
+      if (capture === undefined || !canStandIn(capture)) continue;
+      const { bytes: _bytes, redirect: _redirect, ...page } = capture;
+      return page;
     }
     return undefined;
   }

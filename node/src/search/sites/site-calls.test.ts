@@ -1,0 +1,322 @@
+import { join } from "node:path";
+import fc from "fast-check";
+import { afterEach, expect, test, vi } from "vitest";
+import {
+  type SampleCapture,
+  SampleCatalog,
+  SampleList,
+  writeEarlierSites,
+} from "../../../../test/testkit/components/site-list-parts.ts";
+import { tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { surt } from "../../archive/captures/surt.ts";
+import { isVisible, scopeOf } from "../../archive/catalog/access.ts";
+import { hiddenCaptures, hidingOf } from "../../archive/withdrawals/hidden-captures.ts";
+import type { CollectionConfig } from "../../contract/settings/collections.ts";
+
+const YEAR_MS = 365 * 86_400_000;
+const timeOf = (year: number): number => Number(`${year}0304050607`);
+const page = (url: string, year: number, text: string): SampleCapture => ({
+  url,
+  time: timeOf(year),
+  kind: "html",
+  text,
+});
+const setYear = (year: number) => vi.useFakeTimers({ toFake: ["Date"], now: Date.UTC(year, 6) });
+const cardsOf = async (list: SampleList, q = "") =>
+  (await list.list({ q, sort: "title" })).sites.map(
+    ({ host, title, first, last, captures }) =>
+      `${host} "${title}" ${first.slice(0, 4)}-${last.slice(0, 4)} ${captures}`,
+  );
+
+afterEach(() => void vi.useRealTimers());
+
+/** The judge: what a scan of all captures finds, by the address of each site. */
+function recount(catalog: SampleCatalog) {
+  const config = JSON.parse(catalog.view.config) as CollectionConfig;
+  const scope = scopeOf(config, new Date(), hidingOf(catalog.withdrawnPages));
+  const repeated = catalog.reads.repeatedFiles();
+  const addressOf = ({ url }: SampleCapture): string => {
+    const { host, pathname } = new URL(url);
+    const record = catalog.records.find((one) => one.host === host && one.path && pathname.startsWith(one.path));
+    return host + (record?.path ?? "");
+  };
+  const isShown = ({ url, time }: SampleCapture) => isVisible(scope, { urlkey: surt(url), timestamp: String(time) });
+  const all = [...catalog.files].flatMap(([file, captures]) => (repeated.has(file) ? [] : captures));
+  const shown = all.filter(isShown).sort((a, b) => a.time - b.time);
+  const isPage = ({ kind }: SampleCapture) => kind === "html" || kind === "pdf";
+  const counted = shown.filter(
+    (one, at) =>
+      isPage(one) ||
+      (one.kind === "revisit" && shown.slice(0, at).some((other) => other.url === one.url && isPage(other))),
+  );
+  const sites = [...Map.groupBy(counted, addressOf)].filter(([, own]) => own.some(({ kind }) => kind === "html"));
+  const totals = sites.map(([address, own]) => {
+    const pages = new Set(own.map(({ url }) => url)).size;
+    return [address, { pages, captures: own.length, first: `${own[0]?.time}`, last: `${own.at(-1)?.time}` }] as const;
+  });
+  const stored = catalog.records.map(({ host, path = "" }) => {
+    return [host + path, all.filter((one) => addressOf(one) === host + path).length] as const;
+  });
+  const visible = [...catalog.files.values()].flat().filter(isShown);
+  return { totals: new Map(totals), stored: new Map(stored), visible };
+}
+
+const HOSTS = ["a.example", "b.example", "c.example"];
+const PATHS = [
+  "/",
+  "/",
+  "/news",
+  "/news?utm_source=x",
+  "/news/1",
+  "/club/a",
+  "/club/b?id=1",
+  "/club/b?_ga=1&id=1",
+  "/2020",
+];
+const captures = fc
+  .record({
+    host: fc.constantFrom(...HOSTS),
+    path: fc.constantFrom(...PATHS),
+    year: fc.integer({ min: 2018, max: 2026 }),
+    kind: fc.constantFrom("html", "html", "html", "revisit", "revisit", "image", "redirect", "pdf"),
+    version: fc.nat(5),
+  })
+  .map(({ host, path, year, kind, version }): SampleCapture => {
+    const url = `http://${host}${kind === "pdf" ? `/club/${version}.pdf` : path}`;
+    return { url, time: timeOf(year), kind, text: kind === "redirect" ? `${PATHS[version]}` : `${url} v${version}` };
+  });
+const files = fc.array(captures, { minLength: 1, maxLength: 25, size: "max" });
+const RULES = [
+  "exclude * from=2024",
+  "exclude * from=2020 to=2021",
+  "exclude * newer=3y",
+  "exclude * older=7y",
+  "exclude b.example",
+  "exclude a.example/club/",
+  "allow b.example/news",
+];
+const WITHDRAWN = [
+  { address: "http://a.example/" },
+  { address: "http://a.example/news" },
+  { address: "http://c.example/club/b?id=1" },
+  { address: "http://c.example/", from: "2022" },
+];
+const RECORDS = [
+  { host: "a.example", path: "/club/" },
+  { host: "a.example" },
+  { host: "b.example", goodUntil: "20210101000000" },
+];
+const step = <const T extends string, V>(type: T, value: fc.Arbitrary<V>) =>
+  fc.record({ type: fc.constant(type), value });
+const changes = fc.oneof(
+  { weight: 4, arbitrary: step("add", files) },
+  { weight: 2, arbitrary: step("withdraw", fc.nat()) },
+  step("restore", fc.nat()),
+  step("copy", fc.nat()),
+  step("rules", fc.subarray(RULES, { maxLength: 3 })),
+  step("embargo", fc.nat(6)),
+  step("pages", fc.subarray(WITHDRAWN)),
+  step("records", fc.subarray(RECORDS)),
+  step("year", fc.constantFrom(1, 1, -1)),
+  step("rebuild", fc.constant(0)),
+);
+type Change = typeof changes extends fc.Arbitrary<infer T> ? T : never;
+/** What follows a change: the list is completed, or held up, or its node stops after this many writes. */
+const sequels = fc.oneof(fc.constant("settle"), fc.constant("hold"), fc.integer({ min: 1, max: 60 }));
+
+function applyChange(catalog: SampleCatalog, trash: (readonly SampleCapture[])[], change: Change): void {
+  const [file, held] = [...catalog.files][Number(change.value) % catalog.files.size] ?? [];
+  const actions: Record<Change["type"], () => void> = {
+    add: () => change.type === "add" && catalog.add(change.value),
+    withdraw: () => file && held && [trash.push(held), catalog.withdraw(file)],
+    restore: () => trash.splice(Number(change.value) % trash.length, 1).map((one) => catalog.add(one)),
+    copy: () => file && held && catalog.noteCopy(file, catalog.add(held.slice(1))),
+    rules: () => change.type === "rules" && Object.assign(catalog.rules, { visibilityRules: change.value }),
+    embargo: () => Object.assign(catalog.rules, { embargoSeconds: (Number(change.value) * YEAR_MS) / 1_000 }),
+    pages: () =>
+      change.type === "pages" &&
+      Object.assign(catalog, { withdrawnPages: change.value.flatMap((one) => hiddenCaptures(one)) }),
+    records: () => change.type === "records" && Object.assign(catalog, { records: change.value }),
+    year: () => setYear(new Date().getUTCFullYear() + Number(change.value)),
+    rebuild: () => catalog.rebuild(),
+  };
+  actions[change.type]();
+}
+
+/** @param before - the addresses that were listed before the change. @returns those that are listed now */
+async function expectNothingHiddenOrLost(catalog: SampleCatalog, list: SampleList, before: readonly string[]) {
+  const { totals, visible } = recount(catalog);
+  const { sites } = await list.list();
+  for (const { host, title, front, first, last } of sites) {
+    const own = visible.filter(({ url }) => url.includes(host));
+    expect(own.map(({ time }) => String(time))).toEqual(expect.arrayContaining([first, last]));
+    const fronts = own.filter(({ url, time }) => url === front.url && String(time) === front.timestamp);
+    expect(fronts.flatMap(({ text }) => [text, ""])).toContain(title);
+  }
+  const listed = sites.map(({ host, path = "" }) => host + path);
+  expect(listed).toEqual(expect.arrayContaining(before.filter((address) => totals.has(address))));
+  return listed;
+}
+
+async function expectFullRecount(catalog: SampleCatalog, list: SampleList): Promise<void> {
+  const { totals, stored } = recount(catalog);
+  const { sites, isUpdating } = await list.list();
+  expect(isUpdating).toBe(false);
+  const found = sites.map(
+    ({ host, path = "", pages, captures, first, last }) => [host + path, { pages, captures, first, last }] as const,
+  );
+  // A PDF file makes a site only of one with a record.
+  expect(new Map(found.filter(([address]) => totals.has(address) || !stored.has(address)))).toEqual(totals);
+  const usage = await list.calls.usage({ view: catalog.view, days: undefined });
+  expect(new Map(Array.from(usage.sites, ([address, amount]) => [address, amount.captures]))).toEqual(stored);
+  using fresh = new SampleList(catalog);
+  await fresh.settle();
+  const rowsOf = ({ database }: SampleList) =>
+    [
+      "summaries ORDER BY site",
+      "sites ORDER BY site",
+      "pages ORDER BY urlkey",
+      "page_order",
+      "usage ORDER BY site",
+    ].map((table) =>
+      database
+        .prepare(`SELECT * FROM ${table}`)
+        .all()
+        .map(({ json, ...row }) => [row, JSON.parse(String(json ?? 0)) as unknown]),
+    );
+  expect(rowsOf(list)).toEqual(rowsOf(fresh));
+}
+
+test("after any changes and restarts, the list shows nothing hidden, loses no site, and ends as a full recount", {
+  timeout: 300_000,
+}, async () => {
+  const steps = fc.array(fc.tuple(changes, sequels), { minLength: 4, maxLength: 16, size: "max" });
+  const property = fc.asyncProperty(fc.tuple(files, files), steps, async (first, all) => {
+    setYear(2027);
+    await using folder = await tempDir("sites");
+    const [catalog, trash] = [new SampleCatalog(), []];
+    let list = new SampleList(catalog, folder.path);
+    let listed: readonly string[] = [];
+    const restart = () => {
+      list[Symbol.dispose]();
+      list = new SampleList(catalog, folder.path);
+    };
+    const interrupt = async (writes: number) => {
+      list.failsAt = list.writes + writes;
+      await list.settle().catch(() => undefined);
+      restart();
+    };
+    for (const file of first) catalog.add(file);
+    for (const [change, sequel] of all) {
+      applyChange(catalog, trash, change);
+      if (change.type === "rebuild") restart();
+      if (typeof sequel === "number") await interrupt(sequel);
+      list.holdFiles();
+      listed = await expectNothingHiddenOrLost(catalog, list, listed);
+      if (sequel !== "settle") continue;
+      await list.settle();
+      await expectFullRecount(catalog, list);
+      listed = await expectNothingHiddenOrLost(catalog, list, listed);
+    }
+    await list.settle();
+    await expectFullRecount(catalog, list);
+    list[Symbol.dispose]();
+  });
+  await fc.assert(property, { seed: Number(process.env["ARCHIVE_TEST_SEED"] ?? 1), numRuns: 30, endOnFailure: true });
+});
+
+test.each([
+  ['"Casino" 2022 latest, 3 captures', undefined, ""],
+  ['"Choir" 2021 kept, 3 captures', 2021, ""],
+  ['"Singers" 2020 kept, 2 captures', 2021, "from=2021 to=2021"],
+  ['"" 2022 doubtful, 1 captures', 2021, "to=2021"],
+  ['"Choir" 2021 latest, 2 captures', 2021, "from=2022"],
+])("the card of a site that was taken over is %s", async (card, goodYear, hidden) => {
+  const catalog = new SampleCatalog();
+  catalog.add(["Singers", "Choir", "Casino"].map((title, at) => page("http://choir.example/", 2020 + at, title)));
+  catalog.records = [{ host: "choir.example", goodUntil: (goodYear && String(timeOf(goodYear))) || undefined }];
+  catalog.rules = { visibilityRules: hidden === "" ? [] : [`exclude * ${hidden}`] };
+  using list = new SampleList(catalog);
+  await list.settle();
+  const { title, front, frontState = "latest", captures } = (await list.list()).sites[0] ?? expect.unreachable();
+  expect(`"${title}" ${front.timestamp.slice(0, 4)} ${frontState}, ${captures} captures`).toBe(card);
+});
+
+test("a site that comes back unchanged gets its title back", async () => {
+  const catalog = new SampleCatalog();
+  const at = (year: number, title: string) => page("http://choir.example/", year, title);
+  catalog.add([at(2020, "Choir"), at(2021, "Maintenance"), { ...at(2022, "Choir"), kind: "revisit" }]);
+  using list = new SampleList(catalog);
+  await list.settle();
+  expect((await list.list()).sites).toMatchObject([
+    { title: "Choir", front: { timestamp: "20200304050607" }, captures: 3 },
+  ]);
+});
+
+test("all sites stay listed while a withdrawal is applied, and no filter finds its titles", async () => {
+  const catalog = new SampleCatalog();
+  const fileOf = (year: number, title: string) =>
+    Array.from({ length: 300 }, (_none, at) => page(`http://s${at}.example/`, year, title));
+  catalog.add(fileOf(2010, "Early"));
+  const late = catalog.add([...fileOf(2020, "Late"), page("http://z.example/", 2020, "Late")]);
+  using list = new SampleList(catalog);
+  await list.settle();
+  // The counting is held up at this file, so the readers must do without it.
+  list.holdFiles();
+  catalog.add([page("http://new.example/", 2021, "New")]);
+  await vi.waitUntil(
+    async () =>
+      (await list.list({ limit: 1 })).isUpdating &&
+      list.database.prepare("SELECT 1 FROM pages WHERE urlkey LIKE '%new)%'").get(),
+  );
+  catalog.withdraw(late);
+  expect(await list.list({ q: "late", limit: 5, offset: 2 })).toMatchObject({ sites: [], total: 0 });
+  const cards = await cardsOf(list);
+  expect(cards).toHaveLength(300);
+  expect(cards.filter((card) => !card.endsWith('"" 2010-2010 2'))).toEqual([]);
+  await list.settle();
+  expect(await cardsOf(list, "early")).toHaveLength(300);
+});
+
+test("a change writes as many rows for a large site as for a small one", async () => {
+  const writesFor = async (pages: number): Promise<number[]> => {
+    setYear(2027);
+    const catalog = new SampleCatalog();
+    catalog.add(Array.from({ length: pages }, (_none, at) => page(`http://news.example/${at}`, 2010, "Article")));
+    catalog.rules = { embargoSeconds: (2 * YEAR_MS) / 1_000 };
+    using list = new SampleList(catalog);
+    await list.settle();
+    const writes: number[] = [];
+    for (const change of [
+      () => catalog.add([page("http://news.example/", 2020, "News"), page("http://news.example/", 2026, "Later")]),
+      () => setYear(2029),
+      () => Object.assign(catalog, { withdrawnPages: hiddenCaptures({ address: "http://news.example/" }) }),
+      () => catalog.withdraw(2),
+    ]) {
+      const before = list.writes;
+      change();
+      await list.settle();
+      writes.push(list.writes - before);
+    }
+    return writes;
+  };
+  expect(await writesFor(1_000)).toEqual(await writesFor(20));
+});
+
+test.each([1, 4, 5])("the cards of format %i stay listed while the files are read again", async (format) => {
+  await using folder = await tempDir("sites");
+  const catalog = new SampleCatalog();
+  const url = "http://town.example/";
+  catalog.add([page(url, 2010, "Early")]);
+  const file = catalog.add([page(url, 2020, "Late")]);
+  const position = { epoch: catalog.reads.epoch, file, hash: catalog.reads.hashOf(file) ?? "" };
+  const card = { collection: "default", url, timestamp: String(timeOf(2020)), title: "Late" };
+  writeEarlierSites(join(folder.path, "sites.db"), format, card, position);
+  using list = new SampleList(catalog, folder.path);
+  list.holdFiles();
+  expect(await cardsOf(list)).toEqual(['town.example "Late" 2020-2020 1']);
+  catalog.withdraw(file);
+  expect(await cardsOf(list)).toEqual(['town.example "" 2010-2010 1']);
+  await list.settle();
+  expect(await cardsOf(list)).toEqual(['town.example "Early" 2010-2010 1']);
+});
