@@ -187,41 +187,43 @@ async function expectFullRecount(catalog: SampleCatalog, list: SampleList): Prom
   expect(rowsOf(list)).toEqual(rowsOf(fresh));
 }
 
+async function live(first: readonly SampleCapture[][], all: readonly [Change, "settle" | "hold" | number][]) {
+  setYear(2027);
+  await using folder = await tempDir("sites");
+  const [catalog, trash] = [new SampleCatalog(), []];
+  let list = new SampleList(catalog, folder.path);
+  let listed: readonly string[] = [];
+  const restart = () => {
+    list[Symbol.dispose]();
+    list = new SampleList(catalog, folder.path);
+  };
+  const interrupt = async (writes: number) => {
+    list.failsAt = list.writes + writes;
+    await list.settle().catch(() => undefined);
+    restart();
+  };
+  for (const file of first) catalog.add(file);
+  for (const [change, sequel] of all) {
+    applyChange(catalog, trash, change);
+    if (change.type === "rebuild") restart();
+    if (typeof sequel === "number") await interrupt(sequel);
+    list.holdFiles();
+    listed = await expectNothingHiddenOrLost(catalog, list, listed);
+    if (sequel !== "settle") continue;
+    await list.settle();
+    await expectFullRecount(catalog, list);
+    listed = await expectNothingHiddenOrLost(catalog, list, listed);
+  }
+  await list.settle();
+  await expectFullRecount(catalog, list);
+  list[Symbol.dispose]();
+}
+
 test("after any changes and restarts, the list shows nothing hidden, loses no site, and ends as a full recount", {
   timeout: 300_000,
 }, async () => {
   const steps = fc.array(fc.tuple(changes, sequels), { minLength: 4, maxLength: 16, size: "max" });
-  const property = fc.asyncProperty(fc.tuple(files, files), steps, async (first, all) => {
-    setYear(2027);
-    await using folder = await tempDir("sites");
-    const [catalog, trash] = [new SampleCatalog(), []];
-    let list = new SampleList(catalog, folder.path);
-    let listed: readonly string[] = [];
-    const restart = () => {
-      list[Symbol.dispose]();
-      list = new SampleList(catalog, folder.path);
-    };
-    const interrupt = async (writes: number) => {
-      list.failsAt = list.writes + writes;
-      await list.settle().catch(() => undefined);
-      restart();
-    };
-    for (const file of first) catalog.add(file);
-    for (const [change, sequel] of all) {
-      applyChange(catalog, trash, change);
-      if (change.type === "rebuild") restart();
-      if (typeof sequel === "number") await interrupt(sequel);
-      list.holdFiles();
-      listed = await expectNothingHiddenOrLost(catalog, list, listed);
-      if (sequel !== "settle") continue;
-      await list.settle();
-      await expectFullRecount(catalog, list);
-      listed = await expectNothingHiddenOrLost(catalog, list, listed);
-    }
-    await list.settle();
-    await expectFullRecount(catalog, list);
-    list[Symbol.dispose]();
-  });
+  const property = fc.asyncProperty(fc.tuple(files, files), steps, live);
   await fc.assert(property, { seed: Number(process.env["ARCHIVE_TEST_SEED"] ?? 1), numRuns: 30, endOnFailure: true });
 });
 

@@ -138,9 +138,10 @@ export class SiteView {
     for (const host of changedKeys(this.layout, after)) {
       const recorded = (layout: SiteLayout) =>
         sitesOn(layout, host).flatMap((site) => (hasRecord(site) ? site.key : []));
-      const [had, has] = [new Set(recorded(this.layout)), new Set(recorded(after))];
-      for (const site of had.difference(has)) removeRecord(this.#database, { collection, site }, site !== host);
-      if (had.symmetricDifference(has).size > 0) this.tasks.add("measure", keysBeginning(host));
+      const [had, has] = [recorded(this.layout), new Set(recorded(after))];
+      const removed = had.filter((site) => !has.has(site));
+      for (const site of removed) removeRecord(this.#database, { collection, site }, site !== host);
+      if (removed.length > 0 || has.size !== had.length) this.tasks.add("measure", keysBeginning(host));
       this.tasks.add("count", keysBeginning(host));
       markHost(this.#database, { collection, site: host });
     }
