@@ -7,6 +7,7 @@
 
 import type { DatabaseSync } from "node:sqlite";
 import { ATTACHMENTS, UNREAD_FILES } from "./attachments.ts";
+import { CAPTURE_BLOCKS } from "./blocks/block-table.ts";
 import { FILE_COPIES } from "./file-copies.ts";
 import { RECORD_IDS } from "./record-ids.ts";
 import { TAKEDOWN_INDEX } from "./takedown-index.ts";
@@ -47,6 +48,7 @@ const ADDITIONS = {
   blobs_unread: UNREAD_FILES,
   record_ids: RECORD_IDS,
   takedown_index: TAKEDOWN_INDEX,
+  capture_blocks: CAPTURE_BLOCKS,
 };
 
 /** Call it in a transaction, after `indexNotes` and `followJournal`. */

@@ -8,6 +8,7 @@ import type { CaptureRow, Compression, DamagedRange } from "../warc/index.ts";
 import type { HiddenCaptures } from "../withdrawals/hidden-captures.ts";
 import type { AttachmentReads, FileAttachments } from "./attachments.ts";
 import type { CatalogBlob, DigestCounts } from "./blob-row.ts";
+import type { BlockReads } from "./blocks/block-reads.ts";
 import type { CandidateReads } from "./candidate-collections.ts";
 import type { AllTimesInput, CaptureTimesInput } from "./capture-times.ts";
 import type { FileCopyReads } from "./file-copies.ts";
@@ -178,6 +179,8 @@ export type CatalogWrites = {
   readonly identify: (found: FoundIds) => void;
   /** One step. @returns false if there was nothing to do */
   readonly extendTakedownIndex: () => boolean;
+  /** One short step of counting the blocks of captures. @returns whether all are counted */
+  readonly countBlocks: () => boolean;
   /** Stores all of these values or none. */
   readonly edit: (input: WriteEdits) => void;
   /** Journal lines that are not in the catalog yet, at most `limit`, and fewer if they are long. */
@@ -260,6 +263,7 @@ export type JournalReads = {
 export type CatalogReads = JournalReads &
   HistoryReads &
   TakedownReads &
+  BlockReads &
   CandidateReads & {
     readonly edit: (input: Pick<Edit, "kind" | "key">) => Edit | undefined;
     readonly edits: (input: EditsInput) => readonly Edit[];

@@ -151,6 +151,11 @@ export class CaptureIndex implements CaptureReader {
     return this.#write((limit) => this.#checked(this.#writer).call("attach", files, limit));
   }
 
+  /** See `CatalogWrites`. @throws as `commit` */
+  countBlocks(): Promise<boolean> {
+    return this.#write((limit) => this.#checked(this.#writer).call("countBlocks", undefined as never, limit));
+  }
+
   /** @throws as `edit` */
   identify(found: FoundIds): Promise<void> {
     return this.#writeEvenIfFull((limit) => this.#checked(this.#writer).call("identify", found, limit));
@@ -239,7 +244,7 @@ export class CaptureIndex implements CaptureReader {
     range: CaptureRange,
     signal: AbortSignal,
   ): AsyncGenerator<readonly StoredCapture[], void> {
-    let after: ScanPosition | undefined;
+    let after: ScanPosition | undefined = range.start && { ...range.start, id: 0 };
     for (let limit = FIRST_BATCH; ; limit = BATCH) {
       signal.throwIfAborted();
       const input: ScanInput = { collection, range, after, limit };

@@ -8,6 +8,7 @@ import { storedName, TRASH_GLOB } from "../history/stored-names.ts";
 import { prepared } from "../storage/database.ts";
 import { attachmentReads, PAGES_COLUMN, pagesIn } from "./attachments.ts";
 import { BLOB_COLUMNS, IS_UNFINISHED, LISTED_COLUMNS, textOf, toBlob } from "./blob-row.ts";
+import { blockReads } from "./blocks/block-reads.ts";
 import type {
   CatalogReads,
   HeldFile,
@@ -382,6 +383,7 @@ export function catalogQueries(
   return {
     ...withdrawn,
     ...historyQueries(database),
+    ...blockReads(database),
     scan: (input) => scan(database, input, passedPerCall),
     revisits: revisits(database, passedPerCall),
     capturesOf: ({ collection, ids }) => capturesOf(database, collection, ids),

@@ -16,6 +16,7 @@ import type { CaptureRow } from "../warc/index.ts";
 import { addLookups } from "./additions.ts";
 import { storeAttachments, storeAttachmentsOfNew } from "./attachments.ts";
 import { BLOB_COLUMNS, damagedColumn, toBlob } from "./blob-row.ts";
+import { countInBackground, keepingBlocks, uncountFile } from "./blocks/block-writer.ts";
 import type { CatalogFiles, CatalogWrites, Commit, Committed, NewReading, UnappliedLine, Withdraw } from "./calls.ts";
 import { readSpool } from "./capture-spool.ts";
 import { applySkippedEdits, storeEdit } from "./edits.ts";
@@ -123,13 +124,19 @@ function addFile(database: DatabaseSync, input: Commit, renamed: readonly Journa
 
 function removeFile(database: DatabaseSync, withdrawal: Withdrawal, held: number | undefined): number {
   const sequence = recordWithdrawal(database, collectionId(database, withdrawal.collection), withdrawal, held);
-  if (held !== undefined) deleteBlob(database, held, sequence);
+  if (held === undefined) return sequence;
+  uncountFile(database, held);
+  deleteBlob(database, held, sequence);
   return sequence;
 }
 
 /** Makes consumers of the commit sequence drop the file and then index it again. */
 function withdrawalOf({ collection, hash, receivedAt }: JournalEntry): Withdrawal {
   return { collection, hash, withdrawnAt: receivedAt };
+}
+
+function changingFiles<T>(database: DatabaseSync, work: () => T): T {
+  return inTransaction(database, () => keepingBlocks(database, work));
 }
 
 const BY_SEQUENCE = `SELECT ${BLOB_COLUMNS} FROM blobs b JOIN collections c ON c.id = b.collection WHERE b.sequence = ?`;
@@ -179,7 +186,7 @@ export const main = await threadMain((files: CatalogFiles) => {
     try {
       if (journalEnd === undefined) journal.append(...lines);
       const end = journalEnd ?? journal.bytes;
-      return inTransaction(database, () => {
+      return changingFiles(database, () => {
         advance(database, end);
         const result = work(database);
         followJournal(database, journal, end);
@@ -244,7 +251,7 @@ export const main = await threadMain((files: CatalogFiles) => {
     const row = prepared(database, BY_SEQUENCE).get(sequence);
     if (row === undefined) return undefined;
     const entry = toBlob(row);
-    return inTransaction(database, () => {
+    return changingFiles(database, () => {
       removeFile(database, withdrawalOf({ ...entry, receivedAt: readAt }), sequence);
       return insertBlob(database, { ...read, entry, journalEnd: undefined });
     });
@@ -260,7 +267,7 @@ export const main = await threadMain((files: CatalogFiles) => {
     replaceReading,
     attach: (found) => {
       const { database } = open();
-      inTransaction(database, () => {
+      changingFiles(database, () => {
         for (const file of found) storeAttachments(database, file);
       });
     },
@@ -269,6 +276,10 @@ export const main = await threadMain((files: CatalogFiles) => {
       inTransaction(database, () => storeRecordIds(database, found));
     },
     extendTakedownIndex: () => extendTakedownIndex(open().database),
+    countBlocks: () => {
+      const { database } = open();
+      return inTransaction(database, () => countInBackground(database));
+    },
     withdraw,
     edit: ({ edits, journalEnd }) => {
       write(edits, journalEnd, (database) => {

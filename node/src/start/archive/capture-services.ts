@@ -7,10 +7,11 @@ import { isHostKey, mayBeAttached } from "../../archive/captures/record-address.
 import { isNote } from "../../archive/captures/record-class.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import { type AccessScope, isVisible, requestedKeysOf, visibleTimes } from "../../archive/catalog/access.ts";
+import { captureCounter } from "../../archive/catalog/blocks/capture-counter.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { AllTimesInput } from "../../archive/catalog/capture-times.ts";
 import { withoutNotes } from "../../archive/catalog/notes.ts";
-import type { CaptureReader, StoredCapture } from "../../archive/catalog/stored-capture.ts";
+import type { CaptureCounter, CaptureReader, StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import type { FileIntegrity } from "../../archive/integrity/file-integrity.ts";
 import { preferringIntact } from "../../archive/integrity/intact-captures.ts";
 import type { CdxService } from "../../archive/services/cdx-service.ts";
@@ -51,6 +52,8 @@ interface Reading {
   readonly scope: AccessScope;
   /** Set if several collections are read as one. */
   readonly isJoined?: true;
+  /** Of the same captures. */
+  readonly counter?: CaptureCounter | undefined;
 }
 
 export function captureServices(
@@ -63,7 +66,7 @@ export function captureServices(
   const shownIndex = withoutNotes(parts.index);
   const reading = (view: View) => readingOf(view.withNotes ? parts.index : shownIndex, scopeOf, view);
   const held = { captures: captureService(parts, reading), captureLists: listService(parts.index, reading) };
-  const cdx = cdxService(reading);
+  const cdx = cdxService((view) => ({ ...reading(view), counter: counterOf(parts.index, scopeOf, view) }));
   const shown = shownCaptures({ ...held, cdx }, parts);
   return {
     ...held,
@@ -151,11 +154,21 @@ function readingOf(index: CaptureReader, ownScopeOf: ScopeOf, view: View): Readi
   return { captures: index, scope };
 }
 
+/** The catalog's counts include notes, and cannot apply the restrictions of a requested URL. */
+function counterOf(index: CaptureIndex, scopeOf: ScopeOf, view: View): CaptureCounter | undefined {
+  if (view.withNotes !== true || view.requestedUrl !== undefined) return undefined;
+  const names = view.collections[0] === view.name ? [view.name] : view.collections;
+  return captureCounter(
+    index,
+    names.flatMap((name) => scopeOf(name) ?? []),
+  );
+}
+
 export function cdxService(reading: (view: View) => Reading): CdxService {
   return {
     query: async (view, ...args) => {
-      const { captures, scope } = reading(view);
-      return createCdxService({ captures, scopeOf: () => scope }).query(scope.name, ...args);
+      const { captures, counter, scope } = reading(view);
+      return createCdxService({ captures, counter, scopeOf: () => scope }).query(scope.name, ...args);
     },
     wayback: async (view, ...args) => waybackResponse({ ...reading(view), now: new Date() }, ...args),
   };

@@ -5,6 +5,7 @@ import type { Registry } from "prom-client";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { fencedAccess, READ_ONLY } from "../../archive/bucket/access.ts";
 import { scopeOf } from "../../archive/catalog/access.ts";
+import { BlockCounting } from "../../archive/catalog/blocks/block-counting.ts";
 import { catalogFiles } from "../../archive/catalog/calls.ts";
 import { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import { FeedEpochs } from "../../archive/catalog/feed-epochs.ts";
@@ -217,6 +218,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     onAttached: () => fileEvents.notify(),
     logger,
   });
+  const blockCounting = new BlockCounting(index, logger);
   const edits = new Edits({
     store: async (edited) => {
       await guardWrite({ index, volume }, () => index.edit({ edits: edited, journalEnd: undefined }));
@@ -292,6 +294,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   const stop = async (): Promise<void> => {
     volume.stop();
     await unfinished.stop();
+    await blockCounting.stop();
     await recordIds.stop();
     await takedownIndexer.stop();
     await watch.stop();
@@ -345,6 +348,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     journalFixity.start();
     siteList.start();
     unfinished.start();
+    blockCounting.start();
     recordIds.start();
     takedownIndexer.start();
   };

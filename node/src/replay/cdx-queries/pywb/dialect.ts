@@ -10,9 +10,9 @@
  * (`showPagedIndex`).
  */
 import type { AccessScope } from "../../../archive/catalog/access.ts";
-import type { CaptureReader } from "../../../archive/catalog/stored-capture.ts";
+import type { CaptureCounter, CaptureReader } from "../../../archive/catalog/stored-capture.ts";
 import { badQuery, CdxError } from "../errors.ts";
-import { chosenRows, inOrder, rowsBetween } from "./order.ts";
+import { chosenRows, countRows, inOrder, numberedRows } from "./order.ts";
 import { CONTENT_TYPES, responseText } from "./output.ts";
 import { BLOCK_ROWS, type PageChoice, type PywbQuery, parseQuery } from "./params.ts";
 import type { PywbRow } from "./row.ts";
@@ -40,6 +40,8 @@ export interface CdxService {
 
 export interface CdxServiceDeps {
   readonly captures: CaptureReader;
+  /** Of the visible captures. Without it, a page costs as much as all pages before it. */
+  readonly counter?: CaptureCounter | undefined;
   /** What is currently visible of the collection. */
   readonly scopeOf: (collection: string) => AccessScope | undefined;
   /** Maximum rows per response and per page. */
@@ -49,6 +51,7 @@ export interface CdxServiceDeps {
 
 export function createCdxService({
   captures,
+  counter,
   scopeOf,
   maxRows = MAX_ROWS,
   now = () => new Date(),
@@ -58,7 +61,7 @@ export function createCdxService({
       const scope = scopeOf(collection);
       if (scope === undefined) throw new CdxError("COLLECTION_UNKNOWN", { collection });
       const query = parseQuery(params, { maxRows, now: now() });
-      const selection = createSelection({ captures, scope, query, signal });
+      const selection = createSelection({ captures, counter, scope, query, signal });
       if (query.countPages && query.paging !== undefined) return countPages(selection, query.paging);
       const rows =
         query.paging === undefined ? chosenRows(selection, query) : await page(selection, query, query.paging);
@@ -75,7 +78,7 @@ export function createCdxService({
 /** A page is selected in index order and then sorted, as pywb does. */
 async function page(selection: Selection, query: PywbQuery, { page, pageSize }: PageChoice): Promise<RowBatches> {
   const rows = pageSize * BLOCK_ROWS;
-  const cut = rowsBetween(selection.rows({}), page * rows, (page + 1) * rows);
+  const cut = numberedRows(selection, page * rows, (page + 1) * rows);
   if (page === 0) return inOrder(cut, query);
   const started = cut[Symbol.asyncIterator]();
   const first = await started.next();
@@ -89,11 +92,8 @@ async function* resumed(first: readonly PywbRow[], rest: RowBatches): RowBatches
   yield* rest;
 }
 
-/** Reads all rows to count the pages. With an estimate, clients could ask for pages that do not exist. */
 async function countPages(selection: Selection, { pageSize }: PageChoice): Promise<CdxResponse> {
-  let rows = 0;
-  for await (const batch of selection.rows({})) rows += batch.length;
-  const blocks = Math.ceil(rows / BLOCK_ROWS);
+  const blocks = Math.ceil((await countRows(selection)) / BLOCK_ROWS);
   const text = `{"pages": ${Math.ceil(blocks / pageSize)}, "pageSize": ${pageSize}, "blocks": ${blocks}}\n`;
   return { contentType: "application/json", lines: oneText(text) };
 }

@@ -49,6 +49,21 @@ export async function* rowsBetween(batches: RowBatches, from: number, to: number
   }
 }
 
+/** The same of a selection in the order of the index, without reading the earlier rows where it can count them. */
+export async function* numberedRows(selection: Selection, from: number, to: number): RowBatches {
+  const { rows, skip } = (await selection.counted?.around(from, to)) ?? { rows: selection.rows({}), skip: from };
+  yield* rowsBetween(rows, skip, skip + to - from);
+}
+
+/** The exact number. With an estimate, clients could ask for pages that do not exist. */
+export async function countRows(selection: Selection): Promise<number> {
+  const counted = await selection.counted?.count();
+  if (counted !== undefined) return counted;
+  let rows = 0;
+  for await (const batch of selection.rows({})) rows += batch.length;
+  return rows;
+}
+
 /** The last rows, last first. */
 export async function lastRows(batches: RowBatches, limit: number): Promise<readonly PywbRow[]> {
   let kept: PywbRow[] = [];

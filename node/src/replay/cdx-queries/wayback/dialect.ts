@@ -6,13 +6,13 @@
  * can be short, and `fastLatest` returns exactly the requested number of rows. Expressions are those of RE2.
  */
 import type { AccessScope } from "../../../archive/catalog/access.ts";
-import type { CaptureReader } from "../../../archive/catalog/stored-capture.ts";
+import type { CaptureCounter, CaptureReader } from "../../../archive/catalog/stored-capture.ts";
 import { compareLines } from "../cdxj.ts";
 import type { CdxResponse } from "../pywb/dialect.ts";
-import { chosenRows, rowsBetween } from "../pywb/order.ts";
+import { chosenRows, countRows, numberedRows, rowsBetween } from "../pywb/order.ts";
 import { BLOCK_ROWS, type PageChoice } from "../pywb/params.ts";
 import { fieldValue, type PywbRow, statusOf } from "../pywb/row.ts";
-import { createSelection, type RowBatches, type Selection } from "../pywb/selection.ts";
+import { createSelection, type RowBatches, type Selection, type SelectionContext } from "../pywb/selection.ts";
 import { lineOf, responseText } from "./output.ts";
 import { type Collapse, parseWaybackQuery, type WaybackQuery } from "./params.ts";
 import { positionOf, type ResumePosition } from "./resume-key.ts";
@@ -22,6 +22,8 @@ const MAX_ROWS = 150_000;
 
 export interface WaybackDeps {
   readonly captures: CaptureReader;
+  /** Of the visible captures. Without it, a page costs as much as all pages before it. */
+  readonly counter?: CaptureCounter | undefined;
   readonly scope: AccessScope;
   readonly now: Date;
   /** Maximum rows per response. */
@@ -30,12 +32,12 @@ export interface WaybackDeps {
 
 /** @throws {CdxError} `BAD_QUERY` names the parameter */
 export async function waybackResponse(
-  { captures, scope, now, maxRows = MAX_ROWS }: WaybackDeps,
+  { captures, counter, scope, now, maxRows = MAX_ROWS }: WaybackDeps,
   params: URLSearchParams,
   signal: AbortSignal,
 ): Promise<CdxResponse> {
   const query = parseWaybackQuery(params, { maxRows, now });
-  const selection = collapsed(createSelection({ captures, scope, query: narrowed(query), lineOf, signal }), query);
+  const selection = collapsed(createSelection({ captures, counter, scope, ...narrowed(query), lineOf, signal }), query);
   const { countPages, paging } = query.select;
   if (countPages && paging !== undefined) return countedPages(selection, paging);
   const rows = paging === undefined ? shownRows(selection, query) : pageOf(selection, query, paging);
@@ -51,6 +53,7 @@ function shownRows(selection: Selection, query: WaybackQuery): RowBatches {
   const { select, isLast, offset, showResumeKey } = query;
   if (isLast) return lastInOrder(selection, query);
   const end = offset + select.limit + (showResumeKey ? 1 : 0);
+  if (offset > 0 && select.closest === undefined && !select.reverse) return numberedRows(selection, offset, end);
   return rowsBetween(chosenRows(selection, { ...select, limit: end }), offset, end);
 }
 
@@ -63,12 +66,11 @@ async function* lastInOrder(selection: Selection, { select, offset }: WaybackQue
 
 function pageOf(selection: Selection, { select }: WaybackQuery, { page, pageSize }: PageChoice): RowBatches {
   const start = page * pageSize * BLOCK_ROWS;
-  return rowsBetween(selection.rows({}), start, start + Math.min(pageSize * BLOCK_ROWS, select.limit));
+  return numberedRows(selection, start, start + Math.min(pageSize * BLOCK_ROWS, select.limit));
 }
 
 async function countedPages(selection: Selection, { pageSize }: PageChoice): Promise<CdxResponse> {
-  let rows = 0;
-  for await (const batch of selection.rows({})) rows += batch.length;
+  const rows = await countRows(selection);
   const lines = (async function* () {
     yield `${Math.ceil(rows / (BLOCK_ROWS * pageSize))}\n`;
   })();
@@ -76,14 +78,16 @@ async function countedPages(selection: Selection, { pageSize }: PageChoice): Pro
 }
 
 /** Starts reading where the previous response ended. */
-function narrowed({ select, after }: WaybackQuery): WaybackQuery["select"] {
-  if (after === undefined) return select;
+function narrowed({ select, after }: WaybackQuery): Pick<SelectionContext, "query" | "start"> {
+  if (after === undefined) return { query: select };
   const { range, from } = select;
-  if (range.keyTo !== undefined) {
-    const keyFrom = compareLines(after.urlkey, range.keyFrom) < 0 ? range.keyFrom : after.urlkey;
-    return { ...select, range: { ...range, keyFrom } };
-  }
-  return { ...select, from: from === undefined || from < after.timestamp ? after.timestamp : from };
+  if (range.keyTo === undefined)
+    return { query: { ...select, from: from === undefined || from < after.timestamp ? after.timestamp : from } };
+  if (compareLines(after.urlkey, range.keyFrom) < 0) return { query: select };
+  const query = { ...select, range: { ...range, keyFrom: after.urlkey } };
+  // The original of a revisit may be an earlier capture of the key.
+  if (select.resolveRevisits) return { query };
+  return { query, start: { urlkey: after.urlkey, timestamp: Number(after.timestamp) } };
 }
 
 /** Applies the steps that depend on preceding rows. */
