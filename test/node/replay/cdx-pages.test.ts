@@ -15,6 +15,7 @@ import { deleteBlob, recordWithdrawal } from "../../../node/src/archive/catalog/
 import { openForWriting } from "../../../node/src/archive/storage/database.ts";
 import type { CaptureRow } from "../../../node/src/archive/warc/index.ts";
 import { hiddenCaptures, hidingOf } from "../../../node/src/archive/withdrawals/hidden-captures.ts";
+import type { CollectionRules } from "../../../node/src/contract/collections/collection-rules.ts";
 import { joinCaptures, openScope } from "../../../node/src/replay/cdx-queries/joined-captures.ts";
 import { keyRange } from "../../../node/src/replay/cdx-queries/pywb/range.ts";
 import { waybackResponse } from "../../../node/src/replay/cdx-queries/wayback/dialect.ts";
@@ -160,7 +161,7 @@ function generators(seed: number) {
       embargoSeconds,
       exclude: [],
       visibilityRules: some(isOpen ? 0 : 2, rule),
-    } as const;
+    } satisfies CollectionRules;
     return scopeOf({ name, ...rules }, NOW, withdrawn.length > 0 ? hidingOf(withdrawn) : undefined);
   }
 
@@ -306,7 +307,7 @@ test.runIf(process.platform === "linux")(
       access: "Public",
       embargoSeconds: 365 * 86_400,
       exclude: ["a.example/01*", "a.example/02*"],
-    } as const;
+    } satisfies CollectionRules;
     const withdrawn = hidingOf(hiddenCaptures({ address: path(7) }));
     const scopes = NAMES.map((name) => scopeOf({ name, ...rules }, NOW, withdrawn));
     await catalog.restart();

@@ -33,11 +33,18 @@ export interface BlockEntry extends SeenCapture {
   readonly record?: string;
 }
 
-export interface BlockReads {
+/** 14 digits as numbers, both inclusive. */
+export interface Times {
+  readonly first: number;
+  readonly last: number;
+}
+
+// A type, not an interface: it must fit the index signature of the calls.
+export type BlockReads = {
   /** The first blocks of a span, cut to it. `undefined` if they have not been counted yet. */
   readonly captureBlocks: (input: Span & { readonly names: readonly string[] }) => BlockList | undefined;
-  readonly blockEntries: (input: Span & { readonly collections: readonly number[] }) => readonly BlockEntry[];
-}
+  readonly blockEntries: (input: Span & Times & { readonly collections: readonly number[] }) => readonly BlockEntry[];
+};
 
 /** Other lookups wait for the thread in the meantime. */
 const BLOCKS_PER_CALL = 500;
@@ -68,7 +75,8 @@ function captureBlocks(database: DatabaseSync, span: Span, names: readonly strin
 /** Files with the same bytes have their captures in the same order, unless they are irregular. */
 const BLOCK_ENTRIES = `SELECT t.id, t.urlkey, t.timestamp, f.shared || ' ' || (t.id - f.first_id) AS record, f.is_irregular,
     ${KIND} <> 'plain' OR EXISTS (SELECT 1 FROM attachments INDEXED BY attachments_by_key
-      WHERE urlkey = t.urlkey AND timestamp = t.timestamp) AS needs_row ${ENTRIES}`;
+      WHERE urlkey = t.urlkey AND timestamp = t.timestamp) AS needs_row
+  ${ENTRIES} AND +t.timestamp BETWEEN :first AND :last`;
 const DETAILS = `SELECT t.url, t.method, concat_ws(' ', b.hash, t.offset, t.skip) AS place, ${PAGES_COLUMN}
   FROM captures t CROSS JOIN blobs b ON b.sequence = t.blob WHERE t.id = ?`;
 
@@ -87,10 +95,11 @@ function toEntry(database: DatabaseSync, collection: number, row: Record<string,
 export function blockReads(database: DatabaseSync): BlockReads {
   return {
     captureBlocks: (input) => captureBlocks(database, input, input.names),
-    blockEntries: ({ from, to, collections }) =>
+    blockEntries: ({ from, to, first, last, collections }) =>
       collections.flatMap((collection) =>
-        Array.from(prepared(database, BLOCK_ENTRIES).iterate({ ...spanParameters(from, to), collection }), (row) =>
-          toEntry(database, collection, row),
+        Array.from(
+          prepared(database, BLOCK_ENTRIES).iterate({ ...spanParameters(from, to), first, last, collection }),
+          (row) => toEntry(database, collection, row),
         ),
       ),
   };

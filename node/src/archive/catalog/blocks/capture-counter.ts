@@ -6,7 +6,7 @@
 import { type AccessScope, isVisible } from "../access.ts";
 import type { CaptureIndex } from "../capture-index.ts";
 import type { CaptureCounter, CaptureRange, Excerpt, Moment, Span } from "../stored-capture.ts";
-import type { Block, BlockEntry, BlockList } from "./block-reads.ts";
+import type { Block, BlockEntry, BlockList, Times } from "./block-reads.ts";
 import { isSameMoment } from "./block-table.ts";
 import { ScopeShares, visibleIn } from "./visible-tallies.ts";
 
@@ -36,9 +36,10 @@ async function visibleMoments(
   { index, range: { timeFrom, timeTo }, signal }: Counting,
   { from, to, tallies }: Block,
   scopes: ReadonlyMap<number, AccessScope>,
+  times: Times = { first: 0, last: AFTER_ALL_TIMES },
 ): Promise<readonly Moment[]> {
   const collections = [...new Set(tallies.map(({ collection }) => collection))];
-  const entries = await index.read("blockEntries", { from, to, collections }, signal);
+  const entries = await index.read("blockEntries", { from, to, ...times, collections }, signal);
   const records = new Set<string>();
   const isFirst = ({ record, urlkey, timestamp }: BlockEntry): boolean =>
     record === undefined || records.size < records.add(`${record} ${timestamp} ${urlkey}`).size;
@@ -59,17 +60,17 @@ async function* countedBlocks(counting: Counting): AsyncGenerator<CountedBlock |
   const span = spanOf(range);
   for (let from: Moment | undefined = span.from; from !== undefined; ) {
     const list: BlockList | undefined = await index.read("captureBlocks", { names, from, to: span.to }, signal);
-    if (list === undefined) return yield undefined;
+    if (list === undefined) {
+      yield undefined;
+      return;
+    }
     const byId = <T>(all: readonly T[]) => new Map(all.map((one, at) => [list.collections[at] ?? 0, one]));
     const [shares, scopesById] = [byId(allShares), byId(scopes)];
     for (const block of list.blocks) {
-      let read: Promise<readonly Moment[]> | undefined;
-      const moments = () => {
-        read ??= visibleMoments(counting, block, scopesById);
-        return read;
-      };
-      const visible = visibleIn(block, shares) ?? (await moments()).length;
-      yield { from: block.from, to: block.to, visible, moments };
+      const { visible, uncertain } = visibleIn(block, shares);
+      const checked = uncertain === undefined ? [] : await visibleMoments(counting, block, scopesById, uncertain);
+      const moments = async () => (visible === 0 ? checked : visibleMoments(counting, block, scopesById));
+      yield { from: block.from, to: block.to, visible: visible + checked.length, moments };
     }
     from = list.next;
   }

@@ -9,7 +9,7 @@ import type { AccessScope } from "../access.ts";
 import { commonLength, type KeyRange, keysBeginning } from "../key-ranges.ts";
 import type { CaptureRange, Span } from "../stored-capture.ts";
 import { trackingPositions } from "../tracked-keys.ts";
-import type { Block } from "./block-reads.ts";
+import type { Block, Times } from "./block-reads.ts";
 import type { CaptureKind, Period } from "./tallies.ts";
 
 type Share = "all" | "none" | "unknown";
@@ -94,21 +94,32 @@ function unrepeatedShare(kind: CaptureKind, own: Share, earlier: readonly Share[
   return earlier.includes("unknown") ? "unknown" : own;
 }
 
-/**
- * @param scopes - by the id of the collection
- * @returns `undefined` if the captures have to be checked one by one
- */
-export function visibleIn(block: Block, scopes: ReadonlyMap<number, ScopeShares>): number | undefined {
+export interface VisibleCount {
+  /** Without the captures of the uncertain times. */
+  readonly visible: number;
+  /** The captures of these times have to be checked one by one. */
+  readonly uncertain?: Times;
+}
+
+/** @param scopes - by the id of the collection */
+export function visibleIn(block: Block, scopes: ReadonlyMap<number, ScopeShares>): VisibleCount {
   const shares = new Map(block.tallies.map(({ collection }) => [collection, scopes.get(collection)?.in(block)]));
-  let visible = 0;
-  for (const { collection, kind, earlier, periods } of block.tallies) {
-    for (const period of periods) {
+  const rated = block.tallies.flatMap(({ collection, kind, earlier, periods }) =>
+    periods.map((period) => {
       const ofEarlier = earlier.flatMap((other) => shares.get(other)?.(kind, period) ?? []);
-      const share = unrepeatedShare(kind, shares.get(collection)?.(kind, period) ?? "none", ofEarlier);
-      if (share === "none") continue;
-      if (share === "unknown" || block.isPartial) return undefined;
-      visible += period[2];
-    }
+      return { period, share: unrepeatedShare(kind, shares.get(collection)?.(kind, period) ?? "none", ofEarlier) };
+    }),
+  );
+  const shown = rated.filter(({ share }) => share !== "none");
+  const sumOf = (some: typeof shown): number => some.reduce((sum, { period }) => sum + period[2], 0);
+  let inside = shown.filter(({ share }) => share === "unknown" || block.isPartial);
+  if (inside.length === 0) return { visible: sumOf(shown) };
+  // The periods of different tallies overlap, and none may lie partly within the uncertain times.
+  for (;;) {
+    const first = Math.min(...inside.map(({ period }) => period[0]));
+    const last = Math.max(...inside.map(({ period }) => period[1]));
+    const touched = shown.filter(({ period }) => shareOf(period, first, last) !== "none");
+    if (touched.length === inside.length) return { visible: sumOf(shown) - sumOf(inside), uncertain: { first, last } };
+    inside = touched;
   }
-  return visible;
 }
