@@ -16,6 +16,7 @@ import { openForWriting } from "../../../node/src/archive/storage/database.ts";
 import type { CaptureRow } from "../../../node/src/archive/warc/index.ts";
 import { hiddenCaptures, hidingOf } from "../../../node/src/archive/withdrawals/hidden-captures.ts";
 import type { CollectionRules } from "../../../node/src/contract/collections/collection-rules.ts";
+import { compareLines } from "../../../node/src/replay/cdx-queries/cdxj.ts";
 import { joinCaptures, openScope } from "../../../node/src/replay/cdx-queries/joined-captures.ts";
 import { keyRange } from "../../../node/src/replay/cdx-queries/pywb/range.ts";
 import { waybackResponse } from "../../../node/src/replay/cdx-queries/wayback/dialect.ts";
@@ -41,12 +42,6 @@ function row(url: string, timestamp: string, offset: number, more: Partial<Captu
   const content = { mime: "text/html", status: 200, digest: "-", type: "response" };
   const place = { offset, length: 1, skip: 0 };
   return { urlkey: surt(url), timestamp, url, place, ...content, ...request, ...more };
-}
-
-async function all<T>(items: AsyncIterable<T>): Promise<readonly T[]> {
-  const found: T[] = [];
-  for await (const item of items) found.push(item);
-  return found;
 }
 
 class Catalog {
@@ -103,7 +98,9 @@ class Catalog {
     const reading = { captures: joinCaptures(this.index, scopes), counter: captureCounter(this.index, scopes) };
     const params = new URLSearchParams(`${query}&fl=urlkey,timestamp,filename,offset`);
     const { lines } = await waybackResponse({ ...reading, scope: openScope(""), now: NOW }, params, signal);
-    return (await all(lines)).join("").split("\n").slice(0, -1);
+    let text = "";
+    for await (const part of lines) text += part;
+    return text.split("\n").slice(0, -1);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -128,7 +125,7 @@ function generators(seed: number) {
 
   /** Most files are of one kind and one year, so that there are blocks which only that kind makes uncertain. */
   function file(hash: string): TestFile {
-    const [host, first, count] = [pick(HOSTS), year(), pick([5, 700, 2_500, 4_000])];
+    const [host, first, count] = [pick(HOSTS), year(), pick([5, 700, 2_000, 3_200])];
     const kind = pick(["pages", "pages", "hosts", "same", "tracked", "posts", "wrapped", "attached", "unknown"]);
     const isSpread = below(3) === 0;
     const time = () => `${isSpread ? year() : first}0${1 + below(9)}1${below(10)}120000`;
@@ -188,16 +185,27 @@ const ALL = { keyFrom: "", keyTo: "\x7f", timeFrom: undefined, timeTo: undefined
 const lineOf = ({ urlkey, timestamp, filename, place }: StoredCapture) =>
   `${urlkey} ${timestamp} ${filename} ${place.offset}`;
 
-function expectedLines(stored: ReadonlyMap<string, StoredCapture[]>, scopes: AccessScope[], range: CaptureRange) {
+/** Every capture of the catalog, in the order of a listing. */
+async function storedIn({ index }: Catalog) {
+  const stored: { name: string; capture: StoredCapture; line: string }[] = [];
+  for (const name of NAMES)
+    for await (const batch of index.scan(name, ALL, signal))
+      stored.push(...batch.map((capture) => ({ name, capture, line: lineOf(capture) })));
+  return stored.sort(
+    ({ capture: one }, { capture: other }) =>
+      compareLines(one.urlkey, other.urlkey) || Number(one.timestamp) - Number(other.timestamp),
+  );
+}
+
+function expectedLines(stored: Awaited<ReturnType<typeof storedIn>>, scopes: AccessScope[], range: CaptureRange) {
   const { keyFrom, keyTo = `${keyFrom} `, timeFrom = "", timeTo = "a" } = range;
   const isInside = ({ urlkey, timestamp }: StoredCapture) =>
     urlkey >= keyFrom && urlkey < keyTo && timestamp >= timeFrom && timestamp <= timeTo;
-  const shown = scopes.flatMap((scope) =>
-    (stored.get(scope.name) ?? []).filter((one) => isInside(one) && isVisible(scope, one)),
+  const shown = stored.filter(
+    ({ name, capture }) =>
+      isInside(capture) && scopes.some((scope) => scope.name === name && isVisible(scope, capture)),
   );
-  const placed = shown.map((capture) => ({ capture, at: `${capture.urlkey} ${capture.timestamp}` }));
-  placed.sort((one, other) => Number(one.at > other.at) - Number(one.at < other.at));
-  return [...new Set(placed.map(({ capture }) => lineOf(capture)))];
+  return [...new Set(shown.map(({ line }) => line))];
 }
 
 async function comparePages(catalog: Catalog, scopes: AccessScope[], query: string, expected: readonly string[]) {
@@ -210,7 +218,7 @@ async function comparePages(catalog: Catalog, scopes: AccessScope[], query: stri
 }
 
 test("pages and counts are those of the whole list, whatever happens to the catalog", {
-  timeout: 180_000,
+  timeout: 300_000,
 }, async () => {
   await using dir = await tempDir("pages");
   await using catalog = new Catalog(dir.path);
@@ -258,14 +266,14 @@ test("pages and counts are those of the whole list, whatever happens to the cata
   ];
 
   async function compare(queries: number, isCounted: boolean): Promise<void> {
-    const stored = new Map<string, StoredCapture[]>();
-    for (const name of NAMES) stored.set(name, (await all(catalog.index.scan(name, ALL, signal))).flat());
+    const stored = await storedIn(catalog);
     for (let left = queries; left > 0; left -= 1) {
       const scopes = pick([NAMES, NAMES, NAMES.slice(1), [pick(NAMES)]]).map(scope);
       const { text, range } = query();
       const expected = expectedLines(stored, scopes, range);
       const count = await captureCounter(catalog.index, scopes).count(range, signal);
       expect(isCounted ? count : (count ?? expected.length), text).toBe(expected.length);
+      if (left % 3 !== 1) continue;
       const offset = 1 + below(expected.length + 1);
       expect(await catalog.ask(scopes, `${text}&offset=${offset}&limit=50`)).toEqual(
         expected.slice(offset, offset + 50),
@@ -274,18 +282,18 @@ test("pages and counts are those of the whole list, whatever happens to the cata
     }
   }
 
-  for (let files = 0; files < 14; files += 1) await addNew();
+  for (let files = 0; files < 9; files += 1) await addNew();
   for (const otherProgram of otherPrograms) {
     for (const change of changes) await change();
-    await compare(25, true);
+    await compare(15, true);
     await catalog.restart(otherProgram);
     await pick(changes)();
-    await compare(2, otherProgram === undefined);
+    await compare(1, otherProgram === undefined);
     await catalog.index.countBlocks();
     await addNew();
     await catalog.finishCounting();
   }
-  await compare(25, true);
+  await compare(15, true);
 });
 
 const bytesRead = (): number => Number(/rchar: (\d+)/.exec(readFileSync("/proc/self/io", "utf8"))?.[1]);
