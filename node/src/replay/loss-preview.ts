@@ -6,7 +6,7 @@ import { digestKey } from "../archive/warc/digest.ts";
 import type { FileSource } from "../archive/warc/index.ts";
 import { ALL_TIMES } from "../archive/withdrawals/hidden-captures.ts";
 import { type Gain, type Loss, summaryOf, variantsOf } from "../archive/withdrawals/hidden-preview.ts";
-import { revisitsAt, withContent } from "../archive/withdrawals/same-content.ts";
+import { withContent } from "../archive/withdrawals/same-content.ts";
 import { anySignal } from "../platform/lifecycle/any-signal.ts";
 import { losesOriginal } from "./raw-capture.ts";
 
@@ -45,16 +45,10 @@ export async function previewLoss(deps: LossDeps, change: Change, signal: AbortS
   );
 
   const later = new Count(deps, signal);
-  const mayDepend = (capture: StoredCapture): boolean =>
-    capture.type === "revisit" &&
-    (keys.has(capture.urlkey) || digests.has(digestKey(capture.digest))) &&
-    isVisible(before, capture) &&
-    !isLost(capture);
+  const mayDepend = (revisit: StoredCapture): boolean => isVisible(before, revisit) && !isLost(revisit);
   let revisits = 0;
-  for await (const revisit of later.matching(
-    revisitsIn(deps, before.name, { keys, digests }, later.signal),
-    mayDepend,
-  )) {
+  const contents = { collection: before.name, digests, urlkeys: keys, isAnyType: false };
+  for await (const revisit of later.matching(withContent(deps.captures, contents, later.signal), mayDepend)) {
     const loses = await losesOriginal(deps, before, { revisit, isLost }, later.signal).catch(later.cut);
     if (loses === true) revisits += 1;
   }
@@ -128,15 +122,4 @@ async function* candidatesFor({ captures }: LossDeps, { before, after }: Change,
   const file = await captures.read("blob", { collection, hash: after }, signal);
   for (let skip = 0; file !== undefined && skip < file.captures; skip += BATCH)
     yield await captures.read("blobCaptures", { sequence: file.sequence, skip, limit: BATCH }, signal);
-}
-
-async function* revisitsIn(
-  { captures }: LossDeps,
-  collection: string,
-  { keys, digests }: Readonly<Record<"keys" | "digests", ReadonlySet<string>>>,
-  signal: AbortSignal,
-): Batches {
-  // Most revisits have the URL of their original.
-  yield* revisitsAt(captures, collection, keys, signal);
-  yield* withContent(captures, { collection, digests, isAnyType: false }, signal);
 }

@@ -1,12 +1,12 @@
 /**
- * Finds the captures of a collection by their digest. Uses SQL on an open database.
+ * Finds the captures of a collection by their digest, and its revisits also by their URL key. Uses SQL on an open database.
  *
  * Digests are random, so an ordinary index would write a page for each new capture. Here new entries go into a small level, and
  * a full level passes a run of neighbouring keys on to the next, which is eight times as large. So each written page takes many
  * entries, and a lookup reads one page of each level.
  *
  * An entry has only the id of a capture and 31 bits of a checksum. It stays when its capture is deleted, and the id may be used
- * again, so whoever looks up a digest must compare it with that of the capture.
+ * again, so whoever looks up a value must compare it with that of the capture.
  */
 import type { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
@@ -27,13 +27,19 @@ export const CONTENT_KEYS = `CREATE TABLE content_keys (level INTEGER NOT NULL, 
 
 export type ContentPosition = { readonly key: number; readonly id: number };
 
-/** Revisits have the negative keys, so that a search for them reads no other entries. */
-function keyOf(collection: number, digest: string, isRevisit: boolean): number {
-  const checksum = crc32(digestKey(digest), collection) >>> 1;
+/**
+ * Revisits have the negative keys, so that a search for them reads no other entries.
+ *
+ * @param value - a `digestKey`, or the URL key of a revisit
+ */
+export function contentKey(collection: string, value: string, isRevisit: boolean): number {
+  const checksum = crc32(`${collection} ${value}`) >>> 1;
   return isRevisit ? ~checksum : checksum;
 }
 
-const OF_PIECE = "SELECT id, collection, digest, type FROM captures NOT INDEXED WHERE id BETWEEN ? AND ?";
+const COLLECTION = "SELECT name FROM collections WHERE id = (SELECT collection FROM blobs WHERE sequence = ?)";
+const OF_PIECE = `SELECT id, digest, iif(type = 'revisit', urlkey, NULL) AS revisited FROM captures NOT INDEXED
+  WHERE id BETWEEN ? AND ?`;
 const ADD = "INSERT OR IGNORE INTO content_keys VALUES (0, ?, ?)";
 const COUNT = "UPDATE content_levels SET entries = entries + ? WHERE level = ?";
 const LEVEL = "SELECT key, id FROM content_levels WHERE level = ? AND entries > ?";
@@ -41,13 +47,15 @@ const LATER = "FROM content_keys WHERE level = :level AND (key, id) > (:key, :id
 const RUN_END = `SELECT key, id ${LATER} ORDER BY key, id LIMIT 1 OFFSET :run - 1`;
 const RUN = `${LATER} AND (key, id) <= (:endKey, :endId)`;
 
-/** Call it in a transaction. @param run - how many entries a level passes on at a time; at least as many as the pieces have */
+/** Call it in a transaction. @param run - how many entries a level passes on at a time */
 export function addContentKeys(database: DatabaseSync, pieces: readonly Piece[], run: number): void {
   let added = 0;
-  for (const [, first, last] of pieces) {
-    for (const { id, collection, digest, type } of prepared(database, OF_PIECE).all(first, last)) {
-      const key = keyOf(Number(collection), String(digest), type === "revisit");
-      added += Number(prepared(database, ADD).run(key, Number(id)).changes);
+  for (const [file, first, last] of pieces) {
+    const collection = String(prepared(database, COLLECTION).get(file)?.["name"]);
+    for (const { id, digest, revisited } of prepared(database, OF_PIECE).all(first, last)) {
+      const keys = [contentKey(collection, digestKey(String(digest)), revisited !== null)];
+      if (revisited !== null) keys.push(contentKey(collection, String(revisited), true));
+      for (const key of keys) added += Number(prepared(database, ADD).run(key, Number(id)).changes);
     }
   }
   prepared(database, COUNT).run(added, 0);
@@ -73,10 +81,8 @@ function passOn(database: DatabaseSync, level: number, { key, id }: ContentPosit
 }
 
 export interface ContentInput {
-  readonly collection: string;
-  readonly digests: readonly string[];
-  /** Also finds the captures that hold such content themselves, and not only revisits. */
-  readonly isAnyType: boolean;
+  /** Ascending. */
+  readonly keys: readonly number[];
   readonly after: ContentPosition | undefined;
   readonly limit: number;
 }
@@ -85,16 +91,13 @@ export interface ContentInput {
 const WITH_KEY = `${LEVELS.map((level) => `SELECT id FROM content_keys WHERE level = ${level} AND key = :key AND id > :id`).join(" UNION ")}
   ORDER BY id LIMIT :limit + 0`;
 
-/** The ids of the indexed captures with these digests, and some others. */
+/** The ids of the indexed captures with these keys. */
 export function contentIds(
   database: DatabaseSync,
-  { collection, digests, isAnyType, after = BEFORE_ALL, limit }: ContentInput,
+  { keys, after = BEFORE_ALL, limit }: ContentInput,
 ): { readonly ids: readonly number[]; readonly next: ContentPosition | undefined } {
-  const known = Number(prepared(database, "SELECT id FROM collections WHERE name = ?").get(collection)?.["id"] ?? 0);
-  const types = isAnyType ? [true, false] : [true];
-  const keys = new Set(digests.flatMap((digest) => types.map((isRevisit) => keyOf(known, digest, isRevisit))));
   const ids: number[] = [];
-  for (const key of [...keys].filter((one) => one >= after.key).sort((a, b) => a - b)) {
+  for (const key of keys.filter((one) => one >= after.key)) {
     const query = { key, id: key === after.key ? after.id : 0, limit: limit - ids.length };
     for (const { id } of prepared(database, WITH_KEY).all(query)) ids.push(Number(id));
     if (ids.length === limit) return { ids, next: { key, id: ids.at(-1) ?? 0 } };

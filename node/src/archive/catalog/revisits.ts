@@ -1,4 +1,4 @@
-/** Finds the revisits of a collection by passing the captures of its files, or those of some keys, in parts. */
+/** Finds the revisits of a collection by passing the captures of its files in parts. */
 
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../storage/database.ts";
@@ -12,6 +12,8 @@ export interface RevisitsInput {
   readonly collection: string;
   /** If given, most revisits with other digests are left out. */
   readonly digests: readonly string[] | undefined;
+  /** With `digests`: those with these URL keys are not left out. */
+  readonly urlkeys?: readonly string[];
   /** Also finds the captures that hold such content themselves. */
   readonly isAnyType?: boolean;
   readonly after: RevisitCursor | undefined;
@@ -27,7 +29,8 @@ const startOf = (digest: string): string =>
   `replace(replace(lower(substr(ltrim(substr(${digest}, instr(${digest}, ':') + 1), ' \t'), 1, 8)), '-', '+'), '_', '/')`;
 const IN_PIECES = `SELECT t.blob AS file, t.id FROM json_each(:pieces) piece CROSS JOIN captures t NOT INDEXED
   ON t.id BETWEEN piece.value ->> 1 AND piece.value ->> 2 WHERE (:isAnyType OR t.type = 'revisit') AND t.blob = piece.value ->> 0
-  AND (:digests IS NULL OR ${startOf("t.digest")} IN (SELECT ${startOf("value")} FROM json_each(:digests)))
+  AND (:digests IS NULL OR ${startOf("t.digest")} IN (SELECT ${startOf("value")} FROM json_each(:digests))
+    OR t.urlkey IN (SELECT value FROM json_each(:urlkeys)))
   LIMIT :limit + 0`;
 
 /** The catalog has digests as their records spell them. */
@@ -40,7 +43,7 @@ function spellingsOf(digest: string): readonly string[] {
 
 export function revisitIds(
   database: DatabaseSync,
-  { collection, digests, isAnyType = false, after, limit }: RevisitsInput,
+  { collection, digests, urlkeys = [], isAnyType = false, after, limit }: RevisitsInput,
   passedPerCall: number,
 ): { readonly ids: readonly number[]; readonly next: RevisitCursor | undefined } {
   const files = prepared(database, FILES).iterate(collection, after?.file ?? 0);
@@ -48,39 +51,9 @@ export function revisitIds(
   const found = prepared(database, IN_PIECES).all({
     pieces: JSON.stringify(pieces),
     digests: digests === undefined ? null : JSON.stringify(digests.flatMap(spellingsOf)),
+    urlkeys: JSON.stringify(urlkeys),
     isAnyType: Number(isAnyType),
     limit,
   }) as RevisitCursor[];
   return { ids: found.map(({ id }) => id), next: found[limit - 1] ?? (cost < passedPerCall ? undefined : end) };
-}
-
-/** `at` is the place of the key in the list. */
-export type KeyPosition = { readonly at: number; readonly timestamp: number; readonly id: number };
-
-export interface KeyRevisitsInput {
-  readonly collection: string;
-  readonly keys: readonly string[];
-  readonly after: KeyPosition | undefined;
-  /** How many captures are passed. */
-  readonly limit: number;
-}
-
-const OF_KEY = `SELECT id, timestamp, type FROM captures INDEXED BY captures_by_key
-  WHERE collection = (SELECT id FROM collections WHERE name = ?) AND urlkey = ? AND (timestamp, id) > (?, ?)
-  ORDER BY timestamp, id LIMIT ? + 0`;
-
-export function revisitIdsOfKeys(
-  database: DatabaseSync,
-  { collection, keys, after, limit }: KeyRevisitsInput,
-): { readonly ids: readonly number[]; readonly next: KeyPosition | undefined } {
-  const ids: number[] = [];
-  let left = limit;
-  for (const [at, key] of [...keys.entries()].slice(after?.at)) {
-    const from = at === after?.at ? [after.timestamp, after.id] : [-1, 0];
-    for (const { id, timestamp, type } of prepared(database, OF_KEY).all(collection, key, ...from, left)) {
-      if (type === "revisit") ids.push(Number(id));
-      if (--left === 0) return { ids, next: { at, timestamp: Number(timestamp), id: Number(id) } };
-    }
-  }
-  return { ids, next: undefined };
 }

@@ -9,7 +9,7 @@ import { candidateFiles } from "../erasure/candidate-files.ts";
 import { erasedCaptures, scopeWithout } from "../erasure/page-scope.ts";
 import { followJournal } from "../history/history-table.ts";
 import { digestKey, toBase32 } from "../warc/digest.ts";
-import { revisitsAt, withContent } from "../withdrawals/same-content.ts";
+import { withContent } from "../withdrawals/same-content.ts";
 import { isVisible } from "./access.ts";
 import { addLookups } from "./additions.ts";
 import { storeAttachments } from "./attachments.ts";
@@ -139,9 +139,10 @@ test("the captures with some content, and the revisits of some keys, are those t
     expect(await placesOf(withContent(catalog.index, { collection: "town", digests, isAnyType }, signal))).toEqual(
       scanned((one) => (isAnyType || one.type === "revisit") && digests.has(digestKey(one.digest))),
     );
-    const keys = new Set(asked.map((at) => surt(`https://${PAGES[at] ?? "d.org"}`)));
-    expect(await placesOf(revisitsAt(catalog.index, "town", keys, signal))).toEqual(
-      scanned((one) => one.type === "revisit" && keys.has(one.address.urlkey)),
+    const urlkeys = new Set(asked.map((at) => surt(`https://${PAGES[at] ?? "d.org"}`)));
+    const ofKeys = { collection: "town", digests: new Set<string>(), urlkeys, isAnyType };
+    expect(await placesOf(withContent(catalog.index, ofKeys, signal))).toEqual(
+      scanned((one) => one.type === "revisit" && urlkeys.has(one.address.urlkey)),
     );
   });
   await fc.assert(property, RUNS);

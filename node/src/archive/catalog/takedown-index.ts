@@ -14,7 +14,6 @@ import { addContentKeys, CONTENT_KEYS, type ContentInput, contentIds } from "./c
 import { type FilePosition, nextPieces } from "./file-pieces.ts";
 import { keysBeginning } from "./key-ranges.ts";
 import { addPageKeys, filesWithPageKeys, PAGE_KEYS } from "./page-keys.ts";
-import { type KeyRevisitsInput, revisitIdsOfKeys } from "./revisits.ts";
 import { trackingPositions } from "./tracked-keys.ts";
 
 /** An entry of `additions.ts`. The tables begin empty. */
@@ -57,7 +56,6 @@ interface PageTraces {
 export type TakedownReads = {
   readonly takedownPosition: () => FilePosition;
   readonly contentIds: (input: ContentInput) => ReturnType<typeof contentIds>;
-  readonly revisitIdsOfKeys: (input: KeyRevisitsInput) => ReturnType<typeof revisitIdsOfKeys>;
   /** @param input - without `only`, of all collections and shelves */
   readonly pageTraces: (input: {
     readonly ranges: readonly HiddenCaptures[];
@@ -97,7 +95,6 @@ export function takedownReads(database: DatabaseSync): TakedownReads {
   return {
     takedownPosition: () => positionOf(database),
     contentIds: (input) => contentIds(database, input),
-    revisitIdsOfKeys: (input) => revisitIdsOfKeys(database, input),
     pageTraces: ({ ranges, only = null }) => pageTraces(database, ranges, only),
     untracedFiles: ({ before, only = null }) =>
       Array.from(prepared(database, UNTRACED).iterate({ before, only }), ({ sequence }) => Number(sequence)),
