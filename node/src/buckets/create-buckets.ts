@@ -31,7 +31,7 @@ interface BucketsParts
       BackupsParts,
       "stored" | "journalFixity" | "survey" | "collectionList" | "metrics" | "unlessRead" | "recoverRestrictions"
     >,
-    Pick<OffloadingParts, "identity"> {
+    Pick<OffloadingParts, "identity" | "members"> {
   readonly services: ArchiveServices;
   readonly lastingWarnings: LastingWarnings;
   readonly registry: Registry;
@@ -105,6 +105,10 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
     ...parts,
     services,
     postponements: unknownFiles,
+    beforeComparison: async (isJustMerged, signal) => {
+      snapshots?.lookForLeftovers();
+      if (isJustMerged) await unknownFiles.scan(signal);
+    },
     metrics: () => createOffloadMetrics(registry),
   });
   const shares = watchSharePermissions(parts.config, parts.state);

@@ -77,6 +77,7 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
   services.journalFixity.addCopies(async function* (signal) {
     yield memberCopy(dataFiles(dataDir).journal, "the primary", following.primary, signal);
   });
+  const isPromotable = loaded.assigned?.isCacheReplica !== true;
   const reader =
     objectStore &&
     createBucketReader({
@@ -88,6 +89,7 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
       blobs: archive.blobs,
       reads,
       registry,
+      isPromotable,
     });
   const absence = new Absence({ dataDir, member: "replica", state, logger });
   const follower = new Follower({
@@ -193,8 +195,8 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
       follower,
       createMemberRepair({ members: [following.primary], stored: services.stored, blobs: archive.blobs, logger }),
       followPlaces({ ...services, ...following, blobs: archive.blobs, isCurrent: () => follower.behind === 0 }),
-      // A reader of a bucket is never promoted.
-      ...(reader === undefined ? [crawls, progress, createFixityPass(base, "replica")] : reader.beforeListeners),
+      ...(reader?.beforeListeners ?? [createFixityPass(base, "replica")]),
+      ...(isPromotable ? [crawls, progress] : []),
       ...(openId === undefined ? [] : [openId]),
       // The listeners start once the replica has caught up with the primary.
       ...listeners,

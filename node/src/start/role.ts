@@ -6,7 +6,14 @@ import type { Successor } from "../archive/promotion/fencing/successor.ts";
 import { takeOverProgress } from "../archive/promotion/progress/take-over.ts";
 import { createRejoin } from "../archive/promotion/rejoin.ts";
 import { replicaPosition } from "../archive/promotion/replica-position.ts";
-import { assignmentOf, isJoined, isPrimary, needsRestart } from "../archive/promotion/roles.ts";
+import {
+  assignmentIn,
+  assignmentOf,
+  isCacheReplica,
+  isJoined,
+  isPrimary,
+  needsRestart,
+} from "../archive/promotion/roles.ts";
 import { finishRewind, readTerm, writeTerm } from "../archive/promotion/term-file.ts";
 import { wasServing } from "../archive/replica/absence.ts";
 import type { Follower } from "../archive/replica/follower.ts";
@@ -15,6 +22,7 @@ import { WatchedConnection } from "../archive/replica/watched-connection.ts";
 import { extendInvitationEpoch } from "../archive/settings/invitation-epoch.ts";
 import { lockDataFolder } from "../archive/storage/data-lock.ts";
 import { lowVolume } from "../archive/storage/low-volume.ts";
+import { takeOverBucket } from "../buckets/offload/take-over-bucket.ts";
 import type { AdminStatus } from "../contract/admin/admin-api.ts";
 import type { PrimaryAssignment } from "../contract/admin/primary-assignment.ts";
 import type { StopQuestion, StopResponse } from "../contract/admin/stop-notice.ts";
@@ -52,7 +60,10 @@ export interface Role extends LoadedConfig {
     readonly wasServing: boolean;
     /** Present until this primary has taken over or refused the ledger of OpenSearch. */
     readonly awaitedLedger?: AwaitedLedger | undefined;
+    readonly isCacheReplica: boolean;
     readonly current: (identity: NodeIdentity) => PrimaryAssignment;
+    /** Otherwise the assignment is that of the configuration. */
+    readonly isByOperator: (identity: NodeIdentity) => boolean;
   };
 }
 
@@ -76,11 +87,13 @@ export async function assumeRole(
   // A read-only volume is still served.
   await rm(progressDrafts, { recursive: true, force: true }).catch(() => undefined);
   if (primary === undefined) {
+    await takeOverBucket(dataDir, false);
     await takeOverProgress(dataDir, false);
     return loaded;
   }
-  await finishRewind(dataDir);
+  await finishRewind(dataDir, { keepsIndexes: config.objectStore !== undefined });
   const current = ({ federation }: NodeIdentity) => assignmentOf({ name: config.name, primary }, federation.current);
+  const isByOperator = ({ federation }: NodeIdentity) => assignmentIn(federation.current, config.name) !== undefined;
   const started = current(await openIdentity(loaded, () => new Date()));
   const { name, url } = started;
   const self = memberName || primary.name;
@@ -90,22 +103,33 @@ export async function assumeRole(
     await discardThumbnails(dataDir);
   }
   const awaitedLedger = member === "primary" ? await expectLedger(config, started) : undefined;
-  const isLossless = member === "primary" && (await beginTerm(dataDir, started));
+  const isLossless = member === "primary" && (await beginTerm(config, started));
   const replicas = primary.replicas && { replicas: [primary.url, ...primary.replicas].filter((one) => one !== url) };
   return {
     ...loaded,
     config: { ...config, primary: { name, url, ...replicas } },
     member,
     ports,
-    assigned: { started, self, current, isLossless, wasServing: await wasServing(dataDir), awaitedLedger },
+    assigned: {
+      started,
+      self,
+      current,
+      isByOperator,
+      isLossless,
+      isCacheReplica: config.objectStore !== undefined && isCacheReplica(self, primary.name),
+      wasServing: await wasServing(dataDir),
+      awaitedLedger,
+    },
   };
 }
 
 /** Prepares the data folder of a primary. @returns whether this start is a lossless promotion */
-async function beginTerm(dataDir: string, assignment: PrimaryAssignment): Promise<boolean> {
+async function beginTerm({ dataDir, objectStore }: Role["config"], assignment: PrimaryAssignment): Promise<boolean> {
   const { term, state } = assignment;
   const { joined } = await readTerm(dataDir);
   const isLossless = state === "Starting" && assignment.isLossless === true && joined === term - 1;
+  if (joined !== term || existsSync(dataFiles(dataDir).progressCopied))
+    await takeOverBucket(dataDir, objectStore !== undefined && joined !== term && !isLossless);
   await takeOverProgress(dataDir, isLossless);
   if (isLossless) await extendInvitationEpoch(dataDir, term);
   if (joined !== term) await writeTerm(dataDir, { joined: term });
@@ -146,8 +170,18 @@ export function memberStatus(
     const fencing = successor?.report() ?? {};
     const ledger = config.openSearch && { canHandOverLedger: !archive.isAwaitingLedger() };
     const stopping = stop?.isRequested === true && { isStopping: true };
+    const bucket = config.objectStore !== undefined && !assigned.isCacheReplica && { hasBucketFailover: true };
     return {
-      role: { term, state, hasSwitchover: true, ...stopping, ...ledger, fencing, ...position?.(state === "Active") },
+      role: {
+        term,
+        state,
+        hasSwitchover: true,
+        ...stopping,
+        ...ledger,
+        ...bucket,
+        fencing,
+        ...position?.(state === "Active"),
+      },
       ...lowVolume(config),
     };
   };

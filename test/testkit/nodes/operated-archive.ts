@@ -27,6 +27,8 @@ export interface OperatedMember {
   readonly url: string;
   readonly webUrl: string;
   readonly place: SyncNode;
+  /** It reads this file when it starts. */
+  readonly configFile: string;
   /** Of its admin port. */
   readonly client: NodeClient;
   readonly start: () => Promise<NodeArchive>;
@@ -47,10 +49,10 @@ export interface OperatedArchive extends AsyncDisposable {
   readonly trust: (nodeIds: readonly string[]) => Promise<void>;
 }
 
-/** @param environment - of the member with this name */
+/** @param shared - a function gives the settings of the member with this name, as does `environment` */
 export async function operatedArchive(
   count: number,
-  settings: Partial<NodeConfig> = {},
+  shared: Partial<NodeConfig> | ((name: string) => Partial<NodeConfig>) = {},
   environment: (name: string) => Readonly<Record<string, string>> = () => ({}),
 ): Promise<OperatedArchive> {
   const cleanUp = new AsyncDisposableStack();
@@ -82,7 +84,7 @@ export async function operatedArchive(
       files: { keys: at("keys"), access, trust, federation, adminTls },
       limits: DEFAULT_LIMITS,
       logLevel: "info",
-      ...settings,
+      ...(typeof shared === "function" ? shared(name) : shared),
     };
     await writeFile(at(`${name}.json`), JSON.stringify(config));
     const place = new SyncNode(at(name), port, ["--config", at(`${name}.json`)], {
@@ -102,7 +104,8 @@ export async function operatedArchive(
       return waitUntil(`${name}: ${what}`, check, SOON);
     };
     const start = async () => cleanUp.use(new NodeArchive(await place.start()));
-    return { name, url: `https://127.0.0.1:${port}`, webUrl: `http://${web}`, place, client, until, start };
+    const configFile = at(`${name}.json`);
+    return { name, url: `https://127.0.0.1:${port}`, webUrl: `http://${web}`, configFile, place, client, until, start };
   };
   const members = await Promise.all(ports.map(member));
   let sequence = 0;

@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { createServer, type ServerResponse, request as send } from "node:http";
 import type { AddressInfo } from "node:net";
+import { buffer } from "node:stream/consumers";
 
 export interface S3Proxy extends AsyncDisposable {
   readonly endpoint: string;
@@ -9,8 +10,12 @@ export interface S3Proxy extends AsyncDisposable {
   readonly requests: readonly string[];
   /** Those that got no response because of `fault`. */
   readonly held: readonly string[];
-  /** `hang`: no response at all. `mute`: the same, but the service has carried it out. `reject`: 503 `SlowDown`. */
-  fault: (request: string) => "hang" | "mute" | "reject" | undefined;
+  /**
+   * `hang`: no response at all. `mute`: the same, but the service has carried it out. `late`: the same, but the service carries
+   * it out at `deliver`, even if its sender is gone. `reject`: 503 `SlowDown`.
+   */
+  fault: (request: string) => "hang" | "mute" | "late" | "reject" | undefined;
+  deliver(): Promise<void>;
   /** Ends the faults, and cuts the held requests so that their senders retry. */
   release(): void;
 }
@@ -21,6 +26,7 @@ export async function s3Proxy(service: string): Promise<S3Proxy> {
   const requests: string[] = [];
   const held: string[] = [];
   const hanging = new Set<ServerResponse>();
+  const late: (() => Promise<unknown>)[] = [];
   const { hostname, port } = new URL(service);
   const server = createServer((request, response) => {
     const { method, url: path, headers } = request;
@@ -33,7 +39,14 @@ export async function s3Proxy(service: string): Promise<S3Proxy> {
     };
     if (fault === "hang" || fault === "reject") request.resume();
     if (fault === "hang") hold();
-    else if (fault === "reject") response.writeHead(503, { "content-type": "application/xml" }).end(SLOW_DOWN);
+    else if (fault === "late") {
+      const keep = (body: Buffer): void => {
+        const pass = () => send({ hostname, port, method, path, headers }, (answer) => answer.resume()).end(body);
+        late.push(() => once(pass(), "response"));
+        hold();
+      };
+      buffer(request).then(keep, () => response.destroy());
+    } else if (fault === "reject") response.writeHead(503, { "content-type": "application/xml" }).end(SLOW_DOWN);
     else {
       const passed = send({ hostname, port, method, path, headers }, (answer) => {
         if (fault === "mute") answer.resume().on("end", hold);
@@ -48,6 +61,9 @@ export async function s3Proxy(service: string): Promise<S3Proxy> {
     requests,
     held,
     fault: () => undefined,
+    deliver: async () => {
+      for (const pass of late.splice(0)) await pass();
+    },
     release: () => {
       proxy.fault = () => undefined;
       held.length = 0;

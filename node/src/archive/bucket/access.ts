@@ -4,7 +4,7 @@ import type { WriteFence } from "../../platform/lifecycle/write-fence.ts";
 export interface Access {
   readonly mayWrite: boolean;
   readonly mayDelete: boolean;
-  /** Writes to a bucket and deletions from it wait while the primary is unconfirmed. */
+  /** Writes to a bucket wait while the primary is unconfirmed, and each deletion waits for a new confirmation. */
   readonly fence?: WriteFence;
 }
 

@@ -139,11 +139,14 @@ export class Bucket implements AsyncDisposable {
     }
   }
 
-  /** Succeeds if the key does not exist. */
+  /**
+   * Succeeds if the key does not exist. With a fence, it first waits for a new confirmation, because a primary that was frozen
+   * wakes with an old one that still looks recent.
+   */
   async delete(key: string, signal: AbortSignal): Promise<void> {
     if (!this.#access.mayDelete)
       throw new BucketError("READ_ONLY", { bucket: this.#settings.bucket, action: "deleting" });
-    await this.#whenWritable(signal);
+    await this.#access.fence?.whenConfirmedAgain(signal);
     try {
       await this.#service.delete(`${this.#prefix}${key}`, limitsOf(signal));
     } catch (error) {

@@ -61,7 +61,7 @@ test("the lines of a mirror do not keep a former primary from rejoining, and del
       return { status, headers: {}, body: Object.assign(Readable.from([]), { dump: async () => {} }) };
     },
   };
-  const stored = { sizeOf: async () => 1, read: async () => Readable.from([Buffer.alloc(1)]) };
+  const stored = { sizeOf: async () => 1, check: async () => true, read: async () => Readable.from([Buffer.alloc(1)]) };
   const parts = { journal, connection, stored, primary: primaryWith(), credentials: async () => ({}) };
   expect((await handOver(parts, 0, AbortSignal.timeout(20_000))).skipped).toEqual([copied]);
   expect(sent).toEqual([
@@ -100,7 +100,11 @@ async function changesFor(
       return { status: { GET: 200, POST: path.endsWith("/warcs") ? 201 : 204 }[method] ?? 204, headers: {}, body };
     },
   };
-  const stored = { sizeOf: async () => size, read: async () => Readable.from([Buffer.alloc(1)]) };
+  const stored = {
+    sizeOf: async () => size,
+    check: async () => true,
+    read: async () => Readable.from([Buffer.alloc(1)]),
+  };
   await handOver(
     { journal, connection, stored, primary: primaryWith(...atPrimary), credentials: async () => ({}) },
     0,

@@ -25,7 +25,7 @@ import { finalState, journalPart } from "../catalog/journal-state.ts";
 import { changeEdit } from "../edits/audit-log.ts";
 import { identitiesFirst } from "../edits/identity-edits.ts";
 import type { Added, FileName } from "../history/file-state.ts";
-import { mergeHistory, subjectKey } from "../history/merge.ts";
+import { isFileEvent, mergeHistory, subjectKey } from "../history/merge.ts";
 import { decisionFor, marksFor, type Removal, removalsFor, withoutOtherVersions } from "../history/merge-difference.ts";
 import { type JournalHistory, readJournal } from "../history/merge-journal.ts";
 import { isOtherVersion, type Outcomes, outcomesOf } from "../history/merge-outcome.ts";
@@ -38,7 +38,7 @@ import { bytesBetween, crawlFileName, crawlPieces, hashOf, missingFrom, pieceNam
 export interface HandOverParts {
   /** Path of this member's journal. */
   readonly journal: string;
-  readonly stored: Pick<StoredFiles, "read" | "sizeOf">;
+  readonly stored: Pick<StoredFiles, "read" | "sizeOf" | "check">;
   readonly connection: Pick<MemberConnection, "request">;
   readonly primary: Pick<Primary, "page">;
   readonly credentials: MemberCredentials;
@@ -128,11 +128,32 @@ export async function handOver(parts: HandOverParts, start: number, signal: Abor
   for (const removal of removalsFor(theirs, outcomesOfPieces(everAdded, { outcomes, pieces })))
     await sendWithdrawal(parts, removal, signal);
   const isDiscarded = discardedTrialFiles(outcomes);
-  const skipped = await sendFiles(parts, files, { theirs, outcomes, edits, pieces, isDiscarded }, signal);
+  const readable = await withoutErased(parts, files, theirs, signal);
+  const skipped = await sendFiles(readable, files, { theirs, outcomes, edits, pieces, isDiscarded }, signal);
   // Last, when the primary has the longer files.
   for (const removal of removals.filter(({ state }) => state === "replaced"))
     await sendWithdrawal(parts, removal, signal);
   return { files: files.length - skipped.length, skipped, withdrawals: removals.length, edits: edits.length };
+}
+
+/**
+ * A takedown at the primary deletes the file's object, also if this member has added the file to another collection and freed
+ * its own copy. Such a file counts as lost. Any other that cannot be read holds the merge up, because it may come back.
+ */
+async function withoutErased(
+  parts: HandOverParts,
+  files: readonly Added[],
+  theirs: JournalHistory,
+  signal: AbortSignal,
+): Promise<HandOverParts> {
+  const { stored } = parts;
+  const takedowns = theirs.events.filter((event) => event.type === "withdrawn" && event.cause === "takedown");
+  const takenDown = new Set(takedowns.filter(isFileEvent).map(({ hash }) => hash));
+  const erased = new Set<string>();
+  for (const { hash } of files) if (takenDown.has(hash) && !(await stored.check(hash, signal))) erased.add(hash);
+  const sizeOf: typeof stored.sizeOf = async (hash, during) =>
+    erased.has(hash) ? undefined : stored.sizeOf(hash, during);
+  return { ...parts, stored: { ...stored, sizeOf } };
 }
 
 const isOfRecords = ({ kind }: Edit): boolean => kind.startsWith("collection-record") || kind === "collection-lineage";

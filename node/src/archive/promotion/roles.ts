@@ -4,14 +4,23 @@ import type { PrimaryAssignment } from "../../contract/admin/primary-assignment.
 import type { NodeConfig } from "../../contract/config/config-schema.ts";
 import type { FederationDocument } from "../../contract/documents/documents.ts";
 
+type Document = Pick<FederationDocument, "node" | "primary"> | undefined;
+
 /** A document of another archive, as on a cloned volume, assigns nothing. */
+export const assignmentIn = (document: Document, archive: string): PrimaryAssignment | undefined =>
+  document?.node === archive ? document.primary : undefined;
+
 export function assignmentOf(
   { name: archive, primary }: Required<Pick<NodeConfig, "name" | "primary">>,
-  document: Pick<FederationDocument, "node" | "primary"> | undefined,
+  document: Document,
 ): PrimaryAssignment {
-  if (document?.node === archive && document.primary !== undefined) return document.primary;
-  return { term: primary.term ?? 0, state: "Active", name: primary.name, url: primary.url };
+  const { term = 0, name, url } = primary;
+  return assignmentIn(document, archive) ?? { term, state: "Active", name, url };
 }
+
+/** In an archive with a bucket, `NAME-reader-0` is a cache replica of `NAME-0`. It is never promoted. */
+export const isCacheReplica = (member: string, primary: string): boolean =>
+  member.replace(/\d+$/, "") === `${primary.replace(/\d+$/, "")}reader-`;
 
 export function isPrimary({ name, state }: PrimaryAssignment, member: string): boolean {
   return name === member && state !== "Released";

@@ -38,6 +38,16 @@ export class ReplicaWait {
     this.#nextConfirmation = Promise.withResolvers();
   }
 
+  /** The length of the journal that a replica has applied. 0 until it has asked for lines since the primary's start. */
+  bytesOf(replica: string): number {
+    return this.#confirmed.get(replica) ?? 0;
+  }
+
+  /** Whether each expected replica has asked for lines since the primary's start. */
+  get haveAllFollowed(): boolean {
+    return this.#expected().every((replica) => this.#confirmed.has(replica));
+  }
+
   /**
    * Waits for at most five seconds until all replicas have all restrictions so far. Earlier ones count, because a repeated
    * takedown stores nothing new.

@@ -8,7 +8,7 @@ export interface OffloadService {
   /** What this member may do in the bucket. */
   readonly access: Access;
   /** Files that could not be read out of the bucket. */
-  readonly lost: Pick<LostObjects, "waiting" | "markChecked">;
+  readonly lost: Pick<LostObjects, "waiting" | "missed" | "markChecked">;
   /** Identifies the order of commits. It changes when the index is rebuilt. */
   epoch(signal: AbortSignal): Promise<string>;
   /** The embedded full-text index has the files up to this position; `undefined` if there is no such index. */

@@ -11,6 +11,8 @@ export interface EvictionDeps {
   readonly offloads: Pick<OffloadService, "offload">;
   readonly copies: Pick<BucketCopies, "checked">;
   readonly freed: (bytes: number) => void;
+  /** Whether a file must stay on the volume although its object is intact. */
+  readonly mustStay?: (hash: string) => boolean;
   /** Large files take long, and new ones are waiting to be uploaded. */
   readonly isTimeUp: () => boolean;
 }
@@ -32,6 +34,7 @@ export async function evictFiles(deps: EvictionDeps, lacking: number, signal: Ab
   for (const file of files) {
     if (rest <= 0) break;
     signal.throwIfAborted();
+    if (deps.mustStay?.(file.hash)) continue;
     const outcome = await offload(deps, file, signal);
     if (outcome === "freed") rest -= file.size;
     if (outcome === "freed" && rest > 0 && deps.isTimeUp()) return true;

@@ -8,6 +8,8 @@
 import type { HoldingQueries, OffloadService } from "../../archive/archive.ts";
 import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
 import type { ArchiveFile, BucketCopies } from "./bucket-copies.ts";
+import type { FolderListing } from "./folder-listing.ts";
+import type { WaitingDeletions } from "./waiting-deletions.ts";
 
 /** Positions in the commit order; 0: nothing yet. */
 export interface Progress {
@@ -27,6 +29,8 @@ export interface Postponements {
 
 export interface FollowDeps {
   readonly postponements?: Postponements | undefined;
+  readonly waiting?: Pick<WaitingDeletions, "noteWithdrawn" | "admit" | "release">;
+  readonly listing?: FolderListing | undefined;
   readonly offloads: Pick<OffloadService, "epoch" | "filesAfter" | "withdrawnAfter" | "markOf" | "offload">;
   readonly holdings: Pick<HoldingQueries, "filesOf">;
   readonly copies: Pick<BucketCopies, "keyOf" | "ensure" | "checked" | "delete">;
@@ -45,17 +49,26 @@ const FILES_PER_STEP = 64;
 export async function followCommits(deps: FollowDeps, before: Progress, signal: AbortSignal): Promise<Progress> {
   const epoch = await deps.offloads.epoch(signal);
   const begun = before.epoch === epoch ? before : { epoch, sent: 0, deleted: 0 };
-  await deps.postponements?.release((hashes) => deleteUnused(deps, hashes, signal));
-  return sendNew(deps, await deleteWithdrawn(deps, begun, signal), signal);
+  const admit = async (hashes: readonly string[]) => (await deps.waiting?.admit(hashes, signal)) ?? hashes;
+  await deps.postponements?.release((hashes) => deleteUnused(deps, hashes, admit, signal));
+  const progress = await deleteWithdrawn(deps, begun, admit, signal);
+  await deps.waiting?.release((hashes) => deleteUnused(deps, hashes, async (due) => due, signal), signal);
+  return sendNew(deps, progress, signal);
 }
 
-async function deleteWithdrawn(deps: FollowDeps, before: Progress, signal: AbortSignal): Promise<Progress> {
-  const { offloads, remember } = deps;
+/** Chooses the objects to delete now, among those of files that no collection holds. */
+type Choice = (unused: readonly string[]) => Promise<readonly string[]>;
+
+async function deleteWithdrawn(deps: FollowDeps, before: Progress, admit: Choice, signal: AbortSignal) {
+  const { offloads, listing, remember } = deps;
   for (let progress = before; ; ) {
     const withdrawn = await offloads.withdrawnAfter(progress.deleted, FILES_PER_STEP, signal);
     const last = withdrawn.at(-1);
     if (last === undefined) return progress;
-    await deleteUnused(deps, [...new Set(withdrawn.map(({ hash }) => hash))], signal);
+    const hashes = [...new Set(withdrawn.map(({ hash }) => hash))];
+    const mayExist = (hash: string) => listing === undefined || last.sequence > listing.upTo || listing.sizes.has(hash);
+    deps.waiting?.noteWithdrawn(hashes);
+    await deleteUnused(deps, hashes, (unused) => admit(unused.filter(mayExist)), signal);
     progress = { ...progress, deleted: last.sequence };
     await remember(progress);
   }
@@ -64,6 +77,7 @@ async function deleteWithdrawn(deps: FollowDeps, before: Progress, signal: Abort
 async function deleteUnused(
   { holdings, copies, postponements }: FollowDeps,
   all: readonly string[],
+  choose: Choice,
   signal: AbortSignal,
 ): Promise<void> {
   for (let at = 0; at < all.length; at += FILES_PER_STEP) {
@@ -71,7 +85,7 @@ async function deleteUnused(
     const spared = await postponements?.postpone(hashes, signal);
     const held = new Set((await holdings.filesOf(hashes, signal)).map(({ hash }) => hash));
     const gone = hashes.filter((hash) => !held.has(hash) && !spared?.has(hash));
-    await copyConcurrently(gone, (hash) => copies.delete(hash, signal));
+    await copyConcurrently(await choose(gone), (hash) => copies.delete(hash, signal));
   }
 }
 
@@ -107,10 +121,16 @@ function* untilTimeIsUp<F extends ArchiveFile & { readonly sequence: number }>(
   }
 }
 
-async function send({ offloads, copies }: FollowDeps, file: ArchiveFile, signal: AbortSignal): Promise<void> {
+async function send(
+  { offloads, copies, listing }: FollowDeps,
+  file: ArchiveFile & { readonly sequence: number },
+  signal: AbortSignal,
+): Promise<void> {
   const mark = await offloads.markOf(file.hash);
   if (mark === undefined || mark.key === copies.keyOf(file.hash)) {
-    await copies.ensure(file, signal);
+    const isListed =
+      listing !== undefined && file.sequence <= listing.upTo && listing.sizes.get(file.hash) === file.size;
+    if (!isListed) await copies.ensure(file, signal);
     return;
   }
   const own = await copies.checked(file, signal);

@@ -6,22 +6,23 @@ import { openBucket } from "../../archive/bucket/open-bucket.ts";
 import type { AdminObjectStore } from "../../contract/admin/admin-api.ts";
 import type { NodeConfig, ObjectStoreConfig } from "../../contract/config/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
-import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
+import { readIfExists } from "../../platform/files/durable-file.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { ArchiveFile } from "./bucket-copies.ts";
 import { BucketProbe } from "./bucket-probe.ts";
+import { BucketProgress, type BucketProgressParts } from "./bucket-progress.ts";
 import { reasonOf } from "./errors.ts";
-import type { Postponements, Progress } from "./follow-commits.ts";
+import type { Postponements } from "./follow-commits.ts";
 import type { OffloadMetrics } from "./metrics.ts";
 import { type Identity, inOwnFolder, type OffloadState } from "./own-folder.ts";
 import { volumeSpace } from "./volume-space.ts";
 
-export interface OffloadingParts {
+export interface OffloadingParts extends Pick<BucketProgressParts, "members" | "beforeComparison"> {
   readonly config: NodeConfig;
-  readonly services: Pick<ArchiveServices, "stored" | "holdings" | "offloads">;
+  readonly services: Pick<ArchiveServices, "stored" | "holdings" | "offloads" | "history">;
   readonly identity: () => Identity;
   readonly postponements?: Postponements;
   /** Called only when there is a bucket. */
@@ -138,12 +139,9 @@ type PartsWithSink = OffloadingParts & { readonly sink: OffloadMetrics };
 
 async function createPass(place: ObjectStoreConfig, parts: PartsWithSink): Promise<OffloadPass> {
   const { config, services, sink, postponements } = parts;
-  const file = dataFiles(config.dataDir).objectStore;
-  let remembered = await readOffloadState(parts);
-  const remember = async (progress: Progress): Promise<void> => {
-    remembered = { ...remembered, ...progress };
-    await writeDurably(file, JSON.stringify(remembered));
-  };
+  const state = new BucketProgress(parts, await readOffloadState(parts));
+  const { waiting, remember } = state;
+  const mustStay = (hash: string) => waiting.mayBeDeletedByFormer(hash);
   // Loaded lazily: most nodes have no bucket.
   const [{ findLost }, { followCommits }, { evictFiles: makeRoom }, { sendCopied }] = await Promise.all([
     import("./find-lost.ts"),
@@ -152,24 +150,28 @@ async function createPass(place: ObjectStoreConfig, parts: PartsWithSink): Promi
     import("./send-copied.ts"),
   ]);
   return async (signal) => {
-    await using opened = await openCopies(place, parts, remembered.folder);
+    await using opened = await openCopies(place, parts, state.stored.folder);
     const { copies } = opened;
     const isMoreLost = await findLost({ ...services, copies, isTimeUp: clock() }, signal);
+    const listing = await state.beginPass(opened.bucket, signal);
     const isTimeUp = clock();
-    const { sent, deleted } = remembered;
+    const { sent, deleted } = state.stored;
     const evict = async (): Promise<boolean> => {
       const lacking = (await volumeSpace(config.dataDir, place)).bytesToEvict;
-      return lacking > 0 && makeRoom({ ...services, copies, freed: sink.freed, isTimeUp: clock() }, lacking, signal);
+      const deps = { ...services, copies, mustStay, freed: sink.freed, isTimeUp: clock() };
+      return lacking > 0 && makeRoom(deps, lacking, signal);
     };
-    const following = followCommits({ ...services, copies, postponements, remember, isTimeUp }, remembered, signal);
+    const deps = { ...services, copies, postponements, waiting, listing, remember, isTimeUp };
+    const following = followCommits(deps, state.stored, signal);
     const progress = await following.catch(async (error: unknown) => {
       // The files that a full folder has already can still make room for uploads.
       if (isFolderFull(error)) await evict();
       throw error;
     });
+    await state.endPass(!isTimeUp());
     if (progress.sent === sent && progress.deleted === deleted) await copies.probe(signal);
     const isMore = (await sendCopied({ ...services, copies, isTimeUp }, signal)) || isTimeUp() || isMoreLost;
-    return (await evict()) || isMore;
+    return (await evict()) || isMore || state.isAwaitingSuccessor;
   };
 }
 
@@ -185,6 +187,7 @@ async function openCopies(place: ObjectStoreConfig, { services, logger, sink }: 
   const { BucketCopies } = await import("./bucket-copies.ts");
   const bucket = await openBucket(place, services.offloads.access);
   return {
+    bucket,
     copies: new BucketCopies({ bucket, folder, stored: services.stored, sent: sink.sent, logger }),
     [Symbol.asyncDispose]: () => bucket[Symbol.asyncDispose](),
   };

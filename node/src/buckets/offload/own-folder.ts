@@ -9,6 +9,10 @@ import type { Progress } from "./follow-commits.ts";
 export interface OffloadState extends Progress {
   /** In the bucket. It is named after the identity that the node had when it began to use it. */
   readonly folder: string;
+  /** A former primary may write to the bucket, or need objects in it. When that ends, all files are compared again. */
+  readonly isUnmerged?: boolean;
+  /** Withdrawn files before `deleted` may still have objects, so a start compares all files again. */
+  readonly hasWaiting?: boolean;
 }
 
 export interface Identity {
@@ -23,7 +27,8 @@ export interface Identity {
  */
 export function inOwnFolder(state: OffloadState | undefined, identity: Identity): OffloadState {
   if (state !== undefined && possibleFolders(identity).includes(state.folder)) return state;
-  return { folder: folderOf(identity.nodeId), epoch: "", sent: 0, deleted: 0 };
+  const begun = { folder: folderOf(identity.nodeId), epoch: "", sent: 0, deleted: 0 };
+  return state?.isUnmerged === true ? { ...begun, isUnmerged: true } : begun;
 }
 
 /** The folders that a primary with this identity may use, beginning with that of its current node id. */

@@ -88,6 +88,17 @@ export const FILE_STATES = {
     endsWithFailover: true,
     contents: "a random value; without it, open [invitations](../federate/one-partner.md) are cancelled",
   }),
+  objectStore: defineState({
+    file: "object-store.json",
+    keep: "progress",
+    contents:
+      "which files are in the [bucket](../operate/storage.md#keep-files-in-a-bucket), and in which folder of it",
+  }),
+  unknownFiles: defineState({
+    file: "unknown-files.json",
+    keep: "progress",
+    contents: "files in the bucket that the archive does not know after a restore or a failover",
+  }),
   backup: defineState({ file: "backup.json", keep: "progress", contents: "the time and result of the last backup" }),
   drill: defineState({ file: "drill.json", keep: "progress", contents: "the result of the last restore drill" }),
   restore: defineState({
@@ -211,12 +222,6 @@ export const FILE_STATES = {
     contents: "the profile of the browser that renders thumbnails",
   }),
   sourceParts: defineState({ file: "source-parts/", keep: "cache", contents: "partial downloads from sources" }),
-  objectStore: defineState({
-    file: "object-store.json",
-    keep: "cache",
-    contents:
-      "which files are in the [bucket](../operate/storage.md#keep-files-in-a-bucket), and in which folder of it",
-  }),
   snapshot: defineState({ file: "snapshot.json", keep: "cache", contents: "the current index snapshot in the bucket" }),
   verifiedObjects: defineState({
     file: "verified-objects.json",
@@ -281,11 +286,6 @@ export const FILE_STATES = {
     file: "restoring-text.json",
     keep: "member",
     contents: "the full-text index that a restore has yet to download",
-  }),
-  unknownFiles: defineState({
-    file: "unknown-files.json",
-    keep: "member",
-    contents: "files in the bucket that the restored backup does not contain",
   }),
   restoringSnapshot: defineState({
     file: "restoring-snapshot",

@@ -48,9 +48,9 @@ export interface WriteFence {
    */
   readonly whenWritable: (signal?: AbortSignal) => Promise<void>;
   /**
-   * Waits until the operator or a replica confirms anew that this process is the primary, which takes some seconds. This proves
-   * that no replica had taken over at the time of the call. `mayWrite` is weaker: if the machine was paused and its clocks
-   * stood still, an old confirmation still looks recent.
+   * Waits until the operator or a replica confirms anew that this process is the primary. The successor is asked at once, and the
+   * operator takes some seconds. This proves that no replica had taken over at the time of the call. `mayWrite` is weaker: if
+   * the machine was paused and its clocks stood still, an old confirmation still looks recent.
    *
    * @throws the signal's reason
    */

@@ -22,7 +22,9 @@ import { dataFiles } from "../../platform/config/data-files.ts";
 import { scratchArchives } from "../archive/scratch-archive.ts";
 import { connectCopyMap } from "../copy-map.ts";
 import { createPublishing } from "../create-publishing.ts";
+import { createReplicaWait } from "../create-replica-wait.ts";
 import { dividedCollections } from "../divided-collections.ts";
+import { otherMembers } from "../other-members.ts";
 import { createWithdrawalRequests } from "../withdrawal-requests.ts";
 import type { WithGroups } from "./groups.ts";
 
@@ -37,9 +39,11 @@ export function addCopies(node: WithGroups) {
   const federation = () => peers.successions.federation(peerSettings.current().federation);
   const { federation: document } = identity;
 
+  const replicaWait = createReplicaWait(node);
   const buckets = createBuckets({
     ...{ ownIds, secrets, config, nodeId, state, logger, services, registry },
     identity: identity.keys,
+    members: otherMembers(node, replicaWait),
     openScratch: scratchArchives(config, logger),
     lastingWarnings: node.lastingWarnings,
     policy: node.ofOperator.delivered?.backupPolicy,
@@ -149,7 +153,7 @@ export function addCopies(node: WithGroups) {
   return {
     ...node,
     ...{ buckets, sync, syncMetrics, copyMap, withdrawFile, withdrawalRequests, records, loop, mirrors, publishing },
-    ...{ dividedOf, withheld, search, incidents, recordClient, droppedCopies },
+    ...{ dividedOf, withheld, search, incidents, recordClient, droppedCopies, replicaWait },
     /** For files from crawls and sources. The archive owns them like uploads, even if a policy had copied them before. */
     owned: exceptIntoMirrors(sync.keeping.owning(services), services.collectionList),
     mirrorFiles: async (name: string) => mirrors.indexFilesOf(name) ?? sync.mirrors.filesOf(name),

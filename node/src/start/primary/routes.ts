@@ -12,7 +12,6 @@ import { type CommandHandler, createCommandHandler } from "../control/command-ha
 import { isMemberProof } from "../control/member-proof.ts";
 import { createExports } from "../create-identity-exports.ts";
 import { createReadBalancer } from "../create-read-balancer.ts";
-import { createReplicaWait } from "../create-replica-wait.ts";
 import { cdxWithHolders } from "../divided-collections.ts";
 import { adminListener, probeListener, readerListeners } from "../listeners.ts";
 import type { createPrimaryRecovery } from "../primary-recovery.ts";
@@ -52,7 +51,7 @@ export async function createListeners(node: WithFeatures, recovery: ReturnType<t
     ...{ logger, metrics, state, work, nodeId, logins, openId, balancer, tunnels, secrets },
     ...node.admitted,
     successor: node.successor,
-    replicaWait: createReplicaWait(node),
+    replicaWait: node.replicaWait,
     publicUrl: config.publicUrl,
     hasReplayHost: config.replayHost !== undefined,
     services: {

@@ -37,6 +37,8 @@ export class Confirmations implements Component, WriteFence {
   readonly #stopped = new AbortController();
   #successorChanged = new AbortController();
   #writable = Promise.withResolvers<void>();
+  /** Aborts when work waits for an answer to a question that was not asked yet. */
+  #wanted = new AbortController();
   #running: Promise<void> | undefined;
   #failure: string | undefined;
 
@@ -74,7 +76,10 @@ export class Confirmations implements Component, WriteFence {
   readonly whenConfirmedAgain = async (signal: AbortSignal): Promise<void> => {
     const { lease } = this.#parts;
     const since = lease.now();
-    while (!lease.mayWriteSince(since)) await unlessAborted(this.#writable.promise, signal);
+    while (!lease.mayWriteSince(since)) {
+      this.#wanted.abort();
+      await unlessAborted(this.#writable.promise, signal);
+    }
   };
 
   assign(next: PrimaryAssignment): void {
@@ -129,6 +134,7 @@ export class Confirmations implements Component, WriteFence {
     const connection = connect(url);
     const path = `${MEMBER_PATHS.confirmation}?term=${term}&successor=${encodeURIComponent(name)}`;
     while (!signal.aborted) {
+      this.#wanted = new AbortController();
       const askedAt = lease.now();
       try {
         using deadline = new Deadline(SYSTEM_CLOCK, TIMEOUT_MS, signal);
@@ -142,8 +148,11 @@ export class Confirmations implements Component, WriteFence {
         this.#failure = `${name}: ${messageOf(error)}`;
       }
       this.#resumeWork();
-      const pauseMs = this.#failure === undefined ? PERIOD_MS : RETRY_MS;
-      await background.pause(pauseMs, { signal }).catch(() => undefined);
+      const pause =
+        this.#failure === undefined
+          ? background.pause(PERIOD_MS, { signal: anySignal([signal, this.#wanted.signal]) })
+          : background.pause(RETRY_MS, { signal });
+      await pause.catch(() => undefined);
     }
     await connection.close();
   }

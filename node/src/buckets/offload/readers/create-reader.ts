@@ -1,15 +1,19 @@
 /** Wires what a read replica needs when the files of its archive are in a bucket. Nothing here can write to the bucket. */
+import { existsSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Registry } from "prom-client";
 import type { ArchiveServices, JournalService } from "../../../archive/archive.ts";
 import type { Primary, SnapshotSource } from "../../../archive/replica/primary.ts";
 import type { ReplicaProgress } from "../../../archive/replica/progress.ts";
+import { listBlobs } from "../../../archive/storage/blob-listing.ts";
 import type { AdminObjectStore } from "../../../contract/admin/admin-api.ts";
+import { blobTree, dataFiles } from "../../../platform/config/data-files.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../../platform/lifecycle/node-state.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { BucketProbe } from "../bucket-probe.ts";
 import { createOffloadMetrics } from "../metrics.ts";
+import { UNVERIFIED } from "../snapshots/snapshot-marks.ts";
 import { volumeSpace } from "../volume-space.ts";
 import { type BucketJournalParts, bucketJournal } from "./bucket-journal.ts";
 import { FileCache, type FileCacheParts } from "./file-cache.ts";
@@ -23,6 +27,7 @@ interface ReaderParts
   readonly memory: ReplicaProgress;
   readonly state: NodeState;
   readonly registry: Registry;
+  readonly isPromotable: boolean;
 }
 
 export interface BucketReader {
@@ -68,17 +73,32 @@ export function createBucketReader(parts: ReaderParts): BucketReader {
   const withdrawnText = startStep("removal of withdrawn text", async (signal) => {
     if (isNew) await untilTextIsRemoved(services, signal);
   });
+  const ownCopies = startStep("copies of files that the bucket lacks", async (signal) => {
+    // A member has this file once it has been the primary, or has copied its progress after this step.
+    if (parts.isPromotable && !existsSync(dataFiles(dataDir).objectStore)) await untilAllAreSafe(parts, signal);
+  });
   return {
     journal,
     beforeArchive: [probe, restore],
     beforeFollower: [new FileCache({ ...parts, exclusively, freed: metrics.freed })],
-    beforeListeners: [withdrawnText],
+    beforeListeners: [withdrawnText, ownCopies],
     status: () => probe.status,
   };
 }
 
 function startStep(name: string, start: Component["start"]): Component {
   return { name, start, stop: async () => {} };
+}
+
+/** A snapshot can list files that only the primary had. The file cache fetches those that are reported as lost. */
+async function untilAllAreSafe({ dataDir, services: { offloads } }: ReaderParts, signal: AbortSignal): Promise<void> {
+  const unverified = new Set<string>();
+  for await (const { hash, lastReadMs } of listBlobs(blobTree(dataFiles(dataDir).blobs))) {
+    signal.throwIfAborted();
+    if (lastReadMs === undefined && (await offloads.markOf(hash))?.etag === UNVERIFIED) unverified.add(hash);
+  }
+  for (const hash of unverified) offloads.lost.missed(hash);
+  while (offloads.lost.waiting.some((hash) => unverified.has(hash))) await pause(100, undefined, { signal });
 }
 
 /** The snapshot may have the text of files that were withdrawn after it was created, and the indexer removes that in the background. */

@@ -40,7 +40,7 @@ export async function restoreInBucket(
   signal: AbortSignal,
 ): Promise<RestoredFiles> {
   const { dataDir } = config;
-  // An archive with its files in a bucket has no successor.
+  // Nobody can confirm a primary before it has opened the archive. A restore deletes nothing, and only adds files of the backup.
   await using bucket = await openBucket(objectStore, FULL_ACCESS);
   const archives = new Set(selected.history.backups.map(({ archive }) => archive).reverse());
   const record = await readSnapshotRecord(backups, new Set([identity().nodeId, ...archives]), signal);

@@ -1,4 +1,4 @@
-/** Reports the files that a restore has found in the bucket but in no collection, and keeps them until they are imported or dismissed. */
+/** Reports the files that are in the bucket but in no collection after a restore or a failover, and keeps them until they are imported or dismissed. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { READ_ONLY } from "../../../archive/bucket/access.ts";
 import type { Bucket } from "../../../archive/bucket/bucket.ts";
@@ -66,7 +66,7 @@ export class UnknownFiles implements Component, Postponements {
     parts.state.check("files-unknown", () => {
       const { length } = this.#stored.files;
       if (length === 0) return undefined;
-      return `the restored backup does not know ${length} of the files in the bucket or folder, probably added after it: see the page /unknown-files, or run archive-node restore unknown`;
+      return `the archive does not know ${length} of the files in the bucket or folder, probably added after the restored backup or by a lost primary: see the page /unknown-files, or run archive-node restore unknown`;
     });
   }
 

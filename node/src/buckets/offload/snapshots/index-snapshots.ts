@@ -121,6 +121,12 @@ export class IndexSnapshots implements Component, SnapshotSource {
     await untilAborted(this.#backup.promise, limit);
   };
 
+  /** A former primary may have completed a snapshot after it was replaced. */
+  lookForLeftovers(): void {
+    this.#hasLeftovers = true;
+    this.#requested.resolve();
+  }
+
   /** For the node's status; `undefined` while nothing fails. */
   get failure(): AdminObjectStore | undefined {
     if (this.#failure === undefined || !this.#isWanted) return undefined;

@@ -12,6 +12,9 @@ import { type ArchiveFile, VerifiedObjects } from "../verified-objects.ts";
 /** A file that stays at a source has its places instead of a mark. */
 export type MarkLine = { readonly hash: string } & (OffloadMark | { readonly places: readonly SharedPlace[] });
 
+/** The `ETag` in the mark of a file that had no verified object. */
+export const UNVERIFIED = '"none"';
+
 interface MarksDeps {
   readonly dataDir: string;
   readonly bucket: Pick<Bucket, "find" | "read">;
@@ -39,7 +42,7 @@ export async function* markLines(
     const etag =
       known.get(key) ?? (await objects.markOf({ hash, size }, services.stored, signal).catch(unlessGone))?.etag;
     // No object has this key. A replica that reads the file notices that, and fetches it from the bucket or the primary.
-    if (etag === undefined) return { key: `${folder}unverified/${hash}`, size, etag: '"none"' };
+    if (etag === undefined) return { key: `${folder}unverified/${hash}`, size, etag: UNVERIFIED };
     verified.set(key, etag);
     return { key, size, etag };
   };

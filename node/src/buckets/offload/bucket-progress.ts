@@ -1,0 +1,95 @@
+/**
+ * Keeps how far the bucket follows the archive, and decides when to compare all files with it again. That is needed because a
+ * former primary may have sent a withdrawn file or deleted a held one, and because a restart forgets the waiting deletions.
+ */
+import type { ArchiveServices } from "../../archive/archive.ts";
+import type { Bucket } from "../../archive/bucket/bucket.ts";
+import { sizeOf } from "../../archive/storage/blob-listing.ts";
+import { dataFiles } from "../../platform/config/data-files.ts";
+import { writeDurably } from "../../platform/files/durable-file.ts";
+import { type FolderListing, listFolder } from "./folder-listing.ts";
+import type { Progress } from "./follow-commits.ts";
+import type { OffloadState } from "./own-folder.ts";
+import { NO_MEMBERS, type OtherMembers } from "./take-over-bucket.ts";
+import { WaitingDeletions } from "./waiting-deletions.ts";
+
+export interface BucketProgressParts {
+  readonly config: { readonly dataDir: string };
+  readonly services: Pick<ArchiveServices, "holdings" | "offloads" | "history">;
+  /** Absent: the archive has one process. */
+  readonly members?: OtherMembers;
+  /**
+   * Called before all files are compared with the bucket again, and once more if it throws.
+   *
+   * @param isJustMerged - from now on, no former primary can write to the bucket
+   */
+  readonly beforeComparison?: (isJustMerged: boolean, signal: AbortSignal) => Promise<void>;
+}
+
+/** Interval between comparisons while a former primary is not merged. */
+const COMPARISON_MS = 3_600_000;
+
+export class BucketProgress {
+  readonly waiting: WaitingDeletions;
+  readonly #parts: BucketProgressParts;
+  #stored: OffloadState;
+  #listing: FolderListing | undefined;
+  #comparisonDueMs: number;
+
+  constructor(parts: BucketProgressParts, stored: OffloadState) {
+    const { config, services, members = NO_MEMBERS } = parts;
+    this.#parts = parts;
+    this.#stored = stored;
+    this.#comparisonDueMs = stored.hasWaiting === true || stored.isUnmerged === true ? 0 : Number.POSITIVE_INFINITY;
+    this.waiting = new WaitingDeletions({
+      history: services.history,
+      isUnmerged: () => this.#isUnmerged,
+      successorBytes: members.successorBytes,
+      journalBytes: async () => (await sizeOf(dataFiles(config.dataDir).journal)) ?? 0,
+    });
+  }
+
+  get stored(): OffloadState {
+    return this.#stored;
+  }
+
+  /** Whether deletions wait for nothing but the successor, which usually takes a moment. */
+  get isAwaitingSuccessor(): boolean {
+    return this.waiting.size > 0 && !this.#isUnmerged;
+  }
+
+  get #isUnmerged(): boolean {
+    return (this.#parts.members ?? NO_MEMBERS).isUnmerged(this.#stored.isUnmerged === true);
+  }
+
+  /** @returns what the bucket has, while all files are being compared with it */
+  async beginPass(bucket: Pick<Bucket, "list">, signal: AbortSignal): Promise<FolderListing | undefined> {
+    const { services, beforeComparison } = this.#parts;
+    const [wasUnmerged, isUnmerged] = [this.#stored.isUnmerged === true, this.#isUnmerged];
+    if (isUnmerged !== wasUnmerged || performance.now() >= this.#comparisonDueMs) {
+      await beforeComparison?.(wasUnmerged && !isUnmerged, signal);
+      await this.#store({ epoch: "", sent: 0, deleted: 0, isUnmerged });
+      this.#comparisonDueMs = isUnmerged ? performance.now() + COMPARISON_MS : Number.POSITIVE_INFINITY;
+    }
+    if (this.#stored.epoch !== (await services.offloads.epoch(signal))) {
+      const upTo = await services.holdings.lastSequence(signal);
+      this.#listing = upTo === 0 ? undefined : await listFolder(bucket, this.#stored.folder, upTo, signal);
+    }
+    return this.#listing;
+  }
+
+  /** Durable when it returns. */
+  readonly remember = ({ epoch, sent, deleted }: Progress): Promise<void> => this.#store({ epoch, sent, deleted });
+
+  /** @param isComplete - the pass has reached the newest file */
+  async endPass(isComplete: boolean): Promise<void> {
+    if (isComplete) this.#listing = undefined;
+    if ((this.#stored.hasWaiting === true) !== this.waiting.size > 0) await this.#store({});
+  }
+
+  async #store(change: Partial<OffloadState>): Promise<void> {
+    const next = { ...this.#stored, ...change, hasWaiting: this.waiting.size > 0 };
+    await writeDurably(dataFiles(this.#parts.config.dataDir).objectStore, JSON.stringify(next));
+    this.#stored = next;
+  }
+}

@@ -1,0 +1,74 @@
+/**
+ * Decides when the object of a withdrawn file may be deleted. Another member may have nothing but that object: a former
+ * primary that has added the file again, or a successor that lacks the withdrawal. So a deletion waits for both, unless the
+ * file was taken down. See docs/internals/fencing.md#files-in-a-bucket.
+ */
+import type { ArchiveServices } from "../../archive/archive.ts";
+
+export interface WaitingParts {
+  readonly history: Pick<ArchiveServices["history"], "everywhere">;
+  readonly isUnmerged: () => boolean;
+  /** Length of this primary's journal. */
+  readonly journalBytes: () => Promise<number>;
+  /** How much of it the successor has applied. Infinite without a successor. */
+  readonly successorBytes: () => number;
+}
+
+/** It keeps nothing on the volume: after a restart, the caller goes through all withdrawals again. */
+export class WaitingDeletions {
+  readonly #parts: WaitingParts;
+  /** By hash: a length of the journal that includes the file's withdrawal. */
+  readonly #waiting = new Map<string, number>();
+  readonly #atRisk = new Set<string>();
+  /** A takedown also covers the shorter versions of its file, whose objects may be waiting. */
+  #hasNewTakedown = false;
+
+  constructor(parts: WaitingParts) {
+    this.#parts = parts;
+  }
+
+  get size(): number {
+    return this.#waiting.size;
+  }
+
+  /** Call it for every withdrawal, also if the file is held again or has no object. */
+  noteWithdrawn(hashes: readonly string[]): void {
+    if (this.#parts.isUnmerged()) for (const hash of hashes) this.#atRisk.add(hash);
+    else this.#atRisk.clear();
+  }
+
+  /** A former primary that was frozen in the middle of a deletion completes it when it wakes, though the file is held again. */
+  mayBeDeletedByFormer(hash: string): boolean {
+    return this.#parts.isUnmerged() && this.#atRisk.has(hash);
+  }
+
+  /** @param hashes - of newly withdrawn files that no collection holds @returns those to delete now; the others wait */
+  async admit(hashes: readonly string[], signal: AbortSignal): Promise<readonly string[]> {
+    if (hashes.length === 0) return [];
+    const bytes = await this.#parts.journalBytes();
+    if (bytes <= this.#safeBytes()) return hashes;
+    const takenDown = await this.#takenDown(hashes, signal);
+    for (const hash of hashes) if (!takenDown.has(hash)) this.#waiting.set(hash, bytes);
+    this.#hasNewTakedown ||= takenDown.size > 0;
+    return [...takenDown];
+  }
+
+  /** Passes on those that need not wait any longer. If `remove` throws, the next call passes them on again. */
+  async release(remove: (hashes: readonly string[]) => Promise<void>, signal: AbortSignal): Promise<void> {
+    const safeBytes = this.#safeBytes();
+    const takenDown = await this.#takenDown(this.#hasNewTakedown ? [...this.#waiting.keys()] : [], signal);
+    const due = [...this.#waiting].flatMap(([hash, bytes]) => (bytes <= safeBytes || takenDown.has(hash) ? hash : []));
+    await remove(due);
+    for (const hash of due) this.#waiting.delete(hash);
+    this.#hasNewTakedown = false;
+  }
+
+  #safeBytes(): number {
+    return this.#parts.isUnmerged() ? -1 : this.#parts.successorBytes();
+  }
+
+  async #takenDown(hashes: readonly string[], signal: AbortSignal): Promise<ReadonlySet<string>> {
+    const states = await this.#parts.history.everywhere(hashes, signal);
+    return new Set(states.flatMap(({ hash, mayCopyElsewhere }) => (mayCopyElsewhere ? [] : hash)));
+  }
+}
