@@ -14,6 +14,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   opensearch: () => import("./opensearch.ts"),
   "large-index": () => import("./large-index.ts"),
   "old-archive": () => import("./old-archive.ts"),
+  everyday: () => import("./everyday.ts"),
   "shared-engines": () => import("./shared-engines.ts"),
   restore: () => import("./restore.ts"),
   "reader-start": () => import("./reader-start.ts"),

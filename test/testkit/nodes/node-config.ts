@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { ADMIN_CLIENT_NAME, ADMIN_PATHS, type AdminStatus } from "../../../node/src/contract/admin/admin-api.ts";
 import { DEFAULT_LIMITS, type NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
-import { nodeClient } from "../clients/node-client.ts";
+import { type NodeClient, nodeClient } from "../clients/node-client.ts";
 import { freePort } from "../free-port.ts";
 import { testAuthority } from "../servers/certificate-authority.ts";
 import { tempDir } from "../temp-dir.ts";
@@ -16,6 +16,8 @@ export interface ConfiguredNode extends AsyncDisposable {
   readonly configFile: string;
   /** The status from the admin port; the node must be running. */
   readonly status: () => Promise<AdminStatus>;
+  /** Of the admin port. */
+  readonly client: NodeClient;
 }
 
 export interface ConfiguredNodeOptions {
@@ -77,6 +79,7 @@ export async function configuredNode(options: ConfiguredNodeOptions): Promise<Co
   const client = nodeClient(`https://${admin}`, { ca: authority.ca, servername: SERVER_NAME, ...pair });
   return {
     configFile: at("config.json"),
+    client,
     status: async () => (await client.call(ADMIN_PATHS.status)).json as AdminStatus,
     [Symbol.asyncDispose]: async () => {
       await client[Symbol.asyncDispose]();
