@@ -2,10 +2,14 @@
 import type { DatabaseSync } from "node:sqlite";
 import { openForWriting } from "../../archive/storage/database.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
-import { removeDatabase } from "../index/schema.ts";
+import { isDatabaseError, removeDatabase } from "../index/schema.ts";
 
 /** Values of the column `due`. The card of a `trimmed` site has lost captures that are no longer visible. */
 export const DUE = { no: 0, outdated: 1, trimmed: 2 } as const;
+
+const PAGE_BYTES = 1_024;
+/** Changing the size of pages holds a copy of the database in memory. */
+const MAX_CONVERTED_BYTES = 64 * 1024 ** 2;
 
 /** The columns that filters read are in each index, so that a list never reads the table. */
 const listIndex = (name: string, order: string): string =>
@@ -96,9 +100,24 @@ export function openSiteDatabase(file: string): DatabaseSync {
 
 function opened(file: string): DatabaseSync {
   const database = openForWriting(file, MIGRATIONS);
+  useSmallPages(database);
   // A power cut may undo the last transactions, each together with its position.
-  database.exec("PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 8192; PRAGMA journal_size_limit = 33554432");
+  database.exec("PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 32768; PRAGMA journal_size_limit = 33554432");
   // Summaries have the titles of pages.
   database.exec("PRAGMA secure_delete = ON");
   return database;
+}
+
+/** A new capture changes a short row in a dozen tables and indexes, and each costs a whole page of the database. */
+function useSmallPages(database: DatabaseSync): void {
+  const sql = `SELECT 1 FROM pragma_page_size, pragma_page_count WHERE page_size <> ${PAGE_BYTES}
+    AND page_size * page_count <= ${MAX_CONVERTED_BYTES}`;
+  if (database.prepare(sql).get() === undefined) return;
+  try {
+    database.exec(`PRAGMA journal_mode = DELETE; PRAGMA page_size = ${PAGE_BYTES}; VACUUM`);
+  } catch (error) {
+    // On a full volume, the file works with the pages that it has.
+    if (!isDatabaseError(error)) throw error;
+  }
+  database.exec("PRAGMA journal_mode = WAL");
 }

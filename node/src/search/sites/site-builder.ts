@@ -21,7 +21,7 @@ const SLICE_MS = 5;
 /** While files keep arriving, the builder pauses this long after each slice. */
 const BUSY = { pauseMs: 45, forMs: 2_000 };
 /** Hosts that are stored together, unless making their cards takes longer than this. */
-const BATCH = { sites: 64, ms: 250 };
+const BATCH = { sites: 256, ms: 250 };
 /** Sites whose front pages are read at the same time. */
 const AT_ONCE = 8;
 /** In the order of the collection's page, so that its start is the first to be complete again. */

@@ -315,6 +315,10 @@ test.each([1, 4, 5])("the cards of format %i stay listed while the files are rea
   const card = { collection: "default", url, timestamp: String(timeOf(2020)), title: "Late" };
   writeEarlierSites(join(folder.path, "sites.db"), format, card, position);
   using list = new SampleList(catalog, folder.path);
+  expect(list.database.prepare("SELECT * FROM pragma_page_size, pragma_journal_mode").get()).toEqual({
+    page_size: 1_024,
+    journal_mode: "wal",
+  });
   list.holdFiles();
   expect(await cardsOf(list)).toEqual(['town.example "Late" 2020-2020 1']);
   catalog.withdraw(file);
