@@ -5,7 +5,10 @@
  * @module-tag system
  * @module-tag gate
  */
+import { join } from "node:path";
 import { expect, test } from "vitest";
+import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
+import { rotateIdentityKey } from "../../../node/src/federation/identity/rotate-identity.ts";
 import { isOnVolume } from "../../testkit/nodes/stored-files.ts";
 import { simulatedBucket } from "../../testkit/simulation/bucket.ts";
 import { world } from "../../testkit/simulation/world.ts";
@@ -52,6 +55,27 @@ test("a drain moves the role there and back, and the new primary sends what the 
   await stage.expectAsLogged([zero]);
   await start(one);
   await stage.expectAsLogged();
+});
+
+test("after a key change, the new primary continues in the folder of the first identity", async () => {
+  await using stage = await newStage();
+  const { zero, one } = stage;
+  await start(zero);
+  await stage.upload(zero, stock, erased);
+  await freed(zero, stock, erased);
+  const first = zero.place.node.nodeId;
+  await zero.place.end();
+  const { keys } = stage.archive;
+  await rotateIdentityKey(keys, new Date());
+  await ensureLocalIdentity({ keys, accessTokenFile: join(keys, "../access/token") }, new Date());
+  await start(zero);
+  expect(zero.place.node.nodeId).not.toBe(first);
+  await start(one);
+  await world.pass("10s");
+  await stage.switchOver(zero, one);
+  await stage.upload(one, added);
+  await stage.takeDown(one, erased);
+  await stage.expectAsLogged([one]);
 });
 
 test("after a kill, only takedowns delete objects until the former primary has sent the files that it had freed", async () => {

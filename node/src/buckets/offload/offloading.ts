@@ -18,6 +18,7 @@ import { reasonOf } from "./errors.ts";
 import type { Postponements } from "./follow-commits.ts";
 import type { OffloadMetrics } from "./metrics.ts";
 import { type Identity, inOwnFolder, type OffloadState } from "./own-folder.ts";
+import { noteFolder } from "./take-over-bucket.ts";
 import { volumeSpace } from "./volume-space.ts";
 
 export interface OffloadingParts extends Pick<BucketProgressParts, "members" | "beforeComparison"> {
@@ -140,6 +141,10 @@ type PartsWithSink = OffloadingParts & { readonly sink: OffloadMetrics };
 async function createPass(place: ObjectStoreConfig, parts: PartsWithSink): Promise<OffloadPass> {
   const { config, services, sink, postponements } = parts;
   const state = new BucketProgress(parts, await readOffloadState(parts));
+  // A full volume must not keep the pass from freeing it. The next start writes the note.
+  await noteFolder(config.dataDir, state.stored.folder).catch((err: unknown) =>
+    parts.logger.warn({ err }, "cannot note the folder of the bucket for read replicas"),
+  );
   const { waiting, remember } = state;
   const mustStay = (hash: string) => waiting.mayBeDeletedByFormer(hash);
   // Loaded lazily: most nodes have no bucket.

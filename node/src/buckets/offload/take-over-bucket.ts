@@ -17,18 +17,24 @@ export interface OtherMembers {
 
 export const NO_MEMBERS: OtherMembers = { isUnmerged: () => false, successorBytes: () => Number.POSITIVE_INFINITY };
 
+/** Replicas copy the note. After a key change, the identity alone does not tell which folder the archive uses. */
+export async function noteFolder(dataDir: string, folder: string): Promise<void> {
+  const { bucketFolder } = dataFiles(dataDir);
+  if ((await readIfExists(bucketFolder)) !== folder) await writeDurably(bucketFolder, folder);
+}
+
 /**
- * Keeps the archive's folder in the bucket, and forgets what was sent, verified and deleted there. Those positions are of another
- * member's catalog, or from before another primary changed the bucket. The archive must be closed.
+ * Continues in the archive's folder of the bucket, and forgets what this member has sent, verified and deleted in an earlier term.
+ * The archive must be closed.
  *
  * @param isUnmerged - the promotion may have lost changes
  */
 export async function takeOverBucket(dataDir: string, isUnmerged: boolean): Promise<void> {
-  const { objectStore, snapshot, verifiedObjects } = dataFiles(dataDir);
+  const { objectStore, bucketFolder, snapshot, verifiedObjects } = dataFiles(dataDir);
   for (const file of [snapshot, verifiedObjects]) await rm(file, { force: true });
-  const text = await readIfExists(objectStore);
-  if (text === undefined && !isUnmerged) return;
-  const before = JSON.parse(text ?? '{"folder":""}') as OffloadState;
-  const state: OffloadState = { ...before, epoch: "", sent: 0, deleted: 0, ...(isUnmerged && { isUnmerged }) };
+  const before = JSON.parse((await readIfExists(objectStore)) ?? "{}") as Partial<OffloadState>;
+  const folder = (await readIfExists(bucketFolder)) ?? before.folder ?? "";
+  if (folder === "" && !isUnmerged) return;
+  const state: OffloadState = { folder, epoch: "", sent: 0, deleted: 0, isUnmerged };
   await writeDurably(objectStore, JSON.stringify(state));
 }

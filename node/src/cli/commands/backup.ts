@@ -125,7 +125,7 @@ export const COMMANDS: Commands = {
     },
   }),
   "restore unknown": archiveCommand({
-    description: "Lists the files in the archive's bucket that the restored backup does not contain.",
+    description: "Lists the files in the archive's bucket that it does not know after a restore or a failover.",
     run: listing("unknown-files", { HASH: "hash", SIZE: ({ sizeBytes }) => FORMATS.en.size(sizeBytes) }),
   }),
   "restore import": archiveCommand({

@@ -88,11 +88,10 @@ export const FILE_STATES = {
     endsWithFailover: true,
     contents: "a random value; without it, open [invitations](../federate/one-partner.md) are cancelled",
   }),
-  objectStore: defineState({
-    file: "object-store.json",
+  bucketFolder: defineState({
+    file: "bucket-folder.txt",
     keep: "progress",
-    contents:
-      "which files are in the [bucket](../operate/storage.md#keep-files-in-a-bucket), and in which folder of it",
+    contents: "the archive's folder in the bucket, for a promoted replica",
   }),
   unknownFiles: defineState({
     file: "unknown-files.json",
@@ -222,6 +221,12 @@ export const FILE_STATES = {
     contents: "the profile of the browser that renders thumbnails",
   }),
   sourceParts: defineState({ file: "source-parts/", keep: "cache", contents: "partial downloads from sources" }),
+  objectStore: defineState({
+    file: "object-store.json",
+    keep: "cache",
+    contents:
+      "which files are in the [bucket](../operate/storage.md#keep-files-in-a-bucket), and in which folder of it",
+  }),
   snapshot: defineState({ file: "snapshot.json", keep: "cache", contents: "the current index snapshot in the bucket" }),
   verifiedObjects: defineState({
     file: "verified-objects.json",

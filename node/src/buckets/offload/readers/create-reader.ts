@@ -75,7 +75,7 @@ export function createBucketReader(parts: ReaderParts): BucketReader {
   });
   const ownCopies = startStep("copies of files that the bucket lacks", async (signal) => {
     // A member has this file once it has been the primary, or has copied its progress after this step.
-    if (parts.isPromotable && !existsSync(dataFiles(dataDir).objectStore)) await untilAllAreSafe(parts, signal);
+    if (parts.isPromotable && !existsSync(dataFiles(dataDir).bucketFolder)) await untilAllAreSafe(parts, signal);
   });
   return {
     journal,

@@ -17,7 +17,7 @@ const PATH = "/api/v1/unknown-files";
 
 export const UNKNOWN_FILE_OPERATIONS = {
   "unknown-files": operation.readOnly({
-    summary: "The files in the archive's bucket that the restored backup does not contain",
+    summary: "The files in the archive's bucket that it does not know after a restore or a failover",
     output: Type.Array(UnknownFileSchema),
     run: ({ unknownFiles }, _input, { signal }) => unknownFiles.list(signal),
     http: { route: `GET ${PATH}`, list: { name: "files", keyOf: ({ hash }) => hash } },
