@@ -13,6 +13,7 @@ import type { FileEvents } from "../archive/storage/file-events.ts";
 import { digestKey } from "../archive/warc/digest.ts";
 import { ALL_TIMES } from "../archive/withdrawals/hidden-captures.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
+import { DAY_MS } from "../contract/time-units.ts";
 import { isRedirect } from "../model/captures/is-redirect.ts";
 import { Scheduler } from "../platform/scheduling/scheduler.ts";
 import {
@@ -44,6 +45,11 @@ const CHECK_MS = 60_000;
 const STEP_MS = 3_000;
 /** After each period of work, the background search pauses for at least this many times as long as it has worked. */
 const PAUSE_FACTOR = 20;
+/**
+ * Any revisit may have lost its original through a withdrawal or a rule, so all are searched again. That waits in proportion to
+ * the collection's size, and then covers all losses since. So the daily work does not grow with the collection.
+ */
+const RESTART = { msPerCapture: 50, longestMs: 30 * DAY_MS };
 /** Greater than the id of any capture. So a position with this id lies after the last capture of its file. */
 const END_OF_FILE = 2 ** 52;
 const NOTHING: HollowFindings = { total: 0, latest: 0, known: [] };
@@ -146,7 +152,8 @@ export class HollowRevisits implements HollowRevisitService {
     const begunMs = performance.now();
     const state = { fileEvent: fileEvents.next, rules: [collectionList.digest, withdrawnPages.digest, month()].join() };
     // Nothing is searched while no file or rule has changed, so that the catalog's threads stay idle.
-    if (this.#completeFor?.fileEvent === state.fileEvent && this.#completeFor.rules === state.rules) return CHECK_MS;
+    const isSame = this.#completeFor?.fileEvent === state.fileEvent && this.#completeFor.rules === state.rules;
+    if (isSame && ![...this.#searches.values()].some(isDue)) return CHECK_MS;
     const owned = collectionList.all().filter(({ mirror }) => mirror === undefined);
     const names = new Set(owned.map(({ name }) => name));
     for (const name of this.#searches.keys()) if (!names.has(name)) this.#searches.delete(name);
@@ -202,8 +209,8 @@ export class HollowRevisits implements HollowRevisitService {
   }
 
   /**
-   * Returns a copy of the saved progress and findings for a collection, from which its search goes on. If the findings are
-   * no longer valid, for example after a withdrawal, it returns a search that starts at the first file.
+   * Returns a copy of the saved progress and findings for a collection, from which its search goes on, or a search that
+   * starts at the first file.
    */
   async #resumed(
     config: CollectionConfig,
@@ -213,20 +220,32 @@ export class HollowRevisits implements HollowRevisitService {
     const { name: collection } = config;
     const before = this.#searches.get(collection);
     const losses = await this.#lossesOf(config, signal);
-    const reported = before?.reported ?? NOTHING;
-    const anew = { collection, losses, lastFile, after: { file: 0, id: END_OF_FILE }, found: NOTHING, reported };
-    if (before === undefined || before.losses !== losses) return anew;
-    if (isDeepStrictEqual(before.lastFile, lastFile)) return { ...before };
+    const anew = { collection, losses, lastFile, after: { file: 0, id: END_OF_FILE }, found: NOTHING };
+    if (before === undefined) return { ...anew, reported: NOTHING };
+    const isChanged = before.losses !== losses || !isDeepStrictEqual(before.lastFile, lastFile);
+    if (!(isChanged || isDue(before))) return { ...before };
+    const scope = this.#scopeOf(config);
+    const search = { ...before, losses, lastFile };
+    if (before.losses !== losses) {
+      search.restartMs ??= Date.now() + (await this.#waitMs(collection, signal));
+      // An example that is hidden now must not be shown until a search ends.
+      search.reported = proven(await this.#checkedAgain(before.reported, scope, signal));
+    }
+    if (isDue(search)) return { ...anew, reported: search.reported };
+    const found = await this.#checkedAgain(before.found, scope, signal);
+    // The planned search corrects the counts.
+    if (search.restartMs !== undefined) return { ...search, found: proven(found) };
     // Start anew if the newest file that the search knew has another sequence number now. After a restore, the same numbers
     // may refer to other files, so the saved position would be wrong.
     const { hash, sequence } = before.lastFile;
-    if ((await this.#parts.index.read("sequenceOf", { collection, hash }, signal)) !== sequence) return anew;
-    const found = await this.#checkedAgain(before.found, this.#scopeOf(config), signal);
-    // Only some of the counted revisits are remembered as examples. Start anew if the count is above 0 although new files
-    // have repaired all examples, because a count is never reported without an example that proves it. The same holds for
-    // `latest`, the count of those that are the newest capture of their URL.
-    const isProven = found.latest > 0 ? latestAmong(found.known) > 0 : found.total === 0 || found.known.length > 0;
-    return isProven ? { ...before, lastFile, found } : anew;
+    const isPlaceKept = (await this.#parts.index.read("sequenceOf", { collection, hash }, signal)) === sequence;
+    return isPlaceKept && proven(found) === found ? { ...search, found } : { ...anew, reported: search.reported };
+  }
+
+  async #waitMs(collection: string, signal: AbortSignal): Promise<number> {
+    const totals = await this.#parts.index.read("totals", undefined as never, signal);
+    const captures = totals.find((one) => one.collection === collection)?.captures ?? 0;
+    return Math.min(RESTART.longestMs, captures * RESTART.msPerCapture);
   }
 
   async #lossesOf(config: CollectionConfig, signal: AbortSignal): Promise<string> {
@@ -240,8 +259,8 @@ export class HollowRevisits implements HollowRevisitService {
   }
 
   /**
-   * Updates the findings after new files have arrived, by checking whether each remembered revisit still lacks its original.
-   * Revisits that had an original need no check, because a new file can supply an original, but never takes one away.
+   * Updates the findings by checking whether each remembered revisit is still shown, and still lacks its original. After new
+   * files, no other revisit needs a check, because a file can supply an original, but never takes one away.
    */
   async #checkedAgain(
     { total, latest, known }: HollowFindings,
@@ -268,6 +287,19 @@ export class HollowRevisits implements HollowRevisitService {
 const month = (): string => new Date().toISOString().slice(0, "YYYY-MM".length);
 
 const latestAmong = (hollow: readonly KnownHollow[]): number => hollow.filter(({ revisit }) => revisit.isLatest).length;
+
+/** Now, or before the next run. */
+const isDue = ({ restartMs }: HollowSearch): boolean => restartMs !== undefined && restartMs < Date.now() + CHECK_MS;
+
+/**
+ * A count is never reported without an example that proves it, and only some of the counted revisits are examples. So
+ * if none is left for `total` or for `latest`, only the examples are counted. Otherwise it returns the same object.
+ */
+function proven(findings: HollowFindings): HollowFindings {
+  const { total, latest, known } = findings;
+  const isProven = latest > 0 ? latestAmong(known) > 0 : total === 0 || known.length > 0;
+  return isProven ? findings : withMore(NOTHING, known);
+}
 
 function withMore({ total, latest, known }: HollowFindings, more: readonly KnownHollow[]): HollowFindings {
   const all = [...known, ...more].sort((a, b) => Number(b.revisit.isLatest) - Number(a.revisit.isLatest));

@@ -15,8 +15,10 @@ const KNOWN = Type.Object({
 const FINDINGS = Type.Object({ total: Type.Number(), latest: Type.Number(), known: Type.Array(KNOWN) });
 const SEARCH = Type.Object({
   collection: Type.String(),
-  /** A digest of the collection's rules and withdrawals. When it changes, the search starts anew. */
+  /** A digest of the collection's rules and withdrawals. When it changes, a new search is planned. */
   losses: Type.String(),
+  /** When the search starts anew, epoch milliseconds. */
+  restartMs: Type.Optional(Type.Number()),
   /**
    * The collection's newest file when the revisits in `found.known` were last checked. A newer file may bring their
    * originals.

@@ -42,3 +42,49 @@ test("restarts and new files cause no new search, until all known revisits are r
   expect(await startWith(URIS.slice(0, 2).map(original))).toEqual({ searched: 0, hollow: 209 });
   expect(await startWith(URIS.map(original))).toEqual({ searched: 211, hollow: 1 });
 });
+
+test("a large collection is searched again once for all withdrawals of a period, also after a restart", async () => {
+  await using folder = await tempDir("hollow");
+  const reads = vi.spyOn(CaptureIndex.prototype, "read");
+  onTestFinished(() => reads.mockRestore());
+  const limit = () => AbortSignal.timeout(60_000);
+  const start = async () => {
+    const archive = await startedArchive(configOf(folder.path, [DEFAULT_COLLECTION]));
+    const { hollowRevisits } = archive.services;
+    await hollowRevisits.start(limit());
+    const after = async (period: "150s" | "400s") => {
+      reads.mockClear();
+      await world.pass(period);
+      const pages = reads.mock.settledResults.filter((_, at) => reads.mock.calls[at]?.[0] === "revisits");
+      const searched = pages.flatMap(({ value }) => (value as { readonly captures: readonly unknown[] }).captures);
+      return { searched: searched.length, hollow: hollowRevisits.summaryOf("default")?.examples.map(({ url }) => url) };
+    };
+    return {
+      archive,
+      after,
+      [Symbol.asyncDispose]: () => hollowRevisits.stop(limit()).then(() => archive.stop(limit())),
+    };
+  };
+  const [first = "", second = "", third = ""] = URIS;
+  // With 10,000 captures, the wait is 500 seconds.
+  const others = Array.from({ length: 10_000 }, (_, at) =>
+    warcRecord({
+      uri: `http://band.example/${at}.css`,
+      block: httpResponse({ headers: { "Content-Type": "text/css" } }),
+    }),
+  );
+  {
+    await using node = await start();
+    const store = (records: readonly Buffer[]) => storeFile(node.archive, "default", Buffer.concat(records));
+    await store([...others, revisit(first), revisit(second)]);
+    const files = [await store([original(first)]), await store([original(second)]), await store([revisit(third)])];
+    expect(await node.after("150s")).toEqual({ searched: 3, hollow: [third] });
+    for (const { hash } of files)
+      await node.archive.services.withdrawals.withdraw("default", hash, limit(), { cause: "takedown" });
+    expect(await node.after("150s")).toEqual({ searched: 0, hollow: [] });
+  }
+  await using node = await start();
+  expect(await node.after("150s")).toEqual({ searched: 0, hollow: [] });
+  expect(await node.after("400s")).toEqual({ searched: 2, hollow: [first, second] });
+  expect(await node.after("400s")).toEqual({ searched: 0, hollow: [first, second] });
+});
