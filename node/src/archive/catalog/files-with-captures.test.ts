@@ -8,6 +8,7 @@ import { ATTACHMENTS, storeAttachments } from "./attachments.ts";
 import { filesWithCaptures } from "./files-with-captures.ts";
 import { catalogQueries } from "./queries.ts";
 import { MIGRATIONS } from "./schema.ts";
+import { extendTakedownIndex, TAKEDOWN_INDEX, takedownReads } from "./takedown-index.ts";
 
 const TIME = 20_240_101_000_000;
 
@@ -16,6 +17,7 @@ function catalogOf(captures: Readonly<Record<string, { readonly url: string; rea
   const database = new DatabaseSync(":memory:");
   for (const step of MIGRATIONS) database.exec(step);
   database.exec(ATTACHMENTS);
+  database.exec(TAKEDOWN_INDEX);
   database.exec("INSERT INTO collections VALUES (1, 'web')");
   const file = database.prepare(
     `INSERT INTO blobs (sequence, collection, hash, size, format, compression, records, captures, damaged, received_at,
@@ -79,4 +81,29 @@ test("a file of which nothing could be read does not count as having every page"
   database.exec("DELETE FROM captures; UPDATE blobs SET captures = 0, reason = 'too much memory'");
   const captures = hiddenCaptures({ address: "http://example.org/ann" });
   expect(filesWithCaptures(database, { collection: "web", hashes: ["broken"], captures })).toEqual([]);
+});
+
+test("the takedown index changes no result, however far it has come", () => {
+  const pages = [
+    "http://example.org/ann",
+    "http://example.org/ann?id=1",
+    "http://example.org/bob",
+    "http://other.org/",
+  ];
+  const tracked = pages.map((page) => `${page}${page.includes("?") ? "&" : "?"}utm_source=mail`);
+  const captures = [...pages, ...tracked].flatMap((url) => [{ url }, { url: `urn:text:${url}` }, { url, form: "a=1" }]);
+  using database = catalogOf(Object.fromEntries(captures.map((capture, at) => [`file-${at}`, capture])));
+  const hashes = captures.map((_capture, at) => `file-${at}`);
+  const unrelated = Array.from({ length: 40 }, (_none, at) =>
+    hiddenCaptures({ address: `http://third.org/${at}` }),
+  ).flat();
+  const hidden = [...pages, "http://example.org/a*", "http://example.org/*"]
+    .map((address) => hiddenCaptures({ address }))
+    .flatMap((ranges) => [ranges, [...ranges, ...unrelated]]);
+  const found = () =>
+    hidden.map((ranges) => filesWithCaptures(database, { collection: "web", hashes, captures: ranges }));
+  const expected = found();
+  expect(expected.every((files) => files.length >= 6 && files.length < hashes.length)).toBe(true);
+  while (extendTakedownIndex(database, 20)) expect(found()).toEqual(expected);
+  expect(takedownReads(database).takedownPosition().file).toBeGreaterThan(20);
 });

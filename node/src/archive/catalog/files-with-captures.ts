@@ -8,6 +8,8 @@ import { type AccessScope, isVisible } from "./access.ts";
 import { attachmentsOf, filesWithAttached } from "./attachments.ts";
 import { textOf } from "./blob-row.ts";
 import { keysBeginning } from "./key-ranges.ts";
+import { filesWithPageKeys } from "./page-keys.ts";
+import { takedownReads } from "./takedown-index.ts";
 import { storedVariants, type VariantsInput } from "./tracked-keys.ts";
 
 export interface FilesWithCapturesInput {
@@ -32,6 +34,31 @@ const MAX_QUERIES = 32;
 const OF_OTHER_KEYS = `${OF_FILE}
   AND (method IS NOT NULL OR instr(urlkey, ':http') > 0)`;
 
+const IN_KEYS = `SELECT blob FROM captures INDEXED BY captures_by_key
+  WHERE collection = (SELECT id FROM collections WHERE name = ?) AND urlkey >= ? AND urlkey < ? LIMIT ? + 0`;
+/** This many lookups in the indexes cost less than reading a usual file. */
+const LOOKUPS_PER_FILE = 100;
+
+/**
+ * Uses the indexes to rule out files without reading their captures. It rules out none if that takes too many lookups.
+ *
+ * @returns whether the file with a sequence must be read
+ */
+function candidateTest(database: DatabaseSync, { collection, hashes, captures }: FilesWithCapturesInput) {
+  let left = hashes.length * LOOKUPS_PER_FILE - captures.length;
+  if (hashes.length < 2 || left <= 0) return () => true;
+  const { file: unindexed } = takedownReads(database).takedownPosition();
+  const found = new Set<unknown>();
+  for (const { keyFrom, keyTo } of [...captures, ...storedVariants(database, { collection, ranges: captures })]) {
+    const rows = prepared(database, IN_KEYS).all(collection, keyFrom, keyTo, left);
+    left -= rows.length;
+    if (left <= 0) return () => true;
+    for (const { blob } of rows) found.add(blob);
+  }
+  for (const sequence of filesWithPageKeys(database, captures)) found.add(sequence);
+  return (sequence: number) => sequence >= unindexed || found.has(sequence);
+}
+
 /** Returns the hashes of the files that have such captures, or records that are hidden with them. */
 export function filesWithCaptures(
   database: DatabaseSync,
@@ -41,11 +68,13 @@ export function filesWithCaptures(
   const variants = captures.length > MAX_QUERIES ? [] : storedVariants(database, { collection, ranges: captures });
   const ranges = [...captures, ...variants];
   const withAttached = new Set(filesWithAttached(database, { collection, hashes, captures }));
+  const isCandidate = candidateTest(database, { collection, hashes, captures });
   return hashes.filter((hash) => {
     if (withAttached.has(hash)) return true;
     const file = prepared(database, FILE).get({ collection, hash });
     if (file === undefined) return false;
     const row = file as unknown as FileRow;
+    if (!isCandidate(row.sequence)) return false;
     if (ranges.length > MAX_QUERIES) return hasHidden(database, OF_FILE, row, scope);
     return ranges.some((range) => hasAny(database, row, range)) || hasHidden(database, OF_OTHER_KEYS, row, scope);
   });
