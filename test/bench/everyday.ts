@@ -50,7 +50,6 @@ async function measureSize(size: number, jobs: readonly Job[], options: SubjectO
   await using subject = new Subject(folder, options);
   await copyStock(join(FOLDER, String(size)), folder);
   if (options.launcher !== undefined) await evictDatabases(folder);
-  await subject.start();
   return await measure(subject, jobs, ({ name }, { read, written, ms, failure = "" }) =>
     console.error(
       `${size}: ${name}: ${megabytes(read)} MB read, ${megabytes(written)} MB written, ${Math.round(ms)} ms ${failure}`,

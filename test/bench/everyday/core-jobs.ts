@@ -57,6 +57,7 @@ export const FIRST_JOBS: readonly Job[] = [
     name: "first start",
     exempt: "builds what the stock's version lacks",
     run: async (subject) => {
+      await subject.start();
       await subject.sitesListed();
       await subject.settle();
       await addFixedContent(subject);
@@ -91,6 +92,11 @@ export const coreJobs = (homes: number): readonly Job[] => [
       await subject.sitesListed();
     },
     isChange: true,
+  },
+  {
+    name: "the files that only custodians may copy",
+    covers: "collection-holders",
+    run: (subject) => subject.call("collection-holders", { name: collection }),
   },
   ...cdxJobs("a large domain, after takedowns", `url=*.${DOMAIN}`),
   { name: "start", run: (subject) => subject.start(), isChange: true },

@@ -69,7 +69,7 @@ const UNMEASURED: Readonly<Record<string, RegExp>> = {
   "a fixed file, or a step of a login": /^\/(\.archivestream\/(?!site)|_logo|language$|login|shared\/|~:ticket)/,
   "a whole export": /^\/changes\.csv/,
   "needs a browser": /^\/_thumbnails|\/check$|^\/_site\/compare/,
-  "a connection or a long poll between peers": /federation\/(tunnel|control|calls|relay|.*\/wait$)/,
+  "a connection or a long poll between peers": /federation\/(tunnel|read\/version|control|calls|relay|.*\/wait$)/,
   "needs a partner's campaign or group":
     /federation\/(campaigns|crawls|groups)\/|campaign-offers|campaigns\/invitation/,
   "the partner's mirror calls it": /federation\/mirrors\/(notice|record|changes|image)/,

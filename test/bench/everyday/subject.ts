@@ -136,6 +136,7 @@ export class Subject implements AsyncDisposable {
 
   /** Begins a measurement, with empty page caches. */
   async reset(): Promise<void> {
+    if (this.#running === undefined) return;
     process.kill(this.node.pid, "SIGUSR2");
     await untilQuiet(this.node.pid, 1);
     this.#counted = await bytesOf(this.node.pid);
