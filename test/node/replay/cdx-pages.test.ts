@@ -1,7 +1,7 @@
 /** The pages and counts of CDX listings, which come from the blocks of the catalog, against a list of what was stored. */
 
 import { readFileSync } from "node:fs";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import type { AttachedRecord } from "../../../node/src/archive/captures/attached-records.ts";
 import { surt } from "../../../node/src/archive/captures/surt.ts";
 import { type AccessScope, isVisible, scopeOf } from "../../../node/src/archive/catalog/access.ts";
@@ -16,10 +16,12 @@ import { openForWriting } from "../../../node/src/archive/storage/database.ts";
 import type { CaptureRow } from "../../../node/src/archive/warc/index.ts";
 import { hiddenCaptures, hidingOf } from "../../../node/src/archive/withdrawals/hidden-captures.ts";
 import type { CollectionRules } from "../../../node/src/contract/collections/collection-rules.ts";
+import { timestampOf } from "../../../node/src/model/captures/timestamp.ts";
 import { compareLines } from "../../../node/src/replay/cdx-queries/cdxj.ts";
 import { joinCaptures, openScope } from "../../../node/src/replay/cdx-queries/joined-captures.ts";
 import { keyRange } from "../../../node/src/replay/cdx-queries/pywb/range.ts";
 import { waybackResponse } from "../../../node/src/replay/cdx-queries/wayback/dialect.ts";
+import { writeResumeKey } from "../../../node/src/replay/cdx-queries/wayback/resume-key.ts";
 import { randomFrom, testSeed } from "../../testkit/seeded-random.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
@@ -60,7 +62,7 @@ class Catalog {
 
   newHash(): string {
     this.#files += 1;
-    return String(this.#files).padStart(64, "0");
+    return String(this.#files).padStart(16, "0").padEnd(64, "0");
   }
 
   async add(collection: string, { hash, rows, attached = [], reason }: TestFile): Promise<void> {
@@ -294,6 +296,60 @@ test("pages and counts are those of the whole list, whatever happens to the cata
     await catalog.finishCounting();
   }
   await compare(15, true);
+});
+
+/** Each of the two addresses has 4,000 captures, two in each second. */
+function busyRows(path = (offset: number): string => (offset < 4_000 ? "a" : "b")): readonly CaptureRow[] {
+  const timeOf = (offset: number) =>
+    timestampOf(new Date(Date.UTC(2020, 0, 1) + Math.floor((offset % 4_000) / 2) * 1_000));
+  return Array.from({ length: 8_000 }, (_none, offset) =>
+    row(`http://a.example/${path(offset)}`, timeOf(offset), offset),
+  );
+}
+
+test("a file that two releases have read differently is listed completely", { timeout: 120_000 }, async () => {
+  await using dir = await tempDir("readings");
+  await using catalog = new Catalog(dir.path);
+  await catalog.index.open(signal);
+  const hash = catalog.newHash();
+  await catalog.add("one", { hash, rows: busyRows() });
+  await catalog.add("two", { hash, rows: busyRows((offset) => (offset < 4_000 ? "a" : "c")) });
+  const scopes = NAMES.map(openScope);
+  const expected = expectedLines(await storedIn(catalog), scopes, ALL);
+  expect(expected).toHaveLength(12_000);
+  await comparePages(catalog, scopes, "url=a.example/*", expected);
+});
+
+test("a resume key continues within an address of a prefix, without reading its earlier captures", {
+  timeout: 120_000,
+}, async () => {
+  await using dir = await tempDir("resume");
+  await using catalog = new Catalog(dir.path);
+  await catalog.index.open(signal);
+  const rows = busyRows();
+  const [first, second] = [rows.filter((_row, at) => at % 2 === 0), rows.filter((_row, at) => at % 2 === 1)];
+  await catalog.add("one", { hash: catalog.newHash(), rows: first });
+  await catalog.add("two", { hash: catalog.newHash(), rows: second });
+  const scopes = NAMES.map(openScope);
+  const stored = await storedIn(catalog);
+  const all = stored.map(({ line }) => line);
+  const scan = vi.spyOn(catalog.index, "scan");
+  const after = (at: number, more: string) =>
+    catalog.ask(scopes, `url=a.example/*&resumeKey=${writeResumeKey(stored[at]?.capture as StoredCapture)}&${more}`);
+
+  // Within a second, at its end, and at the end of an address and of the list.
+  for (const at of [0, 3_000, 3_001, 3_999, 7_998, 7_999])
+    expect(await after(at, "limit=3")).toEqual(all.slice(at + 1, at + 4));
+  // The next address begins before the time of the key.
+  expect(await after(3_000, "collapse=urlkey")).toEqual([all[4_000]]);
+  expect(await after(3_000, "from=20200101002600&limit=2")).toEqual(all.slice(3_120, 3_122));
+  expect(await after(3_000, "from=20200101000001&to=20200101000001")).toEqual(all.slice(4_002, 4_004));
+
+  scan.mockClear();
+  await after(3_001, "limit=1");
+  const [collection = "", range = ALL] = scan.mock.calls[0] ?? [];
+  const { value: batch } = await catalog.index.scan(collection, range, signal).next();
+  expect(batch?.[0]).toEqual(stored[3_000]?.capture);
 });
 
 const bytesRead = (): number => Number(/rchar: (\d+)/.exec(readFileSync("/proc/self/io", "utf8"))?.[1]);

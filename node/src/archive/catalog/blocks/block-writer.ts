@@ -135,7 +135,7 @@ export function uncountFile(database: DatabaseSync, sequence: number): void {
   prepared(database, "DELETE FROM counted_files WHERE first_id = ?").run(Number(counted["first_id"]));
 }
 
-const HOLDERS = `SELECT sequence, collection, captures, first_id, last_id, reason, attached,
+const HOLDERS = `SELECT sequence, collection, captures, first_id, last_id, attached,
     sequence IN (SELECT copy FROM repeated_files) AS is_repeated
   FROM blobs INDEXED BY blobs_by_hash WHERE hash = ? AND captures > 0 ORDER BY sequence`;
 const OTHER_URLS = `SELECT url FROM captures NOT INDEXED
@@ -151,15 +151,25 @@ function hasUnknownPages(database: DatabaseSync, { attached, first_id: first = 0
   return false;
 }
 
+const ANY_DIFFERENT = `SELECT 1 FROM captures t NOT INDEXED CROSS JOIN captures o ON o.id = t.id - :first + :other
+  WHERE t.id BETWEEN :first AND :last
+    AND (t.urlkey, t.timestamp, t.offset, t.skip) <> (o.urlkey, o.timestamp, o.offset, o.skip) LIMIT 1`;
+
+/** The same bytes give other captures if a reading ended early, or if another release has read them. */
+function isReadAlike(database: DatabaseSync, one: Row, other: Row): boolean {
+  const ids = { first: Number(one["first_id"]), last: Number(one["last_id"]), other: Number(other["first_id"]) };
+  return one["captures"] === other["captures"] && prepared(database, ANY_DIFFERENT).get(ids) === undefined;
+}
+
 /** Counts a file for each collection that shows it. */
 function countFile(database: DatabaseSync, hash: string): void {
   const all = prepared(database, HOLDERS).all(hash);
   for (const { sequence } of all.filter((one) => one["is_repeated"] === 1)) uncountFile(database, Number(sequence));
   const holders = all.filter((holder) => holder["is_repeated"] === 0);
-  const { sequence: oldest = null, captures: ofOldest } = holders[0] ?? {};
-  const shared = holders.length > 1 ? oldest : null;
-  const mayDiffer = shared !== null && holders.some(({ captures, reason }) => captures !== ofOldest || reason !== null);
-  const irregular = Number(mayDiffer || holders.some((holder) => hasUnknownPages(database, holder)));
+  const [oldest = {}, ...later] = holders;
+  const shared = later.length > 0 ? Number(oldest["sequence"]) : null;
+  const differs = later.some((holder) => !isReadAlike(database, holder, oldest));
+  const irregular = Number(differs || holders.some((holder) => hasUnknownPages(database, holder)));
   for (const [at, holder] of holders.entries()) {
     const sequence = Number(holder["sequence"]);
     const earlier = JSON.stringify(holders.slice(0, at).map(({ collection }) => collection));
