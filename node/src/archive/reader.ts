@@ -335,6 +335,11 @@ class ViewReader {
     return this.#sources.services.cdx.query(this.#view, params, signal, pathPrefix);
   }
 
+  /** The same from a sort key on. */
+  cdxFrom(firstKey: string, params: URLSearchParams, signal: AbortSignal) {
+    return this.#sources.services.cdx.query({ ...this.#view, firstKey }, params, signal);
+  }
+
   /** The same with the notes of crawlers, as the CDX API has them. */
   pywbCdx(params: URLSearchParams, signal: AbortSignal, pathPrefix?: string) {
     return this.#sources.services.cdx.query({ ...this.#view, withNotes: true }, params, signal, pathPrefix);

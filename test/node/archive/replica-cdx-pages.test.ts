@@ -24,9 +24,22 @@ async function linesOf(archive: NodeArchive, more = ""): Promise<readonly string
   return (await archive.get(LISTING + more)).text.split("\n").slice(0, -1);
 }
 
+const urlsIn = (lines: readonly string[]) => lines.map((line) => line.split(" ")[0]);
+
 async function pagesOf(archive: NodeArchive): Promise<readonly (readonly string[])[]> {
   const length = Number(await linesOf(archive, "&pageSize=1&showNumPages=true"));
   return Promise.all(Array.from({ length }, (_none, page) => linesOf(archive, `&pageSize=1&page=${page}`)));
+}
+
+/** The first pages of the list of addresses, by its links. */
+async function addressesOf(archive: NodeArchive, pages: number): Promise<readonly string[]> {
+  const urls: string[] = [];
+  for (let [left, path] = [pages, "/default/*/gazette.example/*?show=all"]; left > 0; left -= 1) {
+    const { text } = await archive.get(path);
+    urls.push(...Array.from(text.matchAll(/<td class="url"><a [^>]*>([^<]*)/g), ([, url = ""]) => url));
+    path = /rel="next" href="([^"]*)"/.exec(text)?.[1]?.replaceAll("&amp;", "&") ?? "";
+  }
+  return urls;
 }
 
 test("the pages of a replica follow new files and withdrawals", { timeout: 300_000 }, async () => {
@@ -50,4 +63,5 @@ test("the pages of a replica follow new files and withdrawals", { timeout: 300_0
   expect((await primary.withdraw(sha256Of(middle))).status).toBe(204);
   await waitUntil("the withdrawal", async () => (await replica.state(sha256Of(middle))) === undefined, SOON);
   await expectPages([3_000, 1_400]);
+  expect(await addressesOf(replica, 3)).toEqual(await linesOf(primary, "&collapse=urlkey&limit=300").then(urlsIn));
 });

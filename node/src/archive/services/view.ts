@@ -25,6 +25,8 @@ export interface View {
   readonly digest?: string;
   /** Set for the CDX API, which also lists the notes of crawlers. */
   readonly withNotes?: true;
+  /** Set if a CDX listing of several addresses is to begin at this sort key. */
+  readonly firstKey?: string;
   /** Captures are opened in place of this URL, so whatever would hide a capture of it hides them too. */
   readonly requestedUrl?: string | undefined;
 }

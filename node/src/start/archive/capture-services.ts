@@ -168,7 +168,8 @@ export function cdxService(reading: (view: View) => Reading): CdxService {
   return {
     query: async (view, ...args) => {
       const { captures, counter, scope } = reading(view);
-      return createCdxService({ captures, counter, scopeOf: () => scope }).query(scope.name, ...args);
+      const service = createCdxService({ captures, counter, scopeOf: () => scope, firstKey: view.firstKey });
+      return service.query(scope.name, ...args);
     },
     wayback: async (view, ...args) => waybackResponse({ ...reading(view), now: new Date() }, ...args),
   };

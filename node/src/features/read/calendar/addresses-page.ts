@@ -8,19 +8,17 @@ import type { Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
 import { calendarPath, pagePath, viewLink } from "../../../web/ui/paths.ts";
 import { holdersNotice } from "../../../web/ui/problem-page.ts";
-import type { ListedAddress } from "./listed-addresses.ts";
+import type { ListedAddress, ListPlace } from "./listed-addresses.ts";
 
 const TEXTS = catalog("addresses");
 
-export interface AddressesPage {
+export interface AddressesPage extends ListPlace {
   readonly collection: string;
   /** Ends with `*`. */
   readonly prefix: string;
   readonly addresses: readonly ListedAddress[];
-  /** Number of addresses before the first one. */
-  readonly offset: number;
-  /** Offset of the next page; absent at the end. */
-  readonly next: number | undefined;
+  /** Absent at the end. */
+  readonly next: ListPlace | undefined;
   /** Set if the list ends because no more than this many captures are read. */
   readonly endsAfter?: number;
   /** A holder of the collection did not answer. */
@@ -55,11 +53,17 @@ function addressTable({ collection, addresses }: AddressesPage, language: Langua
   return table(t.table, [columns.url, columns.type, columns.captures, columns.first, columns.last], addresses.map(row));
 }
 
-function paging({ offset, next, isPagesOnly }: AddressesPage, path: string, language: Language): Html | undefined {
+function paging(
+  { start, offset, next, isPagesOnly }: AddressesPage,
+  path: string,
+  language: Language,
+): Html | undefined {
   const t = TEXTS[language];
-  if (offset === 0 && next === undefined) return undefined;
+  const isFirst = start === "" && offset === 0;
+  if (isFirst && next === undefined) return undefined;
   const show = isPagesOnly ? "" : "show=all&";
+  const place = next && `start=${Buffer.from(next.start).toString("base64url")}&from=${next.offset}`;
   return html`<nav class="paging" aria-label="${t.paging}">
-${offset === 0 ? undefined : html`<a href="${path}?${show}from=0">← ${t.first}</a>`}
-${next === undefined ? undefined : html`<a rel="next" href="${path}?${show}from=${next}">${t.next} →</a>`}</nav>`;
+${isFirst ? undefined : html`<a href="${path}?${show}from=0">← ${t.first}</a>`}
+${place === undefined ? undefined : html`<a rel="next" href="${path}?${show}${place}">${t.next} →</a>`}</nav>`;
 }

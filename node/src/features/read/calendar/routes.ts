@@ -36,7 +36,7 @@ const FEW = 30;
 /** The capture before a period may be a redirect, or have duplicates. */
 const PRECEDING = 10;
 /** Options after the `*` of a prefix. */
-const LIST_OPTIONS = /\*\?(show=all)?&?(?:from=(\d{1,9}))?$/;
+const LIST_OPTIONS = /\*\?(show=all)?&?(?:start=([\w-]*)&)?(?:from=(\d{1,9}))?$/;
 
 export async function sendCaptures(
   reply: FastifyReply,
@@ -44,10 +44,11 @@ export async function sendCaptures(
   options: CalendarOptions,
   signal: AbortSignal,
 ): Promise<FastifyReply> {
-  const [, all, from = "0"] = LIST_OPTIONS.exec(url) ?? [];
+  const [, all, encoded = "", from = "0"] = LIST_OPTIONS.exec(url) ?? [];
   const prefix = url.replace(LIST_OPTIONS, "*");
   if (!prefix.endsWith("*")) return sendCalendar(reply, { view, url, asked }, options, signal);
-  const choice = { isPagesOnly: all === undefined, offset: Number(from) };
+  const start = Buffer.from(encoded, "base64url").toString();
+  const choice = { isPagesOnly: all === undefined, start, offset: Number(from) };
   const found = await listAddresses(view, prefix, choice, signal);
   const listed = { collection: view.name, prefix, isIncomplete: reportHolders(reply, view) };
   return sendPage(reply, (language) => addressesPage({ ...listed, ...choice, ...found }, language));

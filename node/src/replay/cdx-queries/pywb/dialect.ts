@@ -44,6 +44,8 @@ export interface CdxServiceDeps {
   readonly counter?: CaptureCounter | undefined;
   /** What is currently visible of the collection. */
   readonly scopeOf: (collection: string) => AccessScope | undefined;
+  /** Where a range of several keys begins, if it contains this key. */
+  readonly firstKey?: string | undefined;
   /** Maximum rows per response and per page. */
   readonly maxRows?: number;
   readonly now?: () => Date;
@@ -53,6 +55,7 @@ export function createCdxService({
   captures,
   counter,
   scopeOf,
+  firstKey = "",
   maxRows = MAX_ROWS,
   now = () => new Date(),
 }: CdxServiceDeps): CdxService {
@@ -60,7 +63,7 @@ export function createCdxService({
     async query(collection, params, signal, pathPrefix) {
       const scope = scopeOf(collection);
       if (scope === undefined) throw new CdxError("COLLECTION_UNKNOWN", { collection });
-      const query = parseQuery(params, { maxRows, now: now() });
+      const query = beginningAt(firstKey, parseQuery(params, { maxRows, now: now() }));
       const selection = createSelection({ captures, counter, scope, query, signal });
       if (query.countPages && query.paging !== undefined) return countPages(selection, query.paging);
       const rows =
@@ -73,6 +76,11 @@ export function createCdxService({
       };
     },
   };
+}
+
+function beginningAt(key: string, query: PywbQuery): PywbQuery {
+  const { keyFrom, keyTo = keyFrom } = query.range;
+  return key > keyFrom && key < keyTo ? { ...query, range: { ...query.range, keyFrom: key } } : query;
 }
 
 /** A page is selected in index order and then sorted, as pywb does. */
