@@ -6,8 +6,11 @@
  * @module-tag system
  * @module-tag full
  */
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { drain, freeze, kill } from "../../tools/cluster/faults.mjs";
+import { createVolumes } from "../../tools/cluster/machines.mjs";
+import { output } from "../../tools/scripts/command.mjs";
 import { sampleFile } from "../testkit/clients/uploads.ts";
 import type { startBucketInCluster } from "../testkit/cluster/bucket-in-cluster.ts";
 import { givenCluster, kubectl } from "../testkit/cluster/e2e-cluster.ts";
@@ -31,6 +34,7 @@ import { waitUntil } from "../testkit/wait-until.ts";
 const FAILOVER_DELAY = "10s";
 const STOCK_PAGES = 5_000;
 const POLL = { timeout: PATIENCE.deadlineMs, interval: PATIENCE.everyMs };
+const PLUGIN = join(import.meta.dirname, "../../kubectl/src/main.ts");
 const DATA = ["--data", "/var/lib/archive-node"];
 const UPLOAD = `const [, url, token] = process.argv;
 const headers = { authorization: "Bearer " + token, "content-type": "application/warc" };
@@ -44,12 +48,15 @@ let bucket: Awaited<ReturnType<typeof startBucketInCluster>>;
 let archives: MachineArchives;
 let name: string;
 
+const withBucket = () => ({
+  storage: { objectStore: { endpoint: bucket.endpoint, bucket: bucket.name, credentialsRef: { name: "bucket" } } },
+  failover: { promotableReplica: true },
+});
+
 async function create(archive: string, kind: ArchiveKind): Promise<void> {
   await kubectl(cluster, ["-n", NAMESPACE, "delete", "archivenodes", "--all", "--cascade=foreground", "--timeout=5m"]);
-  const objectStore = { endpoint: bucket.endpoint, bucket: bucket.name, credentialsRef: { name: "bucket" } };
-  const promotable = { storage: { objectStore }, failover: { promotableReplica: true } };
   name = archive;
-  archives = new MachineArchives(cluster, { [name]: { ...kind, ...promotable } });
+  archives = new MachineArchives(cluster, { [name]: kind });
   await archives.create(FAILOVER_DELAY);
 }
 
@@ -116,7 +123,7 @@ describe.skipIf(givenCluster())("files in a bucket", () => {
   afterAll(() => cleanUp.disposeAsync());
 
   describe("beside a cache replica", () => {
-    beforeAll(() => create("files", { pods: ["files-0", "files-1", "files-reader-0"] }));
+    beforeAll(() => create("files", { pods: ["files-0", "files-1", "files-reader-0"], ...withBucket() }));
 
     test("drain: the second pod takes over, and no read fails", async () => {
       const machine = await arrange();
@@ -154,11 +161,55 @@ describe.skipIf(givenCluster())("files in a bucket", () => {
     );
   });
 
+  describe("changes of an archive that began with replicas on volumes", () => {
+    beforeAll(async () => {
+      await create("life", { pods: ["life-0", "life-1"] });
+      await createVolumes(cluster, [{ namespace: NAMESPACE, name: "cache-life-reader-0" }]);
+    });
+
+    /** Waits until exactly these pods run with the change. */
+    async function change(spec: object, pods: readonly string[]): Promise<void> {
+      await archives.kubectl("patch", "archivenode/life", "--type=merge", "-p", JSON.stringify({ spec }));
+      const generation = await archives.field("archivenode/life", "{.metadata.generation}");
+      const state = async () => [
+        await archives.field("archivenode/life", "{.status.observedGeneration}"),
+        await conditionReason("Ready"),
+        await conditionReason("Reconciling"),
+        await archives.field("pods", "{.items[*].metadata.name}"),
+      ];
+      await expect.poll(state, POLL).toEqual([generation, "Ready", "", ["client", ...pods].join(" ")]);
+    }
+
+    test("add: the bucket arrives with a switchover, and no read fails", async () => {
+      await arrange();
+      const requests = await judged("add", () => change(withBucket(), ["life-0", "life-1"]));
+      expect(await archives.primaryOf("life")).toBe("life-1");
+      expect(failedAtServices(requests).filter((one) => !isWrite(one))).toEqual([]);
+    });
+
+    test("off-and-on: the role returns to the first pod, and the second catches up from its old volume", async () => {
+      await judged("off-and-on", async (client) => {
+        await change({ failover: { promotableReplica: false } }, ["life-0", "life-reader-0"]);
+        expect(await archives.primaryOf("life")).toBe("life-0");
+        await client.untilServed(["life"]);
+        await change({ failover: { promotableReplica: true } }, ["life-0", "life-1"]);
+      });
+    });
+
+    test("rebuild: both volumes get new indexes", async () => {
+      const plugin = [PLUGIN, "rebuild", "life", "--yes", "-n", NAMESPACE];
+      await judged("rebuild", async () => {
+        const printed = await output(process.execPath, plugin, { env: cluster.env });
+        for (const pod of ["life-0", "life-1"]) expect(printed).toContain(`data-${pod}: rebuilt`);
+      });
+    });
+  });
+
   describe.runIf(canSearch)("with OpenSearch", () => {
     beforeAll(async () => {
       const { endpoint } = cleanUp.use(await startOpenSearchInCluster(cluster, cluster.name));
       const index = { openSearch: { enabled: true, endpoints: [endpoint], embeddedIndex: "Delete" } };
-      await create("search", { pods: ["search-0", "search-1"], index, stock: STOCK_PAGES });
+      await create("search", { pods: ["search-0", "search-1"], index, stock: STOCK_PAGES, ...withBucket() });
     });
 
     /** Waits until the primary has an index of its own, and a search has found every page since then. */
