@@ -41,7 +41,8 @@ const headers = { authorization: "Bearer " + token, "content-type": "application
 const response = await fetch(url, { method: "POST", headers, body: Buffer.from(fs.readFileSync(0, "utf8"), "base64") });
 if (!response.ok) throw new Error(await response.text());`;
 
-const canSearch = await hasOpenSearch(2);
+/** The check installs the server, which the gate must not wait for. */
+const canSearch = process.env["ARCHIVE_TEST_FULL"] === "1" && (await hasOpenSearch(2));
 const cleanUp = new AsyncDisposableStack();
 let cluster: MachineCluster;
 let bucket: Awaited<ReturnType<typeof startBucketInCluster>>;
