@@ -8,8 +8,7 @@ import { type AccessScope, isVisible } from "./access.ts";
 import { attachmentsOf, filesWithAttached } from "./attachments.ts";
 import { textOf } from "./blob-row.ts";
 import { keysBeginning } from "./key-ranges.ts";
-import { filesWithPageKeys } from "./page-keys.ts";
-import { takedownReads } from "./takedown-index.ts";
+import { type FileRow, possibleFiles } from "./possible-files.ts";
 import { storedVariants, type VariantsInput } from "./tracked-keys.ts";
 
 export interface FilesWithCapturesInput {
@@ -18,8 +17,8 @@ export interface FilesWithCapturesInput {
   readonly captures: readonly HiddenCaptures[];
 }
 
-const FILE = `SELECT b.sequence, b.collection, b.first_id, b.last_id FROM blobs b JOIN collections c ON c.id = b.collection
-  WHERE c.name = :collection AND b.hash = :hash`;
+const FILE = `SELECT b.sequence, b.collection, b.first_id, b.last_id, b.last_time FROM blobs b
+  JOIN collections c ON c.id = b.collection WHERE c.name = :collection AND b.hash = :hash`;
 /** Used for a single URL, which has few captures, while a file may have a million. */
 const BY_KEY = `SELECT 1 FROM captures INDEXED BY captures_by_key WHERE collection = :collection AND urlkey >= :keyFrom AND urlkey < :keyTo
     AND timestamp BETWEEN :from AND :to AND blob = :blob LIMIT 1`;
@@ -34,31 +33,6 @@ const MAX_QUERIES = 32;
 const OF_OTHER_KEYS = `${OF_FILE}
   AND (method IS NOT NULL OR instr(urlkey, ':http') > 0)`;
 
-const IN_KEYS = `SELECT blob FROM captures INDEXED BY captures_by_key
-  WHERE collection = (SELECT id FROM collections WHERE name = ?) AND urlkey >= ? AND urlkey < ? LIMIT ? + 0`;
-/** This many lookups in the indexes cost less than reading a usual file. */
-const LOOKUPS_PER_FILE = 100;
-
-/**
- * Uses the indexes to rule out files without reading their captures. It rules out none if that takes too many lookups.
- *
- * @returns whether the file with a sequence must be read
- */
-function candidateTest(database: DatabaseSync, { collection, hashes, captures }: FilesWithCapturesInput) {
-  let left = hashes.length * LOOKUPS_PER_FILE - captures.length;
-  if (hashes.length < 2 || left <= 0) return () => true;
-  const { file: unindexed } = takedownReads(database).takedownPosition();
-  const found = new Set<unknown>();
-  for (const { keyFrom, keyTo } of [...captures, ...storedVariants(database, { collection, ranges: captures })]) {
-    const rows = prepared(database, IN_KEYS).all(collection, keyFrom, keyTo, left);
-    left -= rows.length;
-    if (left <= 0) return () => true;
-    for (const { blob } of rows) found.add(blob);
-  }
-  for (const sequence of filesWithPageKeys(database, captures)) found.add(sequence);
-  return (sequence: number) => sequence >= unindexed || found.has(sequence);
-}
-
 /** Returns the hashes of the files that have such captures, or records that are hidden with them. */
 export function filesWithCaptures(
   database: DatabaseSync,
@@ -68,16 +42,17 @@ export function filesWithCaptures(
   const variants = captures.length > MAX_QUERIES ? [] : storedVariants(database, { collection, ranges: captures });
   const ranges = [...captures, ...variants];
   const withAttached = new Set(filesWithAttached(database, { collection, hashes, captures }));
-  const isCandidate = candidateTest(database, { collection, hashes, captures });
-  return hashes.filter((hash) => {
-    if (withAttached.has(hash)) return true;
-    const file = prepared(database, FILE).get({ collection, hash });
-    if (file === undefined) return false;
-    const row = file as unknown as FileRow;
-    if (!isCandidate(row.sequence)) return false;
-    if (ranges.length > MAX_QUERIES) return hasHidden(database, OF_FILE, row, scope);
-    return ranges.some((range) => hasAny(database, row, range)) || hasHidden(database, OF_OTHER_KEYS, row, scope);
+  const files = hashes.flatMap((hash) => {
+    const row = withAttached.has(hash) ? undefined : prepared(database, FILE).get({ collection, hash });
+    return row === undefined ? [] : { ...(row as unknown as FileRow), hash };
   });
+  const having = possibleFiles(database, { collection, ranges: captures }, files).filter((file) =>
+    ranges.length > MAX_QUERIES
+      ? hasHidden(database, OF_FILE, file, scope)
+      : ranges.some((range) => hasAny(database, file, range)) || hasHidden(database, OF_OTHER_KEYS, file, scope),
+  );
+  const found = new Set([...withAttached, ...having.map(({ hash }) => hash)]);
+  return hashes.filter((hash) => found.has(hash));
 }
 
 const KNOWN_FORMER = `SELECT sequence, hash FROM withdrawn INDEXED BY withdrawn_by_hash
@@ -141,13 +116,6 @@ export function filesEverWith(database: DatabaseSync, { collection, ranges }: Va
     prepared(database, EVER_WITH).all({ collection, keyFrom, keyTo, from: Number(timeFrom), to: Number(timeTo) }),
   );
   return [...new Set([...rows, ...attachmentsOf(database, { collection, ranges })].map(({ hash }) => String(hash)))];
-}
-
-interface FileRow {
-  readonly sequence: number;
-  readonly collection: number;
-  readonly first_id: number;
-  readonly last_id: number;
 }
 
 function hasAny(database: DatabaseSync, file: FileRow, { keyFrom, keyTo, ...times }: HiddenCaptures): boolean {

@@ -9,6 +9,7 @@ import { candidateFiles } from "../erasure/candidate-files.ts";
 import { erasedCaptures, scopeWithout } from "../erasure/page-scope.ts";
 import { followJournal } from "../history/history-table.ts";
 import { digestKey, toBase32 } from "../warc/digest.ts";
+import { ALL_TIMES, hiddenCaptures, hidingOf } from "../withdrawals/hidden-captures.ts";
 import { withContent } from "../withdrawals/same-content.ts";
 import { isVisible } from "./access.ts";
 import { addLookups } from "./additions.ts";
@@ -16,9 +17,11 @@ import { storeAttachments } from "./attachments.ts";
 import type { ScanPosition } from "./calls.ts";
 import type { CaptureIndex } from "./capture-index.ts";
 import type { Journal } from "./journal.ts";
+import { keysBeginning } from "./key-ranges.ts";
 import { indexNotes } from "./notes.ts";
+import { type FileRow, possibleFiles } from "./possible-files.ts";
 import { catalogQueries } from "./queries.ts";
-import { MIGRATIONS } from "./schema.ts";
+import { MIGRATIONS, UPDATE_TIMES } from "./schema.ts";
 import type { CaptureRange, StoredCapture } from "./stored-capture.ts";
 import { extendTakedownIndex } from "./takedown-index.ts";
 import { deleteBlob, recordWithdrawal } from "./withdrawal.ts";
@@ -72,6 +75,7 @@ function addFile(database: DatabaseSync, hash: string, one: File): number {
     const values = [to.urlkey, to.url, to.method ?? null, Number(row.timestamp), row.type, row.digest, offset];
     addCapture.run(sequence, one.collection + 1, ...values);
   }
+  database.prepare(`${UPDATE_TIMES} WHERE sequence = ?`).run(sequence);
   const records = one.attachedTo ? [{ offset: 1_000, skip: 0, pages: [one.attachedTo] }] : [];
   storeAttachments(database, { sequence, records });
   return sequence;
@@ -166,6 +170,42 @@ test("each indexed file with any record of an erased page is a candidate", async
   });
   await fc.assert(property, RUNS);
   expect(found).toBeGreaterThan(50);
+});
+
+test("the files with hidden captures are those that a scan finds, and others are ruled out unread", () => {
+  let ruledOut = 0;
+  const elsewhere = { url: "https://e.org/", urlkey: "org,e)/", method: undefined };
+  const other = { address: elsewhere, timestamp: "20230101000000", digest: "-", type: "response" as const };
+  const filler = Array.from({ length: 30 }, () => other);
+  const withFewPages = (one: File): File => ({
+    ...one,
+    collection: 0,
+    captures: [...filler, ...one.captures.slice(0, 2)],
+  });
+  const embargo = { ...keysBeginning(""), ...ALL_TIMES, timeFrom: "20240601000000" };
+  const hidden = fc.tuple(fc.array(erased, { minLength: 1, maxLength: 3 }), fc.boolean(), fc.constantFrom(0, 17));
+  const property = fc.property(history, hidden, (steps, [pages, hasEmbargo, absent]) => {
+    using catalog = catalogAfter(
+      steps.map(([one, ...rest]) => [withFewPages(one), ...rest]),
+      60,
+    );
+    const { database } = catalog;
+    const others = Array.from({ length: absent }, (_none, at) => ({ address: `https://d.org/${at}` }));
+    const ranges = [...(hasEmbargo ? [embargo] : []), ...[...pages, ...others].flatMap((one) => hiddenCaptures(one))];
+    const scope = { name: "", cutoff: undefined, hidings: [hidingOf(ranges)] };
+    const files = [...catalog.files.values()].filter(({ collection }) => collection === 0);
+    const expected = files.filter(
+      ({ captures, attachedTo }) =>
+        captures.some((row) => !isVisible(scope, { ...row.address, timestamp: row.timestamp })) ||
+        (attachedTo !== undefined && !isVisible(scope, attachedTo)),
+    );
+    const query = { collection: "town", hashes: files.map(({ hash }) => hash), captures: ranges };
+    expect(catalogQueries(database).filesWithCaptures(query)).toEqual(expected.map(({ hash }) => hash));
+    const rows = database.prepare("SELECT * FROM blobs WHERE collection = 1").all() as unknown as FileRow[];
+    ruledOut += rows.length - possibleFiles(database, { collection: "town", ranges }, rows).length;
+  });
+  fc.assert(property, RUNS);
+  expect(ruledOut).toBeGreaterThan(40);
 });
 
 test("the former files that may have a page are those that a pass over their captures finds", () => {

@@ -24,7 +24,7 @@ export const TAKEDOWN_INDEX = `CREATE TABLE takedown_index (file INTEGER NOT NUL
 const CAPTURES_PER_STEP = 8_192;
 const FILES = "SELECT sequence, first_id, last_id FROM blobs WHERE sequence >= ? ORDER BY sequence";
 
-function positionOf(database: DatabaseSync): FilePosition {
+export function positionOf(database: DatabaseSync): FilePosition {
   const row = prepared(database, "SELECT file, id FROM takedown_index").get();
   return { file: Number(row?.["file"]), id: Number(row?.["id"]) };
 }
