@@ -41,7 +41,7 @@ import { createAuthentication } from "../web/requests/authenticate.ts";
 import type { PrimaryForwarding } from "../web/requests/primary-forwarding.ts";
 import { forwardTunnels } from "../web/tunnels/tunnel-ends.ts";
 import type { PublicAppOptions } from "./apps/public-app.ts";
-import { createFixityPass } from "./archive/fixity-pass.ts";
+import { fixityOfReplica } from "./archive/fixity-pass.ts";
 import { type Base, openBase } from "./base.ts";
 import { ControlServer } from "./control/control-server.ts";
 import { isMemberProof, memberCredentials, memberProof } from "./control/member-proof.ts";
@@ -195,7 +195,8 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
       follower,
       createMemberRepair({ members: [following.primary], stored: services.stored, blobs: archive.blobs, logger }),
       followPlaces({ ...services, ...following, blobs: archive.blobs, isCurrent: () => follower.behind === 0 }),
-      ...(reader?.beforeListeners ?? [createFixityPass(base, "replica")]),
+      fixityOfReplica(base),
+      ...(reader?.beforeListeners ?? []),
       ...(isPromotable ? [crawls, progress] : []),
       ...(openId === undefined ? [] : [openId]),
       // The listeners start once the replica has caught up with the primary.

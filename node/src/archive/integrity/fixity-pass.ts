@@ -26,6 +26,7 @@ import {
   pastRange,
   withNewPass,
   withNextRound,
+  withReliefEnded,
 } from "./fixity-progress.ts";
 
 export interface FixityPassParts {
@@ -96,8 +97,9 @@ export class FixityPass implements Component {
   }
 
   async start(): Promise<void> {
-    this.#progress = await this.#load();
-    this.#saved.progress = this.#progress;
+    const loaded = await this.#load();
+    this.#saved.progress = loaded;
+    this.#progress = withReliefEnded(loaded, Date.now());
     const { copyMap } = this.#parts;
     const { startedMs, isUnrecorded, ...rest } = this.#progress;
     // Copies count only while the copy map has a recent verification of them, so the next pass is due at once.
@@ -202,6 +204,15 @@ export class FixityPass implements Component {
       this.#saved = { ...this.#saved, atMs: performance.now(), hasFailed: true };
     }
   }
+}
+
+/** Call it on a replica that runs no pass. After a promotion, the time since then does not make its own pass overdue. */
+export async function noteRelief(file: string): Promise<void> {
+  const text = await readIfExists(file);
+  if (text === undefined) return;
+  const progress = parseProgress(text);
+  if (progress.relievedMs === undefined)
+    await writeDurably(file, `${JSON.stringify({ ...progress, relievedMs: Date.now() })}\n`);
 }
 
 /** Ends early when the signal aborts. */

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import type { Registry } from "prom-client";
 import type { ArchiveServices } from "../../archive/archive.ts";
-import { FixityPass } from "../../archive/integrity/fixity-pass.ts";
+import { FixityPass, noteRelief } from "../../archive/integrity/fixity-pass.ts";
 import { createFixityMetrics } from "../../archive/integrity/metrics.ts";
 import type { NodeConfig } from "../../contract/config/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
@@ -16,6 +16,20 @@ interface Parts {
   readonly registry: Registry;
   readonly state: NodeState;
   readonly logger: Logger;
+}
+
+/** A replica of an archive with a bucket runs no pass, and only notes that. */
+export function fixityOfReplica(parts: Parts): Component {
+  const { config, logger } = parts;
+  if (config.objectStore === undefined) return createFixityPass(parts, "replica");
+  return {
+    name: "fixity pass",
+    start: () =>
+      noteRelief(dataFiles(config.dataDir).fixity).catch((err: unknown) => {
+        logger.warn({ err }, "cannot save the progress of the fixity pass");
+      }),
+    stop: () => Promise.resolve(),
+  };
 }
 
 /** Call it before the copy map starts. */
