@@ -28,7 +28,7 @@ const LIMITS = {
   textBytes: 1024 ** 2,
   addressChars: 2_048,
 } as const;
-/** A copy shows all that the page did, so this search should end by itself. Its limits are for large sites and common images. */
+/** A copy shows all that the page did, so the caller can continue this search beyond its limits. */
 const OF_SAME_CONTENT = { addresses: 1_000, searchMs: 20_000 } as const;
 const BATCH = 1_000;
 const INDEX_NAMES = ["index.html", "index.htm", "index.php", "default.aspx"];
@@ -39,6 +39,7 @@ const STOCK = {
   mime: /^text\/css|(?:java|ecma)script|font/i,
 } as const;
 
+type Keyed = readonly [key: string, address: string];
 type Sighting = Pick<StoredCapture, "url" | "timestamp">;
 
 const isStock = ({ url, mime }: StoredCapture): boolean => STOCK.url.test(url) || STOCK.mime.test(mime);
@@ -47,11 +48,13 @@ const isStock = ({ url, mime }: StoredCapture): boolean => STOCK.url.test(url) |
  * Lists the addresses that a takedown of a page may also have to cover: variants of its path, the same content elsewhere,
  * redirects to it, its images, and the pages that quote it. The search starts from the page's captures even if they are hidden, so that the images of a
  * page that is already withdrawn can still be found and erased.
+ *
+ * @param page - with `after`, only the same content is searched, without a time limit. The result begins after that address
  */
 export async function relatedAddresses(
   deps: LossDeps & { readonly search: SearchService },
   collection: string,
-  page: AddressInTime,
+  { after, ...page }: AddressInTime & { readonly after?: string | undefined },
   caller: AbortSignal,
 ): Promise<RelatedAddresses> {
   const ranges = hiddenCaptures(page);
@@ -175,33 +178,76 @@ export async function relatedAddresses(
   const isNew = (key: string, time: string) =>
     time >= timeFrom && time <= timeTo && !found.has(key) && !isOwn(key, time);
 
-  async function add(kind: RelatedAddress["kind"], captures: AsyncIterable<Sighting>, limit: number): Promise<void> {
-    const most = found.size + limit;
+  async function* newAddresses(captures: AsyncIterable<Sighting>): AsyncGenerator<Keyed, void> {
     for await (const { url, timestamp } of captures) {
       // A final `*` is escaped, because a withdrawal would read the address as a prefix.
       const address = withoutTracking(url).replace(/\*$/, "%2A").replaceAll(" ", "%20");
-      if (!isNew(surt(address), timestamp)) continue;
-      isCut ||= !isOnePage(address) || found.size === most;
-      if (found.size === most) break;
-      if (isOnePage(address)) found.set(surt(address), { kind, collection, address });
+      const key = surt(address);
+      if (!isNew(key, timestamp)) continue;
+      if (isOnePage(address)) yield [key, address];
+      else isCut = true;
     }
   }
 
-  for (const [kind, search] of [
-    ["same-path", samePath],
-    ["same-content", sameContent],
-    ["redirect", redirects],
-    ["image", images],
-    ["quotation", quotations],
-  ] as const) {
-    const { addresses, searchMs } = kind === "same-content" ? OF_SAME_CONTENT : LIMITS;
-    await add(kind, search(anySignal([caller, AbortSignal.timeout(searchMs)])), addresses).catch(() => {
-      // A timeout or a damaged file only marks the list as incomplete, because neither may prevent a takedown.
-      caller.throwIfAborted();
-      isCut = true;
-    });
+  /** A timeout or a damaged file only marks the list as incomplete, because neither may prevent a takedown. */
+  const cut = (): void => {
+    caller.throwIfAborted();
+    isCut = true;
+  };
+
+  async function add(kind: RelatedAddress["kind"], search: (signal: AbortSignal) => AsyncIterable<Sighting>) {
+    const most = found.size + LIMITS.addresses;
+    try {
+      const signal = anySignal([caller, AbortSignal.timeout(LIMITS.searchMs)]);
+      for await (const [key, address] of newAddresses(search(signal))) {
+        if (found.size === most) return cut();
+        found.set(key, { kind, collection, address });
+      }
+    } catch {
+      cut();
+    }
   }
-  return { related: [...found.values()], isCut };
+
+  /** Lists the copies in the order of their keys, so that a later call can go on. @returns the `after` of that call */
+  async function addCopies(): Promise<string | undefined> {
+    const { addresses: most, searchMs } = OF_SAME_CONTENT;
+    const signal = after === undefined ? anySignal([caller, AbortSignal.timeout(searchMs)]) : caller;
+    const { lowest, failure } = await lowestKeys(newAddresses(sameContent(signal)), after, most + 1);
+    const listed = lowest.slice(0, most);
+    for (const [key, address] of listed) found.set(key, { kind: "same-content", collection, address });
+    if (failure === undefined) return lowest.length > most ? listed.at(-1)?.[1] : undefined;
+    caller.throwIfAborted();
+    if (after !== undefined) throw failure.error;
+    // A partial search may have missed addresses before the last one that it lists.
+    return "";
+  }
+
+  if (after === undefined) await add("same-path", samePath);
+  else isCut = false;
+  const next = await addCopies();
+  if (after === undefined) {
+    await add("redirect", redirects);
+    await add("image", images);
+    await add("quotation", quotations);
+  }
+  const related = [...found.values()];
+  return next === undefined ? { related, isCut } : { related, isCut: true, next, areOthersCut: isCut };
+}
+
+/** The first addresses after one, in the order of their keys. After a failure, the first of those that were passed. */
+async function lowestKeys(all: AsyncIterable<Keyed>, after: string | undefined, count: number) {
+  const afterKey = after ? surt(after) : "";
+  let kept = new Map<string, string>();
+  const lowest = () => [...kept].sort(([a], [b]) => (a < b ? -1 : 1)).slice(0, count);
+  try {
+    for await (const [key, address] of all) {
+      if (key > afterKey && !kept.has(key)) kept.set(key, address);
+      if (kept.size >= 2 * count) kept = new Map(lowest());
+    }
+    return { lowest: lowest() };
+  } catch (error) {
+    return { lowest: lowest(), failure: { error } };
+  }
 }
 
 async function phrasesIn(deps: LossDeps, collection: string, capture: StoredCapture, signal: AbortSignal) {

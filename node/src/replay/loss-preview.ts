@@ -14,7 +14,7 @@ export interface LossDeps {
   readonly captures: Pick<CaptureIndex, "scan" | "read">;
   readonly open: (hash: string) => Promise<FileSource>;
   /** For each of the two counts. */
-  readonly limitMs?: number;
+  readonly limitMs?: number | undefined;
 }
 
 /** What is shown now, and either what will be shown or the hash of the file that will be gone. */

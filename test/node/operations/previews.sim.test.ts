@@ -156,6 +156,12 @@ test("a page withdrawal hides as many captures and breaks as many revisits as it
   const input = { collection: "page", address: a, to: "2010", reason: "asked" };
   const effects = await preview("withdraw-page", input);
   expect(effects).toMatchObject({ captures: 1, revisits: 2, addresses: [a], isCut: false, areRevisitsCut: false });
+  const counted = { collection: "page", address: a, to: "2010", countRevisits: true };
+  expect((await owner.place.ask("withdrawn-page-related", counted)).revisits).toBe(2);
+  const { text } = await (await owner.user()).get(`/withdraw-page?collection=page&address=${a}&to=2010&revisits=all`);
+  expect(text).toContain("stored only in these captures: 2.");
+  const command = ["withdrawn", "related", "page", a, "--count-revisits", "--data", owner.place.dataDir];
+  expect((await run(...command)).stderr).toContain("would lose their content: 1\n");
   for (const time of ["first", "repeated"])
     expect(await owner.place.ask("withdraw-page", input), time).toMatchObject({ captures: 1, revisits: 2 });
   expect(effects).toMatchObject(await measure());

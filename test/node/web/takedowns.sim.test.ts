@@ -161,6 +161,48 @@ test("all copies of a page are offered, and its erasure finds each file, also am
   expect([state, files.length]).toEqual(["complete", 3]);
 });
 
+test("the search for the same content can be continued to its end", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  await owner.declare({ name: collection, fullText: false });
+  const copies = Array.from({ length: 2_010 }, (_none, n) => `copy/${(n * 7) % 2_010}?a=1&b=2`);
+  const records = ["ann", ...copies, ...copies.slice(0, 20)].map((path) => record(path, "Ann", "image/png"));
+  await owner.api.upload(gzipEach(records), collection);
+  const all = copies.map(at).sort();
+  const page = { collection, address: at("ann") };
+
+  const parts = [await owner.place.ask("withdrawn-page-related", page)];
+  for (let after = parts[0]?.next; after !== undefined; after = parts.at(-1)?.next)
+    parts.push(await owner.place.ask("withdrawn-page-related", { ...page, after }));
+  expect(parts.map(({ related, isCut }) => `${related.length} ${isCut}`)).toEqual([
+    "1000 true",
+    "1000 true",
+    "10 false",
+  ]);
+  expect(parts.flatMap(({ related }) => related.map(({ address }) => address))).toEqual(all);
+  // As after a search that has reached its time limit.
+  expect(await owner.place.ask("withdrawn-page-related", { ...page, after: "" })).toEqual(parts[0]);
+
+  const { stdout, stderr } = await runCommandInProcess(
+    "withdrawn",
+    "related",
+    collection,
+    at("ann"),
+    "--data",
+    owner.place.dataDir,
+  );
+  expect([stdout.match(/https:\S+/g), stderr]).toEqual([all, ""]);
+
+  const user = await owner.user();
+  const offered: string[] = [];
+  for (let path: string | undefined = `${FORM}&address=${encodeURIComponent(at("ann"))}`; path !== undefined; ) {
+    const text: string = (await user.get(path)).text.replaceAll("&amp;", "&");
+    offered.push(...Array.from(text.matchAll(/name="also-\d+" value="town ([^"]+)">/g), ([, value = ""]) => value));
+    path = /href="([^"]+)"[^>]*>Continue the search/.exec(text)?.[1];
+  }
+  expect(offered).toEqual(all);
+});
+
 test("if a ticked page cannot be erased, it and the later ones are hidden, and the record says so", async () => {
   await using stack = new AsyncDisposableStack();
   const { owner } = await MirrorArchive.startAll(stack, "owner");

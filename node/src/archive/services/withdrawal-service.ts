@@ -23,10 +23,10 @@ export type { AddressInTime, WithdrawnPage };
 
 /**
  * A page to withdraw, the hash of a file to withdraw, or the rules that would replace those of the collection.
- * `storedAs`: the id of the page's withdrawal, if that is already made.
+ * `storedAs`: the id of the page's withdrawal, if that is already made. `limitMs`: replaces the time limit of the counts.
  */
 type Takeaway =
-  | { readonly page: AddressInTime; readonly storedAs?: string }
+  | { readonly page: AddressInTime; readonly storedAs?: string; readonly limitMs?: number }
   | { readonly file: string }
   | { readonly rules: CollectionRules };
 
@@ -55,8 +55,12 @@ export interface PageWithdrawalService
     hashes: readonly string[],
     signal: AbortSignal,
   ): Promise<ReadonlySet<string>>;
-  /** Other addresses of the collection that may belong to the page. It takes about half a minute at most. */
-  relatedTo(collection: string, page: AddressInTime, signal: AbortSignal): Promise<RelatedAddresses>;
+  /** Other addresses of the collection that may belong to the page. It takes about half a minute at most, except with `after`. */
+  relatedTo(
+    collection: string,
+    page: AddressInTime & { readonly after?: string | undefined },
+    signal: AbortSignal,
+  ): Promise<RelatedAddresses>;
   /** The hashes of the present and former files that are known to have captures of the page. */
   filesEverWith(collection: string, page: AddressInTime, signal: AbortSignal): Promise<readonly string[]>;
   readonly stillShownIn: OtherCollections["showing"];

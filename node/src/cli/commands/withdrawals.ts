@@ -17,10 +17,25 @@ export const COMMANDS: Commands = {
     description:
       "Lists other addresses that may belong to a page, such as its images. Its withdrawal does not cover them.",
     operands: ["COLLECTION", "ADDRESS"],
-    run: async ({ collection, address }, { call, show }) => {
-      const found = await call("withdrawn-page-related", { collection, address });
+    options: { "--count-revisits": "Also count all revisits that would lose their content, however long that takes." },
+    run: async ({ collection, address, countRevisits }, { call, show }) => {
+      const asked = { collection, address, ...(countRevisits && { countRevisits }) };
+      const first = await call("withdrawn-page-related", asked);
+      const related = new Map(first.related.map((one) => [`${one.collection} ${one.address}`, one]));
+      let { areOthersCut: isCut = first.isCut, next: after } = first;
+      while (after !== undefined) {
+        const more = await call("withdrawn-page-related", { collection, address, after });
+        for (const one of more.related) related.set(`${collection} ${one.address}`, one);
+        [isCut, after] = [isCut || (more.areOthersCut ?? more.isCut), more.next];
+      }
+      const { revisits, areRevisitsCut } = first;
+      const found = { related: [...related.values()], isCut, revisits, areRevisitsCut };
       const table = tableOf(found.related, { KIND: "kind", COLLECTION: "collection", ADDRESS: "address" });
-      return show(found, table, found.isCut && "archive-node: the search was cut short, so there may be more");
+      const notes = [
+        isCut && "the search was cut short, so there may be more",
+        countRevisits && `revisits that would lose their content: ${areRevisitsCut ? "at least " : ""}${revisits ?? 0}`,
+      ].flatMap((note) => (note ? `archive-node: ${note}` : []));
+      return show(found, table, notes.length > 0 && notes.join("\n"));
     },
   }),
   "withdrawn record": archiveCommand({

@@ -64,5 +64,11 @@ export type RelatedAddress = ValueOf<typeof RelatedAddressSchema>;
 export const RelatedAddressesSchema = Type.Object({
   related: Type.Array(RelatedAddressSchema, { description: "The withdrawal of the page does not cover these" }),
   isCut: Type.Boolean({ description: "The search was cut short, so there may be more" }),
+  next: Type.Optional(
+    Type.String({ description: "More addresses may have the same content. Send this as `after`; it can be empty" }),
+  ),
+  areOthersCut: Type.Optional(
+    Type.Boolean({ description: "With `next`: something is also missing that `next` does not lead to" }),
+  ),
 });
 export type RelatedAddresses = ValueOf<typeof RelatedAddressesSchema>;

@@ -378,8 +378,9 @@ function pageWithdrawalService(
       const [now, withdrawn] = [new Date(), pages.hiddenWithout(name, "page" in change ? change.storedAs : undefined)];
       const entry = collectionList.all().find((one) => one.name === name) ?? { ...DEFAULT_COLLECTION, name };
       const before = scopeOf("rules" in change ? entry : { ...entry, embargoSeconds: 0 }, now, withdrawn);
+      const limitMs = "page" in change ? change.limitMs : undefined;
       const count = (after: AccessScope | string) =>
-        previewLoss({ captures: index, open: integrity.open }, { before, after }, signal);
+        previewLoss({ captures: index, open: integrity.open, limitMs }, { before, after }, signal);
       if ("file" in change) return count(change.file);
       if ("rules" in change) return count(scopeOf({ ...change.rules, name }, now, withdrawn));
       return count({ ...before, hidings: [...(before.hidings ?? []), hidingOf(hiddenCaptures(change.page))] });

@@ -5057,6 +5057,9 @@ export interface Texts {
       readonly image: string;
       readonly "other-collection": string;
       readonly more: (addresses: number) => string;
+      readonly unlisted: string;
+      readonly further: string;
+      readonly countRevisits: string;
       readonly view: string;
       readonly cut: string;
     };

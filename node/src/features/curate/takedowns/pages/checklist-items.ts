@@ -17,8 +17,11 @@ const UNFOLDED = 30;
 /**
  * Renders a checkbox for each address that could be withdrawn together with a page. None is ticked at first, because other
  * pages may use the same image, and the same path with another query may be a different page.
+ *
+ * @param previewPath - of the page with this list, without `after`
  */
-export function checklist({ related, isCut }: RelatedAddresses, language: Language): Html {
+export function checklist(found: RelatedAddresses, previewPath: string, language: Language): Html {
+  const { related, next, areOthersCut: isCut = found.isCut } = found;
   const t = WITHDRAW_TEXTS[language].related;
   const item = (one: RelatedAddress) => {
     const { kind, collection, address } = one;
@@ -35,7 +38,12 @@ export function checklist({ related, isCut }: RelatedAddresses, language: Langua
     ([kind, same]) =>
       html`<fieldset><legend>${t[kind]}</legend>${items(same)}${kind === "quotation" ? html`<p class="hint">${t.quotationHint}</p>` : undefined}</fieldset>`,
   );
-  return html`${groups.length === 0 ? undefined : html`<p>${t.introduction}</p>`}${groups}${isCut ? html`<p class="hint">${t.cut}</p>` : undefined}`;
+  // In a new tab, so that the ticks stay.
+  const further =
+    next === undefined
+      ? undefined
+      : html`<p class="notice">${t.unlisted} <a href="${previewPath}&amp;after=${encodeURIComponent(next)}" target="_blank">${t.further}</a></p>`;
+  return html`${groups.length === 0 ? undefined : html`<p>${t.introduction}</p>`}${groups}${further}${isCut ? html`<p class="hint">${t.cut}</p>` : undefined}`;
 }
 
 /**

@@ -32,6 +32,8 @@ const operation = operationsWith<PageWithdrawalNeeds, FeatureNeeds>();
  * on in the background, because a request that runs out of time would not start its erasure.
  */
 const ORPHANS_MS = 10_000;
+/** A search that is left to finish passes all captures that the takedown index does not cover yet. */
+const TO_FINISH_MS = 3_600_000;
 
 export const WITHDRAWN_PAGES_API = "/api/v1/collections/:name/withdrawn-pages";
 const params = { name: "collection" };
@@ -85,13 +87,35 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
     description:
       "The same path with other queries or `index.html`, the same content at other addresses, redirects to the page, " +
       "its images, pages that quote it, and the page in other collections that the caller manages.",
-    input: Type.Object({ collection: CollectionName, address, from, to }),
-    output: RelatedAddressesSchema,
+    input: Type.Object({
+      collection: CollectionName,
+      address,
+      from,
+      to,
+      after: Type.Optional(
+        Type.String({
+          maxLength: 2048,
+          description:
+            "The `next` of an earlier result. Continues only the search for the same content, and lets it finish",
+        }),
+      ),
+      countRevisits: Type.Optional(
+        Type.Boolean({
+          description: "Also counts the revisits that would lose their content, and lets that count finish",
+        }),
+      ),
+    }),
+    output: Type.Object({ ...RelatedAddressesSchema.properties, ...LOST_REVISITS }),
     ...adminOf("collection"),
-    timeoutMs: 60_000,
-    run: async ({ withdrawnPages, collectionList }, { collection, ...page }, call) => {
+    timeoutMs: TO_FINISH_MS,
+    run: async ({ withdrawnPages, collectionList }, { collection, after, countRevisits, ...page }, call) => {
       checkAddress(page, call);
-      const { related, isCut } = await withdrawnPages.relatedTo(collection, page, call.signal);
+      const found = {
+        ...(await withdrawnPages.relatedTo(collection, { ...page, after }, call.signal)),
+        ...(countRevisits === true &&
+          (await lostRevisits(withdrawnPages.previewLoss(collection, { page, limitMs: TO_FINISH_MS }, call.signal)))),
+      };
+      if (after !== undefined) return found;
       const elsewhere = [];
       for (const { name } of collectionList.own()) {
         if (name === collection || !hasRole(call.caller, "administrator", name)) continue;
@@ -99,7 +123,7 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
         if ((await withdrawnPages.covered(name, page, call.signal)).captures > 0)
           elsewhere.push({ kind: "other-collection", collection: name, address: page.address } as const);
       }
-      return { related: [...related, ...elsewhere], isCut };
+      return { ...found, related: [...found.related, ...elsewhere] };
     },
   }),
   "withdraw-page": operation({

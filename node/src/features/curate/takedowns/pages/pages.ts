@@ -36,6 +36,8 @@ export interface WithdrawnPagesPage {
   readonly typed: TypedAddress;
   /** Absent until an address was given that can be withdrawn. */
   readonly preview: ShownEffects | undefined;
+  /** The preview has not counted all revisits, and a count without its time limit was not tried yet. */
+  readonly mayCountRevisits?: boolean;
   /** If the address is that of a site: the other sites of the list that lie inside it. */
   readonly innerSites?: readonly string[];
   readonly related?: RelatedAddresses | undefined;
@@ -99,12 +101,16 @@ function withdrawForm(page: WithdrawnPagesPage, preview: ShownEffects, language:
   // Shows what the button withdraws, which differs from the fields above once they are edited again.
   const understood = "cause" in period ? undefined : t.understood(typed.address, periodOf(period, language));
   const { innerSites: inner = [] } = page;
+  const previewPath = `${withdrawnPagesPath(collection, typed.address)}&${new URLSearchParams({ from: typed.from, to: typed.to }).toString()}`;
   const warning = inner[0] && html`<p class="notice">${t.innerSites(inner.length, inner[0])}</p>`;
-  return html`<section>${effectsSection(preview, language)}${warning}
+  const count = page.mayCountRevisits
+    ? html`<p><a href="${previewPath}&amp;revisits=all">${WITHDRAW_TEXTS[language].related.countRevisits}</a></p>`
+    : undefined;
+  return html`<section>${effectsSection(preview, language)}${count}${warning}
 <p class="facts">${understood}</p>
 <form class="fields" method="post" action="${WITHDRAWN_PAGES_PATH}">${formTokenField(formToken)}
 <input type="hidden" name="collection" value="${collection}"><input type="hidden" name="address" value="${typed.address}"><input type="hidden" name="from" value="${typed.from}"><input type="hidden" name="to" value="${typed.to}">
-${page.related && checklist(page.related, language)}
+${page.related && checklist(page.related, previewPath, language)}
 ${reasonField(t.reasonHint, language)}
 <label class="tick"><input type="checkbox" name="tell"${page.repeated?.tellReaders === false ? undefined : html` checked`}> ${t.notifyReaders}</label>
 <label class="tick"><input type="checkbox" aria-describedby="skip-hint" name="skip"${page.repeated?.skipInCrawls ? html` checked` : undefined}> ${t.skipInCrawls}</label>

@@ -50,10 +50,12 @@ const Typed = Type.Object({
   from: typedTime,
   to: typedTime,
 });
-/** `done`: the id of the withdrawal that was just made. */
+/** `done`: the id of the withdrawal that was just made. `after` and `revisits` let searches finish that were cut short. */
 const Query = Type.Object({
   ...Typed.properties,
   done: Type.Optional(Type.String({ maxLength: 64 })),
+  after: Type.Optional(Type.String({ maxLength: 2048 })),
+  revisits: Type.Optional(Type.Literal("all")),
   page: PageNumber,
 });
 const Form = Type.Object({
@@ -76,7 +78,7 @@ export const pageWithdrawalFormRoutes = onPrimary<FeatureNeeds>(async (app, opti
     async (request, reply) => {
       const { formToken } = request;
       const caller = callerOf(request);
-      const { collection } = request.query;
+      const { collection, after } = request.query;
       const address = request.query.address.trim();
       // A pasted link means its page, whose withdrawal covers the tracking parameters too.
       const typed = { ...request.query, address: isPrefix(address) ? address : withoutTracking(address) };
@@ -85,6 +87,11 @@ export const pageWithdrawalFormRoutes = onPrimary<FeatureNeeds>(async (app, opti
       const preview =
         asked &&
         (await previewCall(options, request, "withdraw-page", { collection, ...asked, reason: "not typed yet" }));
+      const countRevisits = typed.revisits === "all";
+      const related =
+        asked &&
+        (await call(options, request, "withdrawn-page-related", { collection, ...asked, after, countRevisits }));
+      const { revisits = 0, areRevisitsCut = false } = related ?? {};
       const withdrawn = withdrawnPages.of(collection);
       const done = withdrawn.find(({ id }) => id === typed.done);
       const hidden = done && (await hiddenWith(options, done, signal));
@@ -94,9 +101,10 @@ export const pageWithdrawalFormRoutes = onPrimary<FeatureNeeds>(async (app, opti
       const page = {
         collection,
         typed,
-        preview,
+        preview: preview && countRevisits ? { ...preview, revisits, areRevisitsCut } : preview,
+        mayCountRevisits: !countRevisits && preview?.areRevisitsCut === true,
         innerSites: sitesInside(typed.address, options.siteRecords.list(collection)),
-        related: asked && (await call(options, request, "withdrawn-page-related", { collection, ...asked })),
+        related,
         repeated: withdrawn.find(
           (one) => one.address === asked?.address && one.from === asked.from && one.to === asked.to,
         ),
