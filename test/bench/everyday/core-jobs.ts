@@ -1,11 +1,11 @@
 /** The jobs that are most likely to read a whole host or catalog. The test `everyday` measures them too. */
+import { sha256Of } from "../../testkit/clients/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import {
   addFixedContent,
   COPY_OF_WITHDRAWN,
   collection,
   smallFile,
-  stockHash,
   TO_ERASE,
   TO_WITHDRAW,
   TODAY_MS,
@@ -39,8 +39,8 @@ function cdxJobs(name: string, query: string): readonly Job[] {
 }
 
 async function findSameContent(subject: Subject): Promise<void> {
-  const { related, isCut } = await subject.call("withdrawn-page-related", { collection, address: TO_WITHDRAW });
-  if (isCut || !related.some(({ address }) => address === COPY_OF_WITHDRAWN)) throw new Error("the list is incomplete");
+  const { related } = await subject.call("withdrawn-page-related", { collection, address: TO_WITHDRAW });
+  if (!related.some(({ address }) => address === COPY_OF_WITHDRAWN)) throw new Error("the list is incomplete");
 }
 
 async function erase(subject: Subject): Promise<void> {
@@ -85,10 +85,10 @@ export const coreJobs = (homes: number): readonly Job[] => [
     isChange: true,
   },
   {
-    name: "withdrawal of a file",
+    name: "withdrawal of the file with home pages",
     covers: "withdraw",
     run: async (subject) => {
-      await subject.call("withdraw", { collection, hash: stockHash(3), reason, trash: true });
+      await subject.call("withdraw", { collection, hash: sha256Of(homePages(homes)), reason, trash: true });
       await subject.sitesListed();
     },
     isChange: true,

@@ -149,6 +149,7 @@ const CURATING: readonly Job[] = [
   job("withdraw-page", { collection, address: TO_WITHDRAW, reason }, listed),
   job("erasure-list", { collection }),
   job("erasure-show", (subject) => ({ collection, id: subject.last("erase-page").id })),
+  job("withdraw", { collection, hash: stockHash(3), reason, trash: true }, { of: "a crawl's file", ...listed }),
   job("trash-restore-file", { collection, hash: stockHash(3) }, listed),
   job("withdraw", { collection, hash: stockHash(4), reason, trash: true }, listed),
   job("trash-erase-file", { collection, hash: stockHash(4) }),

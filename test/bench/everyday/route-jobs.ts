@@ -5,6 +5,7 @@
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { OPERATIONS } from "../../../node/src/features/operations.ts";
 import { type AnyOperation, bindingOf } from "../../../node/src/operations/operation.ts";
+import { untilAborted } from "../../../node/src/platform/lifecycle/unless-aborted.ts";
 import type { addOperationRoutes } from "../../../node/src/web/operation-routes.ts";
 import { type LoggedIn, logIn } from "../../testkit/clients/logged-in.ts";
 import { scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
@@ -80,6 +81,8 @@ const UNMEASURED: Readonly<Record<string, RegExp>> = {
 export const unmeasuredReason = ({ url }: Route): string | undefined =>
   Object.entries(UNMEASURED).find(([, pattern]) => pattern.test(url))?.[0];
 
+/** Ends the job of a route that never ends its response. */
+const REQUEST_MS = 120_000;
 const LARGE_HOME = `https://${LARGEST_HOST}/`;
 const MANY = { exempt: "the answer grows" };
 const WHOLE = { exempt: "a whole export" };
@@ -235,7 +238,10 @@ export function routeJobs(routes: readonly Route[], cleanUp: AsyncDisposableStac
     (REQUESTS[route.url] ?? [usualPath(route)]).map((request) => {
       const { path, ...more } = typeof request === "object" ? request : { path: request };
       const run = async (subject: Subject): Promise<void> => {
-        const status = await statusOf(subject, route, textOf(path, subject));
+        const status = await untilAborted(
+          statusOf(subject, route, textOf(path, subject)),
+          AbortSignal.timeout(REQUEST_MS),
+        );
         const isExpected = status < 400 || (status === 404 && String(path).endsWith("unknown"));
         if (!isExpected) throw new Error(`status ${status}`);
       };
