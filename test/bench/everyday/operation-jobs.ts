@@ -376,7 +376,9 @@ const operating = (site: string): readonly Job[] =>
 export const REMOVALS: readonly Job[] = [
   job("watch-remove", { name }),
   job("notification-remove", { name }),
-  job("coverage-repeat", (subject) => ({ id: subject.last("coverage-start") })),
+  job("coverage-repeat", (subject) => ({ id: subject.last("coverage-start") }), {
+    prepare: (subject) => subject.call("coverage-start", { list: HOME, scope: "local" }),
+  }),
   job("coverage-remove", (subject) => ({ id: subject.last("coverage-repeat") as never })),
   job("campaign-delete", { name }),
   job("group-leave", { name, collections: "Keep" }),

@@ -67,13 +67,14 @@ export async function readingRoutes(): Promise<readonly Route[]> {
 
 /** Routes without a job, by the reason. */
 const UNMEASURED: Readonly<Record<string, RegExp>> = {
-  "a fixed file, or a step of a login": /^\/(\.archivestream\/(?!site)|_logo|language$|login|shared\/|~:ticket)/,
+  "a fixed file, or a step of a login": /^\/(\.archivestream\/(?!site$)|_logo|language$|login|shared\/|~:ticket)/,
   "a whole export": /^\/changes\.csv/,
   "needs a browser": /^\/_thumbnails|\/check$|^\/_site\/compare/,
   "a connection or a long poll between peers": /federation\/(tunnel|read\/version|control|calls|relay|.*\/wait$)/,
   "needs a partner's campaign or group":
     /federation\/(campaigns|crawls|groups)\/|campaign-offers|campaigns\/invitation/,
   "the partner's mirror calls it": /federation\/mirrors\/(notice|record|changes|image)/,
+  "the bench lacks what they need, and gets 404": /\/availability$|^\/_site\/hide$|^\/\.archivestream\/site$/,
   "an interrupted upload": /\/uploads\/:id/,
   "serves one small image": /^\/collection\/image/,
 };
@@ -153,7 +154,6 @@ const REQUESTS: Readonly<Record<string, readonly Request[]>> = {
   "/_site": [HOST, LARGEST_HOST].map((host) => `/_site?collection=${collection}&host=${host}`),
   "/_site/notes": ["", `&host=${LARGEST_HOST}`].map((more) => `/_site/notes?collection=${collection}${more}`),
   "/_site/address": [`/_site/address?collection=${collection}&host=${LARGEST_HOST}`],
-  "/_site/hide": [`/_site/hide?collection=${collection}&host=${LARGEST_HOST}`],
   "/api/v1/collections/:collection/sites/:host": [HOST, LARGEST_HOST].map(
     (host) => `/api/v1/collections/${collection}/sites/${host}`,
   ),
@@ -248,5 +248,10 @@ export function routeJobs(routes: readonly Route[], cleanUp: AsyncDisposableStac
       return { name: `GET ${typeof path === "string" ? path : route.url}`, covers: route.url, run, ...more };
     });
   const measured = routes.filter((route) => unmeasuredReason(route) === undefined);
-  return [{ name: "a new peer", run: trustPeer }, ...measured.flatMap(jobsOf)];
+  const check = (subject: Subject) => subject.call("coverage-start", { list: HOME, scope: "local" });
+  return [
+    { name: "a new peer", run: trustPeer },
+    { name: "a new coverage check", run: check },
+    ...measured.flatMap(jobsOf),
+  ];
 }
