@@ -24,6 +24,7 @@ import { createOffloadMetrics } from "./offload/metrics.ts";
 import { createOffloading, type Offloading, type OffloadingParts } from "./offload/offloading.ts";
 import { UnknownFiles } from "./offload/restore/unknown-files.ts";
 import { IndexSnapshots } from "./offload/snapshots/index-snapshots.ts";
+import { holdsWithdrawnFile } from "./offload/withdrawn-hashes.ts";
 import { watchSharePermissions } from "./share-permissions.ts";
 
 interface BucketsParts
@@ -38,7 +39,7 @@ interface BucketsParts
   readonly openScratch: OpenScratch;
 }
 
-export interface Buckets extends Pick<Offloading, "recover"> {
+export interface Buckets extends Pick<Offloading, "recover" | "leftovers"> {
   readonly isInObjectStore: Offloading["has"];
   readonly backupsOnDemand: Backups["onDemand"];
   readonly supersedeForeignBackups: Backups["supersedeForeign"];
@@ -107,7 +108,10 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
     postponements: unknownFiles,
     beforeComparison: async (isJustMerged, signal) => {
       snapshots?.lookForLeftovers();
-      if (isJustMerged) await unknownFiles.scan(signal);
+      if (!isJustMerged) return;
+      await unknownFiles.scan(signal);
+      // A woken primary may have completed the deletion of such a file from the backups. A backup sends what they lack.
+      if (backups.onDemand !== undefined && (await holdsWithdrawnFile(services, signal))) backups.onDemand.begin([]);
     },
     metrics: () => createOffloadMetrics(registry),
   });
@@ -130,6 +134,7 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
     unknownFiles,
     folders: configuredFolders(parts.config),
     recover: offloading.recover,
+    leftovers: offloading.leftovers,
     isInObjectStore: offloading.has,
     backupsOnDemand: backups.onDemand,
     supersedeForeignBackups: backups.supersedeForeign,

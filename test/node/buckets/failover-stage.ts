@@ -49,16 +49,18 @@ export async function start(member: Member): Promise<void> {
   member.api = await member.start();
 }
 
-/** No member runs yet. */
-export async function failoverStage(service: Service, { hasBucket = true } = {}) {
+/** No member runs yet. @param options - `hasReader`: a third member is a cache replica */
+export async function failoverStage(service: Service, { hasBucket = true, hasReader = false } = {}) {
   const cleanUp = new AsyncDisposableStack();
   const { endpoint, name: bucketName, secrets } = cleanUp.use(service);
   const place = { endpoint, bucket: bucketName, credentials: secrets.all };
   const bucket = cleanUp.use(await openBucket(place, READ_ONLY));
-  const proxies = [cleanUp.use(await s3Proxy(endpoint)), cleanUp.use(await s3Proxy(endpoint))];
-  const archive = cleanUp.use(await operatedArchive(2));
+  const proxies = await Promise.all(Array.from({ length: hasReader ? 3 : 2 }, () => s3Proxy(endpoint)));
+  for (const proxy of proxies) cleanUp.use(proxy);
+  const nameOf = (name: string) => ({ ARCHIVE_MEMBER: name.replace(/2$/, "reader-0") });
+  const archive = cleanUp.use(await operatedArchive(proxies.length, {}, nameOf));
   const members = archive.members.map((member, at) => ({ ...member, proxy: proxies[at] }));
-  const [zero, one] = members as [Member, Member];
+  const [zero, one, ...readers] = members as [Member, Member, ...Member[]];
   const acknowledged = new Set<SampleFile>();
   const erased = new Set<SampleFile>();
   const removed = new Set<SampleFile>();
@@ -72,7 +74,7 @@ export async function failoverStage(service: Service, { hasBucket = true } = {})
       ...config,
       objectStore: { ...place, endpoint: member.proxy.endpoint, freePercent: 100 },
     }));
-  if (hasBucket) for (const member of [zero, one]) await addBucket(member);
+  if (hasBucket) for (const member of [zero, one, ...readers]) await addBucket(member);
 
   const assign = (next: PrimaryAssignment, only?: readonly Member[]) => {
     assignment = next;
@@ -134,11 +136,15 @@ export async function failoverStage(service: Service, { hasBucket = true } = {})
     archive,
     zero,
     one,
+    readers,
     configure,
     addBucket,
     chooseSuccessor,
     giveUpFormer,
     hasObject,
+    /** The keys of the objects that have this word, also in compressed form. */
+    objectsWith: async (word: string) =>
+      [...(await objects())].flatMap(([key, bytes]) => (hasWord(bytes, word, 0, false) ? key : [])),
     upload: async ({ api }: Member, ...files: readonly SampleFile[]) => {
       for (const each of files) {
         expect((await api.upload(each.bytes, "default", "?again=true")).status).toBe(201);
@@ -170,7 +176,7 @@ export async function failoverStage(service: Service, { hasBucket = true } = {})
       expect(await exited).toBe(0);
     },
     /** The former primary is not told. */
-    failOver: (from: Member, to: Member) => promote(to, { isFailover: true, unmerged: [from.name] }, [to]),
+    failOver: (from: Member, to: Member) => promote(to, { isFailover: true, unmerged: [from.name] }, [to, ...readers]),
     /** @param resume - lets the former primary run again, if it does not */
     merge: async (former: Member, resume?: (member: Member) => Promise<void>) => {
       await assign(assignment);
@@ -182,7 +188,7 @@ export async function failoverStage(service: Service, { hasBucket = true } = {})
       await giveUpFormer();
       await chooseSuccessor(former);
     },
-    expectAsLogged: async (running: readonly Member[] = [zero, one]) => {
+    expectAsLogged: async (running: readonly Member[] = [zero, one, ...readers]) => {
       await until("the bucket to match the log", expectBucketAsLogged);
       for (const member of running) await until(`${member.name} to match the log`, () => expectMemberAsLogged(member));
     },

@@ -5,11 +5,13 @@
  * @module-tag system
  * @module-tag gate
  */
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
 import { rotateIdentityKey } from "../../../node/src/federation/identity/rotate-identity.ts";
 import { isOnVolume } from "../../testkit/nodes/stored-files.ts";
+import { s3Proxy } from "../../testkit/servers/s3-proxy.ts";
 import { simulatedBucket } from "../../testkit/simulation/bucket.ts";
 import { world } from "../../testkit/simulation/world.ts";
 import {
@@ -105,6 +107,9 @@ test("after a kill, only takedowns delete objects until the former primary has s
   await stage.merge(zero, start);
   expect(await one.api.hashes("other")).toEqual([moved.sha256]);
   expect(await servedHash(one, moved, "other")).toBe(moved.sha256);
+  const losses = (await one.place.ask("audit-list", {})).changes.filter(({ subject }) => subject.includes("is lost"));
+  expect(losses.map(({ collection }) => collection)).toEqual(["other"]);
+  expect(losses[0]?.subject).toContain(shared.sha256);
   await one.api.withdraw(moved.sha256, "other");
   await stage.expectAsLogged();
   expect(await one.place.ask("unknown-files", {})).toEqual([]);
@@ -188,6 +193,53 @@ test("a deletion that was under way in a failover does not cost a file that was 
   expect(await servedHash(one, added)).toBe(added.sha256);
   await stage.merge(zero, start);
   await stage.expectAsLogged();
+});
+
+test("an earlier takedown does not cost a file that only the former primary has added again", async () => {
+  await using stage = await newStage();
+  const { zero, one } = stage;
+  await startWithStock(stage, stock, erased);
+  await stage.takeDown(zero, erased);
+  await stage.expectAsLogged();
+  world.partition([zero.place], [one.place]);
+  await stage.upload(zero, erased, added);
+  await freed(zero, added);
+  await world.pass("5s");
+  await zero.place.kill();
+  world.heal();
+  await stage.failOver(zero, one);
+  await until("the deletion", async () => !(await stage.hasObject(erased)));
+  await stage.merge(zero, start);
+  await stage.expectAsLogged();
+  await freed(one, erased);
+});
+
+test("the backups get a file again that a former primary has deleted from them late", async () => {
+  await using backups = await simulatedBucket();
+  await using proxy = await s3Proxy(backups.endpoint);
+  await writeFile(join(backups.secrets.all, "endpoint"), proxy.endpoint);
+  await using stage = await newStage();
+  const { zero, one } = stage;
+  const backup = { destination: backups.secrets.all, schedule: "0 0 1 7 *", copies: 1 };
+  for (const member of [zero, one]) await stage.configure(member, (config) => ({ ...config, backup }));
+  const isBackedUp = () => [...backups.objects.keys()].some((key) => key.endsWith(added.sha256));
+  await startWithStock(stage, stock, added);
+  await zero.place.command("backup");
+  await stage.remove(zero, added);
+  await world.pass("5s");
+  proxy.fault = (line) => (line.startsWith("DELETE") && line.includes(added.sha256) ? "late" : undefined);
+  const expiring = zero.place.command("backup").catch(() => undefined);
+  await until("the deletion", () => proxy.held.length > 0);
+  await zero.place.kill();
+  await expiring;
+  await stage.failOver(zero, one);
+  await stage.upload(one, added);
+  await one.place.command("backup");
+  await proxy.deliver();
+  proxy.release();
+  expect(isBackedUp()).toBe(false);
+  await stage.merge(zero, start);
+  await until("the file to be in the backups", isBackedUp);
 });
 
 test("a deletion waits until the successor has the withdrawal, also through a restart", async () => {

@@ -25,6 +25,8 @@ import type { FileWithPages } from "./page-files.ts";
 export interface PassParts extends StepParts {
   /** Lists the archive files that are not in a collection yet, mainly those that crawls are still writing or have just closed. */
   readonly unstoredFiles: () => Promise<readonly { readonly path: string; readonly size: number }[]>;
+  /** Why the object store may still have files that have left the archive. The catalog cannot tell whether they have a page. */
+  readonly leftInObjectStore: (signal: AbortSignal) => Promise<"unmerged" | "deletions" | undefined>;
   readonly logger: Pick<Logger, "warn">;
 }
 
@@ -107,6 +109,10 @@ export class ErasurePass {
     // unstored files has then seen the file, so the stored files are searched once more.
     await this.#search(active, signal);
     await this.#addFiles(findings, waiting, signal);
+    // Last, because a file with the page may have been deleted during this pass.
+    const kind = await this.#parts.leftInObjectStore(signal);
+    if (kind === undefined) return findings;
+    for (const key of finishing.map(erasureKey)) if (!findings.has(key)) note(findings, key, [{ kind }]);
     return findings;
   }
 

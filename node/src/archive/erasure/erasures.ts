@@ -21,7 +21,14 @@ const MAX_POLL_MS = 60_000;
 const STALLED_MS = 3_600_000;
 
 /** The reasons for an incomplete erasure that go away by themselves. An erasure with only these has the state `waiting`. */
-const PASSING: ReadonlySet<ErasureObstacle["kind"]> = new Set([...ERASURE_WAITS, "index", "object-store", "unread"]);
+const PASSING: ReadonlySet<ErasureObstacle["kind"]> = new Set([
+  ...ERASURE_WAITS,
+  "index",
+  "object-store",
+  "unread",
+  "unmerged",
+  "deletions",
+]);
 /** The reasons for an incomplete erasure that are reported as a problem at once. Most others are reported after `STALLED_MS`. */
 const URGENT: ReadonlySet<ErasureObstacle["kind"]> = new Set(["damaged", "failed", "unconfirmed", "unattributed"]);
 

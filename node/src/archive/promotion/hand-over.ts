@@ -99,9 +99,11 @@ export async function handOver(parts: HandOverParts, start: number, signal: Abor
   const ours = await read(journalPart(parts.journal), "former");
   const theirs = await read(Readable.from(primaryJournal(parts, start, signal)), "promoted");
   const files = tail.copies().filter((copy) => copy.type === "added");
+  const erased = await erasedAmong(parts, files, theirs, signal);
+  const readable = without(parts, erased);
   const stored = new Set<string>();
   for (const file of files)
-    if ((await parts.stored.sizeOf(file.hash, signal)) !== undefined) stored.add(subjectKey(file));
+    if ((await readable.stored.sizeOf(file.hash, signal)) !== undefined) stored.add(subjectKey(file));
   const merged = mergeHistory(theirs.history(), { ...ours.history(), stored });
   const outcomes = outcomesOf(merged);
   // The primary applies an owner's withdrawal itself. Sending it would erase what a mirror keeps until its holder consents.
@@ -128,32 +130,52 @@ export async function handOver(parts: HandOverParts, start: number, signal: Abor
   for (const removal of removalsFor(theirs, outcomesOfPieces(everAdded, { outcomes, pieces })))
     await sendWithdrawal(parts, removal, signal);
   const isDiscarded = discardedTrialFiles(outcomes);
-  const readable = await withoutErased(parts, files, theirs, signal);
   const skipped = await sendFiles(readable, files, { theirs, outcomes, edits, pieces, isDiscarded }, signal);
   // Last, when the primary has the longer files.
   for (const removal of removals.filter(({ state }) => state === "replaced"))
     await sendWithdrawal(parts, removal, signal);
+  const lost = files.filter(
+    (file) => erased.has(file.hash) && !outcomes.has(subjectKey(file)) && !theirs.stateOf(file).isHeld,
+  );
+  await sendEdits(
+    parts,
+    lost.map((file) => lossEdit(file, editedAt)),
+    signal,
+  );
   return { files: files.length - skipped.length, skipped, withdrawals: removals.length, edits: edits.length };
 }
+
+/** The withdrawals after which a primary may delete an object before the merge. A takedown also covers shorter versions. */
+const ERASING: ReadonlySet<string> = new Set(["takedown", "quarantined", "replaced"]);
 
 /**
  * A takedown at the primary deletes the file's object, also if this member has added the file to another collection and freed
  * its own copy. Such a file counts as lost. Any other that cannot be read holds the merge up, because it may come back.
  */
-async function withoutErased(
-  parts: HandOverParts,
+async function erasedAmong(
+  { stored }: HandOverParts,
   files: readonly Added[],
   theirs: JournalHistory,
   signal: AbortSignal,
-): Promise<HandOverParts> {
-  const { stored } = parts;
-  const takedowns = theirs.events.filter((event) => event.type === "withdrawn" && event.cause === "takedown");
+): Promise<ReadonlySet<string>> {
+  const takedowns = theirs.events.filter((event) => event.type === "withdrawn" && ERASING.has(event.cause));
   const takenDown = new Set(takedowns.filter(isFileEvent).map(({ hash }) => hash));
   const erased = new Set<string>();
   for (const { hash } of files) if (takenDown.has(hash) && !(await stored.check(hash, signal))) erased.add(hash);
-  const sizeOf: typeof stored.sizeOf = async (hash, during) =>
-    erased.has(hash) ? undefined : stored.sizeOf(hash, during);
+  return erased;
+}
+
+function without({ stored, ...parts }: HandOverParts, erased: ReadonlySet<string>): HandOverParts {
+  const sizeOf: typeof stored.sizeOf = async (hash, signal) =>
+    erased.has(hash) ? undefined : stored.sizeOf(hash, signal);
   return { ...parts, stored: { ...stored, sizeOf } };
+}
+
+/** An entry for the changes of the file's collection. */
+function lossEdit({ collection, hash, filename }: Added, at: string): Edit {
+  const name = filename === undefined ? hash : `${filename} (${hash})`;
+  const subject = `${name} of the former primary is lost: a takedown of the same file has erased its only copy. If this collection may have it, upload it from its source`;
+  return { ...changeEdit({ at, author: "", action: "withdraw", collection, subject }), editedAt: at };
 }
 
 const isOfRecords = ({ kind }: Edit): boolean => kind.startsWith("collection-record") || kind === "collection-lineage";

@@ -12,6 +12,7 @@ import type { Progress } from "./follow-commits.ts";
 import type { OffloadState } from "./own-folder.ts";
 import { NO_MEMBERS, type OtherMembers } from "./take-over-bucket.ts";
 import { WaitingDeletions } from "./waiting-deletions.ts";
+import { WithdrawnHashes } from "./withdrawn-hashes.ts";
 
 export interface BucketProgressParts {
   readonly config: { readonly dataDir: string };
@@ -29,6 +30,22 @@ export interface BucketProgressParts {
 /** Interval between comparisons while a former primary is not merged. */
 const COMPARISON_MS = 3_600_000;
 
+/**
+ * Why the bucket may have objects of withdrawn files.
+ *
+ * @returns `unmerged`: a former primary may need or send them. `deletions`: they wait, or a pass has yet to reach them
+ */
+export async function leftoversOf(
+  { services: { offloads }, members = NO_MEMBERS }: BucketProgressParts,
+  { epoch, deleted, isUnmerged = false, hasWaiting = false }: OffloadState,
+  signal: AbortSignal,
+): Promise<"unmerged" | "deletions" | undefined> {
+  if (members.isUnmerged(isUnmerged)) return "unmerged";
+  const after = epoch === (await offloads.epoch(signal)) ? deleted : 0;
+  const isBehind = (await offloads.withdrawnAfter(after, 1, signal)).length > 0;
+  return isUnmerged || hasWaiting || isBehind ? "deletions" : undefined;
+}
+
 export class BucketProgress {
   readonly waiting: WaitingDeletions;
   readonly #parts: BucketProgressParts;
@@ -43,6 +60,7 @@ export class BucketProgress {
     this.#comparisonDueMs = stored.hasWaiting === true || stored.isUnmerged === true ? 0 : Number.POSITIVE_INFINITY;
     this.waiting = new WaitingDeletions({
       history: services.history,
+      withdrawn: new WithdrawnHashes(services.offloads),
       isUnmerged: () => this.#isUnmerged,
       successorBytes: members.successorBytes,
       journalBytes: async () => (await sizeOf(dataFiles(config.dataDir).journal)) ?? 0,

@@ -11,8 +11,8 @@ export interface EvictionDeps {
   readonly offloads: Pick<OffloadService, "offload">;
   readonly copies: Pick<BucketCopies, "checked">;
   readonly freed: (bytes: number) => void;
-  /** Whether a file must stay on the volume although its object is intact. */
-  readonly mustStay?: (hash: string) => boolean;
+  /** Hashes of the files that must stay on the volume although their objects are intact. */
+  readonly staying?: ReadonlySet<string>;
   /** Large files take long, and new ones are waiting to be uploaded. */
   readonly isTimeUp: () => boolean;
 }
@@ -30,11 +30,10 @@ const MAX_FILES = 1_000;
 export async function evictFiles(deps: EvictionDeps, lacking: number, signal: AbortSignal): Promise<boolean> {
   let rest = lacking;
   let mayLeaveSoon = false;
-  const files = await leastRecentlyRead(deps.stored.listLocal(), MAX_FILES);
+  const files = await leastRecentlyRead(deps.stored.listLocal(), MAX_FILES, deps.staying);
   for (const file of files) {
     if (rest <= 0) break;
     signal.throwIfAborted();
-    if (deps.mustStay?.(file.hash)) continue;
     const outcome = await offload(deps, file, signal);
     if (outcome === "freed") rest -= file.size;
     if (outcome === "freed" && rest > 0 && deps.isTimeUp()) return true;
@@ -47,11 +46,12 @@ export async function evictFiles(deps: EvictionDeps, lacking: number, signal: Ab
 export async function leastRecentlyRead(
   files: ReturnType<StoredFiles["listLocal"]>,
   most: number,
+  except?: ReadonlySet<string>,
 ): Promise<readonly ArchiveFile[]> {
   let found: { readonly hash: string; readonly size: number; readonly lastReadMs: number }[] = [];
   const first = () => found.toSorted((a, b) => a.lastReadMs - b.lastReadMs).slice(0, most);
   for await (const { hash, size, lastReadMs } of files) {
-    if (size < MIN_FILE_BYTES) continue;
+    if (size < MIN_FILE_BYTES || except?.has(hash)) continue;
     if (found.push({ hash, size, lastReadMs }) >= 2 * most) found = first();
   }
   return first();

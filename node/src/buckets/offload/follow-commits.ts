@@ -29,7 +29,7 @@ export interface Postponements {
 
 export interface FollowDeps {
   readonly postponements?: Postponements | undefined;
-  readonly waiting?: Pick<WaitingDeletions, "noteWithdrawn" | "admit" | "release">;
+  readonly waiting?: Pick<WaitingDeletions, "admit" | "release">;
   readonly listing?: FolderListing | undefined;
   readonly offloads: Pick<OffloadService, "epoch" | "filesAfter" | "withdrawnAfter" | "markOf" | "offload">;
   readonly holdings: Pick<HoldingQueries, "filesOf">;
@@ -67,7 +67,6 @@ async function deleteWithdrawn(deps: FollowDeps, before: Progress, admit: Choice
     if (last === undefined) return progress;
     const hashes = [...new Set(withdrawn.map(({ hash }) => hash))];
     const mayExist = (hash: string) => listing === undefined || last.sequence > listing.upTo || listing.sizes.has(hash);
-    deps.waiting?.noteWithdrawn(hashes);
     await deleteUnused(deps, hashes, (unused) => admit(unused.filter(mayExist)), signal);
     progress = { ...progress, deleted: last.sequence };
     await remember(progress);

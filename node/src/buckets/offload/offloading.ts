@@ -13,7 +13,7 @@ import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { ArchiveFile } from "./bucket-copies.ts";
 import { BucketProbe } from "./bucket-probe.ts";
-import { BucketProgress, type BucketProgressParts } from "./bucket-progress.ts";
+import { BucketProgress, type BucketProgressParts, leftoversOf } from "./bucket-progress.ts";
 import { reasonOf } from "./errors.ts";
 import type { Postponements } from "./follow-commits.ts";
 import type { OffloadMetrics } from "./metrics.ts";
@@ -44,6 +44,8 @@ export interface Offloading extends Component {
   readonly recover: (file: ArchiveFile, signal: AbortSignal) => Promise<boolean>;
   /** Whether the bucket has the object of a file. @throws what the bucket throws */
   readonly has: (hash: string, signal: AbortSignal) => Promise<boolean>;
+  /** See `leftoversOf`. It does not ask the bucket. */
+  readonly leftovers: (signal: AbortSignal) => ReturnType<typeof leftoversOf>;
 }
 
 /**
@@ -121,6 +123,7 @@ export function createOffloading(parts: OffloadingParts): Offloading {
       await using opened = await openCopies(objectStore, { ...parts, sink: metrics }, folder);
       return await opened.copies.has(hash, anySignal([signal, requested]));
     },
+    leftovers: async (requested) => objectStore && leftoversOf(parts, await readOffloadState(parts), requested),
     start: async () => {
       if (objectStore !== undefined && metrics !== undefined) following = follow(objectStore, metrics);
       await probe?.start();
@@ -146,7 +149,6 @@ async function createPass(place: ObjectStoreConfig, parts: PartsWithSink): Promi
     parts.logger.warn({ err }, "cannot note the folder of the bucket for read replicas"),
   );
   const { waiting, remember } = state;
-  const mustStay = (hash: string) => waiting.mayBeDeletedByFormer(hash);
   // Loaded lazily: most nodes have no bucket.
   const [{ findLost }, { followCommits }, { evictFiles: makeRoom }, { sendCopied }] = await Promise.all([
     import("./find-lost.ts"),
@@ -163,8 +165,9 @@ async function createPass(place: ObjectStoreConfig, parts: PartsWithSink): Promi
     const { sent, deleted } = state.stored;
     const evict = async (): Promise<boolean> => {
       const lacking = (await volumeSpace(config.dataDir, place)).bytesToEvict;
-      const deps = { ...services, copies, mustStay, freed: sink.freed, isTimeUp: clock() };
-      return lacking > 0 && makeRoom(deps, lacking, signal);
+      if (lacking <= 0) return false;
+      const staying = await waiting.filesAtRisk(signal);
+      return makeRoom({ ...services, copies, staying, freed: sink.freed, isTimeUp: clock() }, lacking, signal);
     };
     const deps = { ...services, copies, postponements, waiting, listing, remember, isTimeUp };
     const following = followCommits(deps, state.stored, signal);

@@ -4,9 +4,11 @@
  * file was taken down. See docs/internals/fencing.md#files-in-a-bucket.
  */
 import type { ArchiveServices } from "../../archive/archive.ts";
+import type { WithdrawnHashes } from "./withdrawn-hashes.ts";
 
 export interface WaitingParts {
   readonly history: Pick<ArchiveServices["history"], "everywhere">;
+  readonly withdrawn: Pick<WithdrawnHashes, "all">;
   readonly isUnmerged: () => boolean;
   /** Length of this primary's journal. */
   readonly journalBytes: () => Promise<number>;
@@ -19,7 +21,6 @@ export class WaitingDeletions {
   readonly #parts: WaitingParts;
   /** By hash: a length of the journal that includes the file's withdrawal. */
   readonly #waiting = new Map<string, number>();
-  readonly #atRisk = new Set<string>();
   /** A takedown also covers the shorter versions of its file, whose objects may be waiting. */
   #hasNewTakedown = false;
 
@@ -31,15 +32,13 @@ export class WaitingDeletions {
     return this.#waiting.size;
   }
 
-  /** Call it for every withdrawal, also if the file is held again or has no object. */
-  noteWithdrawn(hashes: readonly string[]): void {
-    if (this.#parts.isUnmerged()) for (const hash of hashes) this.#atRisk.add(hash);
-    else this.#atRisk.clear();
-  }
-
-  /** A former primary that was frozen in the middle of a deletion completes it when it wakes, though the file is held again. */
-  mayBeDeletedByFormer(hash: string): boolean {
-    return this.#parts.isUnmerged() && this.#atRisk.has(hash);
+  /**
+   * The files that must stay on the volume, because another member may delete their objects for an earlier withdrawal: a former
+   * primary that was frozen in the middle of the deletion, or a successor that is promoted before it learns that they are back.
+   */
+  async filesAtRisk(signal: AbortSignal): Promise<ReadonlySet<string>> {
+    const isShared = (await this.#parts.journalBytes()) <= this.#safeBytes();
+    return isShared ? new Set() : this.#parts.withdrawn.all(signal);
   }
 
   /** @param hashes - of newly withdrawn files that no collection holds @returns those to delete now; the others wait */

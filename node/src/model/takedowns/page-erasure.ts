@@ -43,6 +43,8 @@ const ObstacleSchema = Type.Object({
     "unconfirmed",
     "unattributed",
     "unread",
+    "unmerged",
+    "deletions",
   ]),
   collection: optionalText("The collection that has the file. Absent unless the caller manages it"),
   hash: optionalText("The file that it concerns"),

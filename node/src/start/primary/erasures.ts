@@ -26,6 +26,7 @@ export function createErasures(node: WithCopies, isNeededByCrawler: StepParts["i
     intake: node.owned.intake,
     withdraw: node.sync.keeping.withdraw,
     isInObjectStore: buckets.isInObjectStore,
+    leftInObjectStore: buckets.leftovers,
     fence: node.state.fence,
     unstoredFiles: () => unstoredFilesIn(node.config.dataDir),
     nextChange: () => services.holdings.nextChange(),

@@ -1978,6 +1978,8 @@ export interface Texts {
       readonly freed: (name: string) => string;
       readonly unsupported: (name: string) => string;
       readonly "object-store": (name: string) => string;
+      readonly deletions: () => string;
+      readonly unmerged: () => string;
       readonly index: (name: string) => string;
       readonly trash: (name: string) => string;
       readonly unconfirmed: (name: string) => string;

@@ -1,0 +1,37 @@
+/** Finds the files that were ever withdrawn from a collection. Another member may delete their objects although they are held again. */
+import type { HoldingQueries, OffloadService } from "../../archive/archive.ts";
+
+const FILES_PER_CALL = 1_000;
+
+export class WithdrawnHashes {
+  readonly #offloads: Pick<OffloadService, "epoch" | "withdrawnAfter">;
+  readonly #hashes = new Set<string>();
+  #read = { epoch: "", sequence: 0 };
+
+  constructor(offloads: Pick<OffloadService, "epoch" | "withdrawnAfter">) {
+    this.#offloads = offloads;
+  }
+
+  /** Reads only the withdrawals since the last call. */
+  async all(signal: AbortSignal): Promise<ReadonlySet<string>> {
+    const epoch = await this.#offloads.epoch(signal);
+    for (;;) {
+      const after = this.#read.epoch === epoch ? this.#read.sequence : 0;
+      const withdrawn = await this.#offloads.withdrawnAfter(after, FILES_PER_CALL, signal);
+      const last = withdrawn.at(-1);
+      if (last === undefined) return this.#hashes;
+      for (const { hash } of withdrawn) this.#hashes.add(hash);
+      this.#read = { epoch, sequence: last.sequence };
+    }
+  }
+}
+
+export async function holdsWithdrawnFile(
+  { offloads, holdings }: { readonly offloads: OffloadService; readonly holdings: Pick<HoldingQueries, "filesOf"> },
+  signal: AbortSignal,
+): Promise<boolean> {
+  const hashes = [...(await new WithdrawnHashes(offloads).all(signal))];
+  for (let at = 0; at < hashes.length; at += FILES_PER_CALL)
+    if ((await holdings.filesOf(hashes.slice(at, at + FILES_PER_CALL), signal)).length > 0) return true;
+  return false;
+}

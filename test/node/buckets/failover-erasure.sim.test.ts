@@ -1,0 +1,83 @@
+/**
+ * The erasure of a page is complete only when no file in the bucket has the page, also during a failover.
+ *
+ * @module-tag system
+ * @module-tag gate
+ */
+import { expect, test } from "vitest";
+import { type SampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
+import { simulatedBucket } from "../../testkit/simulation/bucket.ts";
+import { world } from "../../testkit/simulation/world.ts";
+import { filesWithWord } from "../../testkit/volumes/word-scan.ts";
+import { erase, untilErasure } from "../archive/erasure-steps.ts";
+import { copied, failoverStage, file, freed, type Stage, start, startWithStock, until } from "./failover-stage.ts";
+
+const [stock, ann, bob, kept, added] = [file("stock"), file("ann"), file("bob"), file("kept"), file("added")];
+
+function joined(first: SampleFile, second: SampleFile): SampleFile {
+  const bytes = Buffer.concat([first.bytes, second.bytes]);
+  return { ...first, bytes, sha256: sha256Of(bytes) };
+}
+
+const storedWith = async (stage: Stage, { word }: SampleFile) =>
+  (await stage.objectsWith(word)).filter((key) => !key.includes("/snapshots/"));
+
+test("an erasure waits for the former primary, and then the page leaves all members and the bucket", async () => {
+  await using stage = await failoverStage(await simulatedBucket(), { hasReader: true });
+  const { zero, one, readers } = stage;
+  const members = [zero, one, ...readers];
+  await startWithStock(stage, stock, ann, joined(kept, bob));
+  for (const reader of readers) await start(reader);
+  world.partition(
+    [zero.place],
+    [one, ...readers].map(({ place }) => place),
+  );
+  const byFormer = joined(added, ann);
+  await stage.upload(zero, byFormer);
+  await freed(zero, byFormer);
+  await zero.place.kill();
+  world.heal();
+
+  await stage.failOver(zero, one);
+  await stage.remove(one, ann);
+  const [ofAnn, ofBob] = [await erase(one, ann.urls[0]), await erase(one, bob.urls[0])];
+  await untilErasure(one, ofAnn, "waiting", "unmerged");
+  await untilErasure(one, ofBob, "waiting", "replica");
+  expect(await storedWith(stage, ann)).toHaveLength(2);
+  for (const { api } of readers)
+    await until("the page to be hidden", async () => (await api.search(bob.word)).length === 0);
+
+  await stage.merge(zero, start);
+  await untilErasure(one, ofAnn, "complete");
+  expect(await storedWith(stage, ann)).toEqual([]);
+  await untilErasure(one, ofBob, "complete");
+  expect(await storedWith(stage, bob)).toEqual([]);
+  await until("the pages to be gone everywhere", async () => {
+    const folders = members.map(({ place }) => place.dataDir);
+    for (const { word } of [ann, bob])
+      expect([
+        ...(await stage.objectsWith(word)),
+        ...filesWithWord(folders, word, { inCompressedRows: false }),
+      ]).toEqual([]);
+    for (const { api } of members)
+      for (const { word, urls } of [stock, kept, added]) expect(await api.search(word)).toEqual(urls);
+    return true;
+  });
+});
+
+test.for(["successor", "bucket"])("an erasure waits for an earlier deletion while the %s is down", async (down) => {
+  await using stage = await failoverStage(await simulatedBucket());
+  const { zero, one } = stage;
+  await startWithStock(stage, stock, ann);
+  await copied(one, ann);
+  if (down === "successor") await one.place.kill();
+  else zero.proxy.fault = (line) => (line.startsWith("DELETE") ? "reject" : undefined);
+  await stage.remove(zero, ann);
+  const erasure = await erase(zero, ann.urls[0]);
+  await untilErasure(zero, erasure, "waiting", "deletions");
+  expect(await stage.hasObject(ann)).toBe(true);
+  if (down === "successor") await start(one);
+  else zero.proxy.release();
+  await untilErasure(zero, erasure, "complete");
+  expect(await storedWith(stage, ann)).toEqual([]);
+});
