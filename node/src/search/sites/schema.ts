@@ -2,6 +2,7 @@
 import type { DatabaseSync } from "node:sqlite";
 import { openForWriting } from "../../archive/storage/database.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
+import { limitPageCache } from "../../archive/storage/page-caches.ts";
 import { isDatabaseError, removeDatabase } from "../index/schema.ts";
 
 /** Values of the column `due`. The card of a `trimmed` site has lost captures that are no longer visible. */
@@ -101,6 +102,8 @@ export function openSiteDatabase(file: string): DatabaseSync {
 function opened(file: string): DatabaseSync {
   const database = openForWriting(file, MIGRATIONS);
   useSmallPages(database);
+  // Counting and making the cards pass over the same rows, which for a thousand scattered hosts take about 15 MB.
+  limitPageCache(database, "bulkWriter");
   // A power cut may undo the last transactions, each together with its position.
   database.exec("PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 32768; PRAGMA journal_size_limit = 33554432");
   // Summaries have the titles of pages.

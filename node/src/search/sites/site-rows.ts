@@ -1,5 +1,5 @@
 /** Stores the card of a site, and derives from it and from the curator's note what lists sort and filter by. */
-import type { DatabaseSync } from "node:sqlite";
+import type { DatabaseSync, SQLInputValue } from "node:sqlite";
 import { domainToUnicode } from "node:url";
 import { prepared } from "../../archive/storage/database.ts";
 import { plainHost, type SiteNote } from "../../contract/settings/sites.ts";
@@ -11,7 +11,6 @@ import { hostPart } from "./site-layout.ts";
 export type SiteId = { readonly collection: string; readonly site: string };
 
 export const IS_SITE = "collection = :collection AND site = :site";
-const SET_LISTING = "listed = :listed, featured = :featured, name = :name, words = :words";
 const UNLISTED = { listed: 0, featured: null, name: null, words: null };
 /** Bounds the time that a filter takes. */
 const WORD_CHARS = 600;
@@ -59,15 +58,10 @@ export function storeCard(
     const sql = "INSERT INTO summaries VALUES (:collection, :site, :json) ON CONFLICT DO UPDATE SET json = :json";
     prepared(database, sql).run({ ...id, json: JSON.stringify(card) });
   }
-  prepared(
-    database,
-    `UPDATE sites SET due = :due, is_unread = :isUnread, ${SET_LISTING}, years = :years, captures = :captures,
-     first = :first, last = :last WHERE ${IS_SITE}`,
-  ).run({
-    ...id,
+  updateSite(database, id, {
     ...(card === undefined ? UNLISTED : listingOf(card, note)),
     due,
-    isUnread: Number(card?.frontPage.basis === ""),
+    is_unread: Number(card?.frontPage.basis === ""),
     years: card?.years.map(({ year }) => year).join(" ") ?? null,
     captures: card?.captures ?? null,
     first: card?.first.time ?? null,
@@ -78,7 +72,16 @@ export function storeCard(
 export function applyNote(database: DatabaseSync, id: SiteId, note: SiteNote | undefined): void {
   const card = cardOf(database, id);
   if (card === undefined) return;
-  prepared(database, `UPDATE sites SET ${SET_LISTING} WHERE ${IS_SITE}`).run({ ...id, ...listingOf(card, note) });
+  updateSite(database, id, listingOf(card, note));
+}
+
+/** SQLite rewrites the index entries of every column that a statement sets, so this sets only those that differ. */
+function updateSite(database: DatabaseSync, id: SiteId, columns: Readonly<Record<string, SQLInputValue>>): void {
+  const stored = prepared(database, `SELECT * FROM sites WHERE ${IS_SITE}`).get(id);
+  const changed = Object.entries(columns).filter(([name, value]) => stored?.[name] !== value);
+  if (changed.length === 0) return;
+  const sql = `UPDATE sites SET ${changed.map(([name]) => `${name} = :${name}`).join()} WHERE ${IS_SITE}`;
+  prepared(database, sql).run({ ...id, ...Object.fromEntries(changed) });
 }
 
 /** A host with a note is a site, whatever its pages look like. Without a visible page it has no card. */
