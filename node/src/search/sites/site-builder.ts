@@ -97,13 +97,15 @@ export class SiteBuilder {
     while (views.untrimmed().length > 0) await this.#giveWay(true);
     while (follower.hasChangedFiles || views.current().some((view) => this.hasWork(view))) {
       // Later files wait for the next round, so that a constant stream of them does not hold back the cards.
-      const upTo = catalog.lastFile;
+      let upTo = catalog.lastFile;
       for (let hasMore = true; hasMore; ) {
         hasMore = false;
         if (follower.hasChangedFiles) {
           await this.#giveWay(true);
           await this.#finish(follower.removeFiles(trimmer.withdrawal));
           await this.#finish(follower.followCopies());
+          // A later file may replace the withdrawn one. Without it, its sites would leave the list.
+          upTo = catalog.lastFile;
         }
         // Collections take turns, so that a large one does not delay the others.
         for (const view of views.current()) hasMore = (await this.#advance(view, upTo)) || hasMore;

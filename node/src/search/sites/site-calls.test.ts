@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterEach, expect, test, vi } from "vitest";
@@ -12,6 +13,7 @@ import { surt } from "../../archive/captures/surt.ts";
 import { isVisible, scopeOf } from "../../archive/catalog/access.ts";
 import { hiddenCaptures, hidingOf } from "../../archive/withdrawals/hidden-captures.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
+import type { ViewInput } from "./site-view.ts";
 
 const YEAR_MS = 365 * 86_400_000;
 const timeOf = (year: number): number => Number(`${year}0304050607`);
@@ -278,6 +280,50 @@ test("all sites stay listed while a withdrawal is applied, and no filter finds i
   expect(cards.filter((card) => !card.endsWith('"" 2010-2010 2'))).toEqual([]);
   await list.settle();
   expect(await cardsOf(list, "early")).toHaveLength(300);
+});
+
+test("a site stays listed when its file is replaced while the cards are being made", async () => {
+  const catalog = new SampleCatalog();
+  const pages = [page("http://town.example/", 2020, "Town")];
+  const replaced = catalog.add(pages);
+  using list = new SampleList(catalog);
+  await list.settle();
+  list.holdFiles();
+  catalog.add([page("http://new.example/", 2021, "New")]);
+  await list.list();
+  await vi.waitUntil(() => list.database.prepare("SELECT 1 FROM followed WHERE file > 2").get());
+  catalog.add(pages);
+  catalog.withdraw(replaced);
+  list.database.exec(
+    `CREATE TEMP TRIGGER lost BEFORE DELETE ON summaries BEGIN SELECT raise(ABORT, 'lost a card'); END`,
+  );
+  await list.settle();
+  expect(await cardsOf(list)).toEqual(['new.example "New" 2021-2021 1', 'town.example "Town" 2020-2020 1']);
+});
+
+test("an erased collection leaves no address or title in the files", async () => {
+  await using folder = await tempDir("sites");
+  const catalog = new SampleCatalog();
+  const files = [2020, 2021].map((year) => catalog.add([page("http://secret.example/club/", year, "Secret")]));
+  catalog.records = [{ host: "secret.example", path: "/club/" }];
+  const filesWithText = () =>
+    readdirSync(folder.path).filter((name) => /secret/i.test(readFileSync(join(folder.path, name), "latin1")));
+  const follow = async (list: SampleList, views: readonly ViewInput[]) => {
+    list.calls.update(views);
+    await vi.waitUntil(() => list.calls.scrub(undefined), { timeout: 30_000 });
+  };
+  {
+    using list = new SampleList(catalog, folder.path);
+    await list.settle();
+    // A collection that is only left out of the updates keeps its sites.
+    await follow(list, []);
+    expect(list.database.prepare("SELECT 1 FROM summaries").all()).toHaveLength(1);
+  }
+  expect(filesWithText()).toEqual(["sites.db"]);
+  for (const file of files) catalog.withdraw(file);
+  using list = new SampleList(catalog, folder.path);
+  await follow(list, []);
+  expect(filesWithText()).toEqual([]);
 });
 
 test("a change writes as many rows for a large site as for a small one", async () => {

@@ -28,6 +28,10 @@ export function siteCalls(database: DatabaseSync, catalog: CatalogReads, files: 
   const pageTitles = new PageTitles(files);
   const scrubber = new Scrubber(database);
   const nowMs = (): number => performance.now();
+  /** Those of the last update. */
+  let collections: ReadonlySet<string> | undefined;
+  const isErased = (name: string): boolean =>
+    collections?.has(name) === false && catalog.fileFrom(name, 0) === undefined && !follower.hasChangedFiles;
 
   const applied = (input: ViewInput): SiteView => {
     const view = views.of(input.collection);
@@ -86,13 +90,14 @@ export function siteCalls(database: DatabaseSync, catalog: CatalogReads, files: 
       return { sites: usageIn(database, view.collection, days), total, isUpdating: builder.hasWork(view) };
     },
     update: (inputs) => {
-      for (const input of inputs) applied(input);
+      collections = new Set(inputs.map((input) => applied(input).collection));
       if (builder.running === undefined) builder.retryUnread();
       void builder.start();
     },
     scrub: () => {
       // The last withdrawal leaves the database only with the cards that are made after it.
       if (builder.running !== undefined) return false;
+      views.forget(isErased);
       if (scrubber.isDue(follower.withdrawal, nowMs)) scrubber.step(follower.withdrawal, nowMs);
       return scrubber.isDone(follower.withdrawal);
     },

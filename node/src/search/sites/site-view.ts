@@ -169,6 +169,19 @@ export class SiteViews {
     return rows.map(({ collection }) => this.of(String(collection)));
   }
 
+  /** Removes what is left of the collections that were erased, once their files have left the pages. */
+  forget(isErased: (collection: string) => boolean): void {
+    const database = this.#database;
+    const rows = prepared(database, "SELECT collection FROM applied UNION SELECT collection FROM followed").all();
+    for (const collection of rows.map((row) => String(row["collection"])).filter(isErased)) {
+      inTransaction(database, () => {
+        for (const table of ["sites", "summaries", "usage", "tasks", "applied", "followed"])
+          prepared(database, `DELETE FROM ${table} WHERE collection = ?`).run(collection);
+      });
+      this.#views.delete(collection);
+    }
+  }
+
   current(): readonly SiteView[] {
     return [...this.#views.values()].filter(({ isCurrent }) => isCurrent);
   }
