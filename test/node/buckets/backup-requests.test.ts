@@ -5,6 +5,7 @@
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { BackupRequests } from "../../../node/src/contract/admin/backup-requests.ts";
+import type { NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
@@ -30,7 +31,7 @@ describe.skipIf(S3_PROGRAM === undefined)("with a bucket", () => {
   });
   afterAll(() => cleanUp.disposeAsync());
 
-  async function archiveWith(settings: Parameters<typeof operatedArchive>[1]) {
+  async function archiveWith(settings: Partial<NodeConfig>) {
     const archive = await operatedArchive(1, { ...settings, primary: undefined as never });
     const [member] = archive.members as [OperatedMember];
     const request = (requests: BackupRequests) => archive.publish({ requests });
