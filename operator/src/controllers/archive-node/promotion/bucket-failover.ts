@@ -1,5 +1,6 @@
-/** Whether the pods of an archive with `failover.promotableReplica` run a version that supports it. Pure. */
-import { hasPromotableReplica, isCacheReplica } from "@archivestream/crds";
+/** Whether the pods of an archive with a bucket or share run a version in which the primary's role can move. Pure. */
+import { hasFileStore, hasPromotableReplica, isCacheReplica } from "@archivestream/crds";
+import { podName } from "../../../cluster/names.ts";
 import { primaryPod } from "../../../model/primary-record.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { type ObservedState, reportOf } from "../observed.ts";
@@ -17,12 +18,9 @@ interface Archive {
  * @returns `undefined` if no pod that responds is in the way
  */
 export function bucketFailoverObstacle({ node, observed }: Archive): string | undefined {
-  if (!hasPromotableReplica(node.spec)) return undefined;
   const responses = [...observed.pods, ...observed.leavingPods].flatMap((pod) => {
     const report = reportOf(observed, pod);
-    return report?.state === "answered" && !isCacheReplica(node.name, pod.name)
-      ? { ...report.status, pod: pod.name }
-      : [];
+    return report?.state === "answered" && takesPart(node, pod.name) ? { ...report.status, pod: pod.name } : [];
   });
   const unable = responses.filter(({ role }) => role?.hasBucketFailover !== true);
   const older = unable.find(({ objectStore }) => objectStore !== undefined);
@@ -32,4 +30,10 @@ export function bucketFailoverObstacle({ node, observed }: Archive): string | un
   return isInUse && unable[0]
     ? `pod ${unable[0].pod} does not use the bucket or share yet; wait until it is replaced`
     : undefined;
+}
+
+/** Without `failover.promotableReplica`, the role only returns to the first pod, which must then have every file. */
+function takesPart({ name, spec, primary }: EffectiveNode, pod: string): boolean {
+  if (hasPromotableReplica(spec)) return !isCacheReplica(name, pod);
+  return hasFileStore(spec) && primary.ordinal > 0 && pod === podName(name, 0);
 }

@@ -230,3 +230,14 @@ test.each<[ArchiveNodeSpec, string, string]>([
   const { waiting } = planPromotion(inputOf([{}, {}], { spec, request: `${pod}@0` }));
   expect(waiting).toEqual({ reason: "Refused", message: expect.stringContaining(message) as string });
 });
+
+test.each<[string, Pod, Pod, string]>([
+  ["supports it", ABLE, ABLE, "Released"],
+  ["has no bucket yet", WITHOUT_BUCKET, OLDER, "Released"],
+  ["was rolled back", OLDER, ABLE, "NotSupported"],
+  ["was rolled back with the primary", OLDER, OLDER, "NotSupported"],
+])("without the field, whether the role returns to a first pod that %s", (_name, first, primary, outcome) => {
+  const record: PrimaryRecord = { term: 1, state: "Active", ordinal: 1 };
+  const { next, waiting } = planPromotion(inputOf([first, primary], { spec: BUCKET, record }));
+  expect(next?.state ?? waiting?.reason).toBe(outcome);
+});

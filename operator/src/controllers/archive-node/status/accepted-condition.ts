@@ -71,7 +71,7 @@ function notesOn({ node, notImplemented, observed }: AcceptedInput): readonly No
   const unconfirmed = unconfirmedOpenSearch(node);
   if (unconfirmed !== undefined) notes.push(["OpenSearchNotEnabled", unconfirmed]);
   const obstacle = bucketFailoverObstacle({ node, observed });
-  if (obstacle !== undefined)
+  if (obstacle !== undefined && node.spec.failover?.promotableReplica === true)
     notes.push(["PromotionNotSupported", `spec.failover.promotableReplica has no effect, because ${obstacle}`]);
   const unrouted = unroutedMessage(node, observed);
   if (unrouted !== undefined) notes.push(["GatewayIncomplete", unrouted]);
