@@ -46,7 +46,9 @@ function fileStoreOf(archive: KubeObject): string | undefined {
 export async function promote(cluster: Cluster, name: string, options: PromoteOptions): Promise<number> {
   const archive = await cluster.get("archivenode", name);
   const store = fileStoreOf(archive);
-  if (store !== undefined && !hasPromotableReplica(archive.spec as ArchiveNodeSpec)) {
+  // Without the field, the role can still return to the first pod.
+  const canMove = hasPromotableReplica(archive.spec as ArchiveNodeSpec) || primaryPod(archive) !== `${name}-0`;
+  if (store !== undefined && !canMove) {
     throw new UserError(
       `archive ${name} has spec.storage.${store}, so no pod can be promoted: readers keep only a cache. For a replica that can be promoted, set spec.failover.promotableReplica while the primary runs. If its primary is not ready, kubectl archive why ${name} shows the cause`,
     );
