@@ -233,13 +233,15 @@ export class HollowRevisits implements HollowRevisitService {
     }
     if (isDue(search)) return { ...anew, reported: search.reported };
     const found = await this.#checkedAgain(before.found, scope, signal);
+    // Revisits are known to be hollow, but no example of them is left. Their warning must not wait for a planned search.
+    if (proven(found) !== found) return { ...anew, reported: search.reported };
     // The planned search corrects the counts.
-    if (search.restartMs !== undefined) return { ...search, found: proven(found) };
+    if (search.restartMs !== undefined) return { ...search, found };
     // Start anew if the newest file that the search knew has another sequence number now. After a restore, the same numbers
     // may refer to other files, so the saved position would be wrong.
     const { hash, sequence } = before.lastFile;
     const isPlaceKept = (await this.#parts.index.read("sequenceOf", { collection, hash }, signal)) === sequence;
-    return isPlaceKept && proven(found) === found ? { ...search, found } : { ...anew, reported: search.reported };
+    return isPlaceKept ? { ...search, found } : { ...anew, reported: search.reported };
   }
 
   async #waitMs(collection: string, signal: AbortSignal): Promise<number> {

@@ -17,6 +17,14 @@ const revisit = (uri: string) =>
     contentType: "application/http; msgtype=response",
     block: Buffer.from("HTTP/1.1 304 Not Modified\r\n\r\n"),
   });
+/** With 10,000 captures, a new search waits for 500 seconds. */
+const padding = () =>
+  Array.from({ length: 10_000 }, (_, at) =>
+    warcRecord({
+      uri: `http://band.example/${at}.css`,
+      block: httpResponse({ headers: { "Content-Type": "text/css" } }),
+    }),
+  );
 
 test("restarts and new files cause no new search, until all known revisits are repaired", async () => {
   await using folder = await tempDir("hollow");
@@ -66,17 +74,10 @@ test("a large collection is searched again once for all withdrawals of a period,
     };
   };
   const [first = "", second = "", third = ""] = URIS;
-  // With 10,000 captures, the wait is 500 seconds.
-  const others = Array.from({ length: 10_000 }, (_, at) =>
-    warcRecord({
-      uri: `http://band.example/${at}.css`,
-      block: httpResponse({ headers: { "Content-Type": "text/css" } }),
-    }),
-  );
   {
     await using node = await start();
     const store = (records: readonly Buffer[]) => storeFile(node.archive, "default", Buffer.concat(records));
-    await store([...others, revisit(first), revisit(second)]);
+    await store([...padding(), revisit(first), revisit(second)]);
     const files = [await store([original(first)]), await store([original(second)]), await store([revisit(third)])];
     expect(await node.after("150s")).toEqual({ searched: 3, hollow: [third] });
     for (const { hash } of files)
@@ -87,4 +88,23 @@ test("a large collection is searched again once for all withdrawals of a period,
   expect(await node.after("150s")).toEqual({ searched: 0, hollow: [] });
   expect(await node.after("400s")).toEqual({ searched: 2, hollow: [first, second] });
   expect(await node.after("400s")).toEqual({ searched: 0, hollow: [first, second] });
+});
+
+test("a warning does not wait for the planned search when all its examples are withdrawn", async () => {
+  await using folder = await tempDir("hollow");
+  await using cleanUp = new AsyncDisposableStack();
+  const limit = () => AbortSignal.timeout(60_000);
+  const archive = await startedArchive(configOf(folder.path, [DEFAULT_COLLECTION]));
+  cleanUp.defer(() => archive.stop(limit()));
+  const { hollowRevisits, withdrawals } = archive.services;
+  const store = (records: readonly Buffer[]) => storeFile(archive, "default", Buffer.concat(records));
+  const examples = await store(URIS.slice(0, 200).map(revisit));
+  await store([...padding(), ...URIS.slice(200).map(revisit)]);
+  await hollowRevisits.start(limit());
+  cleanUp.defer(() => hollowRevisits.stop(limit()));
+  await world.pass("150s");
+  expect(hollowRevisits.summaryOf("default")?.total).toBe(210);
+  await withdrawals.withdraw("default", examples.hash, limit(), { cause: "takedown" });
+  await world.pass("150s");
+  expect(hollowRevisits.summaryOf("default")?.total).toBe(10);
 });
