@@ -32,10 +32,11 @@ const changesBy = ({ proxy }: Member) => proxy.requests.filter((line) => !line.s
 const [stock, erased, added] = [file("stock"), file("erased"), file("added")];
 
 test("a drain moves the role there and back, and the new primary sends what the former one could not", async () => {
-  await using stage = await newStage();
+  await using stage = await newStage({ hasReader: true });
   const { zero, one } = stage;
   const unsent = file("unsent");
   await startWithStock(stage, stock, erased);
+  for (const reader of stage.readers) await start(reader);
   for (const member of [zero, one]) await member.until("to say so", ({ role }) => role?.hasBucketFailover === true);
   zero.proxy.fault = (line) => (line.startsWith("GET") ? undefined : "hang");
   await stage.upload(zero, unsent);
@@ -193,6 +194,24 @@ test("a deletion that was under way in a failover does not cost a file that was 
   expect(await servedHash(one, added)).toBe(added.sha256);
   await stage.merge(zero, start);
   await stage.expectAsLogged();
+});
+
+test("the merge deletes the objects of files that only the former primary has added and withdrawn", async () => {
+  await using stage = await newStage();
+  const { zero, one } = stage;
+  await startWithStock(stage, stock);
+  world.partition([zero.place], [one.place]);
+  await stage.upload(zero, added, erased);
+  await freed(zero, added, erased);
+  await stage.remove(zero, added);
+  await stage.takeDown(zero, erased);
+  await zero.place.kill();
+  world.heal();
+  await stage.failOver(zero, one);
+  expect(await Promise.all([added, erased].map(stage.hasObject))).toEqual([true, true]);
+  await stage.merge(zero, start);
+  await stage.expectAsLogged();
+  expect(await one.place.ask("unknown-files", {})).toEqual([]);
 });
 
 test("an earlier takedown does not cost a file that only the former primary has added again", async () => {
