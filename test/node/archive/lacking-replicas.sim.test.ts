@@ -171,8 +171,10 @@ test("the warnings end when the replica is back, and return while it restarts", 
   const { address, lackingReplicas } = await takeDown(atZero);
   expect(lackingReplicas).toEqual([two.name]);
   atTwo = await two.start();
-  expect((await takeDown(atZero)).lackingReplicas).toBeUndefined();
   expect(await atTwo.cdx(address)).toEqual([]);
+  // The primary learns that from the replica's next request.
+  await world.pass("1s");
+  expect((await takeDown(atZero)).lackingReplicas).toBeUndefined();
 });
 
 test("every takedown without a warning holds at a replica that is killed at once and promoted", async () => {
