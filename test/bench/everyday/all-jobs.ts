@@ -20,7 +20,6 @@ const BACKGROUND: readonly Job[] = [
     name: "the jobs of a day",
     run: (subject) => subject.skip("day"),
     isChange: true,
-    exempt: "checks the journal, and searches for hollow revisits",
   },
 ];
 

@@ -62,7 +62,6 @@ const name = "sample";
 const reason = "Privacy";
 const at = { collection, url: HOME };
 const WHOLE = { exempt: "a whole export" };
-const FILTERED = { exempt: "filters the whole collection" };
 const FIXITY = { exempt: "fixity" };
 const listed = { finish: (subject: Subject) => subject.sitesListed() };
 const searchFor = (q: string) => ({ q, limit: 10, offset: 0, scope: "local", collapse: "similar" }) as const;
@@ -85,11 +84,11 @@ const READING: readonly Job[] = [
   job("omission-list", { collection, limit: 50 }),
   download("export-range", { collection, rows: "captures", site: HOST }, { of: "a small site" }),
   download("export-range", { collection, rows: "texts", site: HOST }, { of: "texts of a small site" }),
-  download("export-range", { collection, rows: "captures", from: "2019", to: "2021" }, { of: "a period", ...FILTERED }),
+  download("export-range", { collection, rows: "captures", from: "2019", to: "2021" }, { of: "a period" }),
   download("export-start", { rows: "captures", collections: [collection], q: WORD }, { of: "a search" }),
   download("export-start", { rows: "captures", collections: [SMALL_COLLECTION] }, { of: "a small collection" }),
   download("wacz-start", { collection, site: HOST }, { of: "a small site" }),
-  download("wacz-start", { collection, from: "2019", to: "2021" }, { of: "a period", ...FILTERED }),
+  download("wacz-start", { collection, from: "2019", to: "2021" }, { of: "a period" }),
   download("site-dublin-core", { collection }, WHOLE),
   job("watch-add", { name, url: HOME }),
   job("watch-check", { name }),
@@ -120,11 +119,7 @@ const CURATING: readonly Job[] = [
   ),
   job("collection-save", { name: collection, access: "Public", exclude: [] }, { of: "no exclusion", ...listed }),
   job("collection-set", { name: collection, access: "Private" }, { of: "private", ...listed }),
-  job(
-    "collection-set",
-    { name: collection, access: "Public" },
-    { of: "public", exempt: "the preview counts what is opened, for 3 s", ...listed },
-  ),
+  job("collection-set", { name: collection, access: "Public" }, { of: "public", ...listed }),
   job("tag-save", { ...at, tags: ["botany"] }),
   job("tag-save", { collection, file: stockHash(1), tags: ["first"] }, { of: "a file" }),
   job("tag-show", at),
@@ -132,7 +127,7 @@ const CURATING: readonly Job[] = [
   job(
     "site-save",
     { collection, host: LARGEST_HOST, title: "Campus" },
-    { of: "the first record of a large host", exempt: "sums up the host, once", ...listed },
+    { of: "the first record of a large host", ...listed },
   ),
   job("site-save", { collection, host: LARGEST_HOST, title: "University" }, listed),
   job("site-set", { collection, host: HOST, note: { featured: true } }, listed),
@@ -334,11 +329,7 @@ const FEDERATING: readonly Job[] = [
   job("copies-verify", { collection: SMALL_COLLECTION }),
   job("policy-add", { name, include: ["town"], intervalSeconds: 300 }),
   job("policy-set", { name, fields: { priority: "1" } }),
-  job(
-    "policy-save",
-    { name, include: [collection], intervalSeconds: 300 },
-    { exempt: "a first policy has all copies verified" },
-  ),
+  job("policy-save", { name, include: [collection], intervalSeconds: 300 }),
   job("policy-show", { name }),
   job("policy-create", { name: "second", include: [SMALL_COLLECTION], intervalSeconds: 300 }),
   job("policy-remove", { name: "second" }),
