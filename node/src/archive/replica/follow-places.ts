@@ -29,6 +29,8 @@ interface Parts {
 }
 
 const PAGE = 500;
+/** A slower answer was delayed by something else, such as the primary's start, and must not prolong the pause. */
+const MAX_PAGE_MS = 250;
 const MIN_PAUSE_MS = 5_000;
 /** Multiples of the time that a comparison takes: until the next one, and until a reader can cause one. */
 const PAUSE_FACTORS = { routine: 100, forReader: 10 };
@@ -80,7 +82,7 @@ async function comparePlaces(parts: Parts, signal: AbortSignal): Promise<number>
     const beganMs = performance.now();
     const { places, copied } = await primary.places(hashes, signal);
     for (const [hash, known] of Object.entries(places)) refresh(parts, hash, known);
-    tookMs += performance.now() - beganMs;
+    tookMs += Math.min(MAX_PAGE_MS, performance.now() - beganMs);
     for (const hash of copied) await takeCopy(parts, hash, signal);
   }
   return tookMs;
