@@ -242,6 +242,7 @@ export function routeJobs(routes: readonly Route[], cleanUp: AsyncDisposableStac
           statusOf(subject, route, textOf(path, subject)),
           AbortSignal.timeout(REQUEST_MS),
         );
+        if (status === undefined) throw new Error("no answer in time");
         const isExpected = status < 400 || (status === 404 && String(path).endsWith("unknown"));
         if (!isExpected) throw new Error(`status ${status}`);
       };

@@ -17,6 +17,6 @@ test("one slow answer of the primary does not postpone the next comparison for m
   const following = followPlaces({ primary: { places }, inPlace } as never);
   await following.start(new AbortController().signal);
   await world.pass("1m");
-  await following.stop();
+  await following.stop(new AbortController().signal);
   expect(asked).toBeGreaterThan(1);
 });
