@@ -10,6 +10,7 @@
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { background } from "../../platform/scheduling/background.ts";
+import { BackgroundTask } from "../../platform/scheduling/background-task.ts";
 import type { ArchiveServices, WithdrawalService } from "../archive.ts";
 import { DESCRIPTION } from "./collection-list.ts";
 import { PUBLIC_NAME } from "./public-names.ts";
@@ -28,20 +29,19 @@ const PAGE = 100;
 /** Every upload starts another pass, because one that began before a deletion may end after it. */
 const PAUSE_MS = 1_000;
 
-export class CollectionUpkeep implements Component {
+export class CollectionUpkeep extends BackgroundTask implements Component {
   readonly name = "collection upkeep";
   readonly #parts: UpkeepParts;
-  readonly #lifetime = new AbortController();
   /** Deleted collections of which only files can be left. */
   readonly #cleared = new Set<string>();
   #changed = Promise.withResolvers<void>();
-  #running: Promise<void> = Promise.resolve();
 
   constructor(parts: UpkeepParts) {
+    super();
     this.#parts = parts;
   }
 
-  async start(): Promise<void> {
+  override async start(): Promise<void> {
     const { settings, edits } = this.#parts.services;
     const wake = (): void => this.#changed.resolve();
     for (const kind of [PUBLIC_NAME, DESCRIPTION]) edits.cached(kind).onChange(wake);
@@ -50,15 +50,10 @@ export class CollectionUpkeep implements Component {
       wake();
       for (const name of this.#cleared) if (!settings.reserved("collections").has(name)) this.#cleared.delete(name);
     });
-    this.#running = this.#run(this.#lifetime.signal);
+    await super.start();
   }
 
-  async stop(): Promise<void> {
-    this.#lifetime.abort();
-    await this.#running;
-  }
-
-  async #run(signal: AbortSignal): Promise<void> {
+  protected async run(signal: AbortSignal): Promise<void> {
     const { services, report } = this.#parts;
     while (!signal.aborted) {
       const changed = Promise.withResolvers<void>();

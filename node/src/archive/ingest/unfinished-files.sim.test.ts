@@ -37,7 +37,7 @@ test("a file that was unavailable is indexed when it is back, unless it was with
     onAttached: () => {},
     logger: { warn: () => {} },
   });
-  unfinished.start();
+  await unfinished.start();
   running.defer(() => unfinished.stop());
   const later = async () => {
     await world.pass("1m");

@@ -5,7 +5,7 @@
 
 import { DAY_MS } from "../../contract/time-units.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
-import { background } from "../../platform/scheduling/background.ts";
+import { BackgroundTask } from "../../platform/scheduling/background-task.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import { Wakeup } from "../../platform/scheduling/wakeup.ts";
 import type { CatalogBlob } from "../catalog/blob-row.ts";
@@ -21,31 +21,21 @@ interface UnfinishedParts extends AttachmentParts {
 const RETRY = { firstMs: 60_000, maxMs: DAY_MS / 4 };
 const FILES_PER_CALL = 100;
 
-export class UnfinishedFiles {
+export class UnfinishedFiles extends BackgroundTask {
   readonly #parts: UnfinishedParts;
-  readonly #lifetime = new AbortController();
   readonly #wakeup = new Wakeup();
   /** Sequences of the files that were read since the start, as far as they can be. */
   readonly #tried = new Set<number>();
-  #running: Promise<void> | undefined;
 
   constructor(parts: UnfinishedParts) {
+    super();
     this.#parts = parts;
   }
 
   /** Call it when a file was indexed although its content was unavailable. */
   readonly wake = this.#wakeup.wake;
 
-  start(): void {
-    this.#running = this.#run(this.#lifetime.signal);
-  }
-
-  async stop(): Promise<void> {
-    this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
-    await this.#running;
-  }
-
-  async #run(signal: AbortSignal): Promise<void> {
+  protected async run(signal: AbortSignal): Promise<void> {
     for (let failures = 0; !signal.aborted; ) {
       const isDone = await this.#readAll(signal).catch((err: unknown) => {
         if (!signal.aborted) this.#parts.logger.warn({ err }, "cannot index the rest of a file; will retry");
@@ -53,7 +43,7 @@ export class UnfinishedFiles {
       });
       if (isDone) await this.#wakeup.wait(signal);
       failures = isDone ? 1 : failures + 1;
-      await background.pause(backoffMs(RETRY, failures), { signal, ref: false }).catch(() => undefined);
+      await this.pause(backoffMs(RETRY, failures));
     }
   }
 

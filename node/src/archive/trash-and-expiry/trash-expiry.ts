@@ -13,7 +13,7 @@ import { wholeSeconds } from "../../model/whole-seconds.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { WriteFence } from "../../platform/lifecycle/write-fence.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
-import { background } from "../../platform/scheduling/background.ts";
+import { BackgroundTask } from "../../platform/scheduling/background-task.ts";
 import type { ArchiveServices } from "../archive.ts";
 import { journalIdentity } from "../catalog/journal-identity.ts";
 import type { AuditLogService } from "../edits/audit-log.ts";
@@ -98,29 +98,19 @@ function warningsOf({ promised, last, isCut, files }: RemovedCopies): readonly s
   ].filter((warning) => warning !== false);
 }
 
-export class TrashExpiry implements Component {
+export class TrashExpiry extends BackgroundTask implements Component {
   readonly name = "trash expiry";
   readonly #parts: ExpiryParts;
-  readonly #lifetime = new AbortController();
   #offsetMs = clockOffsetMs();
   /** The entries at the last check of this run. */
   #seen: { readonly keys: ReadonlySet<string>; readonly atMs: number } | undefined;
-  #running: Promise<void> = Promise.resolve();
 
   constructor(parts: ExpiryParts) {
+    super();
     this.#parts = parts;
   }
 
-  async start(): Promise<void> {
-    this.#running = this.#run(this.#lifetime.signal);
-  }
-
-  async stop(): Promise<void> {
-    this.#lifetime.abort();
-    await this.#running;
-  }
-
-  async #run(signal: AbortSignal): Promise<void> {
+  protected async run(signal: AbortSignal): Promise<void> {
     const { fence } = this.#parts;
     while (!signal.aborted) {
       try {
@@ -132,7 +122,7 @@ export class TrashExpiry implements Component {
       const problem = await this.#pass(signal).catch((error: unknown) => `cannot empty the trash: ${messageOf(error)}`);
       if (!fence.mayWrite()) continue;
       if (!signal.aborted) this.#parts.report(problem);
-      await background.pause(CHECK_MS, { signal, ref: false }).catch(() => undefined);
+      await this.pause(CHECK_MS);
     }
   }
 

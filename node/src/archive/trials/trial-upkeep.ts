@@ -3,7 +3,7 @@ import { messageOf } from "../../contract/coded-error.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { WriteFence } from "../../platform/lifecycle/write-fence.ts";
-import { background } from "../../platform/scheduling/background.ts";
+import { BackgroundTask } from "../../platform/scheduling/background-task.ts";
 import { Wakeup } from "../../platform/scheduling/wakeup.ts";
 import type { ArchiveServices } from "../archive.ts";
 import type { AuditLogService } from "../edits/audit-log.ts";
@@ -20,30 +20,24 @@ const CHECK_MS = DAY_MS / 24;
 /** Every stored file starts another pass, because it may belong to a decided trial. */
 const PAUSE_MS = 5_000;
 
-export class TrialUpkeep implements Component {
+export class TrialUpkeep extends BackgroundTask implements Component {
   readonly name = "trial upkeep";
   readonly #parts: UpkeepParts;
-  readonly #lifetime = new AbortController();
   readonly #wakeup = new Wakeup();
-  #running: Promise<void> = Promise.resolve();
 
   constructor(parts: UpkeepParts) {
+    super();
     this.#parts = parts;
   }
 
-  async start(): Promise<void> {
+  override async start(): Promise<void> {
     const { trials, settings } = this.#parts.services;
     trials.onChange(this.#wakeup.wake);
     settings.onChange("collections", this.#wakeup.wake);
-    this.#running = this.#run(this.#lifetime.signal);
+    await super.start();
   }
 
-  async stop(): Promise<void> {
-    this.#lifetime.abort();
-    await this.#running;
-  }
-
-  async #run(signal: AbortSignal): Promise<void> {
+  protected async run(signal: AbortSignal): Promise<void> {
     const { fence, services, report } = this.#parts;
     while (!signal.aborted) {
       await fence.whenWritable(signal).catch(() => undefined);
@@ -52,7 +46,7 @@ export class TrialUpkeep implements Component {
       if (signal.aborted) return;
       report(problem);
       if (problem === undefined) await this.#wakeup.wait(signal, CHECK_MS);
-      await background.pause(PAUSE_MS, { signal, ref: false }).catch(() => undefined);
+      await this.pause(PAUSE_MS);
     }
   }
 

@@ -7,6 +7,7 @@ import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import { unlessAborted, untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
+import { BackgroundTask } from "../../platform/scheduling/background-task.ts";
 import type { PageCapture } from "../captures/attached-records.ts";
 import { placeKey } from "../captures/record-place.ts";
 import { isVisible } from "../catalog/access.ts";
@@ -46,29 +47,23 @@ const recordId = (id: string, { urlkey, timestamp }: PageCapture): RecordId => [
 ];
 const editKey = ({ collection, hash }: FileName, part: number): string => `${collection}/${hash}/${part}`;
 
-export class RecordIds {
+export class RecordIds extends BackgroundTask {
   readonly #parts: RecordIdParts;
-  readonly #lifetime = new AbortController();
   /** When each file that could not be read is tried again, by its hash. */
   readonly #retryAtMs = new Map<string, number>();
   /** The running reads, by `fileKey`, so that callers who need the same file share one. */
   readonly #reading = new Map<string, Promise<boolean>>();
-  #running: Promise<void> | undefined;
 
   constructor(parts: RecordIdParts) {
+    super();
     this.#parts = parts;
   }
 
-  start(): void {
-    this.#running = this.#run(this.#lifetime.signal);
+  override async stop(): Promise<void> {
+    await Promise.allSettled([super.stop(), ...this.#reading.values()]);
   }
 
-  async stop(): Promise<void> {
-    this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
-    await Promise.allSettled([this.#running, ...this.#reading.values()]);
-  }
-
-  async #run(signal: AbortSignal): Promise<void> {
+  protected async run(signal: AbortSignal): Promise<void> {
     const { collections, fileEvents, logger } = this.#parts;
     while (!signal.aborted) {
       const changed = fileEvents.next;
@@ -104,8 +99,7 @@ export class RecordIds {
   #identifyOnce(file: FileName, size: number): Promise<boolean> {
     const key = fileKey(file);
     const reading =
-      this.#reading.get(key) ??
-      this.#identify(file, size, this.#lifetime.signal).finally(() => this.#reading.delete(key));
+      this.#reading.get(key) ?? this.#identify(file, size, this.lifetime).finally(() => this.#reading.delete(key));
     this.#reading.set(key, reading);
     return reading;
   }

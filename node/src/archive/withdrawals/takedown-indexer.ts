@@ -1,7 +1,7 @@
 /** Keeps the takedown index (`../catalog/takedown-index.ts`) up with the files, in the background. Runs on every member. */
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
-import { background } from "../../platform/scheduling/background.ts";
+import { BackgroundTask } from "../../platform/scheduling/background-task.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { FileEvents } from "../storage/file-events.ts";
 
@@ -14,36 +14,25 @@ interface IndexerParts {
 const GATHER_MS = 1_000;
 const RETRY_MS = 10 * 60_000;
 
-export class TakedownIndexer {
+export class TakedownIndexer extends BackgroundTask {
   readonly #parts: IndexerParts;
-  readonly #lifetime = new AbortController();
-  #running: Promise<void> | undefined;
 
   constructor(parts: IndexerParts) {
+    super();
     this.#parts = parts;
   }
 
-  start(): void {
-    this.#running = this.#run(this.#lifetime.signal);
-  }
-
-  async stop(): Promise<void> {
-    this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
-    await this.#running;
-  }
-
-  async #run(signal: AbortSignal): Promise<void> {
+  protected async run(signal: AbortSignal): Promise<void> {
     const { index, fileEvents, logger } = this.#parts;
-    const pause = (delayMs: number) => background.pause(delayMs, { signal, ref: false }).catch(() => undefined);
     while (!signal.aborted) {
       const [changed, begunMs] = [fileEvents.next, performance.now()];
       try {
         // The pause leaves at least half of the writer's time to new files.
-        if (await index.extendTakedownIndex(signal)) await pause(Math.min(GATHER_MS, performance.now() - begunMs));
-        else await untilAborted(changed, signal).then(() => pause(GATHER_MS));
+        if (await index.extendTakedownIndex(signal)) await this.pause(Math.min(GATHER_MS, performance.now() - begunMs));
+        else await untilAborted(changed, signal).then(() => this.pause(GATHER_MS));
       } catch (err) {
         if (!signal.aborted) logger.warn({ err }, "cannot extend the index for takedowns; will retry");
-        await pause(RETRY_MS);
+        await this.pause(RETRY_MS);
       }
     }
   }

@@ -9,6 +9,7 @@ import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { background } from "../../platform/scheduling/background.ts";
+import { BackgroundTask } from "../../platform/scheduling/background-task.ts";
 import { reasonOf } from "./errors.ts";
 import { type Identity, possibleFolders } from "./own-folder.ts";
 
@@ -24,14 +25,13 @@ export interface BucketProbeParts {
 export const SLOW_MS = 3_000;
 const INTERVAL = { shortestMs: 3_000, longestMs: 30_000 } as const;
 
-export class BucketProbe implements Component {
+export class BucketProbe extends BackgroundTask implements Component {
   readonly name = "bucket probe";
   readonly #parts: BucketProbeParts;
-  readonly #lifetime = new AbortController();
-  #running: Promise<void> = Promise.resolve();
   #status: AdminObjectStore = {};
 
   constructor(parts: BucketProbeParts) {
+    super();
     this.#parts = parts;
   }
 
@@ -39,16 +39,7 @@ export class BucketProbe implements Component {
     return this.#status;
   }
 
-  async start(): Promise<void> {
-    this.#running = this.#run(this.#lifetime.signal);
-  }
-
-  async stop(): Promise<void> {
-    this.#lifetime.abort();
-    await this.#running;
-  }
-
-  async #run(signal: AbortSignal): Promise<void> {
+  protected async run(signal: AbortSignal): Promise<void> {
     const { objectStore, nextChange, changed } = this.#parts;
     await using bucket = await openBucket(objectStore, READ_ONLY);
     while (!signal.aborted) {
