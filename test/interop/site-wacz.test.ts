@@ -34,6 +34,8 @@ const redirect =
   (_request, response) =>
     response.writeHead(302, { location }).end();
 
+const RESOURCES = ["more.css", "f.woff2", "bg.svg", "target.svg", "small.svg", "framed.svg", "data", "scripted.svg"];
+
 /** The status of each path that the page loads. */
 async function loadedAt(browser: Browser, address: string): Promise<Record<string, number>> {
   await using context = await browser.newContext();
@@ -43,6 +45,8 @@ async function loadedAt(browser: Browser, address: string): Promise<Record<strin
     if (!/^\/(?:\.archivestream|default|favicon)/.test(pathname)) loaded[pathname] = response.status();
   });
   await (await context.newPage()).goto(address, { waitUntil: "networkidle" });
+  // On a busy machine, the network is also idle while the browser starts the frame of the site.
+  await expect.poll(() => RESOURCES.filter((name) => !(`/${name}` in loaded)), { timeout: 60_000 }).toEqual([]);
   return loaded;
 }
 
@@ -127,8 +131,7 @@ test.skipIf(tools === undefined || !hasBrowser())("a site replays alone", { time
   expect((await empty.uploadWacz(await readFile(join(cwd, "site.wacz")))).status).toBeLessThan(300);
   const browser = open.use(await openBrowser());
   const shown = await loadedAt(browser, `${here.webUrl}/default/${second}/${site.url}/`);
-  for (const name of ["more.css", "f.woff2", "bg.svg", "target.svg", "small.svg", "framed.svg", "data", "scripted.svg"])
-    expect(shown[`/${name}`], name).toBe(200);
+  for (const name of RESOURCES) expect(shown[`/${name}`], name).toBe(200);
   const copied = await loadedAt(browser, `${there.webUrl}/default/${second}/${site.url}/`);
   // The prefetched page is that of another site.
   expect({ ...copied, "/linked": 0 }).toEqual({ ...shown, "/linked": 0 });

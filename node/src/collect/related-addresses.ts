@@ -10,7 +10,7 @@ import { shownCaptures } from "../archive/withdrawals/hidden-preview.ts";
 import { withContent } from "../archive/withdrawals/same-content.ts";
 import { fieldOf } from "../model/captures/header-field.ts";
 import { type AddressInTime, addressProblem, hiddenPeriod, isPrefix } from "../model/takedowns/address-in-time.ts";
-import type { RelatedAddress, RelatedAddresses } from "../model/takedowns/page-withdrawal.ts";
+import type { RelatedAddress, RelatedAddresses, RelatedSearch } from "../model/takedowns/page-withdrawal.ts";
 import { anySignal } from "../platform/lifecycle/any-signal.ts";
 import type { LossDeps } from "../replay/loss-preview.ts";
 import { EMPTY_DIGEST, openCapture } from "../replay/raw-capture.ts";
@@ -39,8 +39,14 @@ const STOCK = {
   mime: /^text\/css|(?:java|ecma)script|font/i,
 } as const;
 
-type Keyed = readonly [key: string, address: string];
-type Sighting = Pick<StoredCapture, "url" | "timestamp">;
+/** Without a collection, it is in that of the page. */
+type Sighting = Pick<StoredCapture, "url" | "timestamp"> & { readonly foundIn?: string };
+
+interface Found extends Omit<RelatedAddress, "kind"> {
+  readonly key: string;
+}
+
+const placeOf = ({ collection, key }: Omit<Found, "address">): string => `${collection} ${key}`;
 
 const isStock = ({ url, mime }: StoredCapture): boolean => STOCK.url.test(url) || STOCK.mime.test(mime);
 
@@ -48,15 +54,15 @@ const isStock = ({ url, mime }: StoredCapture): boolean => STOCK.url.test(url) |
  * Lists the addresses that a takedown of a page may also have to cover: variants of its path, the same content elsewhere,
  * redirects to it, its images, and the pages that quote it. The search starts from the page's captures even if they are hidden, so that the images of a
  * page that is already withdrawn can still be found and erased.
- *
- * @param page - with `after`, only the same content is searched, without a time limit. The result begins after that address
  */
 export async function relatedAddresses(
   deps: LossDeps & { readonly search: SearchService },
   collection: string,
-  { after, ...page }: AddressInTime & { readonly after?: string | undefined },
+  page: AddressInTime,
+  { others, along = [], after, isOnlyStored = false }: RelatedSearch,
   caller: AbortSignal,
 ): Promise<RelatedAddresses> {
+  const isOnlyContent = isOnlyStored || after !== undefined;
   const ranges = hiddenCaptures(page);
   const { timeFrom, timeTo } = ranges[0] ?? ALL_TIMES;
   const isOwn = hidingOf(ranges).hides;
@@ -93,12 +99,14 @@ export async function relatedAddresses(
   /** Finds other addresses with the same bytes as any capture of the page, also beyond `ownCaptures`. */
   async function* sameContent(signal: AbortSignal) {
     const digests = new Set<string>();
+    const isCopy = (one: StoredCapture) => !isNoise(one) && !(isOnlyStored && one.type === "revisit");
     async function* copies() {
-      for await (const batch of withContent(deps.captures, { collection, digests, isAnyType: true }, signal))
-        yield* batch.filter((one) => !isNoise(one));
+      for (const foundIn of [collection, ...others])
+        for await (const batch of withContent(deps.captures, { collection: foundIn, digests, isAnyType: true }, signal))
+          yield* batch.filter(isCopy).map(({ url, timestamp }) => ({ url, timestamp, foundIn }));
       digests.clear();
     }
-    for await (const capture of capturesIn(ranges, signal)) {
+    for await (const capture of capturesIn([...ranges, ...along.flatMap((one) => hiddenCaptures(one))], signal)) {
       const digest = digestKey(capture.digest);
       if (isCompared(capture) && digest !== EMPTY_DIGEST && parseDigest(digest) !== undefined) digests.add(digest);
       if (digests.size === BATCH) yield* copies();
@@ -175,16 +183,18 @@ export async function relatedAddresses(
     return isCommon ? [] : hits;
   }
 
-  const isNew = (key: string, time: string) =>
-    time >= timeFrom && time <= timeTo && !found.has(key) && !isOwn(key, time);
+  const isNew = (one: Found, time: string) =>
+    time >= timeFrom && time <= timeTo && !found.has(placeOf(one)) && !isOwn(one.key, time);
+  const keep = (kind: RelatedAddress["kind"], one: Found) =>
+    found.set(placeOf(one), { kind, collection: one.collection, address: one.address });
 
-  async function* newAddresses(captures: AsyncIterable<Sighting>): AsyncGenerator<Keyed, void> {
-    for await (const { url, timestamp } of captures) {
+  async function* newAddresses(captures: AsyncIterable<Sighting>): AsyncGenerator<Found, void> {
+    for await (const { url, timestamp, foundIn = collection } of captures) {
       // A final `*` is escaped, because a withdrawal would read the address as a prefix.
       const address = withoutTracking(url).replace(/\*$/, "%2A").replaceAll(" ", "%20");
-      const key = surt(address);
-      if (!isNew(key, timestamp)) continue;
-      if (isOnePage(address)) yield [key, address];
+      const one = { collection: foundIn, address, key: surt(address) };
+      if (!isNew(one, timestamp)) continue;
+      if (isOnePage(address)) yield one;
       else isCut = true;
     }
   }
@@ -199,9 +209,9 @@ export async function relatedAddresses(
     const most = found.size + LIMITS.addresses;
     try {
       const signal = anySignal([caller, AbortSignal.timeout(LIMITS.searchMs)]);
-      for await (const [key, address] of newAddresses(search(signal))) {
+      for await (const one of newAddresses(search(signal))) {
         if (found.size === most) return cut();
-        found.set(key, { kind, collection, address });
+        keep(kind, one);
       }
     } catch {
       cut();
@@ -214,18 +224,18 @@ export async function relatedAddresses(
     const signal = after === undefined ? anySignal([caller, AbortSignal.timeout(searchMs)]) : caller;
     const { lowest, failure } = await lowestKeys(newAddresses(sameContent(signal)), after, most + 1);
     const listed = lowest.slice(0, most);
-    for (const [key, address] of listed) found.set(key, { kind: "same-content", collection, address });
-    if (failure === undefined) return lowest.length > most ? listed.at(-1)?.[1] : undefined;
+    for (const one of listed.flat()) keep("same-content", one);
+    if (failure === undefined) return lowest.length > most ? listed.at(-1)?.[0]?.address : undefined;
     caller.throwIfAborted();
     if (after !== undefined) throw failure.error;
     // A partial search may have missed addresses before the last one that it lists.
     return "";
   }
 
-  if (after === undefined) await add("same-path", samePath);
-  else isCut = false;
+  if (isOnlyContent) isCut = false;
+  else await add("same-path", samePath);
   const next = await addCopies();
-  if (after === undefined) {
+  if (!isOnlyContent) {
     await add("redirect", redirects);
     await add("image", images);
     await add("quotation", quotations);
@@ -234,15 +244,21 @@ export async function relatedAddresses(
   return next === undefined ? { related, isCut } : { related, isCut: true, next, areOthersCut: isCut };
 }
 
-/** The first addresses after one, in the order of their keys. After a failure, the first of those that were passed. */
-async function lowestKeys(all: AsyncIterable<Keyed>, after: string | undefined, count: number) {
+/**
+ * The first addresses after one, in the order of their keys, and each with all collections that have it. After a failure, the
+ * first of those that were passed.
+ */
+async function lowestKeys(all: AsyncIterable<Found>, after: string | undefined, count: number) {
   const afterKey = after ? surt(after) : "";
-  let kept = new Map<string, string>();
-  const lowest = () => [...kept].sort(([a], [b]) => (a < b ? -1 : 1)).slice(0, count);
+  let kept = new Map<string, readonly Found[]>();
+  const sorted = () => [...kept].sort(([a], [b]) => (a < b ? -1 : 1)).slice(0, count);
+  const lowest = () => sorted().map(([, places]) => places);
   try {
-    for await (const [key, address] of all) {
-      if (key > afterKey && !kept.has(key)) kept.set(key, address);
-      if (kept.size >= 2 * count) kept = new Map(lowest());
+    for await (const one of all) {
+      const places = kept.get(one.key) ?? [];
+      if (one.key > afterKey && places.every(({ collection }) => collection !== one.collection))
+        kept.set(one.key, [...places, one]);
+      if (kept.size >= 2 * count) kept = new Map(sorted());
     }
     return { lowest: lowest() };
   } catch (error) {

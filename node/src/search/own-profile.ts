@@ -70,7 +70,7 @@ export class OwnProfile {
     const { epoch, profile } = await this.#index.profile(scopes, before?.epoch, new AbortController().signal);
     const nowMs = this.#monotonicMs();
     const untilMs = nowMs + Math.max(MIN_TTL_MS, TTL_PER_BUILD_TIME * (nowMs - startedMs));
-    if (profile === undefined && before !== undefined) return { ...before, scopes, untilMs };
+    if (profile === undefined && before !== undefined) return { ...before, epoch, scopes, untilMs };
     const text = JSON.stringify(profile);
     return { epoch, scopes, document: { text, etag: createHash("sha256").update(text).digest("hex") }, untilMs };
   }

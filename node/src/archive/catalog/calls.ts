@@ -25,6 +25,7 @@ import type { CaptureName, SameCaptureReads } from "./same-captures.ts";
 import type { CaptureRange, StoredCapture } from "./stored-capture.ts";
 import type { TakedownReads } from "./takedown-index.ts";
 import type { VariantsInput } from "./tracked-keys.ts";
+import type { WithdrawnKeyReads } from "./withdrawn-keys.ts";
 
 export interface CatalogFiles {
   readonly database: string;
@@ -235,6 +236,18 @@ export interface ScanBatch {
   readonly next: ScanPosition | undefined;
 }
 
+export interface PeriodInput extends Omit<ScanInput, "limit"> {
+  /** It may read as many captures as this many calls of `scan` pass. */
+  readonly calls: number;
+}
+
+export interface PeriodIds {
+  /** In the order of the range. */
+  readonly ids: Float64Array;
+  /** The newest file. Later ones may get the ids of withdrawn captures. */
+  readonly lastFile: number;
+}
+
 /** How many files a collection holds. */
 export interface FileCount {
   readonly collection: string;
@@ -263,11 +276,14 @@ export type JournalReads = {
 export type CatalogReads = JournalReads &
   HistoryReads &
   TakedownReads &
+  WithdrawnKeyReads &
   BlockReads &
   CandidateReads & {
     readonly edit: (input: Pick<Edit, "kind" | "key">) => Edit | undefined;
     readonly edits: (input: EditsInput) => readonly Edit[];
     readonly scan: (input: ScanInput) => ScanBatch;
+    /** All that is left of a scan for a period, from the files of that period. `undefined` if that would cost too much. */
+    readonly periodIds: (input: PeriodInput) => PeriodIds | undefined;
     readonly filesOnVolume: (input: FilesOnVolumeInput) => FilesOnVolume;
     readonly allTimes: (input: AllTimesInput) => Float64Array;
     readonly captureTimes: (input: CaptureTimesInput) => readonly (readonly number[])[];
@@ -382,6 +398,8 @@ export type CatalogReads = JournalReads &
     readonly capturesOf: (input: {
       readonly collection: string;
       readonly ids: readonly number[];
+      /** Leaves out the captures of later files. */
+      readonly lastFile?: number;
     }) => readonly StoredCapture[];
     readonly originalFiles: (input: OriginalFilesInput) => readonly (string | undefined)[];
     /** The first file of a collection whose hash is at least `from`. */

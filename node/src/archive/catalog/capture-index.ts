@@ -22,18 +22,15 @@ import type {
   NewReading,
   Restatement,
   ScanInput,
-  ScanPosition,
   Withdraw,
   WriteEdits,
 } from "./calls.ts";
 import { GroupCommit } from "./group-commit.ts";
+import { scanRange } from "./range-scan.ts";
 import { RecentLookups } from "./recent-lookups.ts";
 import type { FoundIds } from "./record-ids.ts";
 import type { CaptureRange, CaptureReader, StoredCapture } from "./stored-capture.ts";
 
-/** Rows per call. The first batch is small so that the response starts quickly; later ones are larger to save calls. */
-const FIRST_BATCH = 64;
-const BATCH = 1_000;
 /** A lookup takes milliseconds. One that takes this long indicates a failing disk. */
 const CALL_MS = 60_000;
 /** Enough for a transaction with millions of captures. */
@@ -239,20 +236,9 @@ export class CaptureIndex implements CaptureReader {
     return reader;
   }
 
-  async *scan(
-    collection: string,
-    range: CaptureRange,
-    signal: AbortSignal,
-  ): AsyncGenerator<readonly StoredCapture[], void> {
-    let after: ScanPosition | undefined = range.start && { ...range.start, id: 0 };
-    for (let limit = FIRST_BATCH; ; limit = BATCH) {
-      signal.throwIfAborted();
-      const input: ScanInput = { collection, range, after, limit };
-      const batch = await this.#lookups.scan(input, (asked) => this.read("scan", asked, signal));
-      if (batch.captures.length > 0) yield batch.captures;
-      if (batch.next === undefined) return;
-      after = batch.next;
-    }
+  scan(collection: string, range: CaptureRange, signal: AbortSignal): AsyncGenerator<readonly StoredCapture[], void> {
+    const batch = (input: ScanInput) => this.#lookups.scan(input, (asked) => this.read("scan", asked, signal));
+    return scanRange({ batch, read: this.read.bind(this) }, { collection, range }, signal);
   }
 
   async close(): Promise<void> {

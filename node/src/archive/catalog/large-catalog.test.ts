@@ -8,14 +8,17 @@ import { digestKey, toBase32 } from "../warc/digest.ts";
 import { otherCollections } from "../withdrawals/other-collections.ts";
 import { otherFiles } from "../withdrawals/other-files.ts";
 import { addLookups } from "./additions.ts";
+import type { ScanInput } from "./calls.ts";
 import type { CaptureIndex } from "./capture-index.ts";
 import type { Journal } from "./journal.ts";
 import { keysBeginning, onlyKey } from "./key-ranges.ts";
 import { countNotes, indexNotes } from "./notes.ts";
 import { catalogQueries } from "./queries.ts";
+import { type ScanSource, scanRange } from "./range-scan.ts";
 import type { RevisitCursor } from "./revisits.ts";
 import type { FormerCursor } from "./same-captures.ts";
 import { MIGRATIONS, UPDATE_TIMES } from "./schema.ts";
+import type { CaptureRange } from "./stored-capture.ts";
 import { deleteBlob, recordWithdrawal } from "./withdrawal.ts";
 
 const TIME = 20_240_101_000_000;
@@ -183,4 +186,99 @@ test("frequent queries read neither all files nor all withdrawals of a collectio
   queries.hasSize({ collection: "1", sizeBytes: 1 });
   queries.unfinishedAfter({ sequence: 0, limit: 1 });
   expect(plans).not.toMatch(/SCAN (b|blobs|w|withdrawn|former_files)\b|_by_collection|PRIMARY KEY \(rowid>/);
+});
+
+type Catalog = ReturnType<typeof earlierCatalog>;
+
+/** @param beforeCall - gets the name of each query */
+async function scanned({ queries }: Catalog, part: Partial<CaptureRange>, beforeCall: (name: string) => void) {
+  const read = (async (name: "scan", input: never) => {
+    beforeCall(name);
+    return queries[name](input);
+  }) as ScanSource["read"];
+  const range = { keyFrom: "", keyTo: "z", timeFrom: undefined, timeTo: undefined, descending: false, ...part };
+  const source: ScanSource = { read, batch: (input) => read("scan", input) };
+  const lines: string[] = [];
+  for await (const batch of scanRange(source, { collection: "1", range }, new AbortController().signal))
+    lines.push(...batch.map(({ urlkey, timestamp, hash }) => `${urlkey} ${timestamp} ${hash}`));
+  return lines;
+}
+
+test("a scan for a period finds the same captures in its files as in the index", async () => {
+  const capture = fc.record({
+    urlkey: fc.constantFrom("a", "b", "c", "d", "e", "f"),
+    second: fc.oneof(fc.nat(9), fc.constant(-TIME)),
+  });
+  const files = fc.array(fc.tuple(fc.integer({ min: 1, max: 2 }), fc.array(capture, { maxLength: 4 })), {
+    minLength: 6,
+  });
+  const time = fc.option(
+    fc.nat(9).map((second) => String(TIME + second)),
+    { nil: undefined },
+  );
+  const keys = { keyFrom: fc.constantFrom("", "b"), keyTo: fc.constantFrom("f", "z") };
+  const ranges = fc.record({ ...keys, timeFrom: time, timeTo: time, descending: fc.boolean() });
+  const calls = new Set<string>();
+  const property = fc.asyncProperty(files, fc.array(ranges, { minLength: 10 }), async (all, asked) => {
+    using catalog = earlierCatalog(3);
+    addLookups(catalog.database);
+    for (const [collection, rows] of all) catalog.add(collection, rows);
+    for (const { timeFrom, timeTo, ...range } of asked) {
+      const isInPeriod = (line: string) =>
+        line.slice(2, 16) >= (timeFrom ?? "") && line.slice(2, 16) <= (timeTo ?? ":");
+      const expected = (await scanned(catalog, range, () => {})).filter(isInPeriod);
+      expect(await scanned(catalog, { ...range, timeFrom, timeTo }, (name) => calls.add(name))).toEqual(expected);
+    }
+  });
+  await fc.assert(property, RUNS);
+  expect(calls).toContain("capturesOf");
+});
+
+const LATER = { timeFrom: String(TIME + 1), timeTo: String(TIME + 1) };
+const laterOf = (keys: string): Capture[] => Array.from(keys, (urlkey) => ({ urlkey, second: 1 }));
+
+function catalogWithEarlierCaptures(): Catalog {
+  const catalog = earlierCatalog(10);
+  addLookups(catalog.database);
+  catalog.add(1, Array<Capture>(1_000).fill({}));
+  return catalog;
+}
+
+test("a scan for a period does not pass the captures of other files", async () => {
+  using catalog = catalogWithEarlierCaptures();
+  catalog.add(1, laterOf("bc".repeat(15)));
+  const calls: string[] = [];
+  expect(await scanned(catalog, LATER, (name) => calls.push(name))).toHaveLength(30);
+  expect(calls.filter((name) => name === "scan")).toHaveLength(4);
+});
+
+test("a scan for a period stays complete and in order when a file is replaced, and its ids are used again", async () => {
+  using catalog = catalogWithEarlierCaptures();
+  const file = catalog.add(1, laterOf("bc"));
+  const found = await scanned(catalog, LATER, (name) => {
+    if (name !== "capturesOf" || catalog.queries.lastSequence() !== file) return;
+    catalog.withdraw(file);
+    catalog.add(1, laterOf("cb"));
+  });
+  expect(found).toEqual(["b", "c"].map((key) => `${key} ${TIME + 1} ${file + 2}`));
+});
+
+test("a scan that ends early has read less than twice the captures that it needed", async () => {
+  using catalog = catalogWithEarlierCaptures();
+  let read = 0;
+  const batch = async (input: ScanInput) => {
+    read += input.limit;
+    return catalog.queries.scan(input);
+  };
+  const range = { keyFrom: "a", keyTo: undefined, timeFrom: undefined, timeTo: undefined, descending: true };
+  let found = 0;
+  for await (const { length } of scanRange(
+    { batch } as ScanSource,
+    { collection: "1", range },
+    new AbortController().signal,
+  )) {
+    found += length;
+    if (found >= 200) break;
+  }
+  expect([found >= 200, read < 400]).toEqual([true, true]);
 });

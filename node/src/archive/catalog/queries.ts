@@ -5,7 +5,7 @@ import { fileName, type StoredForm } from "../../contract/collections/file-name.
 import { timestampText } from "../../model/captures/timestamp.ts";
 import { historyQueries, IS_DATE_UNKNOWN } from "../history/history-table.ts";
 import { storedName, TRASH_GLOB } from "../history/stored-names.ts";
-import { prepared } from "../storage/database.ts";
+import { consistently, prepared } from "../storage/database.ts";
 import { attachmentReads, PAGES_COLUMN, pagesIn } from "./attachments.ts";
 import { BLOB_COLUMNS, IS_UNFINISHED, LISTED_COLUMNS, textOf, toBlob } from "./blob-row.ts";
 import { blockReads } from "./blocks/block-reads.ts";
@@ -13,6 +13,8 @@ import type {
   CatalogReads,
   HeldFile,
   JournalReads,
+  PeriodIds,
+  PeriodInput,
   ScanBatch,
   ScanInput,
   ScanPosition,
@@ -27,6 +29,7 @@ import { filesOnVolume } from "./files-on-volume.ts";
 import { filesEverWith, filesThatMayHave, filesWithCaptures } from "./files-with-captures.ts";
 import { inventoryOf } from "./inventory.ts";
 import { originalFiles } from "./original-files.ts";
+import { periodFiles } from "./period-files.ts";
 import { recordIdReads } from "./record-ids.ts";
 import { revisitIds } from "./revisits.ts";
 import { sameCaptureReads } from "./same-captures.ts";
@@ -34,6 +37,7 @@ import type { StoredCapture } from "./stored-capture.ts";
 import { takedownReads } from "./takedown-index.ts";
 import { totalQueries } from "./totals.ts";
 import { storedVariants } from "./tracked-keys.ts";
+import { withdrawnKeyReads } from "./withdrawn-keys.ts";
 
 const CAPTURE_COLUMNS = `t.id, t.urlkey, t.timestamp, t.url, t.mime, t.status, t.digest, t.offset, t.length, t.skip,
   t.type, t.method, t.request_body, t.redirect, b.hash, b.filename, b.format, b.compression,
@@ -72,7 +76,7 @@ type Condition = readonly [text: string, parameters: SqlParameters];
  * Conditions on the key, from which SQLite finds the first row of a batch in the index. There is exactly one lower and one upper
  * bound: given two lower bounds, SQLite may start at the smaller one, and every batch would read all rows of the batches before it.
  */
-function keyConditions({ range, after }: ScanInput): Condition[] {
+function keyConditions({ range, after }: Omit<ScanInput, "limit">): Condition[] {
   const { keyFrom, keyTo, descending } = range;
   const beyond = descending ? "<" : ">";
   if (keyTo === undefined) {
@@ -91,7 +95,7 @@ function keyConditions({ range, after }: ScanInput): Condition[] {
 }
 
 /** Conditions on the time. In a later batch the position where the last one ended replaces the bound on that side. */
-function timeConditions({ range, after }: ScanInput): Condition[] {
+function timeConditions({ range, after }: Omit<ScanInput, "limit">): Condition[] {
   const { timeFrom, timeTo, descending } = range;
   const from: Condition[] = timeFrom === undefined ? [] : [["t.timestamp >= :from", { from: Number(timeFrom) }]];
   const to: Condition[] = timeTo === undefined ? [] : [["t.timestamp <= :to", { to: Number(timeTo) }]];
@@ -99,7 +103,12 @@ function timeConditions({ range, after }: ScanInput): Condition[] {
   return descending ? from : to;
 }
 
-function select(database: DatabaseSync, columns: string, conditions: readonly Condition[], input: ScanInput) {
+function select(
+  database: DatabaseSync,
+  columns: string,
+  conditions: readonly Condition[],
+  input: Pick<ScanInput, "range">,
+) {
   const direction = input.range.descending ? "DESC" : "ASC";
   const where = conditions.map(([text]) => text).join(" AND ");
   // With a bare parameter as its limit, SQLite compiles the statement again for each call.
@@ -121,11 +130,12 @@ function positionOf(row: Record<string, SQLOutputValue>): ScanPosition {
   return { urlkey: String(row["urlkey"]), timestamp: Number(row["timestamp"]), id: Number(row["id"]) };
 }
 
+function collectionCondition({ collection, range }: Omit<ScanInput, "limit">): Condition {
+  return [range.withRepeated === true ? OF_COLLECTION : SHOWN_OF_COLLECTION, { collection }];
+}
+
 function scan(database: DatabaseSync, input: ScanInput, passedPerCall: number): ScanBatch {
-  const collection: Condition = [
-    input.range.withRepeated === true ? OF_COLLECTION : SHOWN_OF_COLLECTION,
-    { collection: input.collection },
-  ];
+  const collection = collectionCondition(input);
   const { keyTo, timeFrom, timeTo } = input.range;
   if (keyTo !== undefined && (timeFrom !== undefined || timeTo !== undefined)) {
     return scanForTimes(database, input, [collection, ...keyConditions(input)], passedPerCall);
@@ -166,13 +176,35 @@ function scanForTimes(
   return { captures, next: passed < passedPerCall ? undefined : at };
 }
 
+const IN_FILES = `t.id FROM json_each(:files) asked CROSS JOIN blobs b ON b.sequence = asked.value
+  CROSS JOIN captures t NOT INDEXED ON t.id BETWEEN b.first_id AND b.last_id AND t.blob = b.sequence`;
+/** The captures are sorted in memory, and other lookups wait for the thread in the meantime. */
+const MOST_PERIOD_CALLS = 8;
+
+function periodIds(database: DatabaseSync, input: PeriodInput, passedPerCall: number): PeriodIds | undefined {
+  if (input.calls > MOST_PERIOD_CALLS) return undefined;
+  const files = periodFiles(database, input.collection, input.range, input.calls * passedPerCall);
+  if (files === undefined) return undefined;
+  const times = timeConditions({ ...input, after: undefined });
+  const conditions = [collectionCondition(input), ...keyConditions(input), ...times];
+  const { statement, parameters } = select(database, IN_FILES, conditions, input);
+  const rows = statement.iterate({ ...parameters, files: JSON.stringify(files), limit: -1 });
+  return { ids: Float64Array.from(rows, ({ id }) => Number(id)), lastFile: lastAssigned(database) };
+}
+
 /** The ids of a withdrawn file are used again, perhaps by another collection. */
 const OF_IDS = `SELECT ${CAPTURE_COLUMNS} FROM json_each(:ids) asked CROSS JOIN captures t ON t.id = asked.value
-  CROSS JOIN blobs b ON b.sequence = t.blob WHERE ${IN_COLLECTION} AND ${isUnrepeated("t.blob")}`;
+  CROSS JOIN blobs b ON b.sequence = t.blob WHERE ${IN_COLLECTION} AND ${isUnrepeated("t.blob")}
+    AND t.blob <= :lastFile`;
 
-function capturesOf(database: DatabaseSync, collection: string, ids: readonly number[]): readonly StoredCapture[] {
+function capturesOf(
+  database: DatabaseSync,
+  collection: string,
+  ids: readonly number[],
+  lastFile = Number.MAX_SAFE_INTEGER,
+): readonly StoredCapture[] {
   return prepared(database, OF_IDS)
-    .all({ ids: JSON.stringify(ids), collection })
+    .all({ ids: JSON.stringify(ids), collection, lastFile })
     .map(toCapture);
 }
 
@@ -386,8 +418,10 @@ export function catalogQueries(
     ...blockReads(database),
     scan: (input) => scan(database, input, passedPerCall),
     revisits: revisits(database, passedPerCall),
-    capturesOf: ({ collection, ids }) => capturesOf(database, collection, ids),
+    capturesOf: ({ collection, ids, lastFile }) => capturesOf(database, collection, ids, lastFile),
+    periodIds: (input) => consistently(database, () => periodIds(database, input, passedPerCall)),
     ...takedownReads(database),
+    ...withdrawnKeyReads(database, passedPerCall),
     allTimes: (input) => allTimes(database, input),
     captureTimes: (input) => captureTimes(database, input),
     blob: ({ collection, hash, onShelf }) =>

@@ -11,6 +11,7 @@ import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
+import { BackgroundTask } from "../../platform/scheduling/background-task.ts";
 import type { EditService, NewEdit } from "../edits/edits.ts";
 import type { Settings } from "../settings/settings.ts";
 import { CollectionPins } from "./collection-pins.ts";
@@ -45,23 +46,22 @@ export interface InheritedRules {
 /** Between attempts. */
 const PAUSE_MS = 1_000;
 
-export class CollectionHistory implements Component {
+export class CollectionHistory extends BackgroundTask implements Component {
   readonly name = "collection history";
   readonly #parts: HistoryParts;
   readonly #pins: CollectionPins;
   readonly #rules: EarlierRules;
   readonly #report: Report;
   readonly #lock = new Semaphore();
-  readonly #lifetime = new AbortController();
   /** Collections that count as having files, although the first may not be in the catalog yet. */
   readonly #receiving = new Set<string>();
   #changed = Promise.withResolvers<void>();
-  #running: Promise<void> = Promise.resolve();
   #isStarted = false;
   #isMarked = false;
   #logged: readonly string[] = [];
 
   constructor(parts: HistoryParts) {
+    super();
     const { settings, edits, state } = parts;
     const changed = (): void => this.#changed.resolve();
     this.#parts = parts;
@@ -70,17 +70,16 @@ export class CollectionHistory implements Component {
     this.#report = state.reporter("collection-change-failed");
   }
 
-  async start(): Promise<void> {
+  override async start(): Promise<void> {
     this.#parts.state.check("collection-rules", () => this.#notes());
     this.#parts.state.check("embargo-short", () => shortAgeNotes(this.#parts.settings));
     this.#isStarted = true;
     await this.#trySaving();
-    this.#running = this.#run(this.#lifetime.signal);
+    await super.start();
   }
 
-  async stop(): Promise<void> {
-    this.#lifetime.abort();
-    await this.#running;
+  override async stop(): Promise<void> {
+    await super.stop();
     await this.#trySaving();
   }
 
@@ -111,7 +110,7 @@ export class CollectionHistory implements Component {
     return [...this.#rules.notes(), ...this.#pins.notes(), ...mistypedRuleNotes(this.#parts.settings)];
   }
 
-  async #run(signal: AbortSignal): Promise<void> {
+  protected async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       this.#changed = Promise.withResolvers<void>();
       const isSaved = await this.#trySaving();

@@ -4,6 +4,7 @@ import { crc32 } from "node:zlib";
 import { expect, test } from "vitest";
 import { pageEntry } from "../../../../test/testkit/search/page-entry.ts";
 import { DocColumns } from "../query/doc-columns.ts";
+import { AttributeReader } from "./attribute-blocks.ts";
 import { IndexWriter } from "./index-writer.ts";
 import { BLOCK_DOCS, openWriter } from "./schema.ts";
 
@@ -111,6 +112,31 @@ test("a block with many changed documents is packed again", () => {
   expect([stored(), database.prepare("SELECT doc FROM changed_docs").all()]).toEqual([[0, 1, 3], []]);
   writer.packAttributes();
   expect(stored()).toEqual([0, 1, 2, 3]);
+});
+
+test("changed documents are merged into their block, without reading the rows of the others", () => {
+  using database = openWriter(":memory:");
+  const { writer } = packedIndex(database, 60);
+  const [following, changed] = [expectRows(database), database.prepare("SELECT doc FROM changed_docs")];
+  const revisit = (sequence: number, from: number, count: number): void => {
+    const entries = Array.from({ length: count }, (_none, at) => ({
+      ...pageEntry(`https://site1.example/${from + at}`, { body: "", timestamp: "20240101000000" }),
+      digest: "a",
+    }));
+    writer.commit({ sequence, hash: String(sequence), collection: "c1" }, entries);
+    writer.packAttributes();
+  };
+  revisit(6, 5, 10);
+  expect(changed.all()).toHaveLength(10);
+  const setHost = (host: string) => database.prepare("UPDATE docs SET host = ? WHERE id = ?").run(host, BLOCK_DOCS);
+  setHost("from-row");
+  revisit(7, 20, 30);
+  setHost("site1.example");
+  expect(changed.all()).toEqual([]);
+  expectRows(database, following);
+  expectRows(database);
+  const reader = new AttributeReader(database);
+  expect(reader.update(1, 0).whole).toEqual(reader.fromRows(1));
 });
 
 test("a thread keeps nothing of removed documents once many ids are unused", () => {

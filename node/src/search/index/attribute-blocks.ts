@@ -1,7 +1,8 @@
 /**
  * The attributes that search threads keep of each document, packed for many documents at once. The indexer stores a block
  * for each completed range of ids, so that a thread need not read a row for each document. Stored blocks are only a
- * shortcut: triggers (`schema.ts`) delete those that are outdated, and a missing one is made from the rows.
+ * shortcut: triggers (`schema.ts`) delete those that are outdated, and a missing one is made from the rows. A thread
+ * reads a row for each document that has changed since, so the indexer merges these into their block before they are many.
  */
 import type { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
@@ -29,6 +30,8 @@ export const FIELD = {
 const FIELDS = 10;
 /** The blocks of released programs lack `file`. */
 const RELEASED_FIELDS = 9;
+/** Reading the rows of this many documents takes about half as many bytes as reading their block. */
+const MAX_UNMERGED_DOCS = 32;
 
 /** The attributes that have few combinations. It has `years` only if they are several. */
 export type KindValues = [
@@ -114,6 +117,31 @@ function blockOf(rows: readonly Row[]): AttributeBlock {
   };
 }
 
+function* documentsIn({ hosts, kinds, numbers, spans, fields }: AttributeBlock) {
+  for (let at = 0, span = 0; at < numbers.length; at += fields) {
+    const own = numbers.slice(at, at + fields);
+    const field = (name: keyof typeof FIELD): number => own[FIELD[name]] ?? 0;
+    const from = span;
+    span += 2 * (field("small") >>> 16);
+    const [host = "", kind = ""] = [hosts[field("host")], kinds[field("kind")]];
+    yield [field("id"), { own, host, kind, spans: spans.subarray(from, span) }] as const;
+  }
+}
+
+/** The documents of the second block replace those of the first. Both have all fields. */
+function merged(whole: AttributeBlock, changed: AttributeBlock): AttributeBlock {
+  const documents = [...new Map([...documentsIn(whole), ...documentsIn(changed)]).values()];
+  const [hosts, kinds] = [new Map<string, number>(), new Map<string, number>()];
+  const numbers = new Uint32Array(FIELDS * documents.length);
+  documents.forEach(({ own, host, kind }, at) => {
+    own[FIELD.host] = indexIn(hosts, host);
+    own[FIELD.kind] = indexIn(kinds, kind);
+    numbers.set(own, at * FIELDS);
+  });
+  const spans = Float64Array.from(documents.flatMap((one) => [...one.spans]));
+  return { hosts: [...hosts.keys()], kinds: [...kinds.keys()], fields: FIELDS, numbers, spans };
+}
+
 type StoredBlock = { readonly names: string; readonly numbers: Uint8Array; readonly spans: Uint8Array };
 
 /** SQLite does not notice damage inside a value, and access rules depend on these. */
@@ -156,6 +184,13 @@ export class AttributeReader {
     return Number(stored["rev"]) <= rev ? { changed } : { whole: this.#stored(block), changed };
   }
 
+  /** From the stored block if that can be used, which is far less to read than the rows. */
+  current(block: number): AttributeBlock {
+    const { whole, changed } = this.update(block, -1);
+    if (whole?.fields !== FIELDS) return this.fromRows(block);
+    return changed === undefined ? whole : merged(whole, changed);
+  }
+
   #stored(block: number): AttributeBlock {
     const sql = "SELECT checksum, names, numbers, spans FROM attribute_blocks WHERE block = ?";
     const row = prepared(this.#database, sql).get(block) as StoredBlock & { readonly checksum: number };
@@ -183,10 +218,15 @@ export function openBlockOf(database: DatabaseSync): number {
   return Number(prepared(database, `SELECT max(id) / ${BLOCK_DOCS} AS block FROM docs`).get()?.["block"] ?? 0);
 }
 
-/** Highest first: a thread that loads meanwhile begins at the other end, so the two share the work. */
-export function missingBlocks(database: DatabaseSync, limit: number): readonly number[] {
+/**
+ * Those that are missing or have many changed documents. Highest first: a thread that loads meanwhile begins at the other end,
+ * so the two share the work.
+ */
+export function dueBlocks(database: DatabaseSync, limit: number): readonly number[] {
   const sql = `WITH RECURSIVE n(block) AS (SELECT :open - 1 UNION ALL SELECT block - 1 FROM n WHERE block > 0)
-    SELECT block FROM n WHERE block >= 0 AND block NOT IN (SELECT block FROM attribute_blocks) LIMIT :limit`;
+    SELECT block FROM n WHERE block >= 0 AND (block NOT IN (SELECT block FROM attribute_blocks)
+      OR (SELECT count(*) FROM changed_docs WHERE doc >= block * ${BLOCK_DOCS} AND doc < (block + 1) * ${BLOCK_DOCS}) > ${MAX_UNMERGED_DOCS})
+    LIMIT :limit`;
   const rows = prepared(database, sql).all({ open: openBlockOf(database), limit });
   return rows.map((row) => Number(row["block"]));
 }
@@ -199,12 +239,14 @@ export function storeBlocks(database: DatabaseSync, blocks: readonly number[]): 
   const sql = `INSERT INTO attribute_blocks
     VALUES (:block, :rev, :checksum, :names, coalesce(:numbers, x''), coalesce(:spans, x''))`;
   for (const block of blocks) {
-    const { numbers, spans, ...names } = reader.fromRows(block);
+    const { numbers, spans, ...names } = reader.current(block);
     const stored = {
       names: JSON.stringify(names),
       numbers: new Uint8Array(numbers.buffer),
       spans: new Uint8Array(spans.buffer),
     };
+    // A trigger then forgets its changed documents.
+    prepared(database, "DELETE FROM attribute_blocks WHERE block = ?").run(block);
     prepared(database, sql).run({ block, rev, checksum: checksumOf(stored), ...stored });
   }
 }

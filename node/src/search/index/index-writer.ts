@@ -5,7 +5,7 @@
  */
 
 import type { DatabaseSync } from "node:sqlite";
-import { missingBlocks, storeBlocks } from "./attribute-blocks.ts";
+import { dueBlocks, storeBlocks } from "./attribute-blocks.ts";
 import { Backlog } from "./backlog.ts";
 import { BlobRemoval } from "./blob-removal.ts";
 import { BorrowedTexts, type DueRevisit, type ResolvedRevisit, type TextKey } from "./borrowed-texts.ts";
@@ -282,13 +282,13 @@ export class IndexWriter {
   }
 
   /**
-   * Stores some missing blocks of attributes. No batch may be open.
+   * Stores some missing or outdated blocks of attributes. No batch may be open.
    *
    * @returns whether none is left
    */
   packAttributes(): boolean {
     if (!this.#isSearched || this.#packedRev === this.#rev) return true;
-    const blocks = missingBlocks(this.#database, BLOCKS_PER_STEP);
+    const blocks = dueBlocks(this.#database, BLOCKS_PER_STEP);
     if (blocks.length > 0) this.#transaction(() => storeBlocks(this.#database, blocks));
     if (blocks.length < BLOCKS_PER_STEP) this.#packedRev = this.#rev;
     return blocks.length < BLOCKS_PER_STEP;

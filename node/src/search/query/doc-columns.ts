@@ -5,7 +5,7 @@
  */
 
 import type { DatabaseSync } from "node:sqlite";
-import { prepared } from "../../archive/storage/database.ts";
+import { consistently, prepared } from "../../archive/storage/database.ts";
 import {
   type AttributeBlock,
   AttributeReader,
@@ -93,17 +93,6 @@ const MAX_REMOVED_SHARE = 1 / 16;
 const MIN_REMOVED_DOCS = 4 * BLOCK_DOCS;
 /** A page that has reached this many texts is no longer counted. */
 const MANY_TEXTS = 255;
-
-/** Reads one state of the database, also outside a transaction. */
-function consistently<T>(database: DatabaseSync, read: () => T): T {
-  if (database.isTransaction) return read();
-  database.exec("BEGIN");
-  try {
-    return read();
-  } finally {
-    if (database.isTransaction) database.exec("COMMIT");
-  }
-}
 
 export class DocColumns {
   readonly hosts = new Dictionary();

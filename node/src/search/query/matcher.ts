@@ -59,6 +59,7 @@ import { onePerPayload } from "./shown-captures.ts";
 import { chooseShown, diversify, matchesVisibleText } from "./shown-hits.ts";
 import { hasSeparateSites } from "./site-overlap.ts";
 import { misspeltWords, nearestWord } from "./spelling.ts";
+import { summaryEpochs } from "./summary-epochs.ts";
 import { TermLists, termStatements } from "./term-lists.ts";
 import { ExcludedPages, NEVER_LATE, Visibility } from "./visibility.ts";
 import { VisibleStatistics } from "./visible-statistics.ts";
@@ -69,8 +70,6 @@ const MAX_LISTED_YEARS = 5_000;
 const LISTED = 5_000;
 /** A part also ends after reading this many captures, because a payload can have thousands of revisits. */
 const LISTED_CAPTURES = 100_000;
-/** Of a profile or inventory for which the time ran out. It equals no other epoch, so that it is built again. */
-const INCOMPLETE_EPOCH = "";
 /** Time beyond the deadline allowed for computing position features of the best hits. */
 const RESCORING_MS = 10;
 /** The stems of a word are searched for in at most this many languages. An index has fewer, so none is left out. */
@@ -288,7 +287,8 @@ export class Matcher {
     return this.#inTransaction(() => {
       const { columns } = this;
       const epoch = JSON.stringify([columns.rev, columns.count, scopes]);
-      if (epoch === known) return { epoch, profile: undefined };
+      const { isDue, unlessCompleted } = summaryEpochs(epoch, known);
+      if (!isDue) return { epoch: unlessCompleted, profile: undefined };
       const seen = this.#statistics.seen(scopes);
       const bounds = { scopes, from: undefined, to: undefined };
       const visibility = new Visibility(this.#database, columns, bounds, this.#excluded.of(scopes));
@@ -298,7 +298,7 @@ export class Matcher {
         return isCut;
       };
       const profile = profileOf({ database: this.#database, columns, seen, visibility, isLate });
-      return { epoch: isCut ? INCOMPLETE_EPOCH : epoch, profile };
+      return { epoch: isCut ? unlessCompleted : epoch, profile };
     });
   }
 
@@ -307,11 +307,12 @@ export class Matcher {
     return this.#inTransaction(() => {
       const { columns } = this;
       const epoch = JSON.stringify([columns.rev, columns.count, scope]);
-      if (epoch === known) return { epoch, inventory: undefined };
+      const { isDue, unlessCompleted } = summaryEpochs(epoch, known);
+      if (!isDue) return { epoch: unlessCompleted, inventory: undefined };
       const isLate = (): boolean => this.#nowMs() > deadlineMs;
       const source = { database: this.#database, columns, excluded: this.#excluded, isLate };
       const inventory = inventoryOf(source, scope);
-      return { epoch: inventory.parts === undefined ? INCOMPLETE_EPOCH : epoch, inventory };
+      return { epoch: inventory.parts === undefined ? unlessCompleted : epoch, inventory };
     });
   }
 
