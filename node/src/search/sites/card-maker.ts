@@ -18,7 +18,7 @@ import {
 } from "./page-tally.ts";
 import { followRoot } from "./root-redirects.ts";
 import type { SiteCard } from "./site-card.ts";
-import { type KeyedSite, siteOf } from "./site-layout.ts";
+import { hasRecord, type KeyedSite, siteOf } from "./site-layout.ts";
 
 const MAIN_PAGES = 12;
 /** The target of a redirect is one page with its frames. A host with more pages was crawled for its own sake. */
@@ -39,7 +39,11 @@ export async function makeCard(
 ): Promise<SiteCard | undefined> {
   const { rules, pages } = source;
   const id = { collection: rules.scope.name, site: site.key };
-  const [ranked, first, last] = [pages.ranked(id, MAIN_PAGES), pages.end(id, "first"), pages.end(id, "last")];
+  const [ranked, first, last] = [
+    rankedFor(site, pages.ranked(id, MAIN_PAGES)),
+    pages.end(id, "first"),
+    pages.end(id, "last"),
+  ];
   if (ranked[0] === undefined || first === undefined || last === undefined) return undefined;
   const counts = pages.countsOf(id);
   const tier = tierOf(ranked[0].value);
@@ -85,9 +89,14 @@ export async function makeCard(
   };
 }
 
+const isOfDocuments = (tier: number): boolean => tier === TIER.goodDocument || tier === TIER.document;
+
+const rankedFor = (site: KeyedSite, ranked: readonly PlacedPage[]): readonly PlacedPage[] =>
+  hasRecord(site) ? ranked : ranked.filter(({ value }) => !isOfDocuments(tierOf(value)));
+
 function bestAmong(ranked: readonly PlacedPage[], tier: number): readonly PlacedPage[] {
   const best = ranked.filter(({ value }) => tierOf(value) === tier);
-  return tier === TIER.goodDocument || tier === TIER.document ? best.slice(0, 1) : best;
+  return isOfDocuments(tier) ? best.slice(0, 1) : best;
 }
 
 /** The key of the site's root, then those that stand for it. */

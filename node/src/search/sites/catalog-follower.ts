@@ -7,15 +7,15 @@
  */
 
 import type { DatabaseSync } from "node:sqlite";
-import { keysBeginning, onlyKey } from "../../archive/catalog/key-ranges.ts";
+import { onlyKey } from "../../archive/catalog/key-ranges.ts";
 import { inTransaction, prepared } from "../../archive/storage/database.ts";
 import type { CatalogReads } from "./catalog-reads.ts";
 import { packed, unpacked } from "./packed.ts";
 import { needsRow, type PageStore } from "./page-store.ts";
 import type { KeptCapture } from "./page-tally.ts";
-import { hostPart, ON_HOST } from "./site-layout.ts";
+import { hasRecord, hostPart, type KeyedSite, keysOf, siteOf, sitesOn } from "./site-layout.ts";
 import { markHost, markInFile, type SiteId } from "./site-rows.ts";
-import { UsageTally } from "./site-usage.ts";
+import { removeUsage, UsageTally } from "./site-usage.ts";
 import type { SiteView, SiteViews } from "./site-view.ts";
 import type { Task } from "./tasks.ts";
 
@@ -117,7 +117,7 @@ export class CatalogFollower {
       yield;
     }
     inTransaction(database, () => {
-      usage.store(database, catalog, collection);
+      usage.store(database, catalog, collection, view.layout);
       const sql = "INSERT OR REPLACE INTO followed VALUES (:collection, :file, :capture)";
       prepared(database, sql).run({ collection, ...cursor });
     });
@@ -170,7 +170,8 @@ export class CatalogFollower {
       yield* this.#updatePagesOf(next.file, (stored) => stored.filter(({ file }) => file !== next.file));
       inTransaction(database, () => {
         this.#markUsageOf(next.file);
-        for (const table of ["file_keys", "file_sites", "file_usage"])
+        removeUsage(database, next.file);
+        for (const table of ["file_keys", "file_sites"])
           prepared(database, `DELETE FROM ${table} WHERE file = ?`).run(next.file);
         prepared(database, "UPDATE position SET withdrawal = ?, epoch = ?").run(next.sequence, catalog.epoch);
       });
@@ -231,24 +232,30 @@ export class CatalogFollower {
       markHost(database, id as SiteId);
   }
 
-  /** Sums up the usage on a host whose records have changed. Only this reads all captures of a host. */
+  /** Sums up the usage of a site anew. Only for a site at a path does this read captures. */
   *measure(view: SiteView, task: Task): Steps {
     const { database, catalog } = this.#parts;
     const { collection, layout } = view;
-    const [usage, cursor] = [new UsageTally(), this.#cursorOf(collection)];
-    const hasUsage = cursor.file > 0 && layout.has(task.keyFrom);
-    for (const entry of hasUsage ? catalog.entriesIn(collection, keysBeginning(task.keyFrom)) : []) {
-      const capture = catalog.captureOf(entry);
-      if (capture !== undefined && isBefore(capture, cursor)) usage.add(layout, capture);
-      yield;
-    }
+    const [id, usage, cursor] = [{ collection, site: task.keyFrom }, new UsageTally(), this.#cursorOf(collection)];
+    const site = sitesOn(layout, hostPart(id.site)).find((one) => one.key === id.site && hasRecord(one));
+    if (site?.key === hostPart(id.site)) yield* usage.addHost(database, id, cursor.file);
+    else if (site !== undefined && cursor.file > 0) yield* this.#addPath(usage, view, site, cursor);
     inTransaction(database, () => {
-      const id = { collection, site: task.keyFrom };
-      prepared(database, `DELETE FROM file_usage WHERE ${ON_HOST}`).run(id);
-      usage.store(database, catalog, collection);
-      markHost(database, id);
+      usage.replace(database, catalog, id);
       view.tasks.advance(task, undefined);
     });
+  }
+
+  *#addPath(usage: UsageTally, { collection, layout }: SiteView, site: KeyedSite, cursor: Cursor): Steps {
+    const { catalog } = this.#parts;
+    for (const keys of keysOf(site)) {
+      for (const entry of catalog.entriesIn(collection, keys)) {
+        const capture = catalog.captureOf(entry);
+        if (capture && isBefore(capture, cursor) && siteOf(layout, capture).key === site.key)
+          usage.addTo(site.key, capture);
+        yield;
+      }
+    }
   }
 }
 

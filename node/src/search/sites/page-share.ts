@@ -2,7 +2,7 @@
 import { crc32 } from "node:zlib";
 import type { AccessScope } from "../../archive/catalog/access.ts";
 import { type CountedPage, countedAmong, isShownIn, type KeptCapture, pageOf, rankOf } from "./page-tally.ts";
-import { hasRecord, type KeyedSite, type SiteLayout, siteOf } from "./site-layout.ts";
+import { type KeyedSite, type SiteLayout, siteOf } from "./site-layout.ts";
 
 export interface CountingRules {
   readonly scope: AccessScope;
@@ -27,7 +27,10 @@ export type Share = readonly [
   places: readonly Place[],
 ];
 
-/** A site's main pages are all of the best tier that it has. A PDF file stands only for a site with a record. */
+/**
+ * A site's main pages are all of the best tier that it has. A PDF file stands only for a site with a record. It is ranked on an
+ * ordinary host too, after all pages, so that a first record changes no share.
+ */
 export const TIER = { goodPage: 0, goodDocument: 1, page: 2, document: 3 } as const;
 const TIER_SIZE = 1e14;
 
@@ -77,7 +80,7 @@ function rankPlace(site: KeyedSite, good: CountedPage | undefined, all: CountedP
     [TIER.document, all, "pdf"],
   ] as const;
   for (const [tier, page, kind] of tiers) {
-    if (page?.latest.kind !== kind || (kind === "pdf" && !hasRecord(site))) continue;
+    if (page?.latest.kind !== kind || (kind === "pdf" && site.laidOut?.lacksRecord === true)) continue;
     return [[AXIS.rank, tier * TIER_SIZE + rankOf(page), page.latest.file, page.latest.id, page.captures]];
   }
   return [];

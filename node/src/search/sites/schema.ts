@@ -16,6 +16,9 @@ const MAX_CONVERTED_BYTES = 64 * 1024 ** 2;
 const listIndex = (name: string, order: string): string =>
   `CREATE INDEX sites_by_${name} ON sites (collection, ${order}, site, years, words, listed) WHERE listed = 1`;
 
+const addToTotal = (row: "old" | "new", amount: string): string =>
+  `BEGIN INSERT INTO totals VALUES (${row}.collection, ${amount}) ON CONFLICT DO UPDATE SET listed = listed + excluded.listed; END`;
+
 /**
  * `site` is a key of `site-layout.ts`, such as `org,example)`. Times are 14 digits as numbers.
  */
@@ -86,6 +89,17 @@ export const MIGRATIONS = [
      id INTEGER PRIMARY KEY AUTOINCREMENT, collection TEXT NOT NULL, kind TEXT NOT NULL, key_from TEXT NOT NULL,
      key_to TEXT NOT NULL, time_from INTEGER NOT NULL, time_to INTEGER NOT NULL);
    CREATE INDEX tasks_by_kind ON tasks (kind, collection)`,
+  // `site-usage.ts` describes `host_usage`. All files are read again to fill it, and to rank the PDF files of all hosts.
+  `CREATE TABLE host_usage (
+     run INTEGER NOT NULL, site TEXT NOT NULL, file INTEGER NOT NULL, collection TEXT NOT NULL, captures INTEGER NOT NULL,
+     bytes INTEGER NOT NULL, PRIMARY KEY (run, site, file)) WITHOUT ROWID;
+   DELETE FROM followed; DELETE FROM file_usage`,
+  // The number of listed sites, which each page of a list shows.
+  `CREATE TABLE totals (collection TEXT PRIMARY KEY, listed INTEGER NOT NULL) WITHOUT ROWID;
+   INSERT INTO totals SELECT collection, count(*) FROM sites WHERE listed = 1 GROUP BY collection;
+   CREATE TRIGGER site_added AFTER INSERT ON sites WHEN new.listed = 1 ${addToTotal("new", "1")};
+   CREATE TRIGGER site_changed AFTER UPDATE OF listed ON sites ${addToTotal("new", "new.listed - old.listed")};
+   CREATE TRIGGER site_removed AFTER DELETE ON sites WHEN old.listed = 1 ${addToTotal("old", "-1")}`,
 ];
 
 /** Replaces a file that is damaged or of a later version. @throws {StorageError} */

@@ -13,6 +13,7 @@ import { surt } from "../../archive/captures/surt.ts";
 import { isVisible, scopeOf } from "../../archive/catalog/access.ts";
 import { hiddenCaptures, hidingOf } from "../../archive/withdrawals/hidden-captures.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
+import { PageStore } from "./page-store.ts";
 import type { ViewInput } from "./site-view.ts";
 
 const YEAR_MS = 365 * 86_400_000;
@@ -38,8 +39,9 @@ function recount(catalog: SampleCatalog) {
   const scope = scopeOf(config, new Date(), hidingOf(catalog.withdrawnPages));
   const repeated = catalog.reads.repeatedFiles();
   const addressOf = ({ url }: SampleCapture): string => {
-    const { host, pathname } = new URL(url);
-    const record = catalog.records.find((one) => one.host === host && one.path && pathname.startsWith(one.path));
+    const { host, pathname, search } = new URL(url);
+    const path = pathname + search.replace("_ga=1&", "");
+    const record = catalog.records.find((one) => one.host === host && one.path && path.startsWith(one.path));
     return host + (record?.path ?? "");
   };
   const isShown = ({ url, time }: SampleCapture) => isVisible(scope, { urlkey: surt(url), timestamp: String(time) });
@@ -104,8 +106,10 @@ const WITHDRAWN = [
   { address: "http://c.example/", from: "2022" },
 ];
 const RECORDS = [
+  { host: "a.example", path: "/club/b?id=1" },
   { host: "a.example", path: "/club/" },
   { host: "a.example" },
+  { host: "c.example" },
   { host: "b.example", goodUntil: "20210101000000" },
 ];
 const step = <const T extends string, V>(type: T, value: fc.Arbitrary<V>) =>
@@ -164,6 +168,8 @@ async function expectFullRecount(catalog: SampleCatalog, list: SampleList): Prom
   const { totals, stored } = recount(catalog);
   const { sites, isUpdating } = await list.list();
   expect(isUpdating).toBe(false);
+  // A short page does not show how many sites there are.
+  expect((await list.list({ limit: 1 })).total).toBe(sites.length);
   const found = sites.map(
     ({ host, path = "", pages, captures, first, last }) => [host + path, { pages, captures, first, last }] as const,
   );
@@ -179,6 +185,7 @@ async function expectFullRecount(catalog: SampleCatalog, list: SampleList): Prom
       "sites ORDER BY site",
       "pages ORDER BY urlkey",
       "page_order",
+      "host_usage",
       "usage ORDER BY site",
     ].map((table) =>
       database
@@ -340,6 +347,7 @@ test("a change writes as many rows for a large site as for a small one", async (
       () => setYear(2029),
       () => Object.assign(catalog, { withdrawnPages: hiddenCaptures({ address: "http://news.example/" }) }),
       () => catalog.withdraw(2),
+      () => Object.assign(catalog, { records: [{ host: "news.example" }] }),
     ]) {
       const before = list.writes;
       change();
@@ -349,6 +357,73 @@ test("a change writes as many rows for a large site as for a small one", async (
     return writes;
   };
   expect(await writesFor(1_000)).toEqual(await writesFor(20));
+});
+
+const usageOf = async (catalog: SampleCatalog, list: SampleList) => {
+  const { sites } = await list.calls.usage({ view: catalog.view, days: undefined });
+  return Object.fromEntries(Array.from(sites, ([address, { captures }]) => [address, captures]));
+};
+
+test("a record reads no capture for a host, and only those below a path", async () => {
+  const host = "town.example";
+  const catalog = new SampleCatalog();
+  for (let file = 0; file < 70; file += 1) catalog.add([page(`http://${host}/clubs/${file}`, 2020, "Town")]);
+  catalog.add(["", "a", "chess/", "a/..%2f..%2fb"].map((path) => page(`http://${host}/club/${path}`, 2020, "Club")));
+  using list = new SampleList(catalog);
+  await list.settle();
+  const read = vi.spyOn(catalog.reads, "captureOf");
+  const counted = vi.spyOn(PageStore.prototype, "update");
+  const costOf = async (paths: readonly string[]) => {
+    for (const spy of [read, counted]) spy.mockClear();
+    catalog.records = [{ host }, ...paths.map((path) => ({ host, path }))];
+    await list.settle();
+    const pages = counted.mock.calls.flatMap(([, keys]) => [...keys]).length;
+    return [read.mock.calls.length, pages, await usageOf(catalog, list)];
+  };
+  const [club, chess] = [`${host}/club/`, `${host}/club/chess/`];
+  expect(await costOf([])).toEqual([0, 0, { [host]: 74 }]);
+  expect(await costOf(["/club/"])).toEqual([3, 3, { [host]: 71, [club]: 3 }]);
+  expect(await costOf(["/club/", "/club/chess/"])).toEqual([4, 1, { [host]: 71, [club]: 2, [chess]: 1 }]);
+  expect(await costOf(["/club/chess/"])).toEqual([0, 3, { [host]: 73, [chess]: 1 }]);
+  counted.mockRestore();
+});
+
+test("a page of the list counts no sites unless it has a filter", async () => {
+  const catalog = new SampleCatalog();
+  catalog.add(HOSTS.map((host) => page(`http://${host}/`, 2020, "Town")));
+  using list = new SampleList(catalog);
+  await list.settle();
+  list.database.exec("UPDATE totals SET listed = 1000");
+  const totalOf = async (q: string) => (await list.list({ q, limit: 1 })).total;
+  expect([await totalOf(""), await totalOf("town")]).toEqual([1000, 3]);
+});
+
+test("a host with only PDF files is a site while it has a record", async () => {
+  const catalog = new SampleCatalog();
+  catalog.add([{ ...page("http://papers.example/a.pdf", 2020, ""), kind: "pdf" }]);
+  using list = new SampleList(catalog);
+  for (const records of [[], [{ host: "papers.example" }], []]) {
+    catalog.records = records;
+    await list.settle();
+    expect((await list.list()).sites).toMatchObject(records);
+  }
+});
+
+test("the usage of hosts and the number of sites are added to a database of format 6", async () => {
+  await using folder = await tempDir("sites");
+  const catalog = new SampleCatalog();
+  catalog.add(["town", "club"].map((name) => page(`http://${name}.example/`, 2020, name)));
+  catalog.records = [{ host: "town.example" }];
+  {
+    using earlier = new SampleList(catalog, folder.path);
+    await earlier.settle();
+    for (const change of ["added", "changed", "removed"]) earlier.database.exec(`DROP TRIGGER site_${change}`);
+    earlier.database.exec("DROP TABLE host_usage; DROP TABLE totals; PRAGMA user_version = 6");
+  }
+  using list = new SampleList(catalog, folder.path);
+  catalog.records = [{ host: "town.example" }, { host: "club.example" }];
+  await list.settle();
+  await expectFullRecount(catalog, list);
 });
 
 test.each([1, 4, 5])("the cards of format %i stay listed while the files are read again", async (format) => {

@@ -9,14 +9,15 @@
  * range from a host's key to the key of any of its captures includes all sites of that host.
  */
 import { surt } from "../../archive/captures/surt.ts";
+import { type KeyRange, KeyRanges, keysBeginning } from "../../archive/catalog/key-ranges.ts";
+import { rangesOfSite } from "../../archive/catalog/sites/site-keys.ts";
 import { addressOfSite, isInSite, parseSite, type Site, siteFinder } from "../../contract/collections/site-address.ts";
 import type { SiteNote } from "../../contract/settings/sites.ts";
 import type { CardDoubt } from "../../model/sites/site-status.ts";
 
 /**
  * A site that needs special handling when its captures are counted. Either curators have made a record for it, or it is a
- * host whose captures may give a wrong title and picture for the list of sites. When a field changes, the pages of the
- * host are counted again.
+ * host whose captures may give a wrong title and picture for the list of sites.
  */
 export interface RecordedSite extends Site {
   /**
@@ -87,7 +88,45 @@ export function sitesOn(layout: SiteLayout, host: string): readonly [KeyedSite, 
   return [{ key: host, laidOut: all.find(({ path }) => path === undefined) }, ...prefixes];
 }
 
-const finders = new WeakMap<readonly RecordedSite[], (url: string) => KeyedSite>();
+const keyOfPage = ({ host, path = "/" }: Site): string => surt(`http://${host}${path.replace(/\?.*/s, "")}`);
+
+/** The keys that the captures of a site can have. */
+export function keysOf({ key, laidOut }: KeyedSite): readonly KeyRange[] {
+  if (laidOut?.path === undefined) return [keysBeginning(key)];
+  const page = keyOfPage(laidOut);
+  // An escaped question mark in a path is a plain one in its key.
+  return page.includes("?") ? [keysBeginning(page)] : rangesOfSite(page);
+}
+
+/** What a change of the layout means for one host. */
+export interface LayoutChange {
+  /** The sites that have lost their record. */
+  readonly removed: readonly KeyedSite[];
+  /** The sites whose pages may count differently. A record for a whole host changes no page. */
+  readonly recounted: readonly KeyedSite[];
+  /** The sites that have gained or lost a record, and the paths that contain them. */
+  readonly measured: readonly KeyedSite[];
+}
+
+export function changeOn(host: string, before: SiteLayout, after: SiteLayout): LayoutChange {
+  const [had, has] = [sitesOn(before, host), sitesOn(after, host)];
+  const sites = new Map([...had, ...has].map((site) => [site.key, site]));
+  const differing = (aspect: (site: KeyedSite) => unknown): readonly KeyedSite[] => {
+    const of = (all: readonly KeyedSite[]) => new Map(all.map((site) => [site.key, aspect(site)]));
+    return changedKeys(of(had), of(has)).flatMap((key) => sites.get(key) ?? []);
+  };
+  const recorded = differing(hasRecord);
+  const paths = new KeyRanges(has.slice(1).flatMap((site) => keysOf(site).map((keys) => ({ ...keys, site }))));
+  const around = recorded.flatMap(({ laidOut }) => (laidOut?.path ? paths.containing(keyOfPage(laidOut)) : []));
+  const kept = new Set(has.filter(hasRecord).map(({ key }) => key));
+  return {
+    removed: recorded.filter(({ key }) => !kept.has(key)),
+    recounted: differing(({ laidOut }) => [laidOut?.goodUntil, laidOut?.lacksRecord]),
+    measured: [...new Set([...recorded, ...around.map(({ site }) => site)])],
+  };
+}
+
+const finders = new WeakMap<readonly RecordedSite[], (urlkey: string, url: string) => KeyedSite>();
 
 /** A capture belongs to the site with the longest path that matches its URL, or else to the host as a whole. */
 export function siteOf(
@@ -100,11 +139,17 @@ export function siteOf(
   let finder = finders.get(all);
   if (finder === undefined) {
     const [whole, ...prefixes] = sitesOn(layout, host);
-    const find = siteFinder(prefixes.flatMap((site) => (site.laidOut ? { ...site.laidOut, site } : [])));
-    finder = (text) => (prefixes.length === 0 ? whole : (find(text)?.site ?? whole));
+    const find = siteFinder(
+      prefixes.flatMap((site) => (site.laidOut ? { ...site.laidOut, site, keys: keysOf(site) } : [])),
+    );
+    finder = (key, text) => {
+      const found = prefixes.length === 0 ? undefined : find(text);
+      // Escaped dots can lead a key out of the path, where a change of the record would not look for it.
+      return found?.keys.some(({ keyFrom, keyTo }) => keyFrom <= key && key < keyTo) ? found.site : whole;
+    };
     finders.set(all, finder);
   }
-  return finder(url);
+  return finder(urlkey, url);
 }
 
 /** The keys that only one of the two maps has, or whose values differ when they are compared as JSON. */

@@ -23,6 +23,8 @@ const ORDERS: Readonly<Record<SiteOrder, string>> = {
 const SEPARATE_WORDS = 4;
 const HAS_ALL_WORDS = " AND NOT EXISTS (SELECT 1 FROM json_each(?) WHERE instr(words, value) = 0)";
 const IS_NOT_AMONG = " AND site NOT IN (SELECT value FROM json_each(?))";
+const UNFILTERED_TOTAL = `SELECT listed - (SELECT count(*) FROM sites WHERE collection = :collection AND +listed = 1
+  AND site IN (SELECT value FROM json_each(:continued))) AS n FROM totals WHERE collection = :collection`;
 const MAX_TOTALS = 1_000;
 
 /** How often a page is read again to fill the places of cards that no longer belong on it. */
@@ -56,7 +58,10 @@ export function listSites(
   const merged = continued.length > 0 ? [JSON.stringify(continued)] : [];
   const conditions = [...merged.map(() => IS_NOT_AMONG), ...filters, ...further.map(() => HAS_ALL_WORDS)].join("");
   const values = [collection, ...merged, ...words, ...years, ...further];
-  const selection = { from: listedIn(sort) + conditions, values, order: `${ORDERS[sort]}, site`, offset, limit };
+  const from = listedIn(sort) + conditions;
+  const count = (): number =>
+    filters.length > 0 ? filteredTotal(database, from, values) : unfilteredTotal(source, continued);
+  const selection = { from, values, count, order: `${ORDERS[sort]}, site`, offset, limit };
   const isKept = (site: string): boolean => {
     trim?.(site);
     const sql = `SELECT 1 FROM sites WHERE collection = ? AND listed = 1${conditions} AND site = ?`;
@@ -97,6 +102,8 @@ function periodAmong(sites: SiteListing["sites"]): SiteListing["period"] {
 interface Selection {
   readonly from: string;
   readonly values: readonly string[];
+  /** Gives the number of all rows. */
+  readonly count: () => number;
   readonly order: string;
   readonly offset: number;
   readonly limit: number;
@@ -111,9 +118,9 @@ function pageOf(database: DatabaseSync, selection: Selection): { keys: readonly 
       .map((row) => String(row["site"]));
   if (offset === 0) {
     const keys = read(order, limit, 0);
-    return { keys, total: keys.length < limit ? keys.length : totalOf(database, selection) };
+    return { keys, total: keys.length < limit ? keys.length : selection.count() };
   }
-  const total = totalOf(database, selection);
+  const total = selection.count();
   const count = Math.max(0, Math.min(limit, total - offset));
   const after = total - offset - count;
   if (offset <= after) return { keys: read(order, count, offset), total };
@@ -123,10 +130,15 @@ function pageOf(database: DatabaseSync, selection: Selection): { keys: readonly 
   return { keys: read(reversed, count, after).reverse(), total };
 }
 
+function unfilteredTotal({ database, collection }: ListSource, continued: readonly string[]): number {
+  const row = prepared(database, UNFILTERED_TOTAL).get({ collection, continued: JSON.stringify(continued) });
+  return Number(row?.["n"] ?? 0);
+}
+
 const totals = new WeakMap<DatabaseSync, { readonly changes: unknown; readonly known: Map<string, number> }>();
 
 /** Cached until a row changes. */
-function totalOf(database: DatabaseSync, { from, values }: Selection): number {
+function filteredTotal(database: DatabaseSync, from: string, values: readonly string[]): number {
   const changes = prepared(database, "SELECT total_changes() AS changes").get()?.["changes"];
   const cached = totals.get(database);
   const isCurrent = cached !== undefined && cached.changes === changes && cached.known.size < MAX_TOTALS;

@@ -4,7 +4,7 @@
  */
 import type { DatabaseSync } from "node:sqlite";
 import { type AccessScope, scopeOf } from "../../archive/catalog/access.ts";
-import { type KeyRange, keysBeginning } from "../../archive/catalog/key-ranges.ts";
+import { type KeyRange, keysBeginning, onlyKey } from "../../archive/catalog/key-ranges.ts";
 import { inTransaction, prepared } from "../../archive/storage/database.ts";
 import { ALL_TIMES, type HiddenCaptures, type Hiding, hidingOf } from "../../archive/withdrawals/hidden-captures.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
@@ -12,13 +12,13 @@ import type { SiteNote, SiteSetting } from "../../contract/settings/sites.ts";
 import { timestampOf } from "../../model/captures/timestamp.ts";
 import {
   changedKeys,
-  hasRecord,
+  changeOn,
   hostPart,
+  keysOf,
   layoutOf,
   type RecordedSite,
   rowKeyOf,
   type SiteLayout,
-  sitesOn,
 } from "./site-layout.ts";
 import { applyNote, markHost, removeRecord } from "./site-rows.ts";
 import { Tasks } from "./tasks.ts";
@@ -136,13 +136,10 @@ export class SiteView {
   #applyLayout(after: SiteLayout): void {
     const { collection } = this;
     for (const host of changedKeys(this.layout, after)) {
-      const recorded = (layout: SiteLayout) =>
-        sitesOn(layout, host).flatMap((site) => (hasRecord(site) ? site.key : []));
-      const [had, has] = [recorded(this.layout), new Set(recorded(after))];
-      const removed = had.filter((site) => !has.has(site));
-      for (const site of removed) removeRecord(this.#database, { collection, site }, site !== host);
-      if (removed.length > 0 || has.size !== had.length) this.tasks.add("measure", keysBeginning(host));
-      this.tasks.add("count", keysBeginning(host));
+      const { removed, recounted, measured } = changeOn(host, this.layout, after);
+      for (const { key } of removed) removeRecord(this.#database, { collection, site: key }, key !== host);
+      for (const { key } of measured) this.tasks.add("measure", onlyKey(key));
+      for (const keys of recounted.flatMap(keysOf)) this.tasks.add("count", keys);
       markHost(this.#database, { collection, site: host });
     }
   }
@@ -175,7 +172,7 @@ export class SiteViews {
     const rows = prepared(database, "SELECT collection FROM applied UNION SELECT collection FROM followed").all();
     for (const collection of rows.map((row) => String(row["collection"])).filter(isErased)) {
       inTransaction(database, () => {
-        for (const table of ["sites", "summaries", "usage", "tasks", "applied", "followed"])
+        for (const table of ["sites", "summaries", "usage", "tasks", "applied", "followed", "totals"])
           prepared(database, `DELETE FROM ${table} WHERE collection = ?`).run(collection);
       });
       this.#views.delete(collection);

@@ -7,7 +7,7 @@ import { prepared } from "../../archive/storage/database.ts";
  * - `trim`: check the cards in a range of keys that overlap a period
  * - `count`: count the pages in a range of keys again
  * - `reveal`: count again the pages whose first hidden capture is in a period. It begins after `timeFrom` and `keyFrom`
- * - `measure`: sum up the usage of the sites on the host `keyFrom`
+ * - `measure`: sum up the usage of the site `keyFrom`
  */
 export type TaskKind = "trim" | "count" | "reveal" | "measure";
 
