@@ -206,7 +206,7 @@ export default {
       "sqlite-in-storage",
       "only storage, the indexes and the stores that have a database of their own may import SQLite",
       {
-        path: "^node/src/(?!archive/(storage|catalog|history/history-table|journal-fixity)|search/(index|query|sites)|federation/(sync/wanted|copy-map/store)|collect/crawl/frontier|features/read/watches/watch-store)",
+        path: "^node/src/(?!archive/(storage|catalog|history/history-table|journal-fixity)|search/(index|query|sites)|federation/(sync/wanted|copy-map/store)|collect/crawl/frontier|replay/hollow/hollow-(store|revisits)|features/read/watches/watch-store)",
         pathNot: TESTS,
       },
       { path: "^node:sqlite$" },

@@ -68,8 +68,7 @@ export interface HollowRevisit {
 }
 
 /**
- * Counts the hollow revisits of a collection: those that cannot be replayed because their original is missing or hidden. Only a
- * limited number are checked again when a file arrives, so a large count may include some whose original has since come.
+ * Counts the hollow revisits of a collection: those that cannot be replayed because their original is missing or hidden.
  */
 export interface HollowSummary {
   readonly total: number;
@@ -92,6 +91,6 @@ export interface HollowRevisitService extends Component {
     after: RevisitCursor | undefined,
     signal: AbortSignal,
   ): Promise<{ readonly captures: readonly HollowRevisit[]; readonly next: RevisitCursor | undefined }>;
-  /** The result of the last background search for hollow revisits; `undefined` before the first, and for mirrors. */
+  /** What the background search has found so far; `undefined` before it has begun, and for mirrors. */
   summaryOf(collection: string): HollowSummary | undefined;
 }

@@ -93,6 +93,11 @@ export const FILE_STATES = {
     keep: "progress",
     contents: "the archive's folder in the bucket, for a promoted replica",
   }),
+  bucketFixity: defineState({
+    file: "bucket-fixity.json",
+    keep: "progress",
+    contents: "like `fixity.json`, for an archive with its files in a bucket",
+  }),
   unknownFiles: defineState({
     file: "unknown-files.json",
     keep: "progress",
@@ -144,12 +149,6 @@ export const FILE_STATES = {
     keep: "progress",
     contents: "what the members of groups last reported, and for how long they have been away",
   }),
-  hollowRevisits: defineState({
-    file: "hollow-revisits.json",
-    keep: "progress",
-    contents:
-      "the progress of the search for [revisits without content](../understand/crawler.md#revisits-without-content)",
-  }),
   archiveCopies: defineState({
     file: "archive-copies/",
     keep: "progress",
@@ -178,6 +177,11 @@ export const FILE_STATES = {
     file: "sites.db",
     keep: "cache",
     contents: "the [sites of each collection](../curate/collections.md#describe-and-feature-sites)",
+  }),
+  hollowRevisits: defineState({
+    file: "hollow-revisits.db",
+    keep: "cache",
+    contents: "the [revisits without content](../understand/crawler.md#revisits-without-content)",
   }),
   checksums: defineState({
     file: "checksums.db",

@@ -218,7 +218,6 @@ export function openArchive(parts: ArchiveParts): Archive {
     onAttached: () => fileEvents.notify(),
     logger,
   });
-  const blockCounting = new BlockCounting(index, logger);
   const edits = new Edits({
     store: async (edited) => {
       await guardWrite({ index, volume }, () => index.edit({ edits: edited, journalEnd: undefined }));
@@ -233,7 +232,12 @@ export function openArchive(parts: ArchiveParts): Archive {
   const withdrawnPages = new WithdrawnPages(edits, (collection) => withdrawalCounts.add(collection, "pages"));
   const collections = () => collectionList.all();
   const recordIds = new RecordIds({ index, parser, edits, withdrawnPages, collections, fileEvents, logger });
-  const takedownIndexer = new TakedownIndexer({ index, fileEvents, logger });
+  const tasks = [
+    unfinished,
+    new BlockCounting(index, logger),
+    recordIds,
+    new TakedownIndexer({ index, fileEvents, logger }),
+  ];
   for (const kind of LOGIN_KINDS) edits.cached(kind);
   const tags = new Tags(edits);
   const trialList: TrialList = new TrialList(edits);
@@ -293,10 +297,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   };
   const stop = async (): Promise<void> => {
     volume.stop();
-    await unfinished.stop();
-    await blockCounting.stop();
-    await recordIds.stop();
-    await takedownIndexer.stop();
+    for (const task of tasks) await task.stop();
     await watch.stop();
     await journalFixity.stop();
     await siteList.stop();
@@ -347,10 +348,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     if (parts.isCommand === true) return;
     journalFixity.start();
     siteList.start();
-    unfinished.start();
-    blockCounting.start();
-    recordIds.start();
-    takedownIndexer.start();
+    for (const task of tasks) await task.start();
   };
   return {
     name: "archive",

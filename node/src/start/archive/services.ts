@@ -70,7 +70,7 @@ import { dataFiles } from "../../platform/config/data-files.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { PackageSigner } from "../../protocol/package-signature.ts";
-import { HollowRevisits } from "../../replay/hollow-revisits.ts";
+import { HollowRevisits } from "../../replay/hollow/hollow-revisits.ts";
 import { previewGain, previewLoss } from "../../replay/loss-preview.ts";
 import { UsableOriginals } from "../../replay/usable-originals.ts";
 import { createPackageService } from "../../replay/wacz/wacz-export.ts";
@@ -444,6 +444,9 @@ function offloadService({ index, blobs, ingest, volume, lost, fullText }: Engine
     epoch: async (signal) => (await index.read("changes", { collection: "", after: 0, limit: 1 }, signal)).epoch,
     textUpTo: () => fullText.embeddedUpTo(),
     filesAfter: (sequence, limit, signal) => index.read("blobsAfter", { sequence, limit }, signal),
+    lastSequence: async (signal) =>
+      (await index.read("changes", { collection: "", after: 0, limit: 1 }, signal)).lastSequence,
+    firstSequenceOf: async (hash, signal) => (await index.read("holders", hash, signal))[0]?.sequence,
     withdrawnAfter: (sequence, limit, signal) => index.read("withdrawnAfter", { sequence, limit }, signal),
     markOf: (hash) => blobs.markOf(hash),
     copied: {
