@@ -2,6 +2,7 @@
 
 import type { Registry } from "prom-client";
 import type { ArchiveServices } from "../archive/archive.ts";
+import type { PassParts } from "../archive/erasure/erasure-pass.ts";
 import type { BackupSource } from "../archive/trash-and-expiry/backup-source.ts";
 import type { AdminStatus } from "../contract/admin/admin-api.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
@@ -23,6 +24,7 @@ import { type ConfiguredFolders, configuredFolders } from "./configured-folders.
 import { createOffloadMetrics } from "./offload/metrics.ts";
 import { createOffloading, type Offloading, type OffloadingParts } from "./offload/offloading.ts";
 import { UnknownFiles } from "./offload/restore/unknown-files.ts";
+import { RunningDeletions } from "./offload/running-deletions.ts";
 import { IndexSnapshots } from "./offload/snapshots/index-snapshots.ts";
 import { holdsWithdrawnFile } from "./offload/withdrawn-hashes.ts";
 import { watchSharePermissions } from "./share-permissions.ts";
@@ -39,7 +41,13 @@ interface BucketsParts
   readonly openScratch: OpenScratch;
 }
 
-export interface Buckets extends Pick<Offloading, "recover" | "leftovers"> {
+export interface Buckets extends Pick<Offloading, "recover" | "isUnmerged"> {
+  /** Whether a deletion may still remove the object of a file. */
+  readonly mayBeDeleting: (hash: string, signal: AbortSignal) => Promise<boolean>;
+  /** The stored files for the fixity pass and `verify`, whose check includes the object in the bucket. */
+  readonly withObjects: ArchiveServices["stored"];
+  /** Why the bucket may have objects of files that are not in the archive. */
+  readonly leftovers: PassParts["leftInObjectStore"];
   readonly isInObjectStore: Offloading["has"];
   readonly backupsOnDemand: Backups["onDemand"];
   readonly supersedeForeignBackups: Backups["supersedeForeign"];
@@ -64,8 +72,9 @@ export interface Buckets extends Pick<Offloading, "recover" | "leftovers"> {
 export function createBuckets({ services, registry, ...parts }: BucketsParts): Buckets {
   const { stored, collectionList, journalFixity } = services;
   const { objectStore: store, primary } = parts.config;
+  const deletions = new RunningDeletions(services.offloads);
   // Also without backups and read replicas: a snapshot from earlier settings must not outlast a takedown.
-  const snapshots = store && new IndexSnapshots({ ...parts, services, objectStore: store });
+  const snapshots = store && new IndexSnapshots({ ...parts, services, deletions, objectStore: store });
   const unknownFiles = new UnknownFiles({ ...parts, services });
   const restores: Restores = new Restores({
     ...parts,
@@ -106,10 +115,14 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
     ...parts,
     services,
     postponements: unknownFiles,
-    beforeComparison: async (isJustMerged, signal) => {
+    deletions,
+    beforeComparison: async (former, signal) => {
       snapshots?.lookForLeftovers();
-      if (!isJustMerged) return;
+      if (former === "unmerged") await unknownFiles.setIncomplete(true);
+      if (former !== "merged") return;
+      await deletions.expectEarlier(signal);
       await unknownFiles.scan(signal);
+      await unknownFiles.setIncomplete(false);
       // A woken primary may have completed the deletion of such a file from the backups. A backup sends what they lack.
       if (backups.onDemand !== undefined && (await holdsWithdrawnFile(services, signal))) backups.onDemand.begin([]);
     },
@@ -134,7 +147,14 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
     unknownFiles,
     folders: configuredFolders(parts.config),
     recover: offloading.recover,
-    leftovers: offloading.leftovers,
+    leftovers: async (signal) => {
+      // In this order, because the unknown files are listed before `unmerged` ends.
+      const [ofPasses, ofList] = [await offloading.leftovers(signal), await unknownFiles.leftovers(signal)];
+      return ofPasses === "unmerged" ? ofPasses : (ofList ?? ofPasses);
+    },
+    withObjects: { ...stored, check: offloading.check },
+    isUnmerged: offloading.isUnmerged,
+    mayBeDeleting: async (hash, signal) => (await deletions.hashes(signal)).has(hash),
     isInObjectStore: offloading.has,
     backupsOnDemand: backups.onDemand,
     supersedeForeignBackups: backups.supersedeForeign,

@@ -16,7 +16,6 @@ import { importFormerPromises } from "../federation/sync/replication/former-prom
 import { dataFiles } from "../platform/config/data-files.ts";
 import { type Logger, withPeerNames } from "../platform/observability/logging.ts";
 import type { PublicAppOptions } from "./apps/public-app.ts";
-import { createFixityPass } from "./archive/fixity-pass.ts";
 import { openBase } from "./base.ts";
 import { ControlServer } from "./control/control-server.ts";
 import { addCopies, type WithCopies } from "./primary/copies.ts";
@@ -159,7 +158,7 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     sync,
     ...publishing.components,
     node.copyMap.component,
-    createFixityPass(base, "primary"),
+    node.fixity,
     node.groups.components.work,
     createMemberRepair({ members: replicasOf(base), stored, blobs: archive.blobs, logger }),
     new CollectionUpkeep({

@@ -8,7 +8,7 @@ export function otherMembers({ loaded: { assigned }, identity }: Base, replicas?
   return {
     isUnmerged: (wasUnmerged) => {
       // A former primary asks for the journal under its name only after it has sent its changes.
-      if (!assigned.isByOperator(identity)) return wasUnmerged && !replicas.haveAllFollowed;
+      if (!assigned.isByOperator(identity)) return wasUnmerged && replicas.unheard.length > 0;
       return (assigned.current(identity).unmerged ?? []).length > 0;
     },
     successorBytes: () => {
@@ -16,4 +16,16 @@ export function otherMembers({ loaded: { assigned }, identity }: Base, replicas?
       return successor === undefined ? Number.POSITIVE_INFINITY : replicas.bytesOf(successor);
     },
   };
+}
+
+/** Reports a former primary that is not merged. Where there is an operator, its conditions do that. */
+export function reportUnmerged(
+  { loaded, identity, state }: Base,
+  isUnmerged: () => boolean,
+  replicas?: ReplicaWait,
+): void {
+  state.check("primary-unmerged", () => {
+    if (replicas === undefined || loaded.assigned?.isByOperator(identity) !== false || !isUnmerged()) return undefined;
+    return `deletions in the bucket and erasures wait for a former primary, because these members have not followed since the promotion: ${replicas.unheard.join(", ")}`;
+  });
 }

@@ -195,7 +195,7 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
       follower,
       createMemberRepair({ members: [following.primary], stored: services.stored, blobs: archive.blobs, logger }),
       followPlaces({ ...services, ...following, blobs: archive.blobs, isCurrent: () => follower.behind === 0 }),
-      fixityOfReplica(base),
+      ...fixityOfReplica(base),
       ...(reader?.beforeListeners ?? []),
       ...(isPromotable ? [crawls, progress] : []),
       ...(openId === undefined ? [] : [openId]),

@@ -65,6 +65,53 @@ test("an erasure waits for the former primary, and then the page leaves all memb
   });
 });
 
+test.for(["imported", "dismissed"])("erasures wait until the files of a lost primary are %s", async (choice) => {
+  await using stage = await failoverStage(await simulatedBucket());
+  const { zero, one } = stage;
+  await startWithStock(stage, stock, ann, bob);
+  const earlier = await erase(zero, bob.urls[0]);
+  const { completedAt } = await untilErasure(zero, earlier, "complete");
+  await world.pass("5s");
+  world.partition([zero.place], [one.place]);
+  const byFormer = joined(added, ann);
+  await stage.upload(zero, byFormer);
+  await freed(zero, byFormer);
+  await zero.place.kill();
+  await stage.failOver(zero, one);
+  await stage.remove(one, ann);
+  const erasure = await erase(one, ann.urls[0]);
+  await untilErasure(one, erasure, "waiting", "unmerged");
+
+  await stage.giveUpFormer();
+  await until("the deletion", async () => !(await stage.hasObject(ann)));
+  await world.pass("70s");
+  for (const each of [erasure, earlier]) await untilErasure(one, each, "waiting", "unknown-files");
+  expect(await storedWith(stage, ann)).toHaveLength(1);
+  if (choice === "imported") {
+    await one.place.ask("unknown-files-import", { collection: "found" });
+    await untilErasure(one, erasure, "incomplete", "other-collection");
+    await one.api.withdraw(byFormer.sha256, "found");
+  } else await one.place.ask("unknown-files-dismiss", {});
+  await untilErasure(one, erasure, "complete");
+  expect(await storedWith(stage, ann)).toHaveLength(choice === "imported" ? 0 : 1);
+  expect(await untilErasure(one, earlier, "complete")).toMatchObject({ completedAt });
+});
+
+test("the files of a lost primary are also listed if a switchover comes first", async () => {
+  await using stage = await failoverStage(await simulatedBucket());
+  const { zero, one } = stage;
+  await startWithStock(stage, stock);
+  await stage.leaveObject(zero, ann);
+  await zero.place.kill();
+  await stage.failOver(zero, one);
+  one.proxy.fault = () => "reject";
+  await stage.merge(zero, start);
+  await world.pass("10s");
+  await stage.switchOver(one, zero);
+  await until("the listing", async () => (await zero.place.ask("unknown-files", {})).length > 0);
+  expect(await zero.place.ask("unknown-files", {})).toMatchObject([{ hash: ann.sha256 }]);
+});
+
 test.for(["successor", "bucket"])("an erasure waits for an earlier deletion while the %s is down", async (down) => {
   await using stage = await failoverStage(await simulatedBucket());
   const { zero, one } = stage;

@@ -9,6 +9,7 @@ import { buffer } from "node:stream/consumers";
 import { expect } from "vitest";
 import { READ_ONLY } from "../../../node/src/archive/bucket/access.ts";
 import { openBucket } from "../../../node/src/archive/bucket/open-bucket.ts";
+import { folderOf } from "../../../node/src/buckets/offload/own-folder.ts";
 import type { PrimaryAssignment } from "../../../node/src/contract/admin/primary-assignment.ts";
 import type { NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import { type NodeArchive, type SampleFile, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
@@ -142,6 +143,11 @@ export async function failoverStage(service: Service, { hasBucket = true, hasRea
     chooseSuccessor,
     giveUpFormer,
     hasObject,
+    /** Stores an object that no journal names, as a primary whose volume is lost has done. */
+    leaveObject: async ({ place }: Member, { sha256, bytes }: SampleFile) => {
+      const url = `${endpoint}/${bucketName}/${folderOf(place.node.nodeId)}${sha256}`;
+      expect((await fetch(url, { method: "PUT", body: bytes })).status).toBe(200);
+    },
     /** The keys of the objects that have this word, also in compressed form. */
     objectsWith: async (word: string) =>
       [...(await objects())].flatMap(([key, bytes]) => (hasWord(bytes, word, 0, false) ? key : [])),

@@ -230,6 +230,9 @@ test("an earlier takedown does not cost a file that only the former primary has 
   await until("the deletion", async () => !(await stage.hasObject(erased)));
   await stage.merge(zero, start);
   await stage.expectAsLogged();
+  // The next pass notices the merge. A deletion of the former primary may then arrive for 15 minutes.
+  await world.pass("70s");
+  await world.skip("16m");
   await freed(one, erased);
 });
 
@@ -392,6 +395,10 @@ test("without an operator, deletions wait until the former primary follows", asy
   await stage.remove(one, erased);
   await world.pass("70s");
   expect(await stage.hasObject(erased)).toBe(true);
+  const unmerged = async () =>
+    (await one.place.ask("status", {})).problems.filter(({ code }) => code === "primary-unmerged");
+  expect((await unmerged()).map(({ message }) => message)).toEqual([expect.stringContaining(zero.url)]);
   await start(zero);
   await stage.expectAsLogged();
+  expect(await unmerged()).toEqual([]);
 });

@@ -10,6 +10,7 @@ import { expect, test } from "vitest";
 import { createOffloadMetrics } from "../../../node/src/buckets/offload/metrics.ts";
 import { createOffloading } from "../../../node/src/buckets/offload/offloading.ts";
 import { restoreSnapshot } from "../../../node/src/buckets/offload/readers/restore-snapshot.ts";
+import { RunningDeletions } from "../../../node/src/buckets/offload/running-deletions.ts";
 import { IndexSnapshots } from "../../../node/src/buckets/offload/snapshots/index-snapshots.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { createLogger } from "../../../node/src/platform/observability/logging.ts";
@@ -39,6 +40,7 @@ test.skipIf(S3_PROGRAM === undefined)(
     const parts = {
       config,
       services: primary.services,
+      deletions: new RunningDeletions(primary.services.offloads),
       logger,
       identity: () => ({ nodeId: "c".repeat(64), moves: [] }),
     };

@@ -13,6 +13,7 @@ import { FULL_ACCESS } from "../../../node/src/archive/bucket/access.ts";
 import { openBucket } from "../../../node/src/archive/bucket/open-bucket.ts";
 import { createOffloadMetrics } from "../../../node/src/buckets/offload/metrics.ts";
 import { createOffloading } from "../../../node/src/buckets/offload/offloading.ts";
+import { RunningDeletions } from "../../../node/src/buckets/offload/running-deletions.ts";
 import type { NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import { createLogger } from "../../../node/src/platform/observability/logging.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
@@ -41,6 +42,7 @@ async function offloading(config: NodeConfig, { services }: Archive, nodeId: str
   const component = createOffloading({
     config,
     services,
+    deletions: new RunningDeletions(services.offloads),
     logger: createLogger("error", "test"),
     identity: () => ({ nodeId, moves: [] }),
     metrics: () => createOffloadMetrics(new Registry()),

@@ -8,7 +8,7 @@ import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { DAY_MS } from "../../contract/time-units.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import { StorageError } from "../storage/errors.ts";
-import { FixityPass, type FixityPassParts, noteRelief } from "./fixity-pass.ts";
+import { FixityPass, type FixityPassParts } from "./fixity-pass.ts";
 import { type FixityProgress, isOverdue, NO_PROGRESS, pastFile, withNewPass } from "./fixity-progress.ts";
 
 const TB = 1e12;
@@ -174,24 +174,6 @@ test("a promoted replica finishes its pass, and begins another one for the copy 
   await world.pass("3h");
   const all = [...archive.hashes].sort();
   expect(archive.checked).toEqual([...all, ...all]);
-});
-
-test("the time as a replica without a pass does not count for the problem, and the pass keeps its place", async () => {
-  await using archive = await archiveOf(10, TB);
-  archive.unreadable.add(hashOf(1));
-  await world.pass("4h");
-  await archive.restart(async () => {
-    for (let start = 0; start < 2; start += 1) {
-      await noteRelief(archive.file);
-      await world.skip("45d");
-    }
-  });
-  await archive.restart();
-  expect(archive.pass().checkedShare).toBeGreaterThan(0);
-  await passDays(59);
-  expect(archive.pass().overdue).toBeUndefined();
-  await passDays(2);
-  expect(archive.pass().overdue).toContain("60 days");
 });
 
 test("the pass goes on while its progress can be neither read nor written", async () => {

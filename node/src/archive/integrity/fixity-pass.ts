@@ -6,7 +6,7 @@ import { DAY_MS } from "../../contract/time-units.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
-import { background } from "../../platform/scheduling/background.ts";
+import { BackgroundTask } from "../../platform/scheduling/background-task.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
 import type { StoredFiles } from "../services/stored-files.ts";
 import { StorageError } from "../storage/errors.ts";
@@ -26,7 +26,6 @@ import {
   pastRange,
   withNewPass,
   withNextRound,
-  withReliefEnded,
 } from "./fixity-progress.ts";
 
 export interface FixityPassParts {
@@ -64,18 +63,17 @@ export function readingRate(bytes: number, withinMs: number): number {
   return Math.max(MIN_BYTES_PER_SECOND, bytes / (withinMs / 1_000));
 }
 
-export class FixityPass implements Component {
+export class FixityPass extends BackgroundTask implements Component {
   readonly name = "fixity pass";
   readonly #parts: FixityPassParts;
   readonly #pace: FixityPace;
-  readonly #lifetime = new AbortController();
-  #running: Promise<void> = Promise.resolve();
   #progress = NO_PROGRESS;
   #saved = { progress: NO_PROGRESS, atMs: 0, hasFailed: false };
   /** The rounds of this pass that have begun since the start, without its first one. */
   #furtherRounds = 0;
 
   constructor(parts: FixityPassParts, pace = FIXITY_PACE) {
+    super();
     this.#parts = parts;
     this.#pace = pace;
   }
@@ -96,31 +94,25 @@ export class FixityPass implements Component {
     return `no fixity pass has checked all files for over ${OVERDUE_DAYS} days, so damage may go unnoticed`;
   }
 
-  async start(): Promise<void> {
-    const loaded = await this.#load();
-    this.#saved.progress = loaded;
-    this.#progress = withReliefEnded(loaded, Date.now());
+  override async start(): Promise<void> {
+    this.#progress = await this.#load();
+    this.#saved.progress = this.#progress;
     const { copyMap } = this.#parts;
     const { startedMs, isUnrecorded, ...rest } = this.#progress;
     // Copies count only while the copy map has a recent verification of them, so the next pass is due at once.
     const lacksResults = copyMap === "lost" || (copyMap === "kept" && isUnrecorded === true);
     if (lacksResults && (startedMs !== undefined || isUnrecorded === true)) this.#progress = rest;
-    this.#running = this.#run(this.#lifetime.signal);
+    await super.start();
   }
 
-  async stop(): Promise<void> {
-    this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
-    await this.#running;
-  }
-
-  async #run(signal: AbortSignal): Promise<void> {
+  protected async run(signal: AbortSignal): Promise<void> {
     await this.#save();
-    await pause(this.#pace.restMs, signal);
+    await this.pause(this.#pace.restMs);
     while (!signal.aborted) {
       await this.#step(signal).catch(async (error: unknown) => {
         if (!signal.aborted)
           this.#parts.logger.error({ err: error }, "stored files cannot be listed: check the volume");
-        await pause(LISTING_RETRY_MS, signal);
+        await this.pause(LISTING_RETRY_MS);
       });
     }
     await this.#save();
@@ -134,10 +126,10 @@ export class FixityPass implements Component {
     // Files that stay unreadable must not keep the others from their next pass.
     if (this.#progress.skipped.length > 0 && (waitMs > 0 || this.#furtherRounds === 0)) {
       this.#furtherRounds += 1;
-      await pause(backoffMs(NEXT_ROUND, this.#furtherRounds), signal);
+      await this.pause(backoffMs(NEXT_ROUND, this.#furtherRounds));
       this.#progress = withNextRound(this.#progress);
     } else if (waitMs > 0) {
-      await pause(Math.min(waitMs, CLOCK_CHECK_MS), signal);
+      await this.pause(Math.min(waitMs, CLOCK_CHECK_MS));
     } else {
       this.#furtherRounds = 0;
       this.#progress = withNewPass(this.#progress, Date.now());
@@ -161,7 +153,7 @@ export class FixityPass implements Component {
       const isSampled = await stored.isSampled(file.hash).catch(() => false);
       const endMs = beganMs + ((isSampled ? Math.min(file.size, READ_BYTES) : file.size) / bytesPerSecond) * 1_000;
       if (Math.max(endMs, performance.now()) - this.#saved.atMs >= SAVE_MS) await this.#save();
-      await pause(endMs - performance.now(), signal);
+      await this.pause(Math.max(0, endMs - performance.now()));
       signal.throwIfAborted();
     }
   }
@@ -204,18 +196,4 @@ export class FixityPass implements Component {
       this.#saved = { ...this.#saved, atMs: performance.now(), hasFailed: true };
     }
   }
-}
-
-/** Call it on a replica that runs no pass. After a promotion, the time since then does not make its own pass overdue. */
-export async function noteRelief(file: string): Promise<void> {
-  const text = await readIfExists(file);
-  if (text === undefined) return;
-  const progress = parseProgress(text);
-  if (progress.relievedMs === undefined)
-    await writeDurably(file, `${JSON.stringify({ ...progress, relievedMs: Date.now() })}\n`);
-}
-
-/** Ends early when the signal aborts. */
-function pause(delayMs: number, signal: AbortSignal): Promise<void> {
-  return background.pause(Math.max(0, delayMs), { signal, ref: false }).catch(() => undefined);
 }

@@ -35,10 +35,6 @@ const ProgressSchema = Type.Object({
   completedMs: Type.Optional(Type.Number()),
   /** The start of the first pass after that one. */
   triedSinceMs: Type.Optional(Type.Number()),
-  /** Since then the member is a replica that runs no pass, because the primary checks the files in their bucket. */
-  relievedMs: Type.Optional(Type.Number()),
-  /** How long it has been such a replica since the last complete pass. */
-  relievedForMs: Type.Optional(Type.Number()),
   /** A read replica has checked files, so the copy map lacks these results. */
   isUnrecorded: Type.Optional(Type.Boolean()),
 });
@@ -64,13 +60,6 @@ export function withNewPass(progress: FixityProgress, nowMs: number): FixityProg
   return { ...progress, pending: [ALL_HASHES], skipped: [], startedMs: nowMs, triedSinceMs };
 }
 
-/** For a member that runs the pass again. It goes on at its place, so that frequent switchovers do not starve the last files. */
-export function withReliefEnded(progress: FixityProgress, nowMs: number): FixityProgress {
-  const { relievedMs, relievedForMs = 0, ...rest } = progress;
-  if (relievedMs === undefined) return progress;
-  return { ...rest, relievedForMs: relievedForMs + Math.max(0, nowMs - relievedMs) };
-}
-
 export function withNextRound(progress: FixityProgress): FixityProgress {
   return { ...progress, pending: progress.skipped, skipped: [] };
 }
@@ -94,14 +83,14 @@ function withRange(ranges: readonly HashRange[], added: HashRange): HashRange[] 
 export function pastRange(progress: FixityProgress, nowMs: number): FixityProgress {
   const pending = progress.pending.slice(1);
   if (pending.length > 0 || progress.skipped.length > 0) return { ...progress, pending };
-  const { triedSinceMs: _triedSinceMs, relievedForMs: _relievedForMs, ...rest } = progress;
+  const { triedSinceMs: _triedSinceMs, ...rest } = progress;
   return { ...rest, pending, completedMs: nowMs };
 }
 
 /** Without a complete pass, as in a new or upgraded archive, the age counts from the start of the first one. */
-export function isOverdue({ completedMs, triedSinceMs, relievedForMs = 0 }: FixityProgress, nowMs: number): boolean {
+export function isOverdue({ completedMs, triedSinceMs }: FixityProgress, nowMs: number): boolean {
   if (triedSinceMs === undefined || nowMs - triedSinceMs < GRACE_MS) return false;
-  return nowMs - Math.min(completedMs ?? triedSinceMs, triedSinceMs) - relievedForMs > OVERDUE_DAYS * DAY_MS;
+  return nowMs - Math.min(completedMs ?? triedSinceMs, triedSinceMs) > OVERDUE_DAYS * DAY_MS;
 }
 
 /** Estimates the share of the files that the latest pass has checked. Hashes are spread evenly. */

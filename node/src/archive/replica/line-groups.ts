@@ -33,6 +33,24 @@ export function* lineGroups({
   }
 }
 
+/** Divides lines before each file that is added after its withdrawal, so that nothing of its earlier storage is reused. */
+export function* splitAtReturns({ start, lines }: JournalLines): Generator<JournalLines, void> {
+  const withdrawn = new Set<string>();
+  let from = 0;
+  for (let at = 0; at < lines.length; ) {
+    const end = lines.indexOf(LINE_FEED, at) + 1;
+    const { entry, withdrawal } = parseLine(textOf(lines.subarray(at, end)));
+    if (withdrawal !== undefined) withdrawn.add(withdrawal.hash);
+    if (entry !== undefined && withdrawn.has(entry.hash)) {
+      yield { start: start + from, lines: lines.subarray(from, at) };
+      withdrawn.clear();
+      from = at;
+    }
+    at = end;
+  }
+  yield { start: start + from, lines: lines.subarray(from) };
+}
+
 function textOf(lines: Uint8Array): string {
   return Buffer.from(lines).toString("utf8");
 }

@@ -59,10 +59,15 @@ export interface SnapshotSource {
   snapshot(unusable: string | undefined, signal: AbortSignal): Promise<SnapshotResponse>;
 }
 
+export interface DeletionSource {
+  /** Whether a deletion may still remove the file's object from the bucket. @throws {PeerError} */
+  mayBeDeleting(hash: string, signal: AbortSignal): Promise<boolean>;
+}
+
 export function createPrimary(
   connection: Pick<MemberConnection, "request">,
   credentials: MemberCredentials,
-): Primary & SnapshotSource & PlaceSource {
+): Primary & SnapshotSource & PlaceSource & DeletionSource {
   const ask = async (path: string, signal: AbortSignal, method = "GET"): Promise<MemberResponse> => {
     return connection.request({ method, path, headers: await credentials() }, signal);
   };
@@ -102,6 +107,13 @@ export function createPrimary(
       if (status === 200) return (await json(body)) as PlacesResponse;
       await body.dump();
       throw refusal(status, "the places of files");
+    },
+    mayBeDeleting: async (hash, signal) => {
+      const { status, body } = await ask(`${MEMBER_PATHS.deletions}/${hash}`, signal);
+      if (status === 200) return ((await json(body)) as { mayArrive: boolean }).mayArrive;
+      await body.dump();
+      if (status === 404) return false;
+      throw refusal(status, "its running deletions");
     },
     snapshot: async (unusable, signal) => {
       const query = unusable === undefined ? "" : `?unusable=${encodeURIComponent(unusable)}`;

@@ -43,9 +43,9 @@ export class ReplicaWait {
     return this.#confirmed.get(replica) ?? 0;
   }
 
-  /** Whether each expected replica has asked for lines since the primary's start. */
-  get haveAllFollowed(): boolean {
-    return this.#expected().every((replica) => this.#confirmed.has(replica));
+  /** The expected replicas that have not asked for lines since the primary's start. */
+  get unheard(): readonly string[] {
+    return this.#expected().filter((replica) => !this.#confirmed.has(replica));
   }
 
   /**

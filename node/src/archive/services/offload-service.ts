@@ -19,6 +19,10 @@ export interface OffloadService {
     limit: number,
     signal: AbortSignal,
   ): Promise<readonly { readonly sequence: number; readonly hash: string; readonly size: number }[]>;
+  /** The latest position in that order, of a file or a withdrawal. */
+  lastSequence(signal: AbortSignal): Promise<number>;
+  /** The earliest position of a file in that order; `undefined` if no collection holds it. */
+  firstSequenceOf(hash: string, signal: AbortSignal): Promise<number | undefined>;
   /** Withdrawals in the same order. The file may still be in another collection, or may have been added again. */
   withdrawnAfter(
     sequence: number,

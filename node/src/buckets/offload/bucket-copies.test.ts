@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { Readable } from "node:stream";
 import { expect, test } from "vitest";
 import { BucketError } from "../../archive/bucket/errors.ts";
 import { BucketCopies, type BucketCopiesDeps } from "./bucket-copies.ts";
@@ -29,6 +30,7 @@ function copiesIn(
     folder: "own/",
     stored: { read: async () => read(), sourceOf: async () => undefined },
     sent: () => undefined,
+    unsent: () => undefined,
     logger: console,
   } as unknown as BucketCopiesDeps);
 }
@@ -53,4 +55,17 @@ test("a node that stops does not wait until a large file is compared", async () 
     throw new Error("it was read to its end");
   });
   await expect(copies.checked(FILE, stopping.signal)).rejects.toThrow("the node stops");
+});
+
+test("a wrong object is overwritten without a deletion, which could arrive after the file is evicted", async () => {
+  let etag = '"wrong"';
+  const copies = copiesIn({
+    find: async (key) => ({ key, sizeBytes: FILE.size, etag }),
+    read: () => Readable.from([Buffer.alloc(FILE.size)]),
+    write: async (_key, parts) => {
+      expect(await Readable.from(parts).toArray()).toEqual([CONTENT]);
+      etag = ETAG;
+    },
+  });
+  expect(await copies.checked(FILE, AbortSignal.timeout(10_000))).toMatchObject({ etag: ETAG });
 });

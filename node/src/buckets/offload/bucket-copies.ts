@@ -16,12 +16,14 @@ export interface BucketCopiesDeps {
   readonly folder: string;
   readonly stored: Pick<StoredFiles, "read" | "sourceOf">;
   readonly sent: (bytes: number) => void;
+  /** Called when a file cannot be read, or has no intact copy. */
+  readonly unsent: (hash: string, error: unknown) => void;
   readonly logger: Logger;
 }
 
 /**
  * Its methods throw {BucketError} {PeerError} {StorageError} `BUCKET_FAILED` when the bucket cannot be used, and the
- * signal's reason. A problem with one file is logged and does not block the others.
+ * signal's reason. A problem with one file is reported and does not block the others.
  */
 export class BucketCopies {
   readonly #deps: BucketCopiesDeps;
@@ -35,12 +37,15 @@ export class BucketCopies {
   }
 
   /** @returns the object; `undefined` when the file was withdrawn meanwhile, is damaged on the volume, or stays in place at a source */
-  async ensure({ hash, size }: ArchiveFile, signal: AbortSignal): Promise<StoredObject | undefined> {
+  async ensure(file: ArchiveFile, signal: AbortSignal): Promise<StoredObject | undefined> {
+    if ((await this.#deps.stored.sourceOf(file.hash)) !== undefined) return undefined;
+    const there = await this.find(file.hash, signal);
+    return there?.sizeBytes === file.size ? there : this.#send(file, signal);
+  }
+
+  async #send({ hash, size }: ArchiveFile, signal: AbortSignal): Promise<StoredObject | undefined> {
     const { bucket, stored, sent } = this.#deps;
-    if ((await stored.sourceOf(hash)) !== undefined) return undefined;
     const key = this.keyOf(hash);
-    const there = await bucket.find(key, signal);
-    if (there?.sizeBytes === size) return there;
     const isSent = await this.#unlessAtFault(hash, async () => {
       await sendFile(bucket, { key, hash, size }, await stored.read(hash), signal);
       return true;
@@ -62,14 +67,14 @@ export class BucketCopies {
     if ((await stored.sourceOf(hash)) !== undefined) return undefined;
     const local = await this.#unlessAtFault(hash, async () => fingerprint(await stored.read(hash), size, signal));
     const isSound = local?.sha256 === hash;
-    for (const isLast of [false, true]) {
-      const object = await this.ensure(file, signal);
+    for (const isWrong of [false, true]) {
+      // A wrong object is overwritten, because a deletion could arrive after the file has left the volume.
+      const object = await (isWrong ? this.#send(file, signal) : this.ensure(file, signal));
       if (object === undefined || !(await this.#isGiven(object, signal))) return undefined;
       const mark = await verifiedMark(bucket, { file, object, localEtag: isSound ? local.etag : undefined }, signal);
-      if (mark !== undefined) return mark;
+      // The list of damaged files reports one that has no intact copy.
+      if (mark !== undefined || !isSound) return mark;
       logger.error({ hash, key: object.key }, "a file differs in the bucket; keeping its copy on the volume");
-      if (isLast || !isSound) return undefined;
-      await bucket.delete(object.key, signal);
     }
     return undefined;
   }
@@ -79,8 +84,8 @@ export class BucketCopies {
     await this.#deps.bucket.find(this.keyOf("none"), signal);
   }
 
-  async has(hash: string, signal: AbortSignal): Promise<boolean> {
-    return (await this.#deps.bucket.find(this.keyOf(hash), signal)) !== undefined;
+  find(hash: string, signal: AbortSignal): Promise<StoredObject | undefined> {
+    return this.#deps.bucket.find(this.keyOf(hash), signal);
   }
 
   async delete(hash: string, signal: AbortSignal): Promise<void> {
@@ -111,7 +116,7 @@ export class BucketCopies {
         (error instanceof BucketError && error.code === "NOT_THE_FILE") ||
         (error instanceof StorageError && error.code !== "BUCKET_FAILED");
       if (!isAtFault) throw error;
-      this.#deps.logger.warn({ err: error, hash }, "a file of the archive cannot be copied to the bucket");
+      this.#deps.unsent(hash, error);
       return undefined;
     }
   }

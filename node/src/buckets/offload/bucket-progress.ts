@@ -22,9 +22,9 @@ export interface BucketProgressParts {
   /**
    * Called before all files are compared with the bucket again, and once more if it throws.
    *
-   * @param isJustMerged - from now on, no former primary can write to the bucket
+   * @param former - `merged`: from now on, no former primary can write to the bucket
    */
-  readonly beforeComparison?: (isJustMerged: boolean, signal: AbortSignal) => Promise<void>;
+  readonly beforeComparison?: (former: "unmerged" | "merged" | undefined, signal: AbortSignal) => Promise<void>;
 }
 
 /** Interval between comparisons while a former primary is not merged. */
@@ -33,17 +33,17 @@ const COMPARISON_MS = 3_600_000;
 /**
  * Why the bucket may have objects of withdrawn files.
  *
- * @returns `unmerged`: a former primary may need or send them. `deletions`: they wait, or a pass has yet to reach them
+ * @returns `unmerged`: a former primary may need or send them, or its objects are not listed yet. `deletions`: they wait, or a pass has yet to reach them
  */
 export async function leftoversOf(
   { services: { offloads }, members = NO_MEMBERS }: BucketProgressParts,
   { epoch, deleted, isUnmerged = false, hasWaiting = false }: OffloadState,
   signal: AbortSignal,
 ): Promise<"unmerged" | "deletions" | undefined> {
-  if (members.isUnmerged(isUnmerged)) return "unmerged";
+  if (isUnmerged || members.isUnmerged(isUnmerged)) return "unmerged";
   const after = epoch === (await offloads.epoch(signal)) ? deleted : 0;
   const isBehind = (await offloads.withdrawnAfter(after, 1, signal)).length > 0;
-  return isUnmerged || hasWaiting || isBehind ? "deletions" : undefined;
+  return hasWaiting || isBehind ? "deletions" : undefined;
 }
 
 export class BucketProgress {
@@ -61,7 +61,7 @@ export class BucketProgress {
     this.waiting = new WaitingDeletions({
       history: services.history,
       withdrawn: new WithdrawnHashes(services.offloads),
-      isUnmerged: () => this.#isUnmerged,
+      isUnmerged: () => this.isUnmerged,
       successorBytes: members.successorBytes,
       journalBytes: async () => (await sizeOf(dataFiles(config.dataDir).journal)) ?? 0,
     });
@@ -73,19 +73,20 @@ export class BucketProgress {
 
   /** Whether deletions wait for nothing but the successor, which usually takes a moment. */
   get isAwaitingSuccessor(): boolean {
-    return this.waiting.size > 0 && !this.#isUnmerged;
+    return this.waiting.size > 0 && !this.isUnmerged;
   }
 
-  get #isUnmerged(): boolean {
+  get isUnmerged(): boolean {
     return (this.#parts.members ?? NO_MEMBERS).isUnmerged(this.#stored.isUnmerged === true);
   }
 
   /** @returns what the bucket has, while all files are being compared with it */
   async beginPass(bucket: Pick<Bucket, "list">, signal: AbortSignal): Promise<FolderListing | undefined> {
     const { services, beforeComparison } = this.#parts;
-    const [wasUnmerged, isUnmerged] = [this.#stored.isUnmerged === true, this.#isUnmerged];
+    const [wasUnmerged, isUnmerged] = [this.#stored.isUnmerged === true, this.isUnmerged];
     if (isUnmerged !== wasUnmerged || performance.now() >= this.#comparisonDueMs) {
-      await beforeComparison?.(wasUnmerged && !isUnmerged, signal);
+      const merged = wasUnmerged ? "merged" : undefined;
+      await beforeComparison?.(isUnmerged ? "unmerged" : merged, signal);
       await this.#store({ epoch: "", sent: 0, deleted: 0, isUnmerged });
       this.#comparisonDueMs = isUnmerged ? performance.now() + COMPARISON_MS : Number.POSITIVE_INFINITY;
     }

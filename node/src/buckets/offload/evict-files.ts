@@ -12,7 +12,7 @@ export interface EvictionDeps {
   readonly copies: Pick<BucketCopies, "checked">;
   readonly freed: (bytes: number) => void;
   /** Hashes of the files that must stay on the volume although their objects are intact. */
-  readonly staying?: ReadonlySet<string>;
+  readonly staying?: Pick<ReadonlySet<string>, "has">;
   /** Large files take long, and new ones are waiting to be uploaded. */
   readonly isTimeUp: () => boolean;
 }
@@ -46,7 +46,7 @@ export async function evictFiles(deps: EvictionDeps, lacking: number, signal: Ab
 export async function leastRecentlyRead(
   files: ReturnType<StoredFiles["listLocal"]>,
   most: number,
-  except?: ReadonlySet<string>,
+  except?: EvictionDeps["staying"],
 ): Promise<readonly ArchiveFile[]> {
   let found: { readonly hash: string; readonly size: number; readonly lastReadMs: number }[] = [];
   const first = () => found.toSorted((a, b) => a.lastReadMs - b.lastReadMs).slice(0, most);

@@ -35,6 +35,7 @@ function setUp({ marks = {}, lost = [] }: { marks?: Readonly<Record<string, stri
       checked: async ({ hash, size }) => (lost.includes(hash) ? undefined : { key: `own/${hash}`, size, etag: "e" }),
       delete: async (hash) => void done.push(`deleted ${hash}`),
     },
+    running: { begin: () => new DisposableStack(), watch: (_hash, deletion) => deletion },
     remember: async (progress) => void kept.push(progress),
     isTimeUp: () => false,
   };

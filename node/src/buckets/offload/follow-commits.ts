@@ -9,6 +9,7 @@ import type { HoldingQueries, OffloadService } from "../../archive/archive.ts";
 import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
 import type { ArchiveFile, BucketCopies } from "./bucket-copies.ts";
 import type { FolderListing } from "./folder-listing.ts";
+import type { RunningDeletions } from "./running-deletions.ts";
 import type { WaitingDeletions } from "./waiting-deletions.ts";
 
 /** Positions in the commit order; 0: nothing yet. */
@@ -30,6 +31,7 @@ export interface Postponements {
 export interface FollowDeps {
   readonly postponements?: Postponements | undefined;
   readonly waiting?: Pick<WaitingDeletions, "admit" | "release">;
+  readonly running: Pick<RunningDeletions, "begin" | "watch">;
   readonly listing?: FolderListing | undefined;
   readonly offloads: Pick<OffloadService, "epoch" | "filesAfter" | "withdrawnAfter" | "markOf" | "offload">;
   readonly holdings: Pick<HoldingQueries, "filesOf">;
@@ -74,17 +76,18 @@ async function deleteWithdrawn(deps: FollowDeps, before: Progress, admit: Choice
 }
 
 async function deleteUnused(
-  { holdings, copies, postponements }: FollowDeps,
+  { holdings, copies, postponements, running }: FollowDeps,
   all: readonly string[],
   choose: Choice,
   signal: AbortSignal,
 ): Promise<void> {
   for (let at = 0; at < all.length; at += FILES_PER_STEP) {
     const hashes = all.slice(at, at + FILES_PER_STEP);
+    using _chosen = running.begin(hashes);
     const spared = await postponements?.postpone(hashes, signal);
     const held = new Set((await holdings.filesOf(hashes, signal)).map(({ hash }) => hash));
     const gone = hashes.filter((hash) => !held.has(hash) && !spared?.has(hash));
-    await copyConcurrently(await choose(gone), (hash) => copies.delete(hash, signal));
+    await copyConcurrently(await choose(gone), (hash) => running.watch(hash, copies.delete(hash, signal)));
   }
 }
 

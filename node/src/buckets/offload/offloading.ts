@@ -1,6 +1,6 @@
 /** The component that keeps the archive's files in a bucket, and on the volume as many of them as fit. */
 
-import type { ArchiveServices } from "../../archive/archive.ts";
+import type { ArchiveServices, StoredFiles } from "../../archive/archive.ts";
 import { isFolderFull } from "../../archive/bucket/errors.ts";
 import { openBucket } from "../../archive/bucket/open-bucket.ts";
 import type { AdminObjectStore } from "../../contract/admin/admin-api.ts";
@@ -10,6 +10,7 @@ import { readIfExists } from "../../platform/files/durable-file.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { ArchiveFile } from "./bucket-copies.ts";
 import { BucketProbe } from "./bucket-probe.ts";
@@ -17,8 +18,11 @@ import { BucketProgress, type BucketProgressParts, leftoversOf } from "./bucket-
 import { reasonOf } from "./errors.ts";
 import type { Postponements } from "./follow-commits.ts";
 import type { OffloadMetrics } from "./metrics.ts";
+import { checkObject } from "./object-check.ts";
 import { type Identity, inOwnFolder, type OffloadState } from "./own-folder.ts";
+import type { RunningDeletions } from "./running-deletions.ts";
 import { noteFolder } from "./take-over-bucket.ts";
+import { UnsentFiles } from "./unsent-files.ts";
 import { volumeSpace } from "./volume-space.ts";
 
 export interface OffloadingParts extends Pick<BucketProgressParts, "members" | "beforeComparison"> {
@@ -26,6 +30,7 @@ export interface OffloadingParts extends Pick<BucketProgressParts, "members" | "
   readonly services: Pick<ArchiveServices, "stored" | "holdings" | "offloads" | "history">;
   readonly identity: () => Identity;
   readonly postponements?: Postponements;
+  readonly deletions: RunningDeletions;
   /** Called only when there is a bucket. */
   readonly metrics: () => OffloadMetrics;
   readonly logger: Logger;
@@ -44,6 +49,10 @@ export interface Offloading extends Component {
   readonly recover: (file: ArchiveFile, signal: AbortSignal) => Promise<boolean>;
   /** Whether the bucket has the object of a file. @throws what the bucket throws */
   readonly has: (hash: string, signal: AbortSignal) => Promise<boolean>;
+  /** Like `StoredFiles.check`, but a file that is read from the volume must have its object too. See `checkObject`. */
+  readonly check: StoredFiles["check"];
+  /** Whether deletions wait for a former primary. False until the first pass has begun. */
+  readonly isUnmerged: () => boolean;
   /** See `leftoversOf`. It does not ask the bucket. */
   readonly leftovers: (signal: AbortSignal) => ReturnType<typeof leftoversOf>;
 }
@@ -66,6 +75,11 @@ export function createOffloading(parts: OffloadingParts): Offloading {
   const { signal } = lifetime;
   let status: AdminObjectStore | undefined = objectStore && {};
   let following: Promise<void> = Promise.resolve();
+  const unsent = new UnsentFiles(logger);
+  const changing = new Semaphore();
+  let progress: BucketProgress | undefined;
+  /** Stays open, because the fixity pass asks for each file. */
+  let ofChecks: ReturnType<typeof openCopies> | undefined;
 
   // A pass can wait for a slow service for minutes before it fails.
   const probe =
@@ -97,7 +111,9 @@ export function createOffloading(parts: OffloadingParts): Offloading {
       let pauseMs = AGAIN_MS;
       let fileChange = new Promise<void>(() => undefined);
       try {
-        runPass ??= await createPass(place, { ...parts, sink });
+        progress ??= new BucketProgress(parts, await readOffloadState(parts));
+        runPass ??= await createPass(place, { ...parts, sink, unsent }, progress, signal);
+        using _turn = await changing.acquire();
         pauseMs = (await runPass(signal)) ? SOON_MS : INTERVAL_MS;
         fileChange = next;
         reportResult(undefined);
@@ -113,16 +129,34 @@ export function createOffloading(parts: OffloadingParts): Offloading {
     recover: async (file, requested) => {
       if (objectStore === undefined || metrics === undefined) return false;
       const { folder } = await readOffloadState(parts);
-      await using opened = await openCopies(objectStore, { ...parts, sink: metrics }, folder);
+      await using opened = await openCopies(objectStore, { ...parts, sink: metrics, unsent }, folder);
       const mark = await opened.copies.checked(file, anySignal([signal, requested]));
       return mark !== undefined && (await parts.services.offloads.offload(file.hash, mark));
     },
     has: async (hash, requested) => {
       if (objectStore === undefined || metrics === undefined) return false;
       const { folder } = await readOffloadState(parts);
-      await using opened = await openCopies(objectStore, { ...parts, sink: metrics }, folder);
-      return await opened.copies.has(hash, anySignal([signal, requested]));
+      await using opened = await openCopies(objectStore, { ...parts, sink: metrics, unsent }, folder);
+      return (await opened.copies.find(hash, anySignal([signal, requested]))) !== undefined;
     },
+    check: async (hash, requested, isComplete) => {
+      const isIntact = await parts.services.stored.check(hash, requested, isComplete);
+      if (!isIntact || objectStore === undefined || metrics === undefined) return isIntact;
+      const state = progress?.stored ?? (await readOffloadState(parts));
+      const within = anySignal([signal, requested]);
+      const copies = async () => {
+        ofChecks ??= openCopies(objectStore, { ...parts, sink: metrics, unsent }, state.folder).catch(
+          (error: unknown) => {
+            ofChecks = undefined;
+            throw error;
+          },
+        );
+        return (await ofChecks).copies;
+      };
+      const turn = () => changing.acquire("", within);
+      return checkObject({ ...parts, progress: state, copies, turn }, hash, within);
+    },
+    isUnmerged: () => progress?.isUnmerged === true,
     leftovers: async (requested) => objectStore && leftoversOf(parts, await readOffloadState(parts), requested),
     start: async () => {
       if (objectStore !== undefined && metrics !== undefined) following = follow(objectStore, metrics);
@@ -131,6 +165,7 @@ export function createOffloading(parts: OffloadingParts): Offloading {
     stop: async () => {
       lifetime.abort(new DOMException("the node is stopping", "AbortError"));
       await following;
+      await (await ofChecks?.catch(() => undefined))?.[Symbol.asyncDispose]();
       await probe?.stop();
     },
   };
@@ -139,15 +174,20 @@ export function createOffloading(parts: OffloadingParts): Offloading {
 /** Runs one pass. @returns whether more can be done soon */
 type OffloadPass = (signal: AbortSignal) => Promise<boolean>;
 
-type PartsWithSink = OffloadingParts & { readonly sink: OffloadMetrics };
+type PartsWithSink = OffloadingParts & { readonly sink: OffloadMetrics; readonly unsent: UnsentFiles };
 
-async function createPass(place: ObjectStoreConfig, parts: PartsWithSink): Promise<OffloadPass> {
-  const { config, services, sink, postponements } = parts;
-  const state = new BucketProgress(parts, await readOffloadState(parts));
+async function createPass(
+  place: ObjectStoreConfig,
+  parts: PartsWithSink,
+  state: BucketProgress,
+  lifetime: AbortSignal,
+): Promise<OffloadPass> {
+  const { config, services, sink, postponements, deletions: running } = parts;
   // A full volume must not keep the pass from freeing it. The next start writes the note.
   await noteFolder(config.dataDir, state.stored.folder).catch((err: unknown) =>
     parts.logger.warn({ err }, "cannot note the folder of the bucket for read replicas"),
   );
+  await running.expectEarlier(lifetime);
   const { waiting, remember } = state;
   // Loaded lazily: most nodes have no bucket.
   const [{ findLost }, { followCommits }, { evictFiles: makeRoom }, { sendCopied }] = await Promise.all([
@@ -166,10 +206,11 @@ async function createPass(place: ObjectStoreConfig, parts: PartsWithSink): Promi
     const evict = async (): Promise<boolean> => {
       const lacking = (await volumeSpace(config.dataDir, place)).bytesToEvict;
       if (lacking <= 0) return false;
-      const staying = await waiting.filesAtRisk(signal);
+      const atRisk = [await running.hashes(signal), await waiting.filesAtRisk(signal)];
+      const staying = { has: (hash: string) => atRisk.some((hashes) => hashes.has(hash)) };
       return makeRoom({ ...services, copies, staying, freed: sink.freed, isTimeUp: clock() }, lacking, signal);
     };
-    const deps = { ...services, copies, postponements, waiting, listing, remember, isTimeUp };
+    const deps = { ...services, copies, postponements, waiting, running, listing, remember, isTimeUp };
     const following = followCommits(deps, state.stored, signal);
     const progress = await following.catch(async (error: unknown) => {
       // The files that a full folder has already can still make room for uploads.
@@ -178,6 +219,7 @@ async function createPass(place: ObjectStoreConfig, parts: PartsWithSink): Promi
     });
     await state.endPass(!isTimeUp());
     if (progress.sent === sent && progress.deleted === deleted) await copies.probe(signal);
+    await parts.unsent.sendRepaired({ ...services, copies, isTimeUp }, signal);
     const isMore = (await sendCopied({ ...services, copies, isTimeUp }, signal)) || isTimeUp() || isMoreLost;
     return (await evict()) || isMore || state.isAwaitingSuccessor;
   };
@@ -191,12 +233,12 @@ export async function readOffloadState({
   return inOwnFolder(text === undefined ? undefined : (JSON.parse(text) as OffloadState), identity());
 }
 
-async function openCopies(place: ObjectStoreConfig, { services, logger, sink }: PartsWithSink, folder: string) {
+async function openCopies(place: ObjectStoreConfig, { services, logger, sink, unsent }: PartsWithSink, folder: string) {
   const { BucketCopies } = await import("./bucket-copies.ts");
   const bucket = await openBucket(place, services.offloads.access);
   return {
     bucket,
-    copies: new BucketCopies({ bucket, folder, stored: services.stored, sent: sink.sent, logger }),
+    copies: new BucketCopies({ bucket, folder, stored: services.stored, sent: sink.sent, unsent: unsent.note, logger }),
     [Symbol.asyncDispose]: () => bucket[Symbol.asyncDispose](),
   };
 }

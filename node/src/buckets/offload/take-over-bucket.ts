@@ -3,6 +3,7 @@ import { rm } from "node:fs/promises";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { OffloadState } from "./own-folder.ts";
+import { readUnknownList } from "./restore/unknown-list.ts";
 
 export interface OtherMembers {
   /**
@@ -27,13 +28,14 @@ export async function noteFolder(dataDir: string, folder: string): Promise<void>
  * Continues in the archive's folder of the bucket, and forgets what this member has sent, verified and deleted in an earlier term.
  * The archive must be closed.
  *
- * @param isUnmerged - the promotion may have lost changes
+ * @param mayLack - the promotion may have lost changes
  */
-export async function takeOverBucket(dataDir: string, isUnmerged: boolean): Promise<void> {
+export async function takeOverBucket(dataDir: string, mayLack: boolean): Promise<void> {
   const { objectStore, bucketFolder, snapshot, verifiedObjects } = dataFiles(dataDir);
   for (const file of [snapshot, verifiedObjects]) await rm(file, { force: true });
   const before = JSON.parse((await readIfExists(objectStore)) ?? "{}") as Partial<OffloadState>;
   const folder = (await readIfExists(bucketFolder)) ?? before.folder ?? "";
+  const isUnmerged = mayLack || (await readUnknownList(dataDir)).isIncomplete === true;
   if (folder === "" && !isUnmerged) return;
   const state: OffloadState = { folder, epoch: "", sent: 0, deleted: 0, isUnmerged };
   await writeDurably(objectStore, JSON.stringify(state));

@@ -5,11 +5,14 @@ const FILES_PER_CALL = 1_000;
 
 export class WithdrawnHashes {
   readonly #offloads: Pick<OffloadService, "epoch" | "withdrawnAfter">;
+  readonly #upTo: number;
   readonly #hashes = new Set<string>();
   #read = { epoch: "", sequence: 0 };
 
-  constructor(offloads: Pick<OffloadService, "epoch" | "withdrawnAfter">) {
+  /** @param upTo - leaves out the withdrawals after this sequence */
+  constructor(offloads: Pick<OffloadService, "epoch" | "withdrawnAfter">, upTo = Number.POSITIVE_INFINITY) {
     this.#offloads = offloads;
+    this.#upTo = upTo;
   }
 
   /** Reads only the withdrawals since the last call. */
@@ -20,7 +23,7 @@ export class WithdrawnHashes {
       const withdrawn = await this.#offloads.withdrawnAfter(after, FILES_PER_CALL, signal);
       const last = withdrawn.at(-1);
       if (last === undefined) return this.#hashes;
-      for (const { hash } of withdrawn) this.#hashes.add(hash);
+      for (const { hash, sequence } of withdrawn) if (sequence <= this.#upTo) this.#hashes.add(hash);
       this.#read = { epoch, sequence: last.sequence };
     }
   }

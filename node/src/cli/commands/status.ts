@@ -71,6 +71,7 @@ function linesOf(status: OperationResult<"status">): string[] {
     `collections:  ${collections}`,
     `files:        ${files} (${FORMATS.en.size(bytes)})`,
     ...backlogLines(status),
+    ...(status.lastFixityAt === undefined ? [] : [`fixity pass:  last complete at ${status.lastFixityAt}`]),
     `peers:        ${peers.alive} of ${peers.total} alive`,
   ];
 }

@@ -260,6 +260,11 @@ export const PROBLEM_KINDS = {
     "only an administrator has confirmed the primary",
     "Bring back the operator or the successor.",
   ),
+  "primary-unmerged": warning(
+    "replicas",
+    "a former primary is not merged, so deletions in the bucket and erasures wait",
+    "Start it as a replica. To give up its volume, remove its address from primary.replicas and restart the primary.",
+  ),
   "redis-unavailable": error("replicas", "Redis cannot be used", "Check its server and credentials."),
 
   "setting-invalid": error("configuration", "a setting is unknown or invalid", "Correct or remove it."),

@@ -40,6 +40,7 @@ import { memberRoutes } from "../../features/operate/replicas/api.ts";
 import { type CommandRoutesOptions, commandRoutes } from "../../features/operate/replicas/commands-api.ts";
 import { confirmationRoutes } from "../../features/operate/replicas/confirmation-api.ts";
 import { type CheckpointRoutesOptions, checkpointRoutes } from "../../features/operate/replicas/crawls-api.ts";
+import { type DeletionRoutesOptions, deletionRoutes } from "../../features/operate/replicas/deletions-api.ts";
 import { type LedgerRoutesOptions, ledgerRoutes } from "../../features/operate/replicas/ledger-api.ts";
 import { type MemberCheck, requireProofWithMirrors } from "../../features/operate/replicas/member-check.ts";
 import { type ProgressRoutesOptions, progressRoutes } from "../../features/operate/replicas/progress-api.ts";
@@ -126,6 +127,7 @@ export interface PublicAppOptions extends AppOptions, MemberCheck, Balancing {
   /** Services of the primary. Read replicas forward requests to it. */
   readonly primaryOnly?: PrimaryServices & {
     readonly snapshots?: SnapshotRoutesOptions["snapshots"];
+    readonly mayBeDeleting?: DeletionRoutesOptions["mayBeDeleting"];
     readonly checkpoints?: CheckpointRoutesOptions["checkpoints"];
     readonly handleCommand?: CommandRoutesOptions["handleCommand"];
     /** Checks whether a read replica has files that this archive lost. */
@@ -272,6 +274,7 @@ async function replicaRoutes(app: FastifyInstance, options: PublicAppOptions): P
     await app.register(confirmationRoutes, { successor: options.successor, isMemberProof });
   }
   await app.register(snapshotRoutes, { snapshots: primaryOnly?.snapshots });
+  await app.register(deletionRoutes, { mayBeDeleting: primaryOnly?.mayBeDeleting });
   await app.register(checkpointRoutes, { checkpoints: primaryOnly?.checkpoints, isMemberProof });
   if (options.progress !== undefined) await app.register(progressRoutes, { progress: options.progress, isMemberProof });
   if (options.ledger !== undefined) await app.register(ledgerRoutes, { ledger: options.ledger, isMemberProof });

@@ -19,12 +19,13 @@ import { createSyncMetrics } from "../../federation/sync/metrics.ts";
 import type { CopyEvidence } from "../../federation/sync/replication/copy-evidence.ts";
 import { createSync } from "../../federation/sync/sync.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
+import { createFixityPass } from "../archive/fixity-pass.ts";
 import { scratchArchives } from "../archive/scratch-archive.ts";
 import { connectCopyMap } from "../copy-map.ts";
 import { createPublishing } from "../create-publishing.ts";
 import { createReplicaWait } from "../create-replica-wait.ts";
 import { dividedCollections } from "../divided-collections.ts";
-import { otherMembers } from "../other-members.ts";
+import { otherMembers, reportUnmerged } from "../other-members.ts";
 import { createWithdrawalRequests } from "../withdrawal-requests.ts";
 import type { WithGroups } from "./groups.ts";
 
@@ -49,6 +50,8 @@ export function addCopies(node: WithGroups) {
     policy: node.ofOperator.delivered?.backupPolicy,
     requests: { current: () => document.current?.requests, onChange: (listener) => document.onChange(listener) },
   });
+  reportUnmerged(node, buckets.isUnmerged, replicaWait);
+  const fixity = createFixityPass({ ...node, services: { stored: buckets.withObjects } }, "primary");
 
   const syncMetrics = createSyncMetrics(registry);
   const sync = createSync({
@@ -153,7 +156,7 @@ export function addCopies(node: WithGroups) {
   return {
     ...node,
     ...{ buckets, sync, syncMetrics, copyMap, withdrawFile, withdrawalRequests, records, loop, mirrors, publishing },
-    ...{ dividedOf, withheld, search, incidents, recordClient, droppedCopies, replicaWait },
+    ...{ dividedOf, withheld, search, incidents, recordClient, droppedCopies, replicaWait, fixity },
     /** For files from crawls and sources. The archive owns them like uploads, even if a policy had copied them before. */
     owned: exceptIntoMirrors(sync.keeping.owning(services), services.collectionList),
     mirrorFiles: async (name: string) => mirrors.indexFilesOf(name) ?? sync.mirrors.filesOf(name),

@@ -110,6 +110,7 @@ export function createReports(node: WithFeatures, recovery: ReturnType<typeof cr
       policies: sync.policies(),
       damaged: sync.damaged.hashes,
       textBacklog: node.archive.textBacklog(),
+      fixityCompletedMs: node.fixity.completedMs,
       configProblems: loaded.problems(),
     }),
   };

@@ -116,9 +116,13 @@ export async function createListeners(node: WithFeatures, recovery: ReturnType<t
       returningMembers: returningMembers(node),
       unknownFiles: buckets.unknownFiles,
       snapshots: buckets.snapshots,
+      mayBeDeleting: buckets.mayBeDeleting,
       verify: async (signal) => {
         const damagedKeys = (await node.keyUpkeep?.verify()) ?? [];
-        return { ...(await verifyAll(services, signal)), ...(damagedKeys.length > 0 && { damagedKeys }) };
+        return {
+          ...(await verifyAll({ ...services, stored: buckets.withObjects }, signal)),
+          ...(damagedKeys.length > 0 && { damagedKeys }),
+        };
       },
       withdrawalRequests: node.withdrawalRequests,
     },

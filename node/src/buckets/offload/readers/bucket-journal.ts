@@ -10,7 +10,7 @@ import type { Bucket, StoredObject } from "../../../archive/bucket/bucket.ts";
 import { copyConcurrently } from "../../../archive/bucket/copy-concurrently.ts";
 import { openBucket } from "../../../archive/bucket/open-bucket.ts";
 import type { JournalEntry } from "../../../archive/catalog/journal.ts";
-import { lastLines } from "../../../archive/replica/line-groups.ts";
+import { lastLines, splitAtReturns } from "../../../archive/replica/line-groups.ts";
 import type { FetchFile } from "../../../archive/services/journal-service.ts";
 import type { BlobStore } from "../../../archive/storage/blob-store.ts";
 import type { NodeConfig, ObjectStoreConfig } from "../../../contract/config/config-schema.ts";
@@ -29,6 +29,8 @@ export interface BucketJournalParts {
   readonly spareBytes: () => Promise<number>;
   /** False while the bucket is known to be slow or failing. */
   readonly isBucketUsable: () => boolean;
+  /** Whether an intact object may take the place of this member's own copy. Ask before verifying the object. */
+  readonly mayRelyOn: (hash: string, signal: AbortSignal) => Promise<boolean>;
 }
 
 export function bucketJournal(parts: BucketJournalParts): JournalService {
@@ -55,9 +57,12 @@ export function bucketJournal(parts: BucketJournalParts): JournalService {
 
   return {
     ...journal,
-    take: (lines, fetch, signal) => {
-      const entries = lastLines(lines).filter((line) => "size" in line);
-      return withFiles(entries, { fetch, signal }, (from) => journal.take(lines, from, signal));
+    take: async (all, fetch, signal) => {
+      // The object of a withdrawn file may be gone, so its mark must not outlast the withdrawal.
+      for (const lines of splitAtReturns(all)) {
+        const entries = lastLines(lines).filter((line) => "size" in line);
+        await withFiles(entries, { fetch, signal }, (from) => journal.take(lines, from, signal));
+      }
     },
     ingestMissing: (entry, fetch, signal) =>
       withFiles([entry], { fetch, signal }, (from) => journal.ingestMissing(entry, from, signal)),
@@ -66,7 +71,7 @@ export function bucketJournal(parts: BucketJournalParts): JournalService {
 
 /** Links the files that do not fit on the volume. @returns the objects of those that do, by hash */
 async function locate(
-  { bucket, blobs, identity, spareBytes }: BucketJournalParts & { readonly bucket: Bucket },
+  { bucket, blobs, identity, spareBytes, mayRelyOn }: BucketJournalParts & { readonly bucket: Bucket },
   entries: readonly JournalEntry[],
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, StoredObject>> {
@@ -77,6 +82,11 @@ async function locate(
     signal.throwIfAborted();
     return undefined;
   };
+  const link = async (file: JournalEntry, object: StoredObject): Promise<void> => {
+    if (!(await mayRelyOn(file.hash, signal))) return;
+    const mark = await verifiedMark(bucket, { file, object, localEtag: undefined }, signal).catch(nothing);
+    if (mark !== undefined) await blobs.link(file.hash, mark);
+  };
   let room = await spareBytes();
   await copyConcurrently(new Map(entries.map((entry) => [entry.hash, entry])).values(), async (file) => {
     if (await blobs.locations.has(file.hash)) return;
@@ -85,8 +95,7 @@ async function locate(
     const object = await objects.find(file, anySignal([signal, AbortSignal.timeout(SLOW_MS)])).catch(nothing);
     if (object === undefined) return;
     if (fits) return void found.set(file.hash, object);
-    const mark = await verifiedMark(bucket, { file, object, localEtag: undefined }, signal).catch(nothing);
-    if (mark !== undefined) await blobs.link(file.hash, mark);
+    await link(file, object);
   });
   return found;
 }
@@ -99,5 +108,11 @@ export function recoveryJournal({
   ...parts
 }: Pick<BucketJournalParts, "journal" | "blobs" | "identity"> & { readonly config: NodeConfig }): JournalService {
   if (objectStore === undefined) return parts.journal;
-  return bucketJournal({ ...parts, objectStore, spareBytes: async () => 0, isBucketUsable: () => true });
+  return bucketJournal({
+    ...parts,
+    objectStore,
+    spareBytes: async () => 0,
+    isBucketUsable: () => true,
+    mayRelyOn: async () => true,
+  });
 }

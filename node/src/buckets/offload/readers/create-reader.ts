@@ -3,18 +3,20 @@ import { existsSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Registry } from "prom-client";
 import type { ArchiveServices, JournalService } from "../../../archive/archive.ts";
-import type { Primary, SnapshotSource } from "../../../archive/replica/primary.ts";
+import type { DeletionSource, Primary, SnapshotSource } from "../../../archive/replica/primary.ts";
 import type { ReplicaProgress } from "../../../archive/replica/progress.ts";
 import { listBlobs } from "../../../archive/storage/blob-listing.ts";
 import type { AdminObjectStore } from "../../../contract/admin/admin-api.ts";
 import { blobTree, dataFiles } from "../../../platform/config/data-files.ts";
+import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../../platform/lifecycle/node-state.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
-import { BucketProbe } from "../bucket-probe.ts";
+import { BucketProbe, SLOW_MS } from "../bucket-probe.ts";
 import { createOffloadMetrics } from "../metrics.ts";
 import { UNVERIFIED } from "../snapshots/snapshot-marks.ts";
 import { volumeSpace } from "../volume-space.ts";
+import { WithdrawnHashes } from "../withdrawn-hashes.ts";
 import { type BucketJournalParts, bucketJournal } from "./bucket-journal.ts";
 import { FileCache, type FileCacheParts } from "./file-cache.ts";
 import { restoreSnapshot } from "./restore-snapshot.ts";
@@ -23,7 +25,7 @@ interface ReaderParts
   extends Pick<FileCacheParts, "dataDir" | "objectStore" | "identity" | "reads" | "logger">,
     Pick<BucketJournalParts, "blobs"> {
   readonly services: ArchiveServices;
-  readonly primary: Primary & SnapshotSource;
+  readonly primary: Primary & SnapshotSource & DeletionSource;
   readonly memory: ReplicaProgress;
   readonly state: NodeState;
   readonly registry: Registry;
@@ -52,8 +54,10 @@ export function createBucketReader(parts: ReaderParts): BucketReader {
     using _turn = await lock.acquire();
     return await change();
   };
+  const mayRelyOn = objectTrust(parts);
   const journal = bucketJournal({
     ...parts,
+    mayRelyOn,
     journal: {
       page: (...call) => services.journal.page(...call),
       place: (...call) => exclusively(() => services.journal.place(...call)),
@@ -80,9 +84,19 @@ export function createBucketReader(parts: ReaderParts): BucketReader {
   return {
     journal,
     beforeArchive: [probe, restore],
-    beforeFollower: [new FileCache({ ...parts, exclusively, freed: metrics.freed })],
+    beforeFollower: [new FileCache({ ...parts, mayRelyOn, exclusively, freed: metrics.freed })],
     beforeListeners: [withdrawnText, ownCopies],
     status: () => probe.status,
+  };
+}
+
+/** A file that was added again during its deletion would otherwise be left only on the primary's volume. */
+function objectTrust({ isPromotable, primary, services }: ReaderParts): BucketJournalParts["mayRelyOn"] {
+  const withdrawn = new WithdrawnHashes(services.offloads);
+  return async (hash, signal) => {
+    if (!isPromotable || !(await withdrawn.all(signal)).has(hash)) return true;
+    const limit = anySignal([signal, AbortSignal.timeout(SLOW_MS)]);
+    return !(await primary.mayBeDeleting(hash, limit).catch(() => true));
   };
 }
 

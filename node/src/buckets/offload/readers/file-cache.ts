@@ -19,12 +19,14 @@ import type { Component } from "../../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { background } from "../../../platform/scheduling/background.ts";
+import { BackgroundTask } from "../../../platform/scheduling/background-task.ts";
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 import { downloadVerified } from "../download-verified.ts";
 import { evictFiles } from "../evict-files.ts";
 import { type Identity, possibleFolders } from "../own-folder.ts";
 import { type ArchiveFile, VerifiedObjects } from "../verified-objects.ts";
 import { volumeSpace } from "../volume-space.ts";
+import type { BucketJournalParts } from "./bucket-journal.ts";
 import type { ReadCounts } from "./read-counts.ts";
 
 export interface FileCacheParts {
@@ -33,6 +35,7 @@ export interface FileCacheParts {
   readonly identity: () => Identity;
   readonly services: Pick<ArchiveServices, "stored" | "holdings" | "offloads" | "intake">;
   readonly primary: Pick<Primary, "file">;
+  readonly mayRelyOn: BucketJournalParts["mayRelyOn"];
   readonly reads: ReadCounts;
   /** Runs a change of a stored file while no journal lines are being applied: one of them may withdraw it. */
   readonly exclusively: <T>(change: () => Promise<T>) => Promise<T>;
@@ -45,26 +48,16 @@ const PAUSE = { firstMs: 500, maxMs: 60_000 } as const;
 /** Time limit for each kind of work in a round. */
 const TURN_MS = 30_000;
 
-export class FileCache implements Component {
+export class FileCache extends BackgroundTask implements Component {
   readonly name = "file cache";
   readonly #parts: FileCacheParts;
-  readonly #lifetime = new AbortController();
-  #running: Promise<void> = Promise.resolve();
 
   constructor(parts: FileCacheParts) {
+    super();
     this.#parts = parts;
   }
 
-  async start(): Promise<void> {
-    this.#running = this.#run(this.#lifetime.signal);
-  }
-
-  async stop(): Promise<void> {
-    this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
-    await this.#running;
-  }
-
-  async #run(signal: AbortSignal): Promise<void> {
+  protected async run(signal: AbortSignal): Promise<void> {
     const { objectStore, services, reads, logger } = this.#parts;
     await using bucket = await openBucket(objectStore, READ_ONLY);
     let retries = 1;
@@ -91,14 +84,17 @@ export class FileCache implements Component {
   }
 
   async #evict(objects: VerifiedObjects, signal: AbortSignal): Promise<boolean> {
-    const { dataDir, objectStore, services, freed } = this.#parts;
+    const { dataDir, objectStore, services, mayRelyOn, freed } = this.#parts;
     const { bytesToEvict } = await volumeSpace(dataDir, objectStore);
     if (bytesToEvict === 0) return false;
     const end = AbortSignal.timeout(TURN_MS);
     const deps = {
       ...services,
       offloads: { offload: (hash: string, mark: OffloadMark) => this.#offload(hash, mark) },
-      copies: { checked: (file: ArchiveFile) => objects.markOf(file, services.stored, signal) },
+      copies: {
+        checked: async (file: ArchiveFile) =>
+          (await mayRelyOn(file.hash, signal)) ? objects.markOf(file, services.stored, signal) : undefined,
+      },
       freed,
       isTimeUp: () => end.aborted,
     };
@@ -107,13 +103,14 @@ export class FileCache implements Component {
   }
 
   async #repairLost(objects: VerifiedObjects, signal: AbortSignal): Promise<boolean> {
-    const { services, logger } = this.#parts;
+    const { services, mayRelyOn, logger } = this.#parts;
     const { lost } = services.offloads;
     const end = AbortSignal.timeout(TURN_MS);
     for (const hash of lost.waiting) {
       if (end.aborted) return true;
       const size = await services.stored.sizeOf(hash, signal);
-      const mark = size === undefined ? undefined : await objects.markOf({ hash, size }, undefined, signal);
+      const mayLink = size !== undefined && (await mayRelyOn(hash, signal));
+      const mark = mayLink ? await objects.markOf({ hash, size }, undefined, signal) : undefined;
       if (mark !== undefined) await this.#offload(hash, mark);
       else if (size !== undefined) {
         await this.#fetchFromPrimary({ hash, size }, signal).catch((error: unknown) => {

@@ -59,6 +59,7 @@ export class UnknownFiles implements Component, Postponements {
       return undefined;
     },
   });
+  readonly #listeners: (() => void)[] = [];
   #stored = EMPTY_LIST;
 
   constructor(parts: Parts) {
@@ -91,6 +92,15 @@ export class UnknownFiles implements Component, Postponements {
     return this.#stored.files;
   }
 
+  onChange(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
+  async leftovers(signal: AbortSignal): Promise<"unknown-files" | "deletions" | undefined> {
+    if ((await this.list(signal)).length > 0) return "unknown-files";
+    return (this.#stored.postponed ?? []).length > 0 ? "deletions" : undefined;
+  }
+
   /** Before a restore into the running archive records the withdrawals of this journal. */
   async protect(restored: JournalHistory, signal: AbortSignal): Promise<void> {
     if (this.#parts.config.objectStore === undefined) return;
@@ -105,6 +115,11 @@ export class UnknownFiles implements Component, Postponements {
     await this.#store({ repeated: [...new Set([...(this.#stored.repeated ?? []), ...hashes])] }).catch((err: unknown) =>
       this.#parts.logger.warn({ err }, "could not save the list of unknown files"),
     );
+  }
+
+  /** See `UnknownList.isIncomplete`. */
+  async setIncomplete(isIncomplete: boolean): Promise<void> {
+    if (isIncomplete !== (this.#stored.isIncomplete ?? false)) await this.#store({ isIncomplete });
   }
 
   /** Adds the files of which the running archive has no record. */
@@ -244,6 +259,7 @@ export class UnknownFiles implements Component, Postponements {
 
   async #store(change: Partial<UnknownList>): Promise<void> {
     this.#stored = { ...this.#stored, ...change };
+    for (const listener of this.#listeners) listener();
     using _turn = await this.#writing.acquire();
     await writeUnknownList(this.#parts.config.dataDir, this.#stored);
   }

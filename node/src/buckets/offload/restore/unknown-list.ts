@@ -24,6 +24,8 @@ const ListSchema = Type.Object({
   postponed: Type.Optional(Type.Immutable(Type.Array(Type.String()))),
   /** Files whose deletion was repeated after a rollback. An object that still exists belongs to a later upload. */
   repeated: Type.Optional(Type.Immutable(Type.Array(Type.String()))),
+  /** The objects of a former primary are not listed yet. Replicas copy this, so that it outlasts a switchover. */
+  isIncomplete: Type.Optional(Type.Boolean()),
 });
 export type UnknownList = Static<typeof ListSchema>;
 export const EMPTY_LIST: UnknownList = { files: [], withdrawn: [] };

@@ -18,10 +18,12 @@ import type { Component } from "../../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { background } from "../../../platform/scheduling/background.ts";
+import { BackgroundTask } from "../../../platform/scheduling/background-task.ts";
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 import { reasonOf } from "../errors.ts";
 import { readOffloadState } from "../offloading.ts";
 import type { Identity } from "../own-folder.ts";
+import type { RunningDeletions } from "../running-deletions.ts";
 import { RemovedContent } from "./removed-content.ts";
 import { type GrowthLimit, SnapshotGrowth } from "./snapshot-growth.ts";
 import { snapshotsIn, writeSnapshot } from "./write-snapshot.ts";
@@ -33,6 +35,7 @@ export interface IndexSnapshotsParts {
     ArchiveServices,
     "stored" | "inPlace" | "offloads" | "intake" | "holdings" | "withdrawals" | "history"
   >;
+  readonly deletions: Pick<RunningDeletions, "hashes">;
   readonly identity: () => Identity;
   readonly logger: Logger;
 }
@@ -74,14 +77,12 @@ const SENDING_MS = 600_000;
 /** How long a backup waits for its snapshot, and a snapshot for the bucket of the backups. */
 const BACKUP_WAIT_MS = 30_000;
 
-export class IndexSnapshots implements Component, SnapshotSource {
+export class IndexSnapshots extends BackgroundTask implements Component, SnapshotSource {
   readonly name = "index snapshots";
   readonly #parts: IndexSnapshotsParts;
   readonly #file: string;
   readonly #removed: RemovedContent;
   readonly #growth: SnapshotGrowth;
-  readonly #lifetime = new AbortController();
-  #running: Promise<void> = Promise.resolve();
   #requested = Promise.withResolvers<void>();
   #hasReaders = false;
   /** Set from the end of a backup until the snapshot is good enough for it. */
@@ -97,6 +98,7 @@ export class IndexSnapshots implements Component, SnapshotSource {
   #failures = 0;
 
   constructor(parts: IndexSnapshotsParts) {
+    super();
     this.#parts = parts;
     this.#removed = new RemovedContent(parts.services);
     this.#growth = new SnapshotGrowth(parts.services);
@@ -117,7 +119,7 @@ export class IndexSnapshots implements Component, SnapshotSource {
     this.#recorded = undefined;
     this.#requested.resolve();
     if (this.#failure !== undefined) return;
-    const limit = anySignal([signal, this.#lifetime.signal, AbortSignal.timeout(BACKUP_WAIT_MS)]);
+    const limit = anySignal([signal, this.lifetime, AbortSignal.timeout(BACKUP_WAIT_MS)]);
     await untilAborted(this.#backup.promise, limit);
   };
 
@@ -145,19 +147,14 @@ export class IndexSnapshots implements Component, SnapshotSource {
     return { state: "pending", message: this.failure?.message ?? doing };
   }
 
-  async start(): Promise<void> {
+  override async start(): Promise<void> {
     const text = await readIfExists(this.#file);
     this.#stored = text === undefined ? { isOnlyForBackups: true } : (JSON.parse(text) as Stored);
     this.#hasReaders ||= this.#stored.isOnlyForBackups !== true;
-    this.#running = this.#run(this.#lifetime.signal);
+    await super.start();
   }
 
-  async stop(): Promise<void> {
-    this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
-    await this.#running;
-  }
-
-  async #run(signal: AbortSignal): Promise<void> {
+  protected async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       this.#requested = Promise.withResolvers();
       const changed = Promise.race([this.#requested.promise, this.#parts.services.holdings.nextChange()]);
@@ -280,7 +277,8 @@ export class IndexSnapshots implements Component, SnapshotSource {
         await background.pause(PAUSE.shortestMs, { signal });
       }
     };
-    const snapshot = await writeSnapshot({ dataDir: config.dataDir, bucket, folder, services, untilSent }, signal);
+    const deps = { dataDir: config.dataDir, bucket, folder, services, deletions: this.#parts.deletions, untilSent };
+    const snapshot = await writeSnapshot(deps, signal);
     const createdAtMs = Date.now();
     const keptUntilMs = createdAtMs + Math.min(KEPT.longestMs, KEPT.factor * (createdAtMs - startedMs));
     await this.#store({ current: { snapshot, origin, withdrawnUpTo, filesUpTo, textUpTo, createdAtMs, keptUntilMs } });

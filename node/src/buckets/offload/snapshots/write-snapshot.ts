@@ -20,6 +20,7 @@ import { sizeOf } from "../../../archive/storage/blob-listing.ts";
 import { DatabaseCopier } from "../../../archive/storage/database-copy.ts";
 import type { IndexSnapshot, SnapshotPart } from "../../../model/replicas/member-api.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
+import type { RunningDeletions } from "../running-deletions.ts";
 import type { ArchiveFile } from "../verified-objects.ts";
 import { markLines } from "./snapshot-marks.ts";
 
@@ -29,6 +30,7 @@ export interface WriteSnapshotDeps {
   /** The bucket folder of the archive files. */
   readonly folder: string;
   readonly services: Pick<ArchiveServices, "stored" | "inPlace" | "offloads" | "intake">;
+  readonly deletions: Pick<RunningDeletions, "hashes">;
   /** Waits, for a limited time, until the files up to this sequence were sent to the bucket. */
   readonly untilSent: (sequence: number, signal: AbortSignal) => Promise<void>;
 }

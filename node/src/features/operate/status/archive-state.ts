@@ -41,6 +41,8 @@ export interface ArchiveState {
   /** Hashes of the files that could not be repaired. */
   readonly damaged: readonly string[];
   readonly textBacklog?: TextBacklog | undefined;
+  /** The end of the last complete fixity pass, in epoch milliseconds. */
+  readonly fixityCompletedMs?: number | undefined;
   readonly configProblems: readonly ConfigProblem[];
 }
 

@@ -18,7 +18,7 @@ export const STATUS_OPERATIONS = {
     output: StatusSchema,
     run: async (needs) => {
       const [problems, totals] = await Promise.all([needs.problems.read("en"), needs.collections.totals()]);
-      const { status, peers, textBacklog } = needs.archiveState();
+      const { status, peers, textBacklog, fixityCompletedMs } = needs.archiveState();
       const collections = needs.collectionList.all().map(({ name }) => name);
       const sumOf = (field: "files" | "captures" | "bytes"): number =>
         collections.reduce((sum, name) => sum + (totals.get(name)?.[field] ?? 0), 0);
@@ -38,6 +38,7 @@ export const STATUS_OPERATIONS = {
         peers: { total: peers.peers.length, alive: peers.peers.filter(({ state }) => state === "alive").length },
         lastBackupAt: status.backup?.lastSuccess,
         lastDrillAt: status.backup?.drill?.lastSuccess?.time,
+        lastFixityAt: fixityCompletedMs === undefined ? undefined : new Date(fixityCompletedMs).toISOString(),
         problems: problems.map((problem) => {
           const { code, severity, subject, state, cause, sharedCause, remedy, command, path } = problem;
           const message = sharedCause ?? [state, textOf(cause)].filter(Boolean).join(": ");

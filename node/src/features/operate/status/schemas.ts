@@ -33,5 +33,6 @@ export const StatusSchema = Type.Object({
   peers: Type.Object({ total: count("Known peers"), alive: count("Those that respond") }),
   lastDrillAt: Type.Optional(text("Start of the last successful restore drill, RFC 3339")),
   lastBackupAt: Type.Optional(text("Start of the last successful backup, RFC 3339")),
+  lastFixityAt: Type.Optional(text("End of the last fixity pass that checked all files, RFC 3339")),
   problems: Type.Array(ProblemSchema, { description: "Everything that needs attention, errors first" }),
 });
