@@ -7,6 +7,7 @@ import { constants, randomUUID } from "node:crypto";
 import { type IncomingMessage, STATUS_CODES } from "node:http";
 import type { Socket } from "node:net";
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
+import { isFileFault } from "../archive/storage/errors.ts";
 import { pathPrefixOf } from "../contract/config/public-url.ts";
 import type { ForwardedBy } from "../platform/config/forwarders.ts";
 import type { RunningWork } from "../platform/lifecycle/running-work.ts";
@@ -204,7 +205,9 @@ function addHooks(app: FastifyInstance, { logger, metrics, listener, work }: App
     const problem = toProblem(error);
     if (isFailure(problem) && !isClientGone(request, error)) {
       metrics.failed(problem.code);
-      logger.error(
+      // Members keep asking each other for a damaged file, which was logged when it was found.
+      const level = isMemberCall(request) && isFileFault(error) ? "debug" : "error";
+      logger[level](
         { err: problem.cause ?? problem, requestId: request.id, route: request.routeOptions.url },
         "request failed",
       );

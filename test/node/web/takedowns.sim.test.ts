@@ -9,6 +9,7 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
+import { logIn } from "../../testkit/clients/logged-in.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
@@ -159,6 +160,86 @@ test("all copies of a page are offered, and its erasure finds each file, also am
   await world.pass("20s");
   const { state, files } = await owner.place.ask("erasure-show", { collection, id });
   expect([state, files.length]).toEqual(["complete", 3]);
+});
+
+test("the preview of an erasure counts the copies that stay, also in other collections that the caller manages", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  await owner.declare({ name: collection }, { name: "press" }, { name: "board" });
+  await owner.api.upload(gzipEach(["ann", "cv", "node/7"].map((path) => record(path, ANN))), collection);
+  await owner.api.upload(gzipEach([record("ann", ANN), record("cv", ANN), record("bob", "Bob")]), "press");
+  await owner.api.upload(gzipEach([record("minutes", ANN)]), "board");
+  const page = { collection, address: at("ann") };
+  const { related } = await owner.place.ask("withdrawn-page-related", page);
+  expect(related.map((one) => `${one.kind} ${one.collection} ${one.address}`)).toEqual([
+    `same-content town ${at("cv")}`,
+    `same-content press ${at("cv")}`,
+    `same-content board ${at("minutes")}`,
+    `same-content town ${at("node/7")}`,
+    `other-collection press ${at("ann")}`,
+  ]);
+  const staying = (text: string) => /keep the same content: (.*)\. If/.exec(text)?.[1];
+  const previewed = async () => {
+    const args = [page.address, "--collection", collection, "--reason", "asked", "--dry-run"];
+    const { stdout, stderr } = await runCommandInProcess("erase-page", ...args, "--data", owner.place.dataDir);
+    return staying(stdout + stderr);
+  };
+  expect(await previewed()).toBe(`4 (${at("cv")}, ${at("node/7")}, press: ${at("cv")}, board: ${at("minutes")})`);
+
+  const { token } = await owner.place.ask("token-issue", {
+    name: "kim",
+    role: "administrator",
+    collection,
+    days: 1,
+  });
+  const kim = await logIn({ ...owner.node, loginLink: undefined, token });
+  const form = `${FORM}&address=${encodeURIComponent(page.address)}`;
+  const offered = Array.from((await kim.get(form)).text.matchAll(/name="also-\d+" value="(\w+) /g), ([, name]) => name);
+  expect(offered).toEqual(["town", "town"]);
+  const fields = { ...page, reason: "asked", "also-0": `town ${at("cv")}` };
+  const { text } = await kim.submit(form, "/withdraw-page/erase/review", fields);
+  expect(staying(text)).toBe(`1 (${at("node/7")})`);
+  // Another version of a ticked address is erased too, so its copies count.
+  await owner.api.upload(gzipEach(["cv", "draft"].map((path) => record(path, "Earlier posts"))), collection);
+  const withDraft = await kim.submit(form, "/withdraw-page/erase/review", fields);
+  expect(staying(withDraft.text)).toBe(`2 (${at("draft")}, ${at("node/7")})`);
+
+  await owner.place.ask("erase-page", { collection: "board", address: at("minutes"), reason: "asked" });
+  await owner.place.ask("erase-page", { collection: "press", address: at("cv"), to: "1999", reason: "asked" });
+  expect(await previewed()).toBe(`3 (${at("cv")}, ${at("node/7")}, press: ${at("cv")})`);
+});
+
+test("the preview of an erasure names each collection that keeps or loses the page, and counts no revisit as a copy", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  await owner.declare({ name: collection }, { name: "press" });
+  const fields = { "WARC-Payload-Digest": `sha1:${"A".repeat(32)}` };
+  const original = warcRecord({ uri: at("ann"), block: httpResponse(), fields });
+  const revisit = warcRecord({
+    type: "revisit",
+    uri: at("alias"),
+    block: "",
+    fields: { ...fields, "WARC-Refers-To-Target-URI": at("ann") },
+  });
+  await owner.api.upload(gzipEach([original, revisit]), collection);
+  await owner.api.upload(gzipEach([original]), "press");
+  const page = { collection, address: at("ann"), reason: "asked" };
+  await owner.place.ask("withdraw-page", { ...page, collection: "press" });
+  const user = await owner.user();
+  const review = async (ticked: object) => {
+    const { text } = await user.submit(`${FORM}&address=a.example`, "/withdraw-page/erase/review", {
+      ...page,
+      ...ticked,
+    });
+    return text.replace(/<[^>]*>/g, "").match(/\w+ still has it|erased from the collection \w+|keep the same content/g);
+  };
+  expect(await review({})).toEqual(["press still has it"]);
+  expect(await review({ "also-0": `press ${at("ann")}` })).toEqual([
+    "erased from the collection town",
+    "erased from the collection press",
+  ]);
+  await owner.place.ask("erase-page", { ...page, collection: "press" });
+  expect(await review({})).toBeNull();
 });
 
 test("the search for the same content can be continued to its end", async () => {

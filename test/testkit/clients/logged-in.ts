@@ -10,7 +10,9 @@ export interface LoggedIn {
   /** `name=value` of the session. */
   readonly cookie: string;
   get(path: string): Promise<PageResponse>;
-  /** Sends the fields as a form of that page would. @returns the status */
+  /** Sends the fields as a form of that page would. */
+  submit(page: string, path: string, fields: Readonly<Record<string, string | Blob>>): Promise<PageResponse>;
+  /** Like `submit`. @returns the status */
   send(page: string, path: string, fields: Readonly<Record<string, string | Blob>>): Promise<number>;
 }
 
@@ -26,18 +28,14 @@ export async function logIn({ loginLink, webUrl = "", token }: TestNode): Promis
     const answer = await fetch(`${webUrl}${path}`, { headers: { ...TYPED, cookie } });
     return { status: answer.status, text: await answer.text() };
   };
-  return {
-    cookie,
-    get,
-    send: async (page, path, fields) => {
-      const form = /name="form" value="([^"]+)"/.exec((await get(page)).text)?.[1] ?? "";
-      const headers = { cookie, origin: webUrl, "sec-fetch-site": "same-origin" };
-      const body = bodyOf({ form, ...fields });
-      const answer = await fetch(`${webUrl}${path}`, { method: "POST", redirect: "manual", headers, body });
-      await answer.body?.cancel();
-      return answer.status;
-    },
+  const submit: LoggedIn["submit"] = async (page, path, fields) => {
+    const form = /name="form" value="([^"]+)"/.exec((await get(page)).text)?.[1] ?? "";
+    const headers = { cookie, origin: webUrl, "sec-fetch-site": "same-origin" };
+    const body = bodyOf({ form, ...fields });
+    const answer = await fetch(`${webUrl}${path}`, { method: "POST", redirect: "manual", headers, body });
+    return { status: answer.status, text: await answer.text() };
   };
+  return { cookie, get, submit, send: async (...form) => (await submit(...form)).status };
 }
 
 /** Multipart if a field is a file. */

@@ -25,8 +25,8 @@ import type { FileWithPages } from "./page-files.ts";
 export interface PassParts extends StepParts {
   /** Lists the archive files that are not in a collection yet, mainly those that crawls are still writing or have just closed. */
   readonly unstoredFiles: () => Promise<readonly { readonly path: string; readonly size: number }[]>;
-  /** Why the object store may still have files that have left the archive. The catalog cannot tell whether they have a page. */
-  readonly leftInObjectStore: (signal: AbortSignal) => Promise<"unmerged" | "deletions" | undefined>;
+  /** Why the object store may have files that are not in the archive. The catalog cannot tell whether they have a page. */
+  readonly leftInObjectStore: (signal: AbortSignal) => Promise<"unmerged" | "unknown-files" | "deletions" | undefined>;
   readonly logger: Pick<Logger, "warn">;
 }
 
@@ -80,6 +80,21 @@ export class ErasurePass {
   }
 
   async run(active: readonly Erasure[], signal: AbortSignal): Promise<Findings> {
+    // Also first, because the search can miss a file that is merged or imported during this pass.
+    const before = await this.#parts.leftInObjectStore(signal);
+    const findings = await this.#work(active, signal);
+    // Last, because a file with the page may have been deleted during this pass.
+    const after = await this.#parts.leftInObjectStore(signal);
+    const unseen = [after, before].find((kind) => kind !== "deletions" && kind !== undefined);
+    for (const one of active.filter((one) => !findings.has(erasureKey(one)))) {
+      // Files that the archive has never seen may have arrived after an erasure was complete.
+      const kind = unseen ?? (one.completedAt === undefined ? after : undefined);
+      if (kind !== undefined) note(findings, erasureKey(one), [{ kind }]);
+    }
+    return findings;
+  }
+
+  async #work(active: readonly Erasure[], signal: AbortSignal): Promise<Findings> {
     await this.#settle(signal);
     const unread = new Map<string, readonly ErasureObstacle[]>();
     for (const name of new Set(active.map(({ collection }) => collection)))
@@ -109,10 +124,6 @@ export class ErasurePass {
     // unstored files has then seen the file, so the stored files are searched once more.
     await this.#search(active, signal);
     await this.#addFiles(findings, waiting, signal);
-    // Last, because a file with the page may have been deleted during this pass.
-    const kind = await this.#parts.leftInObjectStore(signal);
-    if (kind === undefined) return findings;
-    for (const key of finishing.map(erasureKey)) if (!findings.has(key)) note(findings, key, [{ kind }]);
     return findings;
   }
 

@@ -10,6 +10,8 @@ import { ErasureError } from "./errors.ts";
 interface ErasureParts extends PassParts {
   /** Resolves when the next file is stored or withdrawn. */
   readonly nextChange: () => Promise<void>;
+  /** Registers a listener that is called when the list of unknown files in the object store changes. */
+  readonly onUnknownFiles: (listener: () => void) => void;
 }
 
 /**
@@ -20,13 +22,15 @@ const GATHER_MS = 2_000;
 const MAX_POLL_MS = 60_000;
 const STALLED_MS = 3_600_000;
 
-/** The reasons for an incomplete erasure that go away by themselves. An erasure with only these has the state `waiting`. */
+/** The object store may have files that the archive has never seen. That does not undo an earlier completion, but puts it in doubt. */
+const UNSEEN: ReadonlySet<ErasureObstacle["kind"]> = new Set(["unmerged", "unknown-files"]);
+/** The reasons for an incomplete erasure that need no action on the erasure itself. With only these, it has the state `waiting`. */
 const PASSING: ReadonlySet<ErasureObstacle["kind"]> = new Set([
   ...ERASURE_WAITS,
   "index",
   "object-store",
   "unread",
-  "unmerged",
+  ...UNSEEN,
   "deletions",
 ]);
 /** The reasons for an incomplete erasure that are reported as a problem at once. Most others are reported after `STALLED_MS`. */
@@ -74,6 +78,7 @@ export class Erasures implements Component {
 
   async start(): Promise<void> {
     this.#store.onChange(() => this.#wake());
+    this.#parts.onUnknownFiles(() => this.#wake());
     this.#scheduler.start();
     this.#wake();
   }
@@ -141,7 +146,7 @@ export class Erasures implements Component {
     const key = erasureKey(name);
     const state = this.#stateOf(erasure);
     const obstacles = state === "ended" ? [] : (this.#findings.get(key) ?? []);
-    const isOverdue = Date.now() - (this.#openSince.get(key) ?? Date.now()) >= STALLED_MS;
+    const isOverdue = completedAt === undefined && Date.now() - (this.#openSince.get(key) ?? Date.now()) >= STALLED_MS;
     return {
       ...request,
       state,
@@ -201,7 +206,9 @@ export class Erasures implements Component {
     this.#checked = new Set(active.map(erasureKey));
     this.#openSince = new Map(Array.from(findings.keys(), (key) => [key, this.#openSince.get(key) ?? Date.now()]));
     for (const one of active) {
-      const isComplete = !findings.has(erasureKey(one));
+      const obstacles = findings.get(erasureKey(one));
+      if (obstacles?.some(({ kind }) => UNSEEN.has(kind))) continue;
+      const isComplete = obstacles === undefined;
       if (isComplete === (one.completedAt !== undefined)) continue;
       await store.update(one, ({ completedAt: _before, ...open }) =>
         // On completion, `skipsHolders` is reset. The administrator chose not to wait for holders for the files found so far.

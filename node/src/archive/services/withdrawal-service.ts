@@ -3,7 +3,7 @@
 import type { CollectionRules } from "../../contract/collections/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
-import type { HiddenPreview, RelatedAddresses } from "../../model/takedowns/page-withdrawal.ts";
+import type { HiddenPreview, RelatedAddresses, RelatedSearch } from "../../model/takedowns/page-withdrawal.ts";
 import type { AttachedInput } from "../catalog/attachments.ts";
 import type { WithdrawnFile } from "../catalog/calls.ts";
 import type { VariantsInput } from "../catalog/tracked-keys.ts";
@@ -55,10 +55,11 @@ export interface PageWithdrawalService
     hashes: readonly string[],
     signal: AbortSignal,
   ): Promise<ReadonlySet<string>>;
-  /** Other addresses of the collection that may belong to the page. It takes about half a minute at most, except with `after`. */
+  /** Other addresses that may belong to the page. It takes about half a minute at most, except with `after`. */
   relatedTo(
     collection: string,
-    page: AddressInTime & { readonly after?: string | undefined },
+    page: AddressInTime,
+    search: RelatedSearch,
     signal: AbortSignal,
   ): Promise<RelatedAddresses>;
   /** The hashes of the present and former files that are known to have captures of the page. */

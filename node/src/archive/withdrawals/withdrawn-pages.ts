@@ -166,7 +166,7 @@ export class WithdrawnPages {
    * @throws {StorageError}
    */
   async withdraw(collection: string, withdrawal: StoredWithdrawal, author: string): Promise<WithdrawnPage> {
-    const id = idOf(withdrawal);
+    const id = withdrawalId(withdrawal);
     const before = this.#collections.get(collection)?.get(id);
     const { skipInCrawls = before?.skipInCrawls, partOf = before?.partOf } = withdrawal;
     const isDated = before?.by === "archive" && before.isDateUnknown !== true;
@@ -215,7 +215,7 @@ export function pageWithdrawalEdit(collection: string, withdrawal: StoredWithdra
     ...(partOf && { partOf }),
     ...(first && { first }),
   };
-  return { kind: WITHDRAWN_PAGE, key: keyOf(collection, idOf(withdrawal)), value, collection, author };
+  return { kind: WITHDRAWN_PAGE, key: keyOf(collection, withdrawalId(withdrawal)), value, collection, author };
 }
 
 export function pageWithdrawalIn({ value }: Edit): (StoredWithdrawal & Pick<WithdrawnPage, "by">) | undefined {
@@ -232,7 +232,7 @@ function keyOf(collection: string, id: string): string {
   return `${collection}/${id}`;
 }
 
-function idOf({ address, from = "", to = "" }: PageWithdrawal): string {
+export function withdrawalId({ address, from = "", to = "" }: PageWithdrawal): string {
   return createHash("sha256")
     .update(JSON.stringify([address, from, to]))
     .digest("hex")

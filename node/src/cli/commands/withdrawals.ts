@@ -25,7 +25,7 @@ export const COMMANDS: Commands = {
       let { areOthersCut: isCut = first.isCut, next: after } = first;
       while (after !== undefined) {
         const more = await call("withdrawn-page-related", { collection, address, after });
-        for (const one of more.related) related.set(`${collection} ${one.address}`, one);
+        for (const one of more.related) related.set(`${one.collection} ${one.address}`, one);
         [isCut, after] = [isCut || (more.areOthersCut ?? more.isCut), more.next];
       }
       const { revisits, areRevisitsCut } = first;

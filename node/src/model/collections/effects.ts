@@ -28,6 +28,7 @@ export type PartnerEffect = Static<typeof PartnerEffectSchema>;
 const NoteSchema = Type.Object({
   code: Type.Enum([
     "withdrawn-from",
+    "erased-from",
     "still-in",
     "other-file",
     "other-files-cut",
@@ -42,6 +43,7 @@ const NoteSchema = Type.Object({
     "bytes-erased",
     "bytes-remain",
     "attached-erased",
+    "same-content",
     "files-rewritten",
     "files-replaced",
     "dates-restart",

@@ -45,6 +45,7 @@ const ObstacleSchema = Type.Object({
     "unread",
     "unmerged",
     "deletions",
+    "unknown-files",
   ]),
   collection: optionalText("The collection that has the file. Absent unless the caller manages it"),
   hash: optionalText("The file that it concerns"),

@@ -2,6 +2,7 @@
 
 import Type, { type Static } from "typebox";
 import type { ValueOf } from "../../contract/schemas/schema-fields.ts";
+import type { AddressInTime } from "./address-in-time.ts";
 
 const Digits = Type.String({
   pattern: "^[0-9]{4,14}$",
@@ -72,3 +73,14 @@ export const RelatedAddressesSchema = Type.Object({
   ),
 });
 export type RelatedAddresses = ValueOf<typeof RelatedAddressesSchema>;
+
+export interface RelatedSearch {
+  /** Further collections in which the same content is searched. */
+  readonly others: readonly string[];
+  /** Further pages of the collection whose content is searched too. */
+  readonly along?: readonly AddressInTime[];
+  /** Continues the search for the same content after this address, without a time limit. */
+  readonly after?: string | undefined;
+  /** Whether only the same content is searched, as with `after`, and only where it is stored: a revisit has none of its own. */
+  readonly isOnlyStored?: boolean;
+}

@@ -107,6 +107,7 @@ type Note = ShownEffects["notes"][number];
 /** The notes whose subject is a collection of this archive. */
 const ABOUT_COLLECTION: ReadonlySet<Note["code"]> = new Set([
   "withdrawn-from",
+  "erased-from",
   "still-in",
   "fewer-readers",
   "collection-deleted",

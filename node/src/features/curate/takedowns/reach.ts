@@ -92,3 +92,13 @@ export function collectionsFor(
 ): readonly Candidate[] {
   return isLocal ? collectionList.all() : (access?.allReadable(caller) ?? []);
 }
+
+/** The other collections in which the caller can take a page down. */
+export function otherManaged(
+  { collectionList }: Pick<Services, "collectionList">,
+  collection: string,
+  { caller }: Pick<Call, "caller">,
+): readonly string[] {
+  const names = collectionList.own().map(({ name }) => name);
+  return names.filter((name) => name !== collection && hasRole(caller, "administrator", name));
+}

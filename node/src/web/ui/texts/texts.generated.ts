@@ -1980,6 +1980,7 @@ export interface Texts {
       readonly "object-store": (name: string) => string;
       readonly deletions: () => string;
       readonly unmerged: () => string;
+      readonly "unknown-files": () => string;
       readonly index: (name: string) => string;
       readonly trash: (name: string) => string;
       readonly unconfirmed: (name: string) => string;
@@ -3354,6 +3355,7 @@ export interface Texts {
     };
     readonly notes: {
       readonly "withdrawn-from": (name: string) => string;
+      readonly "erased-from": (name: string) => string;
       readonly "still-in": (name: string) => string;
       readonly "other-file": (file: string, name?: string) => string;
       readonly "other-files-cut": () => string;
@@ -3366,6 +3368,7 @@ export interface Texts {
       readonly "kept-in-trash": () => string;
       readonly "erased-from-trash": () => string;
       readonly "attached-erased": (records: string) => string;
+      readonly "same-content": (addresses: string) => string;
       readonly "files-rewritten": (count: string) => string;
       readonly "files-replaced": (count: string) => string;
       readonly "dates-restart": () => string;

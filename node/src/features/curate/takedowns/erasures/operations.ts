@@ -11,8 +11,8 @@ import { adminOf, type Call, operationsWith } from "../../../../operations/opera
 import { CollectionName } from "../../../../web/responses/schemas.ts";
 import type { FeatureNeeds } from "../needs.ts";
 import { WITHDRAWN_PAGE_OPERATIONS } from "../pages/operations.ts";
-import { collectionsFor, requestSender, withReach } from "../reach.ts";
-import { pageErasureEffects } from "./effects.ts";
+import { requestSender, withReach } from "../reach.ts";
+import { pageErasureEffects, sameContentNotes, stillStoredIn } from "./effects.ts";
 
 const operation = operationsWith<FeatureNeeds>();
 
@@ -68,13 +68,10 @@ export const ERASURE_OPERATIONS = {
       const page = checkedPage(needs, input);
       if (input.askPeers === true) requestSender(needs, call);
       const { notes = [], ...effects } = await pageErasureEffects(needs, collection, page, call.signal);
-      const stillIn = await needs.withdrawnPages.stillShownIn(
-        collection,
-        page,
-        collectionsFor(needs, call),
-        call.signal,
-      );
-      const all = [...notes, { code: "quotations" }, { code: "other-copies" }] as const;
+      const stillIn = await stillStoredIn(needs, collection, page, call);
+      // A takedown can have thousands of parts, each of which would find all the others again.
+      const copies = input.partOf === undefined ? await sameContentNotes(needs, [{ ...page, collection }], call) : [];
+      const all = [...copies, ...notes, { code: "quotations" }, { code: "other-copies" }] as const;
       return withReach(needs, { ...effects, notes: [...all] }, { askPeers: input.askPeers, stillIn });
     },
     audit: (input) => ({

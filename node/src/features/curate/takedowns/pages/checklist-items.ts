@@ -18,14 +18,16 @@ const UNFOLDED = 30;
  * Renders a checkbox for each address that could be withdrawn together with a page. None is ticked at first, because other
  * pages may use the same image, and the same path with another query may be a different page.
  *
+ * @param own - the collection of the page
  * @param previewPath - of the page with this list, without `after`
  */
-export function checklist(found: RelatedAddresses, previewPath: string, language: Language): Html {
+export function checklist(found: RelatedAddresses, own: string, previewPath: string, language: Language): Html {
   const { related, next, areOthersCut: isCut = found.isCut } = found;
   const t = WITHDRAW_TEXTS[language].related;
   const item = (one: RelatedAddress) => {
     const { kind, collection, address } = one;
-    const name = kind === "other-collection" ? shownName(collection) : urlText(address);
+    const place = collection === own ? urlText(address) : html`${shownName(collection)}: ${urlText(address)}`;
+    const name = kind === "other-collection" ? shownName(collection) : place;
     return html`<label class="tick"><input type="checkbox" name="${FIELD}${related.indexOf(one)}" value="${collection} ${address}"> <span>${name} <a href="${calendarPath(collection, address)}" target="_blank">${t.view}</a></span></label>`;
   };
   const items = (same: readonly RelatedAddress[]) => {

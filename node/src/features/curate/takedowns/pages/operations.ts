@@ -1,7 +1,6 @@
 /** The operations that withdraw pages by their URL, and restore them. */
 
 import Type from "typebox";
-import { hasRole } from "../../../../archive/caller.ts";
 import type { PageFiles } from "../../../../archive/erasure/page-files.ts";
 import type { PageWithdrawalService, WithdrawnPage } from "../../../../archive/services/withdrawal-service.ts";
 import { type AddressInTime, addressProblem, hasInvalidDate } from "../../../../model/takedowns/address-in-time.ts";
@@ -19,7 +18,15 @@ import { shownEffects } from "../../change-previews/shown-effects.ts";
 import { combined, pageEffects } from "../content-effects.ts";
 import { LOST_REVISITS, lostRevisits } from "../lost-revisits.ts";
 import type { FeatureNeeds } from "../needs.ts";
-import { ASK_PEERS, collectionsFor, PEERS_ASKED, type ReachNeeds, requestSender, withReach } from "../reach.ts";
+import {
+  ASK_PEERS,
+  collectionsFor,
+  otherManaged,
+  PEERS_ASKED,
+  type ReachNeeds,
+  requestSender,
+  withReach,
+} from "../reach.ts";
 
 export interface PageWithdrawalNeeds extends ReachNeeds {
   readonly withdrawnPages: PageWithdrawalService;
@@ -86,7 +93,7 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
     summary: "Other addresses that may belong to a page",
     description:
       "The same path with other queries or `index.html`, the same content at other addresses, redirects to the page, " +
-      "its images, pages that quote it, and the page in other collections that the caller manages.",
+      "its images, pages that quote it, and the page or its content in other collections that the caller manages.",
     input: Type.Object({
       collection: CollectionName,
       address,
@@ -110,15 +117,15 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
     timeoutMs: TO_FINISH_MS,
     run: async ({ withdrawnPages, collectionList }, { collection, after, countRevisits, ...page }, call) => {
       checkAddress(page, call);
+      const others = otherManaged({ collectionList }, collection, call);
       const found = {
-        ...(await withdrawnPages.relatedTo(collection, { ...page, after }, call.signal)),
+        ...(await withdrawnPages.relatedTo(collection, page, { others, after }, call.signal)),
         ...(countRevisits === true &&
           (await lostRevisits(withdrawnPages.previewLoss(collection, { page, limitMs: TO_FINISH_MS }, call.signal)))),
       };
       if (after !== undefined) return found;
       const elsewhere = [];
-      for (const { name } of collectionList.own()) {
-        if (name === collection || !hasRole(call.caller, "administrator", name)) continue;
+      for (const name of others) {
         // Hidden captures count, because an erasure must reach them too.
         if ((await withdrawnPages.covered(name, page, call.signal)).captures > 0)
           elsewhere.push({ kind: "other-collection", collection: name, address: page.address } as const);

@@ -110,7 +110,7 @@ function withdrawForm(page: WithdrawnPagesPage, preview: ShownEffects, language:
 <p class="facts">${understood}</p>
 <form class="fields" method="post" action="${WITHDRAWN_PAGES_PATH}">${formTokenField(formToken)}
 <input type="hidden" name="collection" value="${collection}"><input type="hidden" name="address" value="${typed.address}"><input type="hidden" name="from" value="${typed.from}"><input type="hidden" name="to" value="${typed.to}">
-${page.related && checklist(page.related, previewPath, language)}
+${page.related && checklist(page.related, page.collection, previewPath, language)}
 ${reasonField(t.reasonHint, language)}
 <label class="tick"><input type="checkbox" name="tell"${page.repeated?.tellReaders === false ? undefined : html` checked`}> ${t.notifyReaders}</label>
 <label class="tick"><input type="checkbox" aria-describedby="skip-hint" name="skip"${page.repeated?.skipInCrawls ? html` checked` : undefined}> ${t.skipInCrawls}</label>

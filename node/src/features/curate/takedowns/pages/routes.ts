@@ -5,6 +5,7 @@ import Type, { type Static } from "typebox";
 import { hasRole } from "../../../../archive/caller.ts";
 import { withoutTracking } from "../../../../archive/captures/tracking-parameters.ts";
 import type { WithdrawnPage } from "../../../../archive/services/withdrawal-service.ts";
+import { withdrawalId } from "../../../../archive/withdrawals/withdrawn-pages.ts";
 import { MAX_DATE_CHARS, parseBounds } from "../../../../contract/input/date-input.ts";
 import { NO_EFFECTS } from "../../../../model/collections/effects.ts";
 import { type AddressInTime, addressProblem, isPrefix } from "../../../../model/takedowns/address-in-time.ts";
@@ -20,7 +21,7 @@ import type { ShownEffects } from "../../change-previews/effect-items.ts";
 import { REVIEW } from "../../change-previews/pages.ts";
 import { sendReview } from "../../change-previews/send-review.ts";
 import { combined } from "../content-effects.ts";
-import { revisitsLostWith } from "../erasures/effects.ts";
+import { revisitsLostWith, sameContentNotes } from "../erasures/effects.ts";
 import { ERASURE_OPERATIONS } from "../erasures/operations.ts";
 import type { FeatureNeeds } from "../needs.ts";
 import { recordPath } from "../records/pages.ts";
@@ -162,20 +163,30 @@ export const pageWithdrawalFormRoutes = onPrimary<FeatureNeeds>(async (app, opti
 
   app.post(`${ERASE_PATH}${REVIEW}`, takedownForm(), async (request, reply) => {
     const pages = pagesIn(request, request.body);
-    const previews = [];
-    for (const page of pages) previews.push(await previewCall(options, request, "erase-page", page));
+    const [first, ...ticked] = pages;
+    const partOf = `${first.collection}/${withdrawalId(first)}`;
+    const previews = [await previewCall(options, request, "erase-page", first)];
+    for (const page of ticked) previews.push(await previewCall(options, request, "erase-page", { ...page, partOf }));
     const lost = pages.length > 1 && (await revisitsLostWith(options, pages, requestSignal(request)));
     const all = { ...NO_EFFECTS, ...combined(previews), ...lost } as ShownEffects;
     const reached = new Set(pages.map(({ collection }) => collection));
-    // The pages may share their files, so the counts of files cannot be added up.
-    const isOfOne = (code: string) => code === "files-rewritten" && pages.length > 1;
+    // The pages may share their files and be copies of each other, so these counts cannot be added up.
+    const isOfOne = (code: string) => (code === "files-rewritten" || code === "same-content") && pages.length > 1;
     const notes = all.notes.filter(
       ({ code, subject = "" }) => !isOfOne(code) && !(code === "still-in" && reached.has(subject)),
     );
-    if (pages.length > 1)
-      notes.unshift({ code: "files-rewritten", subject: String(await countFiles(pages, requestSignal(request))) });
+    if (pages.length > 1) {
+      const signal = requestSignal(request);
+      const copies = await sameContentNotes(options, pages, { caller: callerOf(request), signal });
+      const erasedFrom =
+        reached.size === 1 ? [] : Array.from(reached, (subject) => ({ code: "erased-from", subject }) as const);
+      notes.unshift(...erasedFrom, ...copies, {
+        code: "files-rewritten",
+        subject: String(await countFiles(pages, signal)),
+      });
+    }
     const partners = [...new Map(all.partners.map((one) => [JSON.stringify(one), one])).values()];
-    const [{ collection, address }] = pages;
+    const { collection, address } = first;
     return sendReview(reply, {
       effects: { ...all, notes, partners },
       question: "erasePage",
