@@ -5,7 +5,7 @@
 import { join } from "node:path";
 import { CACHE } from "../../tools/cluster/cache-folder.mjs";
 import { allJobs } from "./everyday/all-jobs.ts";
-import { coreJobs, FIRST_JOBS } from "./everyday/core-jobs.ts";
+import { coreJobs, FIRST_JOB } from "./everyday/core-jobs.ts";
 import { type Job, type Measurement, type Measurements, measure, missOf } from "./everyday/job.ts";
 import { load, readSteps, type Step } from "./everyday/load.ts";
 import { CAPTURES_PER_FILE } from "./everyday/stock.ts";
@@ -19,6 +19,8 @@ const SIZES = (setting("SIZES") ?? "200000,2000000").split(",").map(Number);
 const FOLDER = setting("DIR") ?? join(CACHE, "everyday");
 const MEMORY_MB = setting("MEMORY_MB");
 const PROGRAM = setting("PROGRAM");
+const ONLY = new RegExp(setting("ONLY") ?? "");
+const IS_PROFILED = setting("PROFILE") === "1";
 /** Smaller amounts are left out of the table, unless the job misses the target. */
 const SHOWN_BYTES = 5_000_000;
 
@@ -47,14 +49,13 @@ function loadRow(step: Step): readonly number[] {
 
 async function measureSize(size: number, jobs: readonly Job[], options: SubjectOptions): Promise<Measurements> {
   const folder = join(FOLDER, `copy-${size}-${process.pid}`);
-  await using subject = new Subject(folder, options);
+  await using subject = new Subject(folder, { ...options, isProfiled: IS_PROFILED });
   await copyStock(join(FOLDER, String(size)), folder);
   if (options.launcher !== undefined) await evictDatabases(folder);
-  return await measure(subject, jobs, ({ name }, { read, written, ms, failure = "" }) =>
-    console.error(
-      `${size}: ${name}: ${megabytes(read)} MB read, ${megabytes(written)} MB written, ${Math.round(ms)} ms ${failure}`,
-    ),
-  );
+  return await measure(subject, jobs, ({ name }, { read, written, ms, statements, failure = "" }) => {
+    const bytes = `${megabytes(read)} MB read, ${megabytes(written)} MB written`;
+    console.error([`${size}: ${name}: ${bytes}, ${Math.round(ms)} ms ${failure}`, ...statements].join("\n"));
+  });
 }
 
 function printJobs(jobs: readonly Job[], results: readonly Measurements[]): void {
@@ -107,14 +108,15 @@ export async function run(): Promise<void> {
     console.log(`${table(LOAD_HEAD, (await readSteps(stock)).map(loadRow))}\n`);
   }
   if (parts.length === 0) return;
-  const { jobs, unmeasured } = parts.includes("all")
+  const plan = parts.includes("all")
     ? await allJobs(cleanUp)
-    : { jobs: [...FIRST_JOBS, ...coreJobs(1_000)], unmeasured: {} };
+    : { jobs: [FIRST_JOB, ...coreJobs(1_000)], unmeasured: {} };
+  const jobs = plan.jobs.filter((job) => job === FIRST_JOB || ONLY.test(job.name));
   const results: Measurements[] = [];
   // Nodes that run together would share the memory limit.
   if (MEMORY_MB) for (const size of SIZES) results.push(await measureSize(size, jobs, options));
   else results.push(...(await Promise.all(SIZES.map((size) => measureSize(size, jobs, options)))));
   printJobs(jobs, results);
-  for (const [reason, names] of Object.entries(unmeasured))
+  for (const [reason, names] of Object.entries(plan.unmeasured))
     console.log(`- Not measured (${reason}): ${names.join(", ")}`);
 }

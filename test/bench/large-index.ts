@@ -8,7 +8,7 @@ import { dirname, join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import { setTimeout as delay } from "node:timers/promises";
 import { dataFiles } from "../../node/src/platform/config/data-files.ts";
-import { missingBlocks } from "../../node/src/search/index/attribute-blocks.ts";
+import { dueBlocks } from "../../node/src/search/index/attribute-blocks.ts";
 import { renewalStateIn } from "../../node/src/search/index/renewal-state.ts";
 import { openReader, openWriter } from "../../node/src/search/index/schema.ts";
 import { sampleFile } from "../testkit/clients/uploads.ts";
@@ -49,7 +49,7 @@ interface Step {
   readonly isDone: (database: DatabaseSync) => boolean;
 }
 
-const isPacked = (database: DatabaseSync): boolean => missingBlocks(database, 1).length === 0;
+const isPacked = (database: DatabaseSync): boolean => dueBlocks(database, 1).length === 0;
 const isPurged = (database: DatabaseSync): boolean => renewalStateIn(database)?.last === 0;
 
 const STEPS = {

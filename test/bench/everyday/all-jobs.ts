@@ -5,7 +5,7 @@ import { OPERATIONS } from "../../../node/src/features/operations.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { type ConfiguredNode, configuredNode } from "../../testkit/nodes/node-config.ts";
 import { startWebsite } from "../../testkit/servers/website.ts";
-import { coreJobs, FIRST_JOBS } from "./core-jobs.ts";
+import { coreJobs, FIRST_JOB } from "./core-jobs.ts";
 import { smallFile } from "./fixed-content.ts";
 import type { Job } from "./job.ts";
 import { operationJobs, REMOVALS, UNMEASURED_OPERATIONS } from "./operation-jobs.ts";
@@ -60,7 +60,7 @@ export async function allJobs(cleanUp: AsyncDisposableStack): Promise<Plan> {
   );
   const routes = await readingRoutes();
   const jobs = [
-    ...FIRST_JOBS,
+    FIRST_JOB,
     ...coreJobs(HOME_PAGES),
     ...operationJobs(website.url),
     ...routeJobs(routes, cleanUp),

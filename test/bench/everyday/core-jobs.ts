@@ -9,13 +9,16 @@ import {
   TO_ERASE,
   TO_WITHDRAW,
   TODAY_MS,
+  WORD,
 } from "./fixed-content.ts";
 import type { Job } from "./job.ts";
+import { untilQuiet } from "./meter.ts";
 import { DOMAIN, fileOf, LARGEST_HOST, page, smallHost } from "./stock.ts";
 import type { Subject } from "./subject.ts";
 
 const reason = "Privacy";
 const ERASED_MS = 600_000;
+const LONG_PAUSE_ROUNDS = 25;
 
 const homePages = (count: number): Buffer => {
   const hosts = [LARGEST_HOST, `news.${DOMAIN}`, ...Array.from({ length: count - 2 }, (_none, at) => smallHost(at))];
@@ -52,25 +55,37 @@ async function erase(subject: Subject): Promise<void> {
   await waitUntil("the erasure", isComplete, { deadlineMs: ERASED_MS });
 }
 
-export const FIRST_JOBS: readonly Job[] = [
-  {
-    name: "first start",
-    exempt: "builds what the stock's version lacks",
-    run: async (subject) => {
-      await subject.start();
-      await subject.sitesListed();
-      await subject.settle();
-      await addFixedContent(subject);
-    },
-    isChange: true,
+/** A large text index is loaded during the start and a small one by the first search, so only both together are the same job. */
+async function startAndSearch(subject: Subject): Promise<void> {
+  await subject.start();
+  await subject.get(`/search?q=${WORD}`);
+}
+
+export const FIRST_JOB: Job = {
+  name: "the first start, with the first fixity pass",
+  exempt: "builds what the stock's version lacks",
+  run: async (subject) => {
+    await subject.start();
+    await subject.sitesListed();
+    await subject.settle();
+    await addFixedContent(subject);
+    // The fixity pass begins ten minutes after a start. Its pauses for the pace are too short to be skipped.
+    await subject.skipRounds(7);
+    await untilQuiet(subject.node.pid, 1_000);
+    // On a busy machine, the first search for hollow revisits pauses for many rounds, and would continue in a later job.
+    await subject.settle(LONG_PAUSE_ROUNDS);
   },
-  // It begins ten minutes after a start.
-  { name: "the fixity pass", exempt: "fixity", run: (subject) => subject.skipRounds(7), isChange: true },
-];
+};
 
 /** @param homes - how many known hosts get a new home page */
 export const coreJobs = (homes: number): readonly Job[] => [
-  { name: "a file with one page of a new site", run: (subject) => subject.add(smallFile("parish")), isChange: true },
+  {
+    name: "a file with one page of a new site",
+    // Threads end when they are idle, and read their code again. Only a large archive takes that long for the jobs before.
+    prepare: (subject) => subject.add(smallFile("chapel")),
+    run: (subject) => subject.add(smallFile("parish")),
+    isChange: true,
+  },
   { name: `a file with ${homes} home pages`, run: (subject) => subject.add(homePages(homes)), isChange: true },
   ...cdxJobs("a large host", `url=${LARGEST_HOST}/*`),
   ...cdxJobs("a large domain", `url=*.${DOMAIN}`),
@@ -99,16 +114,12 @@ export const coreJobs = (homes: number): readonly Job[] => [
     run: (subject) => subject.call("collection-holders", { name: collection }),
   },
   ...cdxJobs("a large domain, after takedowns", `url=*.${DOMAIN}`),
-  { name: "start", run: (subject) => subject.start(), isChange: true },
+  { name: "start and a first search", run: startAndSearch, isChange: true },
   {
     name: "erasure: the preview",
     covers: "erase-page.preview",
     run: (subject) => subject.preview("erase-page", { collection, address: TO_ERASE, reason }),
   },
   { name: "erasure of a page", covers: "erase-page", run: erase, isChange: true },
-  {
-    name: "start after an erasure",
-    run: (subject) => subject.start(),
-    isChange: true,
-  },
+  { name: "start and a first search, after an erasure", run: startAndSearch, isChange: true },
 ];

@@ -1,6 +1,7 @@
 /** A job makes the same change, or asks for the same answer, in archives of any size. This measures and compares jobs. */
 import { messageOf } from "../../../node/src/contract/coded-error.ts";
 import type { Bytes } from "./meter.ts";
+import { takeProfile } from "./statement-profile.ts";
 import type { Subject } from "./subject.ts";
 
 export interface Job {
@@ -19,6 +20,8 @@ export interface Job {
 export interface Measurement extends Bytes {
   readonly ms: number;
   readonly failure?: string;
+  /** Is empty unless the subject is profiled. */
+  readonly statements: readonly string[];
 }
 
 export type Measurements = ReadonlyMap<string, Measurement>;
@@ -43,7 +46,8 @@ export async function measure(
     await attempt(async () => job.run(subject));
     const ms = performance.now() - startMs;
     if (job.isChange === true) await subject.settle();
-    const measurement = { ...(await subject.bytes()), ms, ...(failure && { failure }) };
+    const bytes = await subject.bytes();
+    const measurement = { ...bytes, ms, statements: await takeProfile(subject.folder), ...(failure && { failure }) };
     measurements.set(job.name, measurement);
     onJob(job, measurement);
   }

@@ -289,6 +289,19 @@ async function beMirrored(subject: Subject): Promise<void> {
   await settledUntil(subject, "the partner's mirror", shows(partner, "ferns", HOME));
 }
 
+const searchAsPartner = (subject: Subject) =>
+  partnerOf(subject).call("search", { ...searchFor(WORD), scope: "federation" });
+
+const untilPartnersStopAsking = (subject: Subject) => subject.skipRounds(11);
+
+async function fetchSummaries(subject: Subject): Promise<void> {
+  // The partner asks for the inventory only once it has the profile.
+  await searchAsPartner(subject);
+  await subject.settle();
+  await searchAsPartner(subject);
+  await untilPartnersStopAsking(subject);
+}
+
 const FEDERATING: readonly Job[] = [
   job("peer-add", (subject) => ({ endpoint: partnerOf(subject).node.url, ...peer(subject) }), {
     prepare: startPartner,
@@ -317,11 +330,19 @@ const FEDERATING: readonly Job[] = [
     },
     isChange: true,
   },
+  { name: "the first summaries of the index for a partner", run: fetchSummaries },
   {
-    name: "a partner's search",
-    run: (subject: Subject) => partnerOf(subject).call("search", { ...searchFor(WORD), scope: "federation" }),
+    name: "the summaries for a partner after a new file",
+    prepare: (subject: Subject) => subject.add(smallFile("guild")),
+    run: fetchSummaries,
   },
+  { name: "a partner's search", run: searchAsPartner },
   job("search", { ...searchFor(WORD), scope: "federation" }, { of: "with a partner" }),
+  // Later jobs change the index, and would otherwise be charged for new summaries.
+  {
+    name: "partners ask for summaries for 15 minutes after a search",
+    run: untilPartnersStopAsking,
+  },
   job("collection-holders", { name: collection }),
   job("copies-show", { collection }),
   job("copies-at-risk", { collection, limit: 50 }),

@@ -12,6 +12,7 @@ import { freePort } from "../../testkit/free-port.ts";
 import type { ArchiveNodeOptions, ArchiveNodeProcess } from "../../testkit/nodes/archive-node-process.ts";
 import { sitesListed, startOn, stockFiles } from "./load.ts";
 import { type Bytes, bytesOf, difference, NO_BYTES, untilQuiet } from "./meter.ts";
+import { profileOption, takeProfile } from "./statement-profile.ts";
 
 const PROBE = new URL("probe.mjs", import.meta.url).href;
 /** As in the probe. */
@@ -22,7 +23,9 @@ const QUIET_MS = 300;
 const IDLE_ROUND_BYTES = 2_000_000;
 const MAX_ROUNDS = 2_000;
 
-export type SubjectOptions = Pick<ArchiveNodeOptions, "launcher" | "program">;
+export interface SubjectOptions extends Pick<ArchiveNodeOptions, "launcher" | "program"> {
+  readonly isProfiled?: boolean;
+}
 
 export class Subject implements AsyncDisposable {
   readonly folder: string;
@@ -64,7 +67,8 @@ export class Subject implements AsyncDisposable {
   async start(settings: object = {}): Promise<void> {
     await this.stop();
     this.#port ??= await freePort();
-    const env = { NODE_OPTIONS: `--import=${PROBE}?aheadMs=${this.#aheadMs}` };
+    const profile = this.#options.isProfiled === true ? profileOption(this.folder) : "";
+    const env = { NODE_OPTIONS: `--import=${PROBE}?aheadMs=${this.#aheadMs} ${profile}` };
     const node = await startOn(this.folder, { ...this.#options, env, port: this.#port }, settings);
     const client = nodeClient(node.url, { ca: node.caPem });
     this.#running = { node, api: new NodeArchive({ token: node.token, client }) };
@@ -122,14 +126,15 @@ export class Subject implements AsyncDisposable {
     await Promise.all([this.partner?.skip(period), untilQuiet(this.node.pid, QUIET_MS)]);
   }
 
-  /** Skips time until the background work has nothing left to do. */
-  async settle(): Promise<void> {
+  /** Skips time until the background work has nothing left to do, in this many rounds in a row. */
+  async settle(idleRounds = 1): Promise<void> {
     await untilQuiet(this.node.pid, QUIET_MS / 3);
-    for (let round = 0; round < MAX_ROUNDS; round += 1) {
+    for (let round = 0, idle = 0; round < MAX_ROUNDS; round += 1) {
       const before = await bytesOf(this.node.pid);
       await this.skip("round");
       const { read, written } = difference(await bytesOf(this.node.pid), before);
-      if (read + written < IDLE_ROUND_BYTES) return;
+      idle = read + written < IDLE_ROUND_BYTES ? idle + 1 : 0;
+      if (idle === idleRounds) return;
     }
     throw new Error("the background work does not end");
   }
@@ -139,6 +144,7 @@ export class Subject implements AsyncDisposable {
     if (this.#running === undefined) return;
     process.kill(this.node.pid, "SIGUSR2");
     await untilQuiet(this.node.pid, 1);
+    await takeProfile(this.folder);
     this.#counted = await bytesOf(this.node.pid);
   }
 

@@ -6,7 +6,7 @@ import { hash } from "node:crypto";
 import { readFile, rename } from "node:fs/promises";
 import type { DatabaseSync } from "node:sqlite";
 import { surt } from "../../../node/src/archive/captures/surt.ts";
-import { missingBlocks, storeBlocks } from "../../../node/src/search/index/attribute-blocks.ts";
+import { dueBlocks, storeBlocks } from "../../../node/src/search/index/attribute-blocks.ts";
 import { ByteWriter } from "../../../node/src/search/index/byte-writer.ts";
 import { makeDocument } from "../../../node/src/search/index/document.ts";
 import { type BatchEntry, IndexWriter } from "../../../node/src/search/index/index-writer.ts";
@@ -133,7 +133,7 @@ export async function beginUpgrade(file: string, documents: number): Promise<() 
     database.exec("PRAGMA synchronous = OFF; BEGIN IMMEDIATE");
     for (const sql of REPLACE_ROWS) runWith(database, sql, range);
     addSegment(database, terms, copy);
-    storeBlocks(database, missingBlocks(database, documents));
+    storeBlocks(database, dueBlocks(database, documents));
     database.exec("COMMIT");
     return true;
   };

@@ -7,14 +7,14 @@
  */
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { coreJobs, FIRST_JOBS } from "../../bench/everyday/core-jobs.ts";
+import { coreJobs, FIRST_JOB } from "../../bench/everyday/core-jobs.ts";
 import { type Measurements, measure, missOf } from "../../bench/everyday/job.ts";
 import { load } from "../../bench/everyday/load.ts";
 import { copyStock, Subject } from "../../bench/everyday/subject.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
 const [SMALL, LARGE] = [10_000, 100_000];
-const JOBS = [...FIRST_JOBS, ...coreJobs(50)];
+const JOBS = [FIRST_JOB, ...coreJobs(50)];
 
 let small: Measurements;
 let large: Measurements;
