@@ -1,6 +1,7 @@
 /** Lists all files of a collection compactly, for reconciliation with a peer. */
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../storage/database.ts";
+import { catalogEpoch } from "./epoch.ts";
 
 export interface CatalogInventory {
   /** Identifies the numbering. In another epoch, the same sequence numbers refer to other files. */
@@ -46,6 +47,6 @@ export function inventoryOf(
   )
     .all({ id, after, through })
     .map((row) => String(row["hash"]));
-  const epoch = String(prepared(database, "SELECT value FROM meta WHERE name = 'epoch'").get()?.["value"]);
+  const epoch = catalogEpoch(database);
   return { epoch, through, more: through < lastGiven, times, ids, withdrawn };
 }

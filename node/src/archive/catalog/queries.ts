@@ -23,6 +23,7 @@ import type {
 import { candidateReads } from "./candidate-collections.ts";
 import { allTimes, captureTimes } from "./capture-times.ts";
 import { editOf, editsOf } from "./edits.ts";
+import { catalogEpoch } from "./epoch.ts";
 import { fileCopyReads, isUnrepeated } from "./file-copies.ts";
 import { defineCrawlOf, filesByTime } from "./files-by-time.ts";
 import { filesOnVolume } from "./files-on-volume.ts";
@@ -490,7 +491,7 @@ export function catalogQueries(
       blobs(LISTED_COLUMNS, `${IN_COLLECTION} AND b.hash >= :from ORDER BY b.hash LIMIT 1`, { collection, from })[0],
     heldOf: among(database, "held"),
     changes: ({ collection, after, limit }) => ({
-      epoch: String(prepared(database, "SELECT value FROM meta WHERE name = 'epoch'").get()?.["value"]),
+      epoch: catalogEpoch(database),
       lastSequence: lastAssigned(database),
       withdrawn: withdrawnSince(collection, after, limit),
       items: blobs(LISTED_COLUMNS, `${IN_COLLECTION} AND b.sequence > :after ORDER BY b.sequence LIMIT :limit + 0`, {

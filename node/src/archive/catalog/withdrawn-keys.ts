@@ -1,6 +1,7 @@
 /** For those who follow the changes of a collection: the URL keys that withdrawals have touched. Uses SQL on an open database. */
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../storage/database.ts";
+import { catalogEpoch } from "./epoch.ts";
 import type { FormerCursor } from "./same-captures.ts";
 
 /** The arrival or the withdrawal of a file. */
@@ -50,7 +51,7 @@ export function withdrawnKeyReads(database: DatabaseSync, passed: number): Withd
       };
     },
     hadEvents: (events) => ({
-      epoch: String(prepared(database, "SELECT value FROM meta WHERE name = 'epoch'").get()?.["value"]),
+      epoch: catalogEpoch(database),
       hadAll: events.every(({ sequence, hash }) => prepared(database, HAD).get({ sequence, hash }) !== undefined),
     }),
   };

@@ -7,7 +7,7 @@ import { textOf } from "../catalog/blob-row.ts";
 import type { Journal } from "../catalog/journal.ts";
 import { lineSelector } from "../catalog/selected-lines.ts";
 import { keyOf } from "../catalog/superseded-lines.ts";
-import { prepared } from "../storage/database.ts";
+import { consistently, prepared } from "../storage/database.ts";
 import { type CollectionMemory, type DecoderMemory, eventDecoder, type FileMemory, HISTORY_KINDS } from "./decode.ts";
 import { type Cause, type FileEvent, type FileName, type FileState, fileState, NO_FACTS } from "./file-state.ts";
 import { readStoredName, storedName } from "./stored-names.ts";
@@ -166,24 +166,16 @@ const NAMES_OF_HASHES = `
   UNION SELECT h.collection, h.hash FROM json_each(?1) asked CROSS JOIN file_history h ON h.hash = asked.value`;
 
 export function historyQueries(database: DatabaseSync): HistoryReads {
-  /** Several statements read each state, and the writer must not commit between them. */
-  const atOnce = <T>(read: () => T): T => {
-    database.exec("BEGIN");
-    try {
-      return read();
-    } finally {
-      if (database.isTransaction) database.exec("COMMIT");
-    }
-  };
   const namesOf = (hashes: readonly string[]): readonly FileName[] =>
     prepared(database, NAMES_OF_HASHES)
       .all(JSON.stringify(hashes))
       .map(({ name, hash }) => ({ collection: String(name), hash: String(hash) }))
       .filter(({ collection }) => readStoredName(collection).shelf === undefined);
   return {
-    fileStates: (files) => atOnce(() => statesOf(database, files)),
+    // Several statements read each state, and the writer must not commit between them.
+    fileStates: (files) => consistently(database, () => statesOf(database, files)),
     statesOfHashes: (hashes) =>
-      atOnce(() => statesOf(database, namesOf(hashes))).filter(
+      consistently(database, () => statesOf(database, namesOf(hashes))).filter(
         ({ hasBytes, cause }) => hasBytes || cause !== undefined,
       ),
     formerFiles: (page) =>

@@ -2,7 +2,9 @@
  * Runs queries on one database connection. All matches are found, counted and scored, and the best ones are then
  * rescored with position features. A query sees the same state of the database from its start to its end.
  */
+
 import type { DatabaseSync } from "node:sqlite";
+import { consistently } from "../../archive/storage/database.ts";
 import { countOf } from "../../protocol/document-samples.ts";
 import { PAGE_HASHES, packPageHashes } from "../../protocol/page-hashes.ts";
 import type { DateOrder } from "../../protocol/search-messages.ts";
@@ -331,14 +333,11 @@ export class Matcher {
 
   /** Runs within one transaction. Otherwise a segment could be merged into another one between two reads. */
   #inTransaction<T>(read: () => T): T {
-    this.#database.exec("BEGIN");
-    try {
+    return consistently(this.#database, () => {
       this.refresh();
       this.#lists.trim();
       return read();
-    } finally {
-      this.#database.exec("COMMIT");
-    }
+    });
   }
 
   #read(query: IndexQuery, isLate: () => boolean): LoadedQuery {
