@@ -14,7 +14,7 @@ import type { Logger } from "../../../platform/observability/logging.ts";
 import { Scheduler } from "../../../platform/scheduling/scheduler.ts";
 import { OffloadError } from "../errors.ts";
 import type { Postponements } from "../follow-commits.ts";
-import { readOffloadState } from "../offloading.ts";
+import { readOffloadState } from "../offload-state.ts";
 import type { Identity } from "../own-folder.ts";
 import {
   EMPTY_LIST,

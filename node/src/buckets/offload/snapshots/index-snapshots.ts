@@ -21,7 +21,7 @@ import { background } from "../../../platform/scheduling/background.ts";
 import { BackgroundTask } from "../../../platform/scheduling/background-task.ts";
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 import { reasonOf } from "../errors.ts";
-import { readOffloadState } from "../offloading.ts";
+import { readOffloadState } from "../offload-state.ts";
 import type { Identity } from "../own-folder.ts";
 import type { RunningDeletions } from "../running-deletions.ts";
 import { RemovedContent } from "./removed-content.ts";
