@@ -1,28 +1,23 @@
 /** Works out what erasing a page from the stored files would do, without changing anything: for previews and confirmations. */
 
-import { surt } from "../../../../archive/captures/surt.ts";
 import type { Attachment } from "../../../../archive/catalog/attachments.ts";
 import type { CatalogBlob } from "../../../../archive/catalog/blob-row.ts";
 import { ErasureError } from "../../../../archive/erasure/errors.ts";
 import { hasLongerVersion } from "../../../../archive/erasure/file-steps.ts";
-import { erasedCaptures } from "../../../../archive/erasure/page-scope.ts";
-import { hidingOf } from "../../../../archive/withdrawals/hidden-captures.ts";
-import type { EffectNote } from "../../../../model/collections/effects.ts";
 import type { AddressInTime } from "../../../../model/takedowns/address-in-time.ts";
 import type { ErasureObstacle } from "../../../../model/takedowns/page-erasure.ts";
-import type { Call, Previewed } from "../../../../operations/operation.ts";
+import type { Previewed } from "../../../../operations/operation.ts";
 import { atHolders, combined, erasedNote, ofWithdrawnFile } from "../content-effects.ts";
 import type { FeatureNeeds } from "../needs.ts";
-import { collectionsFor, otherManaged } from "../reach.ts";
 import { listersOf } from "./copy-waits.ts";
 import { obstacleText } from "./obstacle-items.ts";
 
-type PageIn = AddressInTime & { readonly collection: string };
+export type PageIn = AddressInTime & { readonly collection: string };
 
 const refusal = (obstacle: ErasureObstacle) =>
   new ErasureError("NOT_REWRITABLE", { cause: obstacleText(obstacle, "en") });
 
-const erasedIn = ({ erasureStore }: FeatureNeeds, collection: string) =>
+export const erasedIn = ({ erasureStore }: FeatureNeeds, collection: string): readonly AddressInTime[] =>
   erasureStore.all().filter((one) => one.collection === collection && erasureStore.isActive(one));
 
 /**
@@ -88,59 +83,10 @@ export async function pageErasureEffects(
   };
 }
 
-/** The erasures of a collection that cover a page's period. */
-function erasedDuring(needs: FeatureNeeds, collection: string, page: AddressInTime): readonly AddressInTime[] {
-  return erasedIn(needs, collection).filter(
-    ({ from = page.from, to = page.to }) => from === page.from && to === page.to,
-  );
-}
-
-/** The other collections that show the page, and those of the caller that only hide it, because their files keep it too. */
-export async function stillStoredIn(
-  needs: FeatureNeeds,
-  collection: string,
-  page: AddressInTime,
-  call: Call,
-): Promise<readonly string[]> {
-  const { withdrawnPages } = needs;
-  const names = new Set(await withdrawnPages.stillShownIn(collection, page, collectionsFor(needs, call), call.signal));
-  for (const name of otherManaged(needs, collection, call)) {
-    if (names.has(name) || erasedDuring(needs, name, page).some(({ address }) => address === page.address)) continue;
-    if ((await withdrawnPages.covered(name, page, call.signal)).captures > 0) names.add(name);
-  }
-  return [...names];
-}
-
 const MAX_NAMED = 5;
 
-const someOf = (names: readonly string[]): string =>
+export const someOf = (names: readonly string[]): string =>
   [...names.slice(0, MAX_NAMED), ...(names.length > MAX_NAMED ? ["…"] : [])].join(", ");
-
-/** Gives the number of the other addresses that keep the content of pages after their erasure, and some of them. The pages have one period. */
-export async function sameContentNotes(
-  needs: FeatureNeeds,
-  pages: readonly [PageIn, ...PageIn[]],
-  call: Pick<Call, "caller" | "signal">,
-): Promise<readonly EffectNote[]> {
-  const nameOf = ({ collection, address }: PageIn) =>
-    collection === pages[0].collection ? address : `${collection}: ${address}`;
-  const copies = new Map<string, PageIn>();
-  let isCut = false;
-  for (const [name, [page = pages[0], ...along]] of Map.groupBy(pages, ({ collection }) => collection)) {
-    const search = { others: otherManaged(needs, name, call), along, isOnlyStored: true };
-    const found = await needs.withdrawnPages.relatedTo(name, page, search, call.signal);
-    for (const one of found.related) copies.set(nameOf(one), one);
-    isCut ||= found.isCut;
-  }
-  const left = [...Map.groupBy(copies.values(), ({ collection }) => collection)].flatMap(([name, found]) => {
-    const erased = [...erasedDuring(needs, name, pages[0]), ...pages.filter(({ collection }) => collection === name)];
-    const { hides } = hidingOf(erased.flatMap(erasedCaptures));
-    return found.filter(({ address }) => !hides(surt(address), undefined)).map(nameOf);
-  });
-  const count = `${left.length}${isCut ? "+" : ""}`;
-  if (count === "0") return [];
-  return [{ code: "same-content", subject: left.length === 0 ? count : `${count} (${someOf(left)})` }];
-}
 
 /** Gives the number of the records, and some of their addresses. */
 function attachedNotes(records: readonly Attachment[]) {

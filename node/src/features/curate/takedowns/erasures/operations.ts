@@ -12,7 +12,8 @@ import { CollectionName } from "../../../../web/responses/schemas.ts";
 import type { FeatureNeeds } from "../needs.ts";
 import { WITHDRAWN_PAGE_OPERATIONS } from "../pages/operations.ts";
 import { requestSender, withReach } from "../reach.ts";
-import { pageErasureEffects, sameContentNotes, stillStoredIn } from "./effects.ts";
+import { pageErasureEffects } from "./effects.ts";
+import { sameContentNotes, stillStoredIn } from "./remaining-copies.ts";
 
 const operation = operationsWith<FeatureNeeds>();
 
