@@ -14,15 +14,23 @@ type Withdrawals = Pick<OffloadService, "epoch" | "lastSequence" | "withdrawnAft
 
 export class RunningDeletions {
   readonly #offloads: Withdrawals;
+  readonly #isUnmerged: () => boolean;
+  readonly #everWithdrawn: WithdrawnHashes;
   #chosen: readonly string[] = [];
   /** By hash: until when a request may arrive. */
   readonly #late = new Map<string, number>();
   #earlier: { readonly withdrawn: WithdrawnHashes; readonly untilMs: number } | undefined;
 
-  /** Every deletion counts as running until the first `expectEarlier`. */
-  constructor(offloads: Withdrawals) {
+  /**
+   * Every deletion counts as running until the first `expectEarlier`.
+   *
+   * @param isUnmerged - whether a former primary may still wake up and send the deletion of any withdrawn file
+   */
+  constructor(offloads: Withdrawals, isUnmerged: () => boolean = () => false) {
     this.#offloads = offloads;
-    this.#earlier = { withdrawn: new WithdrawnHashes(offloads), untilMs: Number.POSITIVE_INFINITY };
+    this.#isUnmerged = isUnmerged;
+    this.#everWithdrawn = new WithdrawnHashes(offloads);
+    this.#earlier = { withdrawn: this.#everWithdrawn, untilMs: Number.POSITIVE_INFINITY };
   }
 
   /** Call it once an earlier process sends no more requests. Nothing records which of its deletions are under way. */
@@ -33,7 +41,7 @@ export class RunningDeletions {
 
   async hashes(signal: AbortSignal): Promise<Pick<ReadonlySet<string>, "has">> {
     if (this.#earlier !== undefined && this.#earlier.untilMs <= performance.now()) this.#earlier = undefined;
-    const earlier = await this.#earlier?.withdrawn.all(signal);
+    const earlier = await (this.#isUnmerged() ? this.#everWithdrawn : this.#earlier?.withdrawn)?.all(signal);
     return {
       has: (hash) =>
         earlier?.has(hash) === true || this.#chosen.includes(hash) || (this.#late.get(hash) ?? 0) > performance.now(),
