@@ -150,7 +150,7 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
     leftovers: async (signal) => {
       // In this order, because the unknown files are listed before `unmerged` ends.
       const [ofPasses, ofList] = [await offloading.leftovers(signal), await unknownFiles.leftovers(signal)];
-      return ofPasses === "unmerged" ? ofPasses : (ofList ?? ofPasses);
+      return ofPasses !== "unmerged" && ofList === "unknown-files" ? ofList : (ofPasses ?? ofList);
     },
     withObjects: { ...stored, check: offloading.check },
     isUnmerged: offloading.isUnmerged,

@@ -97,6 +97,35 @@ test.for(["imported", "dismissed"])("erasures wait until the files of a lost pri
   expect(await untilErasure(one, earlier, "complete")).toMatchObject({ completedAt });
 });
 
+test("a complete erasure waits for the deletion of a file that only the former primary had", async () => {
+  await using stage = await failoverStage(await simulatedBucket());
+  const { zero, one } = stage;
+  await startWithStock(stage, stock, bob);
+  const erasure = await erase(zero, bob.urls[0]);
+  const { completedAt } = await untilErasure(zero, erasure, "complete");
+  await world.pass("5s");
+  world.partition([zero.place], [one.place]);
+  await stage.upload(zero, added);
+  await freed(zero, added);
+  await stage.remove(zero, added);
+  await zero.place.kill();
+  world.heal();
+  await stage.failOver(zero, one);
+  await untilErasure(one, erasure, "waiting", "unmerged");
+
+  one.proxy.fault = (line) => (line.startsWith("DELETE") && line.includes(added.sha256) ? "reject" : undefined);
+  await stage.merge(zero, start);
+  await untilErasure(one, erasure, "waiting", "deletions");
+  await one.place.end();
+  await start(one);
+  await world.pass("20s");
+  await untilErasure(one, erasure, "waiting", "deletions");
+  expect(await stage.hasObject(added)).toBe(true);
+  one.proxy.release();
+  expect(await untilErasure(one, erasure, "complete")).toMatchObject({ completedAt });
+  expect(await stage.hasObject(added)).toBe(false);
+});
+
 test("the files of a lost primary are also listed if a switchover comes first", async () => {
   await using stage = await failoverStage(await simulatedBucket());
   const { zero, one } = stage;

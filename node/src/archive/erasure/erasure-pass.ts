@@ -26,7 +26,9 @@ export interface PassParts extends StepParts {
   /** Lists the archive files that are not in a collection yet, mainly those that crawls are still writing or have just closed. */
   readonly unstoredFiles: () => Promise<readonly { readonly path: string; readonly size: number }[]>;
   /** Why the object store may have files that are not in the archive. The catalog cannot tell whether they have a page. */
-  readonly leftInObjectStore: (signal: AbortSignal) => Promise<"unmerged" | "unknown-files" | "deletions" | undefined>;
+  readonly leftInObjectStore: (
+    signal: AbortSignal,
+  ) => Promise<"unmerged" | "unknown-files" | "merged-deletions" | "deletions" | undefined>;
   readonly logger: Pick<Logger, "warn">;
 }
 
@@ -85,10 +87,11 @@ export class ErasurePass {
     const findings = await this.#work(active, signal);
     // Last, because a file with the page may have been deleted during this pass.
     const after = await this.#parts.leftInObjectStore(signal);
-    const unseen = [after, before].find((kind) => kind !== "deletions" && kind !== undefined);
+    const unseen = [after, before].find((kind) => kind === "unmerged" || kind === "unknown-files");
     for (const one of active.filter((one) => !findings.has(erasureKey(one)))) {
       // Files that the archive has never seen may have arrived after an erasure was complete.
-      const kind = unseen ?? (one.completedAt === undefined ? after : undefined);
+      const isDeleting = after === "merged-deletions" || (after === "deletions" && one.completedAt === undefined);
+      const kind = unseen ?? (isDeleting ? "deletions" : undefined);
       if (kind !== undefined) note(findings, erasureKey(one), [{ kind }]);
     }
     return findings;

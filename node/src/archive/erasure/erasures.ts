@@ -23,7 +23,7 @@ const MAX_POLL_MS = 60_000;
 const STALLED_MS = 3_600_000;
 
 /** The object store may have files that the archive has never seen. That does not undo an earlier completion, but puts it in doubt. */
-const UNSEEN: ReadonlySet<ErasureObstacle["kind"]> = new Set(["unmerged", "unknown-files"]);
+const UNSEEN: ReadonlySet<ErasureObstacle["kind"]> = new Set(["unmerged", "unknown-files", "deletions"]);
 /** The reasons for an incomplete erasure that need no action on the erasure itself. With only these, it has the state `waiting`. */
 const PASSING: ReadonlySet<ErasureObstacle["kind"]> = new Set([
   ...ERASURE_WAITS,
@@ -31,7 +31,6 @@ const PASSING: ReadonlySet<ErasureObstacle["kind"]> = new Set([
   "object-store",
   "unread",
   ...UNSEEN,
-  "deletions",
 ]);
 /** The reasons for an incomplete erasure that are reported as a problem at once. Most others are reported after `STALLED_MS`. */
 const URGENT: ReadonlySet<ErasureObstacle["kind"]> = new Set(["damaged", "failed", "unconfirmed", "unattributed"]);
