@@ -388,6 +388,20 @@ test("a record reads no capture for a host, and only those below a path", async 
   counted.mockRestore();
 });
 
+test("a record for a home page with a query reads no other page of its host", async () => {
+  const host = "town.example";
+  const catalog = new SampleCatalog();
+  const paths = ["/?id=7", "/?a=1&id=7", "//?ID=7", "/?id=8", "/", "/news", "/news?id=7", "/2020"];
+  catalog.add(paths.map((path) => page(`http://${host}${path}`, 2020, "Town")));
+  using list = new SampleList(catalog);
+  await list.settle();
+  const read = vi.spyOn(catalog.reads, "captureOf");
+  catalog.records = [{ host }, { host, path: "/?id=7" }];
+  await list.settle();
+  expect(await usageOf(catalog, list)).toEqual({ [host]: 5, [`${host}/?id=7`]: 3 });
+  expect(read).toHaveBeenCalledTimes(5);
+});
+
 test("a page of the list counts no sites unless it has a filter", async () => {
   const catalog = new SampleCatalog();
   catalog.add(HOSTS.map((host) => page(`http://${host}/`, 2020, "Town")));

@@ -9,7 +9,7 @@
  * range from a host's key to the key of any of its captures includes all sites of that host.
  */
 import { surt } from "../../archive/captures/surt.ts";
-import { type KeyRange, KeyRanges, keysBeginning } from "../../archive/catalog/key-ranges.ts";
+import { type KeyRange, KeyRanges, keysBeginning, onlyKey } from "../../archive/catalog/key-ranges.ts";
 import { rangesOfSite } from "../../archive/catalog/sites/site-keys.ts";
 import { addressOfSite, isInSite, parseSite, type Site, siteFinder } from "../../contract/collections/site-address.ts";
 import type { SiteNote } from "../../contract/settings/sites.ts";
@@ -95,7 +95,9 @@ export function keysOf({ key, laidOut }: KeyedSite): readonly KeyRange[] {
   if (laidOut?.path === undefined) return [keysBeginning(key)];
   const page = keyOfPage(laidOut);
   // An escaped question mark in a path is a plain one in its key.
-  return page.includes("?") ? [keysBeginning(page)] : rangesOfSite(page);
+  if (page.includes("?")) return [keysBeginning(page)];
+  // A site with a query is one page. Its key may lack the query, such as a session id.
+  return laidOut.path.includes("?") ? [onlyKey(page), keysBeginning(`${page}?`)] : rangesOfSite(page);
 }
 
 /** What a change of the layout means for one host. */
