@@ -45,22 +45,42 @@ function bitOf(first: number, second: number, n: number, bits: number): number {
   return (first + n * ((second | 1) >>> 0)) % bits;
 }
 
-/** Collects the names of a set. A name may be added several times. */
+/** Collects the names of a set. A name may be added several times, and takes memory once. */
 export class NameFilterWriter {
   /** Two hashes of each name. */
   #hashes = new Uint32Array(FIRST_CAPACITY);
   #length = 0;
+  /** A hash table that is at most half full. A slot has the end of a name's hashes, or 0. */
+  #slots = new Uint32Array(FIRST_CAPACITY);
 
   add(name: string): void {
-    if (this.#length === this.#hashes.length) {
-      const grown = new Uint32Array(2 * this.#length);
-      grown.set(this.#hashes);
-      this.#hashes = grown;
+    if (this.#length === this.#hashes.length) this.#grow();
+    const first = hash(name, SEEDS[0]);
+    const second = hash(name, SEEDS[1]);
+    const slot = this.#slotOf(first, second);
+    if (this.#slots[slot] !== 0) return;
+    this.#hashes[this.#length] = first;
+    this.#hashes[this.#length + 1] = second;
+    this.#length += 2;
+    this.#slots[slot] = this.#length;
+  }
+
+  /** The slot that has these hashes, or else the empty one for them. */
+  #slotOf(first: number, second: number): number {
+    const mask = this.#slots.length - 1;
+    for (let slot = first & mask; ; slot = (slot + 1) & mask) {
+      const end = this.#slots[slot] ?? 0;
+      if (end === 0 || (this.#hashes[end - 2] === first && this.#hashes[end - 1] === second)) return slot;
     }
-    for (const seed of SEEDS) {
-      this.#hashes[this.#length] = hash(name, seed);
-      this.#length += 1;
-    }
+  }
+
+  #grow(): void {
+    const hashes = new Uint32Array(2 * this.#length);
+    hashes.set(this.#hashes);
+    this.#hashes = hashes;
+    this.#slots = new Uint32Array(hashes.length);
+    for (let at = 0; at < this.#length; at += 2)
+      this.#slots[this.#slotOf(hashes[at] ?? 0, hashes[at + 1] ?? 0)] = at + 2;
   }
 
   /** Returns `undefined` when there are too many names for a filter of this size. */

@@ -1,5 +1,5 @@
 /**
- * Keeps the inventories of this node's collections. Building one reads all its captures, so it is rebuilt only after a
+ * Keeps the inventories of this node's collections. Building one may read all its captures, so it is rebuilt only after a
  * change, and infrequently. A change of the access rules takes effect at once.
  */
 import { isDeepStrictEqual } from "node:util";

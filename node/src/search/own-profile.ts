@@ -1,5 +1,5 @@
 /**
- * Serves a summary of this node's contents to peers. Building it reads the whole index, so it is rebuilt only after a
+ * Serves a summary of this node's contents to peers. Building it may read the whole index, so it is rebuilt only after a
  * change, and infrequently. A change of the access rules takes effect at once.
  */
 import { createHash } from "node:crypto";

@@ -6,7 +6,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../archive/storage/database.ts";
 import { packSample } from "../../protocol/document-samples.ts";
 import { HOST_FILTER_BYTES, hostFilterOf } from "../../protocol/host-filter.ts";
-import { mostNames, type NameFilterMessage, NameFilterWriter } from "../../protocol/name-filter.ts";
+import { mostNames, type NameFilterMessage } from "../../protocol/name-filter.ts";
 import { PROFILE, type ProfileMessage } from "../../protocol/profile.ts";
 import { hasAnyDoc } from "../index/postings.ts";
 import { readBlock } from "../index/term-blocks.ts";
@@ -14,6 +14,7 @@ import { formOfTerm } from "../index/term-names.ts";
 import { yearOf } from "../index/year-unit.ts";
 import { ANALYZER } from "../text/analyzer.ts";
 import type { DocColumns } from "./doc-columns.ts";
+import { KeptNames, type NameReader } from "./kept-names.ts";
 import type { Visibility } from "./visibility.ts";
 import type { VisibleSet } from "./visible-statistics.ts";
 
@@ -29,6 +30,9 @@ const MAX_DOCUMENTS_WITH_TERMS = 500_000;
 const PAGE_KEYS = "SELECT urlkey FROM json_each(?) wanted CROSS JOIN pages ON pages.id = wanted.value";
 const SEGMENT_BLOCKS = "SELECT block FROM term_blocks CROSS JOIN postings USING (id) WHERE segment = ?";
 
+/** Lasts as long as the columns, which belong to one database. */
+const keptNames = new WeakMap<DocColumns, { readonly pages: KeptNames; readonly terms: KeptNames }>();
+
 export interface ProfileSource {
   readonly columns: DocColumns;
   readonly seen: VisibleSet;
@@ -41,10 +45,18 @@ export interface ProfileSource {
 
 export function profileOf({ columns, seen, visibility, database, isLate }: ProfileSource): ProfileMessage {
   const { count, isSeen, samples } = seen;
+  const kept = keptNames.get(columns) ?? {
+    pages: new KeptNames(PROFILE.pageBytes),
+    terms: new KeptNames(PROFILE.termBytes),
+  };
+  keptNames.set(columns, kept);
   const hosts = hostFilter(columns, isSeen);
-  const keys = pageFilter(database, columns, isSeen);
+  const keys = pageFilter(database, columns, isSeen, kept.pages);
   const years = yearsOf(columns, isSeen, visibility);
-  const terms = count > MAX_DOCUMENTS_WITH_TERMS ? undefined : termFilter(database, isSeen, isLate);
+  const terms =
+    count > MAX_DOCUMENTS_WITH_TERMS
+      ? undefined
+      : kept.terms.filterOf(isSeen, columns.present, termReader(database, isLate));
   return {
     documents: count,
     sample: packSample(samples.documents),
@@ -76,14 +88,18 @@ function hostFilter({ host, hosts, maxDoc }: DocColumns, isSeen: ArrayLike<numbe
 
 function pageFilter(
   database: DatabaseSync,
-  { page, maxDoc, maxPage }: DocColumns,
+  { page, maxDoc, maxPage, present }: DocColumns,
   isSeen: ArrayLike<number>,
+  kept: KeptNames,
 ): NameFilterMessage | undefined {
-  const ids = valuesOf(page.subarray(0, maxDoc + 1), isSeen, maxPage, mostNames(PROFILE.pageBytes));
-  if (ids === undefined) return undefined;
-  const keys = new NameFilterWriter();
-  for (const row of prepared(database, PAGE_KEYS).iterate(JSON.stringify(ids))) keys.add(String(row["urlkey"]));
-  return keys.pack(PROFILE.pageBytes);
+  const pagesOf = (docs: ArrayLike<number>) =>
+    valuesOf(page.subarray(0, maxDoc + 1), docs, maxPage, mostNames(PROFILE.pageBytes));
+  if (pagesOf(isSeen) === undefined) return undefined;
+  return kept.filterOf(isSeen, present, (names, isWanted) => {
+    const ids = JSON.stringify(pagesOf(isWanted));
+    for (const row of prepared(database, PAGE_KEYS).iterate(ids)) names.add(String(row["urlkey"]));
+    return true;
+  });
 }
 
 /**
@@ -109,21 +125,18 @@ function yearsOf(
   return visibility.undecided > 0 ? undefined : [...years].sort((a, b) => a - b).slice(0, PROFILE.years);
 }
 
-/** The forms and stems of visible documents. Terms that occur only in hidden documents are left out. */
-function termFilter(
-  database: DatabaseSync,
-  isSeen: ArrayLike<number>,
-  isLate: () => boolean,
-): NameFilterMessage | undefined {
-  const terms = new NameFilterWriter();
-  for (const block of blocksWith(database, isSeen)) {
-    if (isLate()) return undefined;
-    for (const { term, docs } of readBlock(block)) if (hasAnyDoc(docs, isSeen)) terms.add(formOfTerm(term));
-  }
-  return terms.pack(PROFILE.termBytes);
+/** Reads forms and stems. Terms that occur only in other documents are left out. */
+function termReader(database: DatabaseSync, isLate: () => boolean): NameReader {
+  return (names, isWanted) => {
+    for (const block of blocksWith(database, isWanted)) {
+      if (isLate()) return false;
+      for (const { term, docs } of readBlock(block)) if (hasAnyDoc(docs, isWanted)) names.add(formOfTerm(term));
+    }
+    return true;
+  };
 }
 
-/** The blocks of terms of the segments that have a visible document. */
+/** The blocks of terms of the segments that have one of these documents. */
 function* blocksWith(database: DatabaseSync, isSeen: ArrayLike<number>): Generator<Uint8Array> {
   for (const { id, first, last } of prepared(database, "SELECT id, first, last FROM segments").all()) {
     if (!isAnySeen(isSeen, Number(first), Number(last))) continue;

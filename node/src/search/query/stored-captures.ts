@@ -39,7 +39,9 @@ export const digestOf = (read: string): string =>
 
 type Row = [timestamp: number, digest: string, text: number, blob: number];
 
-const OF_DOC = "docs d CROSS JOIN sightings s ON s.page = d.page AND timestamp BETWEEN first AND last AND s.doc = d.id";
+/** Joins documents (`d`) with their captures (`s`). */
+export const OF_DOC =
+  "docs d CROSS JOIN sightings s ON s.page = d.page AND timestamp BETWEEN first AND last AND s.doc = d.id";
 
 /**
  * Reads the captures of search documents. Create one for each search: it keeps SQL statements for the present schema, and the
