@@ -61,13 +61,20 @@ const REQUESTS = [
   SITE_PATH,
 ];
 
+/** Keeps sending, because the crawler gives up on a silent page, and would do so before the upgrade on a slow machine. */
+const neverEnding: SiteHandler = (_request, response) => {
+  response.writeHead(200, { "content-type": "text/html" });
+  const timer = setInterval(() => response.write(" ".repeat(4096)), 1_000);
+  response.once("close", () => clearInterval(timer));
+};
+
 describe.each(releasesSince("9619e632"))("the data of %s", (commit) => {
   const hasLaterFeatures = releasesSince("39c6209b").includes(commit);
   const hasDigests = releasesSince("8c160acfa").includes(commit);
   const cleanUp = new AsyncDisposableStack();
   const pages: Record<string, string | SiteHandler> = {
     "/": '<title>Start</title><a href="/slow">slow</a><a href="/last">last</a>',
-    "/slow": () => undefined,
+    "/slow": neverEnding,
     "/last": "<title>Ferns</title><p>Ferns grow on walls.</p>",
   };
   const notifications: string[] = [];
@@ -233,6 +240,7 @@ describe.each(releasesSince("9619e632"))("the data of %s", (commit) => {
     for (const path of Object.keys(pages))
       await expect.poll(() => archive.cdx(`${site.url}${path}`), PATIENTLY).toHaveLength(1);
     expect(site.asked.filter((path) => path === "/")).toHaveLength(1);
+    expect(site.asked.filter((path) => path === "/slow")).toHaveLength(2);
   });
 
   test("the watch sends what it could not send before, once", async () => {
