@@ -2,6 +2,7 @@
  * A Bloom filter for a set of names. It has no false negatives. The false positive rate is 1 %, and higher if the set
  * is too large for the message size limit. Pure.
  */
+import { randomInt } from "node:crypto";
 import Type, { type Static } from "typebox";
 import { countOf, sampleOf } from "./document-samples.ts";
 
@@ -12,6 +13,8 @@ const MAX_HASHES = 7;
 const MIN_BITS_PER_NAME = 1.5;
 const SEEDS = [0x811c9dc5, 0x9747b28c] as const;
 const FIRST_CAPACITY = 2_048;
+/** Random and odd, so that an archived page cannot choose words that crowd one part of a hash table. No result depends on them. */
+const SPREAD = [randomInt(2 ** 32) | 1, randomInt(2 ** 32) | 1] as const;
 
 /**
  * The base64 length of a number of bytes. It must be an integer: a fractional schema limit keeps the listeners from
@@ -68,7 +71,8 @@ export class NameFilterWriter {
   /** The slot that has these hashes, or else the empty one for them. */
   #slotOf(first: number, second: number): number {
     const mask = this.#slots.length - 1;
-    for (let slot = first & mask; ; slot = (slot + 1) & mask) {
+    const spread = Math.imul(first, SPREAD[0]) + Math.imul(second, SPREAD[1]);
+    for (let slot = spread >>> Math.clz32(mask); ; slot = (slot + 1) & mask) {
       const end = this.#slots[slot] ?? 0;
       if (end === 0 || (this.#hashes[end - 2] === first && this.#hashes[end - 1] === second)) return slot;
     }
