@@ -76,10 +76,14 @@ export function readDocs(
   return next;
 }
 
-/** Whether a list has a document whose flag is not 0. It is read only up to the first one. */
-export function hasAnyDoc(packed: Uint8Array, flags: ArrayLike<number>): boolean {
+/**
+ * Whether a list has a document whose flag is not 0. It is read only up to the first one.
+ *
+ * @param first - the document of the first flag
+ */
+export function hasAnyDoc(packed: Uint8Array, flags: ArrayLike<number>, first = 0): boolean {
   const reader = new ByteReader(packed);
-  for (let doc = 0; !reader.isAtEnd; reader.at += 1) {
+  for (let doc = -first; !reader.isAtEnd; reader.at += 1) {
     doc += reader.integer();
     if ((flags[doc] ?? 0) !== 0) return true;
   }
@@ -212,6 +216,18 @@ export interface RemovedDocs {
   readonly flags: Uint8Array;
 }
 
+/** @param isGone - for each document of the positions, 1 if it is left out */
+export function positionsWithout(positions: Uint8Array, isGone: Uint8Array): Uint8Array {
+  const kept = new ByteWriter(positions.length);
+  let start = 0;
+  for (const gone of isGone) {
+    const end = skipPositions(positions, start);
+    if (gone === 0) kept.copy(positions, start, end);
+    start = end;
+  }
+  return kept.view();
+}
+
 /** Writes the lists of one term, by ascending document id. */
 export class PostingsWriter {
   readonly #docs = new ByteWriter(1024);
@@ -237,25 +253,19 @@ export class PostingsWriter {
   }
 
   /**
-   * Adds a list without some of its documents.
+   * Adds the `count` documents of a list, except the removed ones, and without positions.
    *
-   * @returns how many documents are left
+   * @returns 1 for each that was left out, and 0 for the others
    */
-  appendWithout({ docs, positions }: Pick<PostingLists, "docs" | "positions">, { first, flags }: RemovedDocs): number {
+  addWithout(docs: Uint8Array, count: number, { first, flags }: RemovedDocs): Uint8Array {
     const reader = new ByteReader(docs);
-    let kept = 0;
-    let start = 0;
-    for (let doc = 0; !reader.isAtEnd; reader.at += 1) {
+    const isGone = new Uint8Array(count);
+    for (let doc = 0, at = 0; !reader.isAtEnd; reader.at += 1, at += 1) {
       doc += reader.integer();
-      const end = skipPositions(positions, start);
-      if (flags[doc - first] !== 1) {
-        this.add(doc, docs[reader.at] ?? 0);
-        this.#positions.copy(positions, start, end);
-        kept += 1;
-      }
-      start = end;
+      if (flags[doc - first] === 1) isGone[at] = 1;
+      else this.add(doc, docs[reader.at] ?? 0);
     }
-    return kept;
+    return isGone;
   }
 
   /** The written lists; valid until the next change. */

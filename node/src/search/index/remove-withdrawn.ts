@@ -2,7 +2,7 @@
  * Removes withdrawn blobs from the full-text index, in three stages:
  *
  * 1. Their pages are removed before any other work, so that searches no longer find them.
- * 2. Their words are purged: deleted from the lists of where each word occurs. That rewrites large parts of the index, which
+ * 2. Their words are purged: deleted from the lists of where each word occurs. That reads large parts of the index, which
  *    can take minutes, so it alternates with indexing. The withdrawal is then reported as done.
  * 3. Leftover bytes of the deleted text are overwritten in the database's files (`scrubber.ts`).
  */

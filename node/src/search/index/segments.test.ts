@@ -1,7 +1,9 @@
 /** Postings across batches, merges and removals: what is read is what was written, minus what was removed. */
+import { join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { TermLists, termStatements } from "../query/term-lists.ts";
 import { BatchPostings } from "./batch-postings.ts";
 import { ByteWriter } from "./byte-writer.ts";
@@ -25,6 +27,7 @@ const HISTORY = fc.array(
   { minLength: 1, maxLength: 40 },
 );
 
+const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_none, at) => from + at);
 const vocabularies = [new Vocabulary(), new Vocabulary()] as const;
 
 /** Positions of each term in each remaining document. */
@@ -65,17 +68,24 @@ function read(database: DatabaseSync, terms: Iterable<string>): Expected {
 
 /** An index and its expected contents, changed together. */
 class Mirrored {
-  readonly #database = openWriter(":memory:");
-  readonly #segments = new SegmentWriter(this.#database);
+  readonly #database: DatabaseSync;
+  readonly #segments: SegmentWriter;
   readonly #expected: Expected = new Map();
+  readonly #terms = new Set(TERMS);
   #last = 0;
   #removed = 0;
+
+  constructor(database = openWriter(":memory:")) {
+    this.#database = database;
+    this.#segments = new SegmentWriter(database);
+  }
 
   add(documents: readonly (readonly string[])[]): void {
     addBatch(this.#segments, documents, this.#last);
     for (const body of documents) {
       this.#last += 1;
       for (const [at, term] of body.entries()) {
+        this.#terms.add(term);
         const docs = this.#expected.get(term) ?? new Map<number, readonly number[]>();
         this.#expected.set(term, docs.set(this.#last, [...(docs.get(this.#last) ?? []), at]));
       }
@@ -86,13 +96,17 @@ class Mirrored {
     for (const doc of docs.filter((id) => id <= this.#last)) {
       this.#removed += 1;
       this.#database.prepare("INSERT INTO removed_docs(rev, doc) VALUES (?, ?)").run(this.#removed, doc);
-      for (const [term, held] of this.#expected) if (held.delete(doc) && held.size === 0) this.#expected.delete(term);
+    }
+    const gone = new Set(docs);
+    for (const [term, held] of this.#expected) {
+      for (const doc of held.keys()) if (gone.has(doc)) held.delete(doc);
+      if (held.size === 0) this.#expected.delete(term);
     }
     while (!this.#segments.purge());
   }
 
   check(): void {
-    expect(read(this.#database, TERMS)).toEqual(this.#expected);
+    expect(read(this.#database, this.#terms)).toEqual(this.#expected);
     this.#database.close();
   }
 }
@@ -129,6 +143,38 @@ test("positions of common words are read from their chunks, also after merges an
     );
   }
   index.remove([1, 2, 500, MANY + 7, MANY + 45]);
+  index.remove(range(2_000, 7_000));
+  index.check();
+});
+
+/** Each has a word of its own, and a common one whose positions are stored in chunks. */
+const OWN_WORDS = range(1, 6_001).map((doc) => [`own${doc}`.padEnd(60, "x"), ...Array<string>(10).fill("a")]);
+
+test("removing a document writes few pages of its segment", async () => {
+  await using dir = await tempDir("segments");
+  const database = openWriter(join(dir.path, "index.db"));
+  const index = new Mirrored(database);
+  index.add(OWN_WORDS);
+  database.exec("PRAGMA wal_checkpoint(TRUNCATE); BEGIN");
+  index.remove([300]);
+  database.exec("COMMIT");
+  const pages = Number(database.prepare("PRAGMA page_count").get()?.["page_count"]);
+  expect(database.prepare("PRAGMA wal_checkpoint").get()?.["log"]).toBeLessThan(pages / 5);
+  index.check();
+});
+
+test("a segment that loses most documents is packed anew, and no key of a block keeps their words", () => {
+  const database = openWriter(":memory:");
+  const index = new Mirrored(database);
+  const count = (rows: string) => Number(database.prepare(`SELECT count(*) AS n FROM ${rows}`).get()?.["n"]);
+  index.add(OWN_WORDS);
+  const [blocks, chunks] = [count("postings"), count("places")];
+  index.remove(range(1, 6_001).filter((doc) => doc % 10 !== 0));
+  expect(count("postings")).toBeLessThan(blocks / 5);
+  expect(count("places")).toBeLessThan(chunks / 5);
+  expect(count("term_blocks WHERE first <> 'a' AND first NOT GLOB '*0x*'")).toBe(0);
+  index.remove(range(1, 6_001));
+  expect(["segments", "term_blocks", "postings", "places"].map(count)).toEqual([0, 0, 0, 0]);
   index.check();
 });
 

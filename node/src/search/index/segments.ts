@@ -7,17 +7,9 @@ import type { DatabaseSync } from "node:sqlite";
 import type { BatchPostings } from "./batch-postings.ts";
 import { ByteWriter } from "./byte-writer.ts";
 import { mergeEntries } from "./merge-entries.ts";
-import { chunksOf, MAX_INLINE_POSITION_BYTES, readChunks, writeChunk } from "./position-chunks.ts";
-import { PostingsWriter, type RemovedDocs } from "./postings.ts";
-import {
-  type BlockEntry,
-  packBlocks,
-  readBlock,
-  readEntries,
-  type TermPostings,
-  termOfEntry,
-  toBlockEntry,
-} from "./term-blocks.ts";
+import { chunksOf, MAX_INLINE_POSITION_BYTES, writeChunk } from "./position-chunks.ts";
+import { SegmentPurge } from "./segment-purge.ts";
+import { type BlockEntry, packBlocks, readEntries, termOfEntry, toBlockEntry } from "./term-blocks.ts";
 
 /** This many neighbouring segments of the same size class are merged into one. */
 const FAN_IN = 8;
@@ -58,8 +50,6 @@ const statements = (database: DatabaseSync) => ({
   dropBlock: database.prepare("DELETE FROM postings WHERE id = ?"),
   dropTerms: database.prepare("DELETE FROM term_blocks WHERE segment = :segment AND first <= :upTo"),
   addChunk: database.prepare("INSERT INTO places(chunk) VALUES (?)"),
-  takeChunk: database.prepare("DELETE FROM places WHERE id = ? RETURNING chunk"),
-  renumber: database.prepare("UPDATE term_blocks SET segment = :to WHERE segment = :from"),
   unpurged: database.prepare(
     `SELECT id, bytes, first, last FROM segments
      WHERE EXISTS (SELECT 1 FROM removed_docs WHERE in_postings = 1 AND doc BETWEEN first AND last AND +rev <= ?)
@@ -89,9 +79,11 @@ export function chooseMerge(newestFirst: readonly Pick<Segment, "bytes">[]): num
 
 export class SegmentWriter {
   readonly #sql: ReturnType<typeof statements>;
+  readonly #purge: SegmentPurge;
 
   constructor(database: DatabaseSync) {
     this.#sql = statements(database);
+    this.#purge = new SegmentPurge(database);
   }
 
   /** Adds the postings of a batch, inside the caller's transaction. Documents have higher ids than all before. */
@@ -125,7 +117,7 @@ export class SegmentWriter {
   /**
    * Removes the words of removed documents from one segment, inside the caller's transaction.
    *
-   * @param upToRev - a segment is not rewritten only for documents that were removed later
+   * @param upToRev - a segment is not purged only for documents that were removed later
    * @returns true when no segment had any
    */
   purge(upToRev = Number.MAX_SAFE_INTEGER): boolean {
@@ -134,10 +126,8 @@ export class SegmentWriter {
     const { first, last } = segment;
     const removed = { first, flags: new Uint8Array(last - first + 1) };
     for (const row of this.#sql.gone.iterate({ first, last })) removed.flags[Number(row["doc"]) - first] = 1;
-    // The new blocks get a temporary segment number, because the old ones are still being read.
-    const bytes = this.#write(-segment.id, without(this.#withPositions(segment.id), removed));
+    const bytes = this.#purge.purge(segment.id, removed);
     this.#sql.drop.run(segment.id);
-    this.#sql.renumber.run({ from: -segment.id, to: segment.id });
     if (bytes > 0) this.#sql.add.run({ id: segment.id, bytes, first, last });
     this.#sql.purged.run(first, last);
     return false;
@@ -178,18 +168,6 @@ export class SegmentWriter {
     return list.view();
   }
 
-  /** Entries of a segment that is being rewritten, including separately stored positions. */
-  *#withPositions(segment: number): Generator<TermPostings> {
-    for (const block of this.#taken(segment)) {
-      for (const entry of readBlock(block)) yield entry.isApart ? this.#withoutChunks(entry) : entry;
-    }
-  }
-
-  #withoutChunks(entry: TermPostings): TermPostings {
-    const chunks = readChunks(entry.positions).map(({ id }) => this.#sql.takeChunk.get(id)?.["chunk"] as Uint8Array);
-    return { ...entry, positions: Buffer.concat(chunks), isApart: false };
-  }
-
   /**
    * Blocks of a segment in the order of terms. They are deleted as soon as they are read: the new ones reuse their
    * space, and the file does not grow. No query stays open, because blocks are written in the meantime.
@@ -212,15 +190,5 @@ export class SegmentWriter {
       first: Number(row["first"]),
       last: Number(row["last"]),
     }));
-  }
-}
-
-/** Entries without some documents; terms that only these had are left out. */
-function* without(entries: Iterable<TermPostings>, removed: RemovedDocs): Generator<BlockEntry> {
-  const writer = new PostingsWriter();
-  for (const entry of entries) {
-    writer.clear();
-    const count = writer.appendWithout(entry, removed);
-    if (count > 0) yield toBlockEntry({ ...entry, count, ...writer.lists });
   }
 }
