@@ -84,7 +84,7 @@ export async function retryOmissions(deps: FollowDeps, signal: AbortSignal): Pro
     await purgeIfDue(deps, signal);
     await yieldToNewFiles(deps, signal);
   }
-  // Not after each file, because it rewrites whole segments. A renewal purges when it ends.
+  // Not after each file, because it reads whole segments. A renewal purges when it ends.
   if (deps.writer.renewal.isDone) await purge(deps, signal);
 }
 

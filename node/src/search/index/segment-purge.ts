@@ -9,13 +9,15 @@ import { type Chunk, chunksOf, readChunks, writeChunk } from "./position-chunks.
 import { hasAnyDoc, PostingsWriter, positionsWithout, type RemovedDocs } from "./postings.ts";
 import { type BlockEntry, packBlocks, readBlock, readEntries, toBlockEntry } from "./term-blocks.ts";
 
-/** Blocks that are in memory at once. */
-const BLOCKS_PER_STEP = 64;
+/** Blocks in one transaction. If it outgrew the page cache, SQLite would read its whole log again to commit it. */
+const BLOCKS_PER_STEP = 512;
 
 interface BlockKey {
   readonly id: number;
   readonly first: string;
 }
+
+type KeptBlock = BlockKey & { readonly length: number };
 
 /** A table of numbered byte strings. Replacing a row writes one page, whereas deleting it also moves its neighbours. */
 function rowsOf(database: DatabaseSync, table: string, column: string) {
@@ -40,7 +42,7 @@ function rowsOf(database: DatabaseSync, table: string, column: string) {
 
 const statements = (database: DatabaseSync) => ({
   keys: database.prepare("SELECT id, first FROM term_blocks WHERE segment = ? ORDER BY first"),
-  dropKeys: database.prepare("DELETE FROM term_blocks WHERE segment = ?"),
+  dropKeys: database.prepare("DELETE FROM term_blocks WHERE segment = ? AND first BETWEEN ? AND ?"),
   addKey: database.prepare("INSERT INTO term_blocks(segment, first, id) VALUES (?, ?, ?)"),
   blocks: rowsOf(database, "postings", "block"),
   chunks: rowsOf(database, "places", "chunk"),
@@ -63,31 +65,49 @@ function hasRemoved(block: Uint8Array, { flags, first }: RemovedDocs): boolean {
 }
 
 export class SegmentPurge {
+  readonly #database: DatabaseSync;
   readonly #sql: ReturnType<typeof statements>;
   readonly #writer = new PostingsWriter();
 
   constructor(database: DatabaseSync) {
+    this.#database = database;
     this.#sql = statements(database);
   }
 
-  /** Call it inside a transaction. @returns the bytes of the blocks that are left */
+  /**
+   * Commits the caller's transaction after each step, and begins another. A segment that is partly purged can be searched,
+   * merged and purged again.
+   *
+   * @returns the bytes of the blocks that are left
+   */
   purge(segment: number, removed: RemovedDocs): number {
-    const { blocks, addKey } = this.#sql;
     const keys = this.#sql.keys.all(segment) as unknown as BlockKey[];
-    // The keys are words too. All are stored anew, because SQLite can leave copies of them in pages that stay in use.
-    this.#sql.dropKeys.run(segment);
-    let left = 0;
+    const left: KeptBlock[] = [];
     for (let at = 0; at < keys.length; at += BLOCKS_PER_STEP) {
-      const read = keys.slice(at, at + BLOCKS_PER_STEP).map((key) => ({ ...key, bytes: blocks.get(key.id) }));
-      for (const { run, isChanged } of runsOf(read, ({ bytes }) => hasRemoved(bytes, removed))) {
-        const kept = isChanged ? blocks.replace(run, packBlocks(this.#entriesWithout(run, removed))) : run;
-        for (const { id, first, bytes } of kept) {
-          addKey.run(segment, first, id);
-          left += bytes.length;
-        }
-      }
+      if (at > 0 && this.#database.isTransaction) this.#database.exec("COMMIT; BEGIN IMMEDIATE");
+      const old = keys.slice(at, at + BLOCKS_PER_STEP);
+      const kept = [...this.#blocksWithout(old, removed)];
+      this.#replaceKeys(segment, old, kept);
+      left.push(...kept);
     }
-    return left;
+    // The keys are words too, and SQLite can leave copies of them in pages that stay in use. This frees those pages.
+    this.#replaceKeys(segment, left, left);
+    return left.reduce((sum, { length }) => sum + length, 0);
+  }
+
+  /** @param old - neighbours, ascending */
+  #replaceKeys(segment: number, old: readonly BlockKey[], kept: readonly BlockKey[]): void {
+    this.#sql.dropKeys.run(segment, old[0]?.first ?? null, old.at(-1)?.first ?? null);
+    for (const { first, id } of kept) this.#sql.addKey.run(segment, first, id);
+  }
+
+  *#blocksWithout(keys: readonly BlockKey[], removed: RemovedDocs): Generator<KeptBlock> {
+    const { blocks } = this.#sql;
+    const read = keys.map((key) => ({ ...key, bytes: blocks.get(key.id) }));
+    for (const { run, isChanged } of runsOf(read, ({ bytes }) => hasRemoved(bytes, removed))) {
+      const kept = isChanged ? blocks.replace(run, packBlocks(this.#entriesWithout(run, removed))) : run;
+      for (const { id, first, bytes } of kept) yield { id, first, length: bytes.length };
+    }
   }
 
   /** Terms that only the removed documents had are left out. */

@@ -93,6 +93,11 @@ class Mirrored {
   }
 
   remove(docs: readonly number[]): void {
+    this.noteRemoved(docs);
+    while (!this.#segments.purge());
+  }
+
+  noteRemoved(docs: readonly number[]): void {
     for (const doc of docs.filter((id) => id <= this.#last)) {
       this.#removed += 1;
       this.#database.prepare("INSERT INTO removed_docs(rev, doc) VALUES (?, ?)").run(this.#removed, doc);
@@ -102,7 +107,6 @@ class Mirrored {
       for (const doc of held.keys()) if (gone.has(doc)) held.delete(doc);
       if (held.size === 0) this.#expected.delete(term);
     }
-    while (!this.#segments.purge());
   }
 
   check(): void {
@@ -175,6 +179,22 @@ test("a segment that loses most documents is packed anew, and no key of a block 
   expect(count("term_blocks WHERE first <> 'a' AND first NOT GLOB '*0x*'")).toBe(0);
   index.remove(range(1, 6_001));
   expect(["segments", "term_blocks", "postings", "places"].map(count)).toEqual([0, 0, 0, 0]);
+  index.check();
+});
+
+test("a purge that fails keeps its earlier steps, and can be repeated", { tags: "system" }, () => {
+  const database = openWriter(":memory:");
+  const index = new Mirrored(database);
+  const words = range(1, 2_001).map((doc) => `own${10_000 + doc}`.padEnd(1_200, "x"));
+  index.add(words.map((word) => [word]));
+  index.noteRemoved([1, 4, 1_999]);
+  database.exec(`CREATE TEMP TRIGGER full BEFORE UPDATE ON postings WHEN instr(old.block, CAST('own11999' AS BLOB))
+    BEGIN SELECT RAISE(ROLLBACK, 'disk is full'); END; BEGIN`);
+  expect(() => index.remove([])).toThrow("disk is full");
+  const found = read(database, words);
+  expect(words.filter((word) => !found.has(word))).toEqual([words[0], words[3]]);
+  database.exec("DROP TRIGGER full");
+  index.remove([]);
   index.check();
 });
 

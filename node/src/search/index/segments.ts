@@ -115,7 +115,7 @@ export class SegmentWriter {
   }
 
   /**
-   * Removes the words of removed documents from one segment, inside the caller's transaction.
+   * Removes the words of removed documents from one segment. It may commit the caller's transaction, and begin another.
    *
    * @param upToRev - a segment is not purged only for documents that were removed later
    * @returns true when no segment had any
