@@ -5,6 +5,7 @@
 import type { DatabaseSync, SQLInputValue } from "node:sqlite";
 import { prepared } from "../../archive/storage/database.ts";
 import { hitNumberOf } from "../index/tie-breaker.ts";
+import { grown } from "./capture-years.ts";
 import type { DocColumns } from "./doc-columns.ts";
 import { addDoc, grownSet, hasDoc } from "./doc-sets.ts";
 import { digestIn, digestOf, OF_DOC } from "./stored-captures.ts";
@@ -45,7 +46,9 @@ export class KeptCaptures {
     const before = this.#kept.get(collection);
     this.#kept.delete(collection);
     const numbers =
-      before === undefined ? read(source, OF_COLLECTION, collection, []) : updated(source, collection, before);
+      before === undefined
+        ? read(source, OF_COLLECTION, collection, new Uint32Array())
+        : updated(source, collection, before);
     const keptBytes = [...this.#kept.values()].reduce((sum, kept) => sum + kept.numbers.byteLength, 0);
     if (numbers !== undefined && keptBytes + numbers.byteLength <= MAX_KEPT_BYTES)
       this.#kept.set(collection, { rev: source.columns.rev, numbers });
@@ -77,19 +80,19 @@ function read(
   { database, isLate }: CaptureSource,
   from: string,
   parameter: SQLInputValue,
-  known: ArrayLike<number>,
+  known: Uint32Array,
 ): Uint32Array | undefined {
   const statement = database.prepare(`SELECT s.doc, s.timestamp, s.blob, urlkey, ${digestIn(database)} FROM ${from}`);
   statement.setReturnArrays(true);
-  const added: number[] = [];
+  let numbers = grown(known, new Uint32Array(known.length + ROWS_PER_CHECK * CAPTURE.length));
+  let { length } = known;
   // node:sqlite types rows as objects; setReturnArrays makes them arrays in column order.
   for (const [doc, timestamp, blob, urlkey, digest] of statement.iterate(parameter) as unknown as Iterable<Sighting>) {
     const hit = hitNumberOf({ urlkey, digest: digestOf(digest) });
-    added.push(doc, blob, hit, Math.floor(timestamp / DAY_UNIT), timestamp % DAY_UNIT);
-    if (added.length % (ROWS_PER_CHECK * CAPTURE.length) === 0 && isLate()) return undefined;
+    if (length === numbers.length) numbers = grown(numbers, new Uint32Array(2 * length));
+    numbers.set([doc, blob, hit, Math.floor(timestamp / DAY_UNIT), timestamp % DAY_UNIT], length);
+    length += CAPTURE.length;
+    if ((length - known.length) % (ROWS_PER_CHECK * CAPTURE.length) === 0 && isLate()) return undefined;
   }
-  const numbers = new Uint32Array(known.length + added.length);
-  numbers.set(known);
-  numbers.set(added, known.length);
-  return numbers;
+  return numbers.slice(0, length);
 }
