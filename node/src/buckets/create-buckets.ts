@@ -72,7 +72,7 @@ export interface Buckets extends Pick<Offloading, "recover" | "isUnmerged"> {
 export function createBuckets({ services, registry, ...parts }: BucketsParts): Buckets {
   const { stored, collectionList, journalFixity } = services;
   const { objectStore: store, primary } = parts.config;
-  const deletions: RunningDeletions = new RunningDeletions(services.offloads, () => offloading.isUnmerged());
+  const deletions: RunningDeletions = new RunningDeletions(services.offloads, () => offloading.mayFormerDelete());
   // Also without backups and read replicas: a snapshot from earlier settings must not outlast a takedown.
   const snapshots = store && new IndexSnapshots({ ...parts, services, deletions, objectStore: store });
   const unknownFiles = new UnknownFiles({ ...parts, services });

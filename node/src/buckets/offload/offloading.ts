@@ -42,6 +42,8 @@ export interface Offloading extends Component {
   readonly check: StoredFiles["check"];
   /** Whether deletions wait for a former primary. False until the first pass has begun. */
   readonly isUnmerged: () => boolean;
+  /** Like `isUnmerged`, but true until a pass has noted the merge, from which `RunningDeletions` counts its time. */
+  readonly mayFormerDelete: () => boolean;
   /** See `leftoversOf`. It does not ask the bucket. */
   readonly leftovers: (signal: AbortSignal) => ReturnType<typeof leftoversOf>;
 }
@@ -64,6 +66,7 @@ export function createOffloading(parts: OffloadingParts): Offloading {
     has: async () => false,
     check: (hash, signal, isComplete) => parts.services.stored.check(hash, signal, isComplete),
     isUnmerged: () => false,
+    mayFormerDelete: () => false,
     leftovers: async () => undefined,
     start: async () => undefined,
     stop: async () => undefined,
@@ -152,6 +155,7 @@ function offloadingTo(objectStore: ObjectStoreConfig, parts: OffloadingParts): O
       return checkObject({ ...parts, progress: state, copies, turn }, hash, within);
     },
     isUnmerged: () => progress?.isUnmerged === true,
+    mayFormerDelete: () => progress?.isUnmerged === true || progress?.stored.isUnmerged === true,
     leftovers: async (requested) => leftoversOf(parts, await readOffloadState(parts), requested),
     start: async () => {
       following = follow();

@@ -14,7 +14,7 @@ type Withdrawals = Pick<OffloadService, "epoch" | "lastSequence" | "withdrawnAft
 
 export class RunningDeletions {
   readonly #offloads: Withdrawals;
-  readonly #isUnmerged: () => boolean;
+  readonly #mayFormerDelete: () => boolean;
   readonly #everWithdrawn: WithdrawnHashes;
   #chosen: readonly string[] = [];
   /** By hash: until when a request may arrive. */
@@ -24,11 +24,11 @@ export class RunningDeletions {
   /**
    * Every deletion counts as running until the first `expectEarlier`.
    *
-   * @param isUnmerged - whether a former primary may still wake up and send the deletion of any withdrawn file
+   * @param mayFormerDelete - whether a former primary may still wake up and send the deletion of any withdrawn file
    */
-  constructor(offloads: Withdrawals, isUnmerged: () => boolean = () => false) {
+  constructor(offloads: Withdrawals, mayFormerDelete: () => boolean = () => false) {
     this.#offloads = offloads;
-    this.#isUnmerged = isUnmerged;
+    this.#mayFormerDelete = mayFormerDelete;
     this.#everWithdrawn = new WithdrawnHashes(offloads);
     this.#earlier = { withdrawn: this.#everWithdrawn, untilMs: Number.POSITIVE_INFINITY };
   }
@@ -41,7 +41,7 @@ export class RunningDeletions {
 
   async hashes(signal: AbortSignal): Promise<Pick<ReadonlySet<string>, "has">> {
     if (this.#earlier !== undefined && this.#earlier.untilMs <= performance.now()) this.#earlier = undefined;
-    const earlier = await (this.#isUnmerged() ? this.#everWithdrawn : this.#earlier?.withdrawn)?.all(signal);
+    const earlier = await (this.#mayFormerDelete() ? this.#everWithdrawn : this.#earlier?.withdrawn)?.all(signal);
     return {
       has: (hash) =>
         earlier?.has(hash) === true || this.#chosen.includes(hash) || (this.#late.get(hash) ?? 0) > performance.now(),
