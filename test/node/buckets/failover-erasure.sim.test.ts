@@ -120,9 +120,13 @@ test("a complete erasure waits for the deletion of a file that only the former p
   await start(one);
   await world.pass("20s");
   await untilErasure(one, erasure, "waiting", "deletions");
+  zero.proxy.fault = one.proxy.fault;
+  await stage.switchOver(one, zero);
+  await world.pass("60s");
+  await untilErasure(zero, erasure, "waiting", "deletions");
   expect(await stage.hasObject(added)).toBe(true);
-  one.proxy.release();
-  expect(await untilErasure(one, erasure, "complete")).toMatchObject({ completedAt });
+  zero.proxy.release();
+  expect(await untilErasure(zero, erasure, "complete")).toMatchObject({ completedAt });
   expect(await stage.hasObject(added)).toBe(false);
 });
 

@@ -28,7 +28,7 @@ export interface PassParts extends StepParts {
   /** Why the object store may have files that are not in the archive. The catalog cannot tell whether they have a page. */
   readonly leftInObjectStore: (
     signal: AbortSignal,
-  ) => Promise<"unmerged" | "unknown-files" | "merged-deletions" | "deletions" | undefined>;
+  ) => Promise<"unmerged" | "unknown-files" | "inherited-deletions" | "deletions" | undefined>;
   readonly logger: Pick<Logger, "warn">;
 }
 
@@ -90,7 +90,7 @@ export class ErasurePass {
     const unseen = [after, before].find((kind) => kind === "unmerged" || kind === "unknown-files");
     for (const one of active.filter((one) => !findings.has(erasureKey(one)))) {
       // Files that the archive has never seen may have arrived after an erasure was complete.
-      const isDeleting = after === "merged-deletions" || (after === "deletions" && one.completedAt === undefined);
+      const isDeleting = after === "inherited-deletions" || (after === "deletions" && one.completedAt === undefined);
       const kind = unseen ?? (isDeleting ? "deletions" : undefined);
       if (kind !== undefined) note(findings, erasureKey(one), [{ kind }]);
     }

@@ -34,18 +34,18 @@ const COMPARISON_MS = 3_600_000;
  * Why the bucket may have objects of withdrawn files.
  *
  * @returns `unmerged`: a former primary may need or send them, or its objects are not listed yet. `deletions`: they wait, or a pass
- * has yet to reach them. `merged-deletions`: the same, and some may be files that only a former primary had
+ * has yet to reach them. `inherited-deletions`: the same, and some may be files that only a former primary had
  */
 export async function leftoversOf(
   { services: { offloads }, members = NO_MEMBERS }: BucketProgressParts,
-  { epoch, deleted, isUnmerged = false, isAfterMerge = false, hasWaiting = false }: OffloadState,
+  { epoch, deleted, isUnmerged = false, hasInherited = false, hasWaiting = false }: OffloadState,
   signal: AbortSignal,
-): Promise<"unmerged" | "merged-deletions" | "deletions" | undefined> {
+): Promise<"unmerged" | "inherited-deletions" | "deletions" | undefined> {
   if (isUnmerged || members.isUnmerged(isUnmerged)) return "unmerged";
   const after = epoch === (await offloads.epoch(signal)) ? deleted : 0;
   const isBehind = (await offloads.withdrawnAfter(after, 1, signal)).length > 0;
   if (!hasWaiting && !isBehind) return undefined;
-  return isAfterMerge ? "merged-deletions" : "deletions";
+  return hasInherited ? "inherited-deletions" : "deletions";
 }
 
 export class BucketProgress {
@@ -89,7 +89,7 @@ export class BucketProgress {
     if (isUnmerged !== wasUnmerged || performance.now() >= this.#comparisonDueMs) {
       const merged = wasUnmerged ? "merged" : undefined;
       await beforeComparison?.(isUnmerged ? "unmerged" : merged, signal);
-      await this.#store({ epoch: "", sent: 0, deleted: 0, isUnmerged, ...(wasUnmerged && { isAfterMerge: true }) });
+      await this.#store({ epoch: "", sent: 0, deleted: 0, isUnmerged, ...(wasUnmerged && { hasInherited: true }) });
       this.#comparisonDueMs = isUnmerged ? performance.now() + COMPARISON_MS : Number.POSITIVE_INFINITY;
     }
     if (this.#stored.epoch !== (await services.offloads.epoch(signal))) {
@@ -106,7 +106,7 @@ export class BucketProgress {
   async endPass(isComplete: boolean): Promise<void> {
     if (isComplete) this.#listing = undefined;
     const isSettled = isComplete && this.waiting.size === 0;
-    if (isSettled && this.#stored.isAfterMerge === true) await this.#store({ isAfterMerge: false });
+    if (isSettled && this.#stored.hasInherited === true) await this.#store({ hasInherited: false });
     if ((this.#stored.hasWaiting === true) !== this.waiting.size > 0) await this.#store({});
   }
 

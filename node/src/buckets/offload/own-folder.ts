@@ -11,8 +11,8 @@ export interface OffloadState extends Progress {
   readonly folder: string;
   /** A former primary may write to the bucket, or need objects in it. When that ends, all files are compared again. */
   readonly isUnmerged?: boolean;
-  /** The deletions that a merge has brought, or let through, have not all been carried out. */
-  readonly isAfterMerge?: boolean;
+  /** Deletions may be left from a former primary. True from a promotion or merge until a pass has carried out all. */
+  readonly hasInherited?: boolean;
   /** Withdrawn files before `deleted` may still have objects, so a start compares all files again. */
   readonly hasWaiting?: boolean;
 }

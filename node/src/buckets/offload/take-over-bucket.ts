@@ -37,6 +37,6 @@ export async function takeOverBucket(dataDir: string, mayLack: boolean): Promise
   const folder = (await readIfExists(bucketFolder)) ?? before.folder ?? "";
   const isUnmerged = mayLack || (await readUnknownList(dataDir)).isIncomplete === true;
   if (folder === "" && !isUnmerged) return;
-  const state: OffloadState = { folder, epoch: "", sent: 0, deleted: 0, isUnmerged };
+  const state: OffloadState = { folder, epoch: "", sent: 0, deleted: 0, isUnmerged, hasInherited: true };
   await writeDurably(objectStore, JSON.stringify(state));
 }
