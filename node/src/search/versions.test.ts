@@ -183,17 +183,18 @@ test("a list of pages reads none of their other captures, and a list of payloads
 test("the inventory of a page with 100,000 captures and a hidden one takes linear time", {
   tags: "system",
 }, async () => {
-  await using dir = await tempDir("versions");
-  using index = openIndex(dir.path);
-  index.add(1, capture(1));
-  index.database.exec(revisitsOf(1, 100_000));
-  index.add(2, capture(2));
-  const cpuOf = (scope: CollectionScope): number => {
+  // Each scope gets its own index, because a second inventory does not read the captures again.
+  const cpuOf = async (scope: CollectionScope): Promise<number> => {
+    await using dir = await tempDir("versions");
+    using index = openIndex(dir.path);
+    index.add(1, capture(1));
+    index.database.exec(revisitsOf(1, 100_000));
+    index.add(2, capture(2));
     const before = process.threadCpuUsage();
     expect(index.matcher.inventory(scope, "", 1).inventory?.documents).toBe(1);
     return process.threadCpuUsage(before).user;
   };
-  expect(cpuOf(hiding(2))).toBeLessThan(4 * cpuOf(WEB));
+  expect(await cpuOf(hiding(2))).toBeLessThan(4 * (await cpuOf(WEB)));
 });
 
 test("a hit opens the newest of equally good texts, in whatever order they arrived", async () => {
