@@ -82,6 +82,11 @@ export class BucketProgress {
     return (this.#parts.members ?? NO_MEMBERS).isUnmerged(this.#stored.isUnmerged === true);
   }
 
+  /** Like `isUnmerged`, but true until a pass has noted the merge, from which `RunningDeletions` counts its time. */
+  get mayFormerDelete(): boolean {
+    return this.isUnmerged || this.#stored.isUnmerged === true;
+  }
+
   /** @returns what the bucket has, while all files are being compared with it */
   async beginPass(bucket: Pick<Bucket, "list">, signal: AbortSignal): Promise<FolderListing | undefined> {
     const { services, beforeComparison } = this.#parts;

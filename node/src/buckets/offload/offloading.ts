@@ -42,7 +42,7 @@ export interface Offloading extends Component {
   readonly check: StoredFiles["check"];
   /** Whether deletions wait for a former primary. False until the first pass has begun. */
   readonly isUnmerged: () => boolean;
-  /** Like `isUnmerged`, but true until a pass has noted the merge, from which `RunningDeletions` counts its time. */
+  /** See `BucketProgress.mayFormerDelete`. */
   readonly mayFormerDelete: () => boolean;
   /** See `leftoversOf`. It does not ask the bucket. */
   readonly leftovers: (signal: AbortSignal) => ReturnType<typeof leftoversOf>;
@@ -155,7 +155,7 @@ function offloadingTo(objectStore: ObjectStoreConfig, parts: OffloadingParts): O
       return checkObject({ ...parts, progress: state, copies, turn }, hash, within);
     },
     isUnmerged: () => progress?.isUnmerged === true,
-    mayFormerDelete: () => progress?.isUnmerged === true || progress?.stored.isUnmerged === true,
+    mayFormerDelete: () => progress?.mayFormerDelete === true,
     leftovers: async (requested) => leftoversOf(parts, await readOffloadState(parts), requested),
     start: async () => {
       following = follow();
