@@ -74,6 +74,10 @@ const EVENTS = {
     await stage.switchOver(stage.zero, stage.one);
     await start(stage.zero);
   },
+  "a switchover with a late promotion": async (stage: Stage) => {
+    await stage.switchOver(stage.zero, stage.one, () => world.pass("15s"));
+    await start(stage.zero);
+  },
 };
 
 test.for(Object.entries(EVENTS))(

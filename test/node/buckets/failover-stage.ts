@@ -173,11 +173,12 @@ export async function failoverStage(service: Service, { hasBucket = true, hasRea
     /** Takes a file off the log that is lost with a volume. */
     writeOff: (each: SampleFile) => acknowledged.delete(each),
     /** As in a drain: the primary steps down, and exits once the other one has the role. */
-    switchOver: async (from: Member, to: Member) => {
+    switchOver: async (from: Member, to: Member, beforePromotion?: () => Promise<void>) => {
       await assign({ ...assignment, state: "Released", isSwitchover: true });
       const exited = from.place.process.stop();
       const { role } = await serves(from, "replica");
       await to.until("to have caught up", (status) => status.role?.journalBytes === role?.journalBytes);
+      await beforePromotion?.();
       await promote(to, { isSwitchover: true, isLossless: true });
       expect(await exited).toBe(0);
     },

@@ -112,7 +112,6 @@ export function createPrimary(
       const { status, body } = await ask(`${MEMBER_PATHS.deletions}/${hash}`, signal);
       if (status === 200) return ((await json(body)) as { mayArrive: boolean }).mayArrive;
       await body.dump();
-      if (status === 404) return false;
       throw refusal(status, "its running deletions");
     },
     snapshot: async (unusable, signal) => {

@@ -21,7 +21,7 @@ export const MEMBER_PATHS = {
    * 404 or 405: the primary has no object store. `?unusable=ID` reports a snapshot that is missing or damaged in the bucket.
    */
   snapshot: "/api/v1/members/snapshot",
-  /** GET `/HASH`: whether a deletion of the file's object in the bucket `mayArrive`. 404: an earlier version. */
+  /** GET `/HASH`: whether a deletion of the file's object in the bucket `mayArrive`. 404: the member cannot tell, so one may. */
   deletions: "/api/v1/members/deletions",
   /** POST `{name, params}` of a command of the control socket, with {@link MEMBER_PROOF_HEADER}: 200 with a {@link CommandResponse}. */
   commands: "/api/v1/members/commands",
