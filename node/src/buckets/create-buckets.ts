@@ -150,7 +150,9 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
     leftovers: async (signal) => {
       // In this order, because the unknown files are listed before `unmerged` ends.
       const [ofPasses, ofList] = [await offloading.leftovers(signal), await unknownFiles.leftovers(signal)];
-      return ofPasses !== "unmerged" && ofList === "unknown-files" ? ofList : (ofPasses ?? ofList);
+      if (ofPasses !== "unmerged" && ofList === "unknown-files") return ofList;
+      // Once more, because a deletion may have moved from the list to the passes between the two.
+      return ofPasses ?? ofList ?? offloading.leftovers(signal);
     },
     withObjects: { ...stored, check: offloading.check },
     isUnmerged: offloading.isUnmerged,

@@ -63,6 +63,34 @@ test("a failure does not advance the cursor, so that nothing is skipped", async 
   expect(done).toEqual(["deleted x", "sent a", "sent b", "sent c"]);
 });
 
+test("a postponed deletion leaves its list only after it is stored as waiting", async () => {
+  const { deps } = setUp();
+  const waiting: string[] = [];
+  const stored = { postponed: ["p"], waiting: [] as string[] };
+  const failing: FollowDeps = {
+    ...deps,
+    postponements: {
+      postpone: async () => new Set(),
+      release: async (remove) => {
+        await remove(stored.postponed);
+        stored.postponed = [];
+      },
+    },
+    waiting: {
+      admit: async (hashes) => {
+        waiting.push(...hashes);
+        return [];
+      },
+      release: () => Promise.reject(new Error("away")),
+    },
+    remember: async () => {
+      stored.waiting = [...waiting];
+    },
+  };
+  await expect(followCommits(failing, { epoch: "new", sent: 3, deleted: 5 }, signal)).rejects.toThrow("away");
+  expect(stored).toEqual({ postponed: [], waiting: ["p"] });
+});
+
 test("files not uploaded within the time limit are uploaded by the next call", async () => {
   const { deps, done } = setUp();
   const hurried = { ...deps, isTimeUp: () => true };

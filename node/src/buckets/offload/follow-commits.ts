@@ -36,7 +36,7 @@ export interface FollowDeps {
   readonly offloads: Pick<OffloadService, "epoch" | "filesAfter" | "withdrawnAfter" | "markOf" | "offload">;
   readonly holdings: Pick<HoldingQueries, "filesOf">;
   readonly copies: Pick<BucketCopies, "keyOf" | "ensure" | "checked" | "delete">;
-  /** Durable when it returns. */
+  /** Also notes whether deletions are waiting. Durable when it returns. */
   readonly remember: (progress: Progress) => Promise<void>;
   /** Sending all files of an archive may take days. Meanwhile others are withdrawn, and the volume needs room. */
   readonly isTimeUp: () => boolean;
@@ -52,7 +52,11 @@ export async function followCommits(deps: FollowDeps, before: Progress, signal: 
   const epoch = await deps.offloads.epoch(signal);
   const begun = before.epoch === epoch ? before : { epoch, sent: 0, deleted: 0 };
   const admit = async (hashes: readonly string[]) => (await deps.waiting?.admit(hashes, signal)) ?? hashes;
-  await deps.postponements?.release((hashes) => deleteUnused(deps, hashes, admit, signal));
+  await deps.postponements?.release(async (hashes) => {
+    await deleteUnused(deps, hashes, admit, signal);
+    // Some may be waiting now, which must be on the volume before their postponement is not.
+    await deps.remember(begun);
+  });
   const progress = await deleteWithdrawn(deps, begun, admit, signal);
   await deps.waiting?.release((hashes) => deleteUnused(deps, hashes, async (due) => due, signal), signal);
   return sendNew(deps, progress, signal);
