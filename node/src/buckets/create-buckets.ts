@@ -44,6 +44,8 @@ interface BucketsParts
 export interface Buckets extends Pick<Offloading, "recover" | "isUnmerged"> {
   /** Whether a deletion may still remove the object of a file. */
   readonly mayBeDeleting: (hash: string, signal: AbortSignal) => Promise<boolean>;
+  /** See `IndexSnapshots.cleanUpTo`. Infinite without an object store. */
+  readonly snapshotsCleanUpTo: () => number;
   /** The stored files for the fixity pass and `verify`, whose check includes the object in the bucket. */
   readonly withObjects: ArchiveServices["stored"];
   /** Why the bucket may have objects of files that are not in the archive. */
@@ -157,6 +159,7 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
     withObjects: { ...stored, check: offloading.check },
     isUnmerged: offloading.isUnmerged,
     mayBeDeleting: async (hash, signal) => (await deletions.hashes(signal)).has(hash),
+    snapshotsCleanUpTo: () => snapshots?.cleanUpTo ?? Number.POSITIVE_INFINITY,
     isInObjectStore: offloading.has,
     backupsOnDemand: backups.onDemand,
     supersedeForeignBackups: backups.supersedeForeign,

@@ -45,6 +45,8 @@ export interface Indexing {
   readonly withoutText: (sequence: number, signal: AbortSignal) => Promise<void>;
   /** Searches do not find what was withdrawn up to this sequence number. */
   readonly textRemovedUpTo: () => number;
+  /** The bytes of the text that was withdrawn up to this sequence number are overwritten on the volume. */
+  readonly scrubbedUpTo: () => number;
   /** Call when a file was committed. */
   readonly committed: (sequence: number) => void;
   readonly start: (signal: AbortSignal) => Promise<void>;

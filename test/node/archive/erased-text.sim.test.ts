@@ -16,6 +16,7 @@ import { startWebsite } from "../../testkit/servers/website.ts";
 import { world } from "../../testkit/simulation/world.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { filesWithWord } from "../../testkit/volumes/word-scan.ts";
+import { erase, untilErasure } from "./erasure-steps.ts";
 
 const WORD = "zqxjkvw";
 const PAGE = `<title>Ann ${WORD}</title><p>The diary of Ann ${WORD}.</p>`;
@@ -104,6 +105,32 @@ test("the text leaves the object store, its index snapshot, and a replica that b
   expect([...stores(), filesWithWord([share.path], WORD)]).toEqual([[], [], []]);
   expect(filesWithWord([share.path], kept.word)).toContainEqual(inSnapshot);
 });
+
+test.for(["is held", "was just withdrawn", "arrives again"])(
+  "an erasure is complete only once the text has left the primary and the snapshot, if its file %s",
+  async (history) => {
+    await using share = await tempDir("files");
+    writeFileSync(join(share.path, "archive-folder.txt"), "");
+    await using members = await archiveMembers(2, { objectStore: { folder: share.path, freePercent: 1 } });
+    await using api = new NodeArchive(await members.startNewPrimary());
+    const primary = { place: members.places[0]! };
+    for (const file of [erased, kept]) await api.upload(file.bytes);
+    await members.places[1]!.start();
+    await world.pass("1m");
+    const places = () => [...storesIn(primary.place.dataDir), ...filesWithWord([share.path], WORD)];
+    expect(places()).toEqual(expect.arrayContaining([...STORES, expect.stringMatching(/snapshots\/.*fulltext/)]));
+
+    if (history === "was just withdrawn") await api.withdraw(erased.sha256);
+    const erasure = await erase(primary, url);
+    if (history === "arrives again") {
+      await untilErasure(primary, erasure, "complete");
+      await api.upload(gzipEach([warcRecord({ uri: url, date, block: httpResponse({ body: `${PAGE}<p>Again` }) })]));
+    }
+    await untilErasure(primary, erasure, "waiting", "text");
+    await untilErasure(primary, erasure, "complete");
+    expect(places()).toEqual([]);
+  },
+);
 
 test("the pictures of the page are deleted although nobody asks for them again", async () => {
   await using cleanUp = new AsyncDisposableStack();

@@ -21,8 +21,10 @@ import {
   takeDownUnstored,
 } from "./file-steps.ts";
 import type { FileWithPages } from "./page-files.ts";
+import { TextWaits, type TextWaitsParts } from "./text-waits.ts";
 
-export interface PassParts extends StepParts {
+export interface PassParts extends StepParts, Pick<TextWaitsParts, "textGoneUpTo"> {
+  readonly services: StepParts["services"] & TextWaitsParts["services"];
   /** Lists the archive files that are not in a collection yet, mainly those that crawls are still writing or have just closed. */
   readonly unstoredFiles: () => Promise<readonly { readonly path: string; readonly size: number }[]>;
   /** Why the object store may have files that are not in the archive. The catalog cannot tell whether they have a page. */
@@ -71,9 +73,11 @@ export class ErasurePass {
    * do. Later passes skip them.
    */
   readonly #finished = new WeakSet<Rewrite>();
+  readonly #textWaits: TextWaits;
 
   constructor(parts: PassParts) {
     this.#parts = parts;
+    this.#textWaits = new TextWaits(parts);
   }
 
   retryFailures(): void {
@@ -88,11 +92,16 @@ export class ErasurePass {
     // Last, because a file with the page may have been deleted during this pass.
     const after = await this.#parts.leftInObjectStore(signal);
     const unseen = [after, before].find((kind) => kind === "unmerged" || kind === "unknown-files");
-    for (const one of active.filter((one) => !findings.has(erasureKey(one)))) {
+    for (const one of active) {
+      if (findings.has(erasureKey(one))) {
+        this.#textWaits.restart(one);
+        continue;
+      }
       // Files that the archive has never seen may have arrived after an erasure was complete.
       const isDeleting = after === "inherited-deletions" || (after === "deletions" && one.completedAt === undefined);
       const kind = unseen ?? (isDeleting ? "deletions" : undefined);
       if (kind !== undefined) note(findings, erasureKey(one), [{ kind }]);
+      else if (await this.#textWaits.isWaiting(one, signal)) note(findings, erasureKey(one), [{ kind: "text" }]);
     }
     return findings;
   }
@@ -269,6 +278,7 @@ export class ErasurePass {
       const isOrigin = file.collection === original.collection && erasureStore.isCopyOf(file, original.hash);
       if (isOrigin && this.#ownErasures(file).length > 0 && (await pageFiles.held(file, signal))) return [];
     }
+    for (const one of erasures) this.#textWaits.restart(one);
     return takeDownOriginal(this.#parts, { original, copy }, erasures, signal);
   }
 

@@ -28,6 +28,7 @@ const UNSEEN: ReadonlySet<ErasureObstacle["kind"]> = new Set(["unmerged", "unkno
 const PASSING: ReadonlySet<ErasureObstacle["kind"]> = new Set([
   ...ERASURE_WAITS,
   "index",
+  "text",
   "object-store",
   "unread",
   ...UNSEEN,

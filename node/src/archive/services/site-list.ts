@@ -148,6 +148,8 @@ export interface SiteListService {
   settled(collection: string, signal: AbortSignal): Promise<void>;
   /** For the staff: captures of any type, also hidden ones. @param days - on which their files arrived */
   usage(collection: string, days: Days | undefined, signal: AbortSignal): Promise<SiteUsage>;
+  /** The titles and texts of the files that were withdrawn up to this sequence are overwritten on the volume. */
+  readonly scrubbedUpTo: number;
   /** For background work: the front pages of the first sites, once the list is up to date. */
   frontPages(collections: readonly string[], limit: number, signal: AbortSignal): Promise<readonly FrontPages[]>;
 }

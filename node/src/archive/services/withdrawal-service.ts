@@ -180,6 +180,8 @@ export interface WithdrawalService {
   readonly stillHeldIn: OtherCollections["holding"];
   /** Position in the commit order up to which the text of withdrawn files is removed from the search index. */
   textRemovedUpTo(): number;
+  /** The same for its bytes in the files of the search index and of the list of sites. */
+  textScrubbedUpTo(): number;
   /** While a new index is filled in OpenSearch, the one that it replaces keeps withdrawn text. Searches hide that text. */
   mayKeepOldIndex(): boolean;
 }

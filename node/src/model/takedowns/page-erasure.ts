@@ -46,6 +46,7 @@ const ObstacleSchema = Type.Object({
     "unmerged",
     "deletions",
     "unknown-files",
+    "text",
   ]),
   collection: optionalText("The collection that has the file. Absent unless the caller manages it"),
   hash: optionalText("The file that it concerns"),

@@ -92,6 +92,8 @@ export type IndexerEvent =
   | { readonly kind: "slowed"; readonly reason: string }
   /** The text of this blob, and of all blobs withdrawn before, is removed. */
   | { readonly kind: "withdrawn"; readonly sequence: number; readonly blob: number }
+  /** The database's files have no bytes of the text of the blobs that were withdrawn up to `sequence`. */
+  | { readonly kind: "scrubbed"; readonly sequence: number }
   /** All blobs that are set aside, newest first. */
   | { readonly kind: "set-aside"; readonly blobs: readonly SetAside[] }
   /** A change of that list. Only the thread sends it: observers get the whole list. */

@@ -24,7 +24,7 @@ import {
 } from "./indexer.ts";
 import { PagePool } from "./page-pool.ts";
 import type { StoreKind } from "./prepare-page.ts";
-import { hasWithdrawnText, removeAtStart, removeWithdrawn } from "./remove-withdrawn.ts";
+import { hasWithdrawnText, removeAtStart, removeWithdrawn, reportScrubbed } from "./remove-withdrawn.ts";
 import { classifyDocuments, packAttributes, renewDocuments, retryOmissions } from "./renew-documents.ts";
 import { inodeOf, isDamage, setAside } from "./schema.ts";
 import type { OpenIndexSource } from "./source.ts";
@@ -166,6 +166,7 @@ export const main = await threadMain(async (options: IndexerThreadData, port) =>
       withdrawn: writer.withdrawn,
       ...(writer.purges.next && { isPurging: true }),
     });
+    reportScrubbed(deps);
     await measureBacklog(deps, stop.signal);
     while (!stop.signal.aborted) {
       const handled = commands;

@@ -24,6 +24,11 @@ export async function removeWithdrawn(deps: CommitDeps, signal: AbortSignal): Pr
   if (signal.aborted || !writer.scrubber.isDue(writer.withdrawn, nowMs)) return;
   commit(deps);
   writer.scrubber.step(writer.withdrawn, nowMs);
+  reportScrubbed(deps);
+}
+
+export function reportScrubbed({ writer: { scrubber, withdrawn }, post }: CommitDeps): void {
+  if (withdrawn > 0 && scrubber.isDone(withdrawn)) post({ kind: "scrubbed", sequence: withdrawn });
 }
 
 /**

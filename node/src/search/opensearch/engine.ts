@@ -122,6 +122,7 @@ export class OpenSearchEngine {
       withoutText: (sequence, signal) => this.#withoutText(sequence, signal),
       textRemovedUpTo: () =>
         Math.min(this.#withdrawn.sequence, this.#embedded?.textRemovedUpTo() ?? Number.POSITIVE_INFINITY),
+      scrubbedUpTo: () => Math.min(...this.#indexers.map((indexing) => indexing.scrubbedUpTo())),
       committed: (sequence) => {
         variants.forget();
         this.#committed(sequence);

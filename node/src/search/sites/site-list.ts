@@ -69,6 +69,8 @@ const QUIET_MS = 5_000;
 /** Under a constant stream of files, an update starts after this many checks. */
 const MAX_CHECKS = 60;
 const POLL_MS = 500;
+/** A failed update is repeated without a new file too, because an erasure waits for it. */
+const RETRY_MS = 10 * 60_000;
 /** Starting the thread takes several times as long as a page may, so it keeps running for this long after a reader. */
 const READER_IDLE_MS = 10 * 60_000;
 /** A slow bucket or a large site must not hold up its page for longer. */
@@ -88,6 +90,7 @@ export class SiteList implements SiteListService {
   #discarding: Promise<void> = Promise.resolve();
   /** Set while there are recent readers. */
   #readerTimer: NodeJS.Timeout | undefined;
+  #scrubbedUpTo = 0;
 
   constructor(parts: SiteListParts) {
     this.#parts = parts;
@@ -100,6 +103,10 @@ export class SiteList implements SiteListService {
       idleMs: THREAD_IDLE_MS,
       isKept: () => this.#readerTimer !== undefined,
     });
+  }
+
+  get scrubbedUpTo(): number {
+    return this.#scrubbedUpTo;
   }
 
   start(): void {
@@ -198,22 +205,24 @@ export class SiteList implements SiteListService {
   }
 
   async #follow(signal: AbortSignal): Promise<void> {
-    for (let done = 0; !signal.aborted; ) {
+    while (!signal.aborted) {
       let changed = this.#parts.nextChange();
+      let limit = signal;
       try {
         const position = await this.#quietPosition(signal);
-        if (position !== done) {
+        if (position !== this.#scrubbedUpTo) {
           await this.#update(signal);
           while (!(await this.#thread.call("scrub", undefined, signal))) await background.pause(POLL_MS, { signal });
         }
-        done = position;
+        this.#scrubbedUpTo = position;
       } catch (error) {
         if (signal.aborted) return;
         this.#parts.failed(error);
         this.#discardIfDamaged(error);
         changed = this.#parts.nextChange();
+        limit = anySignal([signal, AbortSignal.timeout(RETRY_MS)]);
       }
-      await untilAborted(changed, signal);
+      await untilAborted(changed, limit);
     }
   }
 

@@ -56,6 +56,7 @@ export function createIndexing(
   };
   const progress = new Progress();
   const withdrawn = new Progress();
+  let scrubbed = 0;
   const gaps = new IndexGaps();
   const omitted = new OmissionReader(target.file);
   let setAside: readonly SetAside[] = [];
@@ -65,17 +66,21 @@ export function createIndexing(
   let unsubscribe = (): void => {};
   const note = state.reporter("text-not-indexed");
   const reserve = new IndexerReserve(config.dataDir);
+  const followRemovals = (event: IndexerEvent): void => {
+    if (event.kind === "ready") withdrawn.reached(event.withdrawn);
+    else if (event.kind === "withdrawn") withdrawn.reached(event.sequence);
+    else if (event.kind === "scrubbed") scrubbed = event.sequence;
+  };
   const follow = (event: IndexerEvent): void => {
     omitted.changed();
     if (event.kind === "set-aside") {
       setAside = event.blobs;
       note(isReported() ? setAsideText(event.blobs) : undefined);
-    } else if (event.kind === "withdrawn") withdrawn.reached(event.sequence);
-    else if (event.kind === "backlog") {
+    } else if (event.kind === "backlog") {
       meter.observe(event, performance.now());
       updateProgress();
     }
-    if (event.kind === "ready") withdrawn.reached(event.withdrawn);
+    followRemovals(event);
   };
   const report = (event: IndexerEvent): void => {
     metrics.observe(event);
@@ -133,6 +138,7 @@ export function createIndexing(
     },
     withoutText: (sequence, signal) => withdrawn.until(sequence, signal),
     textRemovedUpTo: () => withdrawn.sequence,
+    scrubbedUpTo: () => scrubbed,
     committed: (sequence) => {
       if (isReported()) metrics.committed(sequence);
       indexer.wake();

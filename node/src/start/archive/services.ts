@@ -329,6 +329,8 @@ function withdrawalService(
     countsIn: engines.withdrawalCounts.of,
     stillHeldIn: others.holding,
     textRemovedUpTo: () => fullText.textRemovedUpTo(),
+    textScrubbedUpTo: () =>
+      Math.min(fullText.textRemovedUpTo(), fullText.scrubbedUpTo(), engines.siteList.scrubbedUpTo),
     mayKeepOldIndex: () => (fullText.status().openSearch?.phase ?? "Serving") !== "Serving",
   };
 }

@@ -27,6 +27,7 @@ export function createErasures(node: WithCopies, isNeededByCrawler: StepParts["i
     withdraw: node.sync.keeping.withdraw,
     isInObjectStore: buckets.isInObjectStore,
     leftInObjectStore: buckets.leftovers,
+    textGoneUpTo: () => Math.min(services.withdrawals.textScrubbedUpTo(), buckets.snapshotsCleanUpTo()),
     onUnknownFiles: (listener) => buckets.unknownFiles.onChange(listener),
     fence: node.state.fence,
     unstoredFiles: () => unstoredFilesIn(node.config.dataDir),

@@ -96,6 +96,7 @@ export class IndexSnapshots extends BackgroundTask implements Component, Snapsho
   #awaited: number | undefined;
   #failure: string | undefined;
   #failures = 0;
+  #cleanUpTo = 0;
 
   constructor(parts: IndexSnapshotsParts) {
     super();
@@ -127,6 +128,11 @@ export class IndexSnapshots extends BackgroundTask implements Component, Snapsho
   lookForLeftovers(): void {
     this.#hasLeftovers = true;
     this.#requested.resolve();
+  }
+
+  /** No snapshot in the bucket has content that was removed up to this sequence. */
+  get cleanUpTo(): number {
+    return this.#cleanUpTo;
   }
 
   /** For the node's status; `undefined` while nothing fails. */
@@ -193,9 +199,11 @@ export class IndexSnapshots extends BackgroundTask implements Component, Snapsho
     if (await this.#mayBeNeededByRestore(signal)) return false;
     const { folder } = await readOffloadState(this.#parts);
     const origin = [packageJson.version, await offloads.epoch(signal), folder].join(" ");
+    const lastSequence = await offloads.lastSequence(signal);
     if (await this.#retire(origin, signal)) return true;
     if (this.#hasReaders && this.#stored.isOnlyForBackups) await this.#store(this.#stored);
     await this.#deleteLeftovers(folder, signal);
+    this.#cleanUpTo = lastSequence;
     await this.#record(folder, signal);
     if (this.#awaited === undefined && !(await this.#isDue(signal))) return false;
     this.#awaited ??= await holdings.lastSequence(signal);

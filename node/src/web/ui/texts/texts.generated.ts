@@ -1982,6 +1982,7 @@ export interface Texts {
       readonly unmerged: () => string;
       readonly "unknown-files": () => string;
       readonly index: (name: string) => string;
+      readonly text: () => string;
       readonly trash: (name: string) => string;
       readonly unconfirmed: (name: string) => string;
       readonly unread: (count: string) => string;
