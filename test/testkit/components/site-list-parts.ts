@@ -112,6 +112,8 @@ export class SampleList implements Disposable {
   writes = 0;
   /** Every write from this one on fails. */
   failsAt = Number.POSITIVE_INFINITY;
+  /** Called when a stored file is opened. */
+  onOpen: (() => unknown) | undefined;
   #gate: PromiseWithResolvers<void> | undefined;
   readonly #catalog: SampleCatalog;
 
@@ -132,6 +134,7 @@ export class SampleList implements Disposable {
         );
     const open = async (hash: string): Promise<FileSource> => {
       await this.#gate?.promise;
+      this.onOpen?.();
       const source = memorySource(catalog.bytes.get(hash) ?? new Uint8Array());
       return Object.assign(source, { path: hash, [Symbol.asyncDispose]: () => Promise.resolve() });
     };

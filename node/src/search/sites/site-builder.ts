@@ -33,6 +33,8 @@ export interface BuilderParts extends FollowerParts {
   readonly follower: CatalogFollower;
   readonly trimmer: CardTrimmer;
   readonly files: PageFiles;
+  /** Called when no card has anything of a withdrawn file, although later files may be waiting. */
+  readonly afterRound: () => void;
 }
 
 export class SiteBuilder {
@@ -90,26 +92,32 @@ export class SiteBuilder {
   }
 
   async #run(): Promise<void> {
-    const { catalog, follower, trimmer, views } = this.#parts;
+    const { catalog, follower, views } = this.#parts;
     this.failure = undefined;
     this.#lastFile = catalog.lastFile;
     await this.#finish(follower.followCopies());
     while (views.untrimmed().length > 0) await this.#giveWay(true);
     while (follower.hasChangedFiles || views.current().some((view) => this.hasWork(view))) {
-      // Later files wait for the next round, so that a constant stream of them does not hold back the cards.
-      let upTo = catalog.lastFile;
-      for (let hasMore = true; hasMore; ) {
-        hasMore = false;
-        if (follower.hasChangedFiles) {
-          await this.#giveWay(true);
-          await this.#finish(follower.removeFiles(trimmer.withdrawal));
-          await this.#finish(follower.followCopies());
-          // A later file may replace the withdrawn one. Without it, its sites would leave the list.
-          upTo = catalog.lastFile;
-        }
-        // Collections take turns, so that a large one does not delay the others.
-        for (const view of views.current()) hasMore = (await this.#advance(view, upTo)) || hasMore;
+      await this.#round();
+      if (!follower.hasChangedFiles) this.#parts.afterRound();
+    }
+  }
+
+  async #round(): Promise<void> {
+    const { catalog, follower, trimmer, views } = this.#parts;
+    // Later files wait for the next round, so that a constant stream of them does not hold back the cards.
+    let upTo = catalog.lastFile;
+    for (let hasMore = true; hasMore; ) {
+      hasMore = false;
+      if (follower.hasChangedFiles) {
+        await this.#giveWay(true);
+        await this.#finish(follower.removeFiles(trimmer.withdrawal));
+        await this.#finish(follower.followCopies());
+        // A later file may replace the withdrawn one. Without it, its sites would leave the list.
+        upTo = catalog.lastFile;
       }
+      // Collections take turns, so that a large one does not delay the others.
+      for (const view of views.current()) hasMore = (await this.#advance(view, upTo)) || hasMore;
     }
   }
 

@@ -333,6 +333,29 @@ test("an erased collection leaves no address or title in the files", async () =>
   expect(filesWithText()).toEqual([]);
 });
 
+test("a withdrawn title leaves the files although new files keep the builder running", async () => {
+  await using folder = await tempDir("sites");
+  const catalog = new SampleCatalog();
+  const secret = catalog.add([page("http://town.example/", 2020, "Secret")]);
+  const hasTitle = () =>
+    readdirSync(folder.path).some((name) => readFileSync(join(folder.path, name), "latin1").includes("Secret"));
+  using list = new SampleList(catalog, folder.path);
+  await list.settle();
+  expect(hasTitle()).toBe(true);
+
+  // Each front page that is read brings the next file.
+  let isStreaming = true;
+  const addNext = () => catalog.add([page(`http://site${catalog.bytes.size}.example/`, 2021, "News")]);
+  list.onOpen = () => isStreaming && addNext();
+  catalog.withdraw(secret);
+  addNext();
+  list.calls.update([catalog.view]);
+  await vi.waitUntil(() => list.calls.scrub(undefined), { timeout: 30_000 });
+  expect([hasTitle(), list.calls.isRunning(undefined)]).toEqual([false, true]);
+  isStreaming = false;
+  await list.settle();
+});
+
 test("a change writes as many rows for a large site as for a small one", async () => {
   const writesFor = async (pages: number): Promise<number[]> => {
     setYear(2027);

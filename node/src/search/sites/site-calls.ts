@@ -24,7 +24,7 @@ export function siteCalls(database: DatabaseSync, catalog: CatalogReads, files: 
   const parts = { database, catalog, views, pages: new PageStore(database) };
   const follower = new CatalogFollower(parts);
   const trimmer = new CardTrimmer(parts, follower.withdrawal);
-  const builder = new SiteBuilder({ ...parts, follower, trimmer, files });
+  const builder = new SiteBuilder({ ...parts, follower, trimmer, files, afterRound: () => scrubIfWanted() });
   const pageTitles = new PageTitles(files);
   const scrubber = new Scrubber(database);
   const nowMs = (): number => performance.now();
@@ -32,6 +32,14 @@ export function siteCalls(database: DatabaseSync, catalog: CatalogReads, files: 
   let collections: ReadonlySet<string> | undefined;
   const isErased = (name: string): boolean =>
     collections?.has(name) === false && catalog.fileFrom(name, 0) === undefined && !follower.hasChangedFiles;
+  /** Only after an update, because the builder does not know all collections before. */
+  let isScrubWanted = false;
+  const scrubIfWanted = (): void => {
+    if (!isScrubWanted) return;
+    views.forget(isErased);
+    if (scrubber.isDue(follower.withdrawal, nowMs)) scrubber.step(follower.withdrawal, nowMs);
+    isScrubWanted = !scrubber.isDone(follower.withdrawal);
+  };
 
   const applied = (input: ViewInput): SiteView => {
     const view = views.of(input.collection);
@@ -91,15 +99,15 @@ export function siteCalls(database: DatabaseSync, catalog: CatalogReads, files: 
     },
     update: (inputs) => {
       collections = new Set(inputs.map((input) => applied(input).collection));
+      isScrubWanted = true;
       if (builder.running === undefined) builder.retryUnread();
       void builder.start();
     },
     scrub: () => {
+      if (collections === undefined) return undefined;
       // The last withdrawal leaves the database only with the cards that are made after it.
-      if (builder.running !== undefined) return false;
-      views.forget(isErased);
-      if (scrubber.isDue(follower.withdrawal, nowMs)) scrubber.step(follower.withdrawal, nowMs);
-      return scrubber.isDone(follower.withdrawal);
+      if (builder.running === undefined && builder.failure === undefined) scrubIfWanted();
+      return !isScrubWanted;
     },
     isRunning: () => {
       if (builder.failure !== undefined) throw builder.failure;

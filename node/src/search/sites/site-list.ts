@@ -52,8 +52,11 @@ export type SiteListCalls = {
   readonly described: (view: ViewInput) => Promise<readonly ListedSite[] | undefined>;
   readonly usage: (input: { readonly view: ViewInput; readonly days: Days | undefined }) => Promise<SiteUsage>;
   readonly update: (views: readonly ViewInput[]) => void;
-  /** @returns whether the titles of withdrawn files have left the files of the database */
-  readonly scrub: (input: undefined) => boolean;
+  /**
+   * @returns whether the titles of the files that were withdrawn before the last update have left the files of the database.
+   * `undefined` if this thread has had no update
+   */
+  readonly scrub: (input: undefined) => boolean | undefined;
   readonly isRunning: (input: undefined) => boolean;
 };
 
@@ -210,11 +213,7 @@ export class SiteList implements SiteListService {
       let limit = signal;
       try {
         const position = await this.#quietPosition(signal);
-        if (position !== this.#scrubbedUpTo) {
-          await this.#update(signal);
-          while (!(await this.#thread.call("scrub", undefined, signal))) await background.pause(POLL_MS, { signal });
-        }
-        this.#scrubbedUpTo = position;
+        if (position !== this.#scrubbedUpTo) await this.#updateAndScrub(position, signal);
       } catch (error) {
         if (signal.aborted) return;
         this.#parts.failed(error);
@@ -236,14 +235,33 @@ export class SiteList implements SiteListService {
     return position;
   }
 
+  /** A stream of files can keep the builder running for days, so later positions are scrubbed meanwhile. */
+  async #updateAndScrub(first: number, signal: AbortSignal): Promise<void> {
+    await this.#beginUpdate(signal);
+    for (let position = first; ; await background.pause(POLL_MS, { signal })) {
+      const isRunning = await this.#thread.call("isRunning", undefined, signal);
+      const isScrubbed = await this.#thread.call("scrub", undefined, signal);
+      if (isScrubbed === undefined) await this.#beginUpdate(signal);
+      if (isScrubbed !== true) continue;
+      this.#scrubbedUpTo = position;
+      if (!isRunning) return;
+      position = await this.#parts.catalogPosition(signal);
+      if (position !== this.#scrubbedUpTo) await this.#beginUpdate(signal);
+    }
+  }
+
   async #update(signal: AbortSignal): Promise<void> {
+    await this.#beginUpdate(signal);
+    while (await this.#thread.call("isRunning", undefined, signal)) await background.pause(POLL_MS, { signal });
+  }
+
+  async #beginUpdate(signal: AbortSignal): Promise<void> {
     await this.#discarding;
     const views = this.#parts.settings
       .list("collections")
       .filter((config) => !isDarkCopy(config))
       .map((config) => this.#views.of(config));
     await this.#thread.call("update", views, signal);
-    while (await this.#thread.call("isRunning", undefined, signal)) await background.pause(POLL_MS, { signal });
   }
 
   /** Lets the counting that readers have caused finish; the thread then becomes idle. */
