@@ -127,6 +127,7 @@ export class IndexSnapshots extends BackgroundTask implements Component, Snapsho
   /** A former primary may have completed a snapshot after it was replaced. */
   lookForLeftovers(): void {
     this.#hasLeftovers = true;
+    this.#cleanUpTo = 0;
     this.#requested.resolve();
   }
 
@@ -203,7 +204,7 @@ export class IndexSnapshots extends BackgroundTask implements Component, Snapsho
     if (await this.#retire(origin, signal)) return true;
     if (this.#hasReaders && this.#stored.isOnlyForBackups) await this.#store(this.#stored);
     await this.#deleteLeftovers(folder, signal);
-    this.#cleanUpTo = lastSequence;
+    if (!this.#hasLeftovers) this.#cleanUpTo = lastSequence;
     await this.#record(folder, signal);
     if (this.#awaited === undefined && !(await this.#isDue(signal))) return false;
     this.#awaited ??= await holdings.lastSequence(signal);
@@ -302,12 +303,18 @@ export class IndexSnapshots extends BackgroundTask implements Component, Snapsho
 
   async #deleteLeftovers(folder: string, signal: AbortSignal): Promise<void> {
     if (!this.#hasLeftovers) return;
-    await using bucket = await openBucket(this.#parts.objectStore, this.#parts.services.offloads.access);
-    const kept = this.#current && `${snapshotsIn(folder)}${this.#current.snapshot.id}/`;
-    for await (const { key } of bucket.list(snapshotsIn(folder), signal)) {
-      if (kept === undefined || !key.startsWith(kept)) await bucket.delete(key, signal);
-    }
+    // First, so that `lookForLeftovers` during the listing causes another.
     this.#hasLeftovers = false;
+    try {
+      await using bucket = await openBucket(this.#parts.objectStore, this.#parts.services.offloads.access);
+      const kept = this.#current && `${snapshotsIn(folder)}${this.#current.snapshot.id}/`;
+      for await (const { key } of bucket.list(snapshotsIn(folder), signal)) {
+        if (kept === undefined || !key.startsWith(kept)) await bucket.delete(key, signal);
+      }
+    } catch (error) {
+      this.#hasLeftovers = true;
+      throw error;
+    }
   }
 
   async #hasWithdrawalAfter(sequence: number, signal: AbortSignal): Promise<boolean> {
