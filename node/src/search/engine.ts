@@ -45,7 +45,7 @@ export interface Indexing {
   readonly withoutText: (sequence: number, signal: AbortSignal) => Promise<void>;
   /** Searches do not find what was withdrawn up to this sequence number. */
   readonly textRemovedUpTo: () => number;
-  /** The bytes of the text that was withdrawn up to this sequence number are overwritten on the volume. */
+  /** The text that was withdrawn up to this sequence number is overwritten on the volume, and deleted in OpenSearch. */
   readonly scrubbedUpTo: () => number;
   /** Call when a file was committed. */
   readonly committed: (sequence: number) => void;

@@ -13,7 +13,7 @@ import { background } from "../../platform/scheduling/background.ts";
 import { type FullTextEngine, type Indexing, Progress } from "../engine.ts";
 import { backlogAfter, doneShare } from "../index/backlog-state.ts";
 import type { ExportOptions, ExportState } from "../index/indexer.ts";
-import { removeDatabase } from "../index/schema.ts";
+import { removeDatabase, removeSetAside } from "../index/schema.ts";
 import { Availability } from "./availability.ts";
 import { OpenSearchError } from "./errors.ts";
 import type { HandoverResult, TakeOverParts } from "./handover/take-over.ts";
@@ -163,6 +163,7 @@ export class OpenSearchEngine {
     const { epoch, lastSequence } = await catalog.read("changes", { collection: "", after: 0, limit: 1 }, signal);
     this.#lastSequence.reached(lastSequence);
     if (config.embeddedIndex !== "Delete" || existsSync(embedded.file)) this.#embedded = embedded.open();
+    else removeSetAside(embedded.file);
     await this.#embedded?.start(signal);
     if (owner === undefined) return;
     await this.#checkEmbedded(lastSequence);
@@ -368,6 +369,7 @@ export class OpenSearchEngine {
     this.#embedded = undefined;
     await running.stop();
     removeDatabase(embedded.file);
+    removeSetAside(embedded.file);
     logger.info("deleted the embedded full-text index: OpenSearch serves all searches");
   }
 

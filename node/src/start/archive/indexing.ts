@@ -138,7 +138,8 @@ export function createIndexing(
     },
     withoutText: (sequence, signal) => withdrawn.until(sequence, signal),
     textRemovedUpTo: () => withdrawn.sequence,
-    scrubbedUpTo: () => scrubbed,
+    // OpenSearch may confirm a deletion after the ledger is scrubbed.
+    scrubbedUpTo: () => Math.min(scrubbed, withdrawn.sequence),
     committed: (sequence) => {
       if (isReported()) metrics.committed(sequence);
       indexer.wake();

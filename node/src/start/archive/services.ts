@@ -269,6 +269,7 @@ function withdrawalService(
   others: OtherCollections,
 ): WithdrawalService {
   const { index, fullText } = engines;
+  const mayKeepOldIndex = () => (fullText.status().openSearch?.phase ?? "Serving") !== "Serving";
   return {
     withdrawnAt: async (collection, hash, signal) =>
       (await index.read("withdrawn", { collection, hash }, signal))?.withdrawnAt,
@@ -329,9 +330,8 @@ function withdrawalService(
     countsIn: engines.withdrawalCounts.of,
     stillHeldIn: others.holding,
     textRemovedUpTo: () => fullText.textRemovedUpTo(),
-    textScrubbedUpTo: () =>
-      Math.min(fullText.textRemovedUpTo(), fullText.scrubbedUpTo(), engines.siteList.scrubbedUpTo),
-    mayKeepOldIndex: () => (fullText.status().openSearch?.phase ?? "Serving") !== "Serving",
+    textScrubbedUpTo: () => (mayKeepOldIndex() ? 0 : Math.min(fullText.scrubbedUpTo(), engines.siteList.scrubbedUpTo)),
+    mayKeepOldIndex,
   };
 }
 

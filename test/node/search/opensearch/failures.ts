@@ -1,12 +1,15 @@
 /** A real OpenSearch that is read-only, overloaded or red. Nothing that the node has acknowledged may be lost. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import type { ErasureStatus } from "../../../../node/src/model/takedowns/page-erasure.ts";
 import { exportedPackage } from "../../../testkit/clients/exported-package.ts";
+import { runNodeCommand } from "../../../testkit/clients/node-command.ts";
 import { sampleFile, sha256Of } from "../../../testkit/clients/uploads.ts";
 import { freePort } from "../../../testkit/free-port.ts";
 import { httpResponse, warcRecord } from "../../../testkit/samples/warc-builder.ts";
 import { temporaryFullTextArchive } from "../../../testkit/search/full-text-archive.ts";
 import { openSearchGate } from "../../../testkit/servers/opensearch-gate.ts";
+import { filesWithWord } from "../../../testkit/volumes/word-scan.ts";
 import { indexesOf, type OpenSearchUnderTest, PATIENTLY, searchingNode, throughGate } from "./searching-node.ts";
 
 export function failureCases({ server, newIndex }: OpenSearchUnderTest): void {
@@ -117,6 +120,35 @@ export function failureCases({ server, newIndex }: OpenSearchUnderTest): void {
     await setReadOnly(false);
     await withdrawal;
     expect([exported.includes("Mistake"), exported.includes("Correction")]).toEqual([false, true]);
+  });
+
+  test("an erasure waits until OpenSearch has deleted the text, and the ledger has none that was unsent", async () => {
+    await using place = await searchingNode();
+    const config = newIndex();
+    const { archive } = await place.start({ ...config, embeddedIndex: "Delete" });
+    const [uri, word, dataDir] = ["https://example.org/ann", "zqxjkvw", join(place.folder, "data")];
+    const capture = (year: number) =>
+      warcRecord({ uri, date: `${year}-01-01T00:00:00Z`, block: httpResponse({ body: `<p>${word} in ${year}` }) });
+    const [sent, unsent] = [capture(2020), capture(2021)];
+    const command = async (...args: string[]) =>
+      JSON.parse((await runNodeCommand(...args, "--json", "--data", dataDir)).stdout) as ErasureStatus;
+    const setReadOnly = (isReadOnly: boolean) =>
+      server().call("PUT", `/${config.index}.search/_settings`, { "index.blocks.write": isReadOnly || null });
+    await archive.upload(sent);
+    await archive.searchable(sha256Of(sent));
+    await setReadOnly(true);
+    await archive.upload(unsent);
+    await expect.poll(place.status, PATIENTLY).toMatchObject({ fault: { reason: "ReadOnly" } });
+    // The responses come after 20 seconds, in which the databases are overwritten.
+    await Promise.all([sent, unsent].map((bytes) => archive.withdraw(sha256Of(bytes))));
+
+    const { id } = await command("erase-page", uri, "--collection", "default", "--reason", "court order");
+    const erasure = () => command("erasure", "show", "default", id);
+    await expect.poll(erasure, PATIENTLY).toMatchObject({ state: "waiting", obstacles: [{ kind: "text" }] });
+    await setReadOnly(false);
+    await expect.poll(erasure, PATIENTLY).toMatchObject({ state: "complete" });
+    expect(filesWithWord([dataDir], word)).toEqual([]);
+    expect(await server().call("GET", `/${config.index}.search/_count`)).toMatchObject({ count: 0 });
   });
 
   test("while one of two shards is red, results are marked as partial", async () => {
