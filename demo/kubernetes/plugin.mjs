@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { bundleProgram } from "../../tools/cluster/images.mjs";
-import { node24Path, ROOT } from "../../tools/scripts/dependencies.mjs";
+import { nodePath, ROOT } from "../../tools/scripts/dependencies.mjs";
 import { locked } from "../../tools/scripts/lock.mjs";
 import { shellLine } from "../../tools/scripts/shell-line.mjs";
 
@@ -20,7 +20,7 @@ export const pluginFolder = ({ kubeconfig }) => join(dirname(kubeconfig), "bin")
  */
 export async function providePlugin(cluster) {
   await locked("bundle of the kubectl", () => bundleProgram("kubectl"));
-  const script = `#!/bin/sh\nexec ${shellLine(node24Path(), join(ROOT, "kubectl/dist/main.js"))} "$@"\n`;
+  const script = `#!/bin/sh\nexec ${shellLine(nodePath(), join(ROOT, "kubectl/dist/main.js"))} "$@"\n`;
   mkdirSync(pluginFolder(cluster), { recursive: true });
   writeFileSync(join(pluginFolder(cluster), "kubectl-archive"), script, { mode: 0o755 });
 }

@@ -5,7 +5,7 @@ import { join, resolve } from "node:path";
 import { keyOf } from "../../tools/cluster/once.mjs";
 import { END_WITH_PARENT, startChild } from "../../tools/scripts/children.mjs";
 import { logged } from "../../tools/scripts/command.mjs";
-import { installDependencies, node24Path, ROOT } from "../../tools/scripts/dependencies.mjs";
+import { installDependencies, nodePath, ROOT } from "../../tools/scripts/dependencies.mjs";
 import { alone, locked } from "../../tools/scripts/lock.mjs";
 import { runScript } from "../../tools/scripts/script.mjs";
 import { PlainError, step } from "../../tools/scripts/steps.mjs";
@@ -26,7 +26,7 @@ function dataFolder(named) {
 /** @type {(folder: string, port: number | undefined) => Promise<number>} */
 async function run(folder, port) {
   await installDependencies();
-  const build = () => logged("build-node", node24Path(), [join(ROOT, "build/programs.mjs"), "node"]);
+  const build = () => logged("build-node", nodePath(), [join(ROOT, "build/programs.mjs"), "node"]);
   await step("build the program", () => locked("bundle of the node", build));
   const args = [
     END_WITH_PARENT,
@@ -34,7 +34,7 @@ async function run(folder, port) {
     folder,
     ...(port === undefined ? [] : [String(port)]),
   ];
-  const [code] = await once(startChild(node24Path(), args, { stdio: ["pipe", "inherit", "inherit"] }), "exit");
+  const [code] = await once(startChild(nodePath(), args, { stdio: ["pipe", "inherit", "inherit"] }), "exit");
   return code ?? 1;
 }
 

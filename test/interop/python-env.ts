@@ -21,9 +21,9 @@ const run = promisify(execFile);
 /** The packages of the test environments. All run as separate programs, and none is shipped. */
 export const PYTHON_PINS = {
   /** Two readers, and the indexer whose lines ours must equal. */
-  readers: ["warcio==1.8.1", "cdxj-indexer==1.5.0", "fastwarc==2.0.1"],
+  readers: ["warcio==1.8.2", "cdxj-indexer==1.5.0", "fastwarc==2.1.0"],
   /** A CDX server. */
-  pywb: ["pywb==2.10.0"],
+  pywb: ["pywb==2.12.0"],
   /** Clients of the Wayback Machine and of Memento, and one of WASAPI services. */
   clients: [
     "waybackpy==3.0.6",

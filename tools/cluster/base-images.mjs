@@ -3,7 +3,7 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync,
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { logged, output, succeeds } from "../scripts/command.mjs";
-import { node24Path, ROOT } from "../scripts/dependencies.mjs";
+import { nodePath, ROOT } from "../scripts/dependencies.mjs";
 import { CACHE } from "./cache-folder.mjs";
 import { inBuildStore } from "./containers.mjs";
 import { keyOf, once } from "./once.mjs";
@@ -17,7 +17,7 @@ const LICENCES = [
   ...["LGPL-2.1", "GPL-2", "GPL-3", "MPL-2.0"].map((name) => `/usr/share/common-licenses/${name}`),
 ];
 
-const nodeLicence = () => join(dirname(node24Path()), "../LICENSE");
+const nodeLicence = () => join(dirname(nodePath()), "../LICENSE");
 
 /** The shared libraries of a program, according to the dynamic linker. */
 async function librariesOf(program) {
@@ -44,7 +44,7 @@ async function packBase(archive) {
   for (const name of ["bin", "lib", "lib64"]) await output("ln", ["-s", `usr/${name}`, join(root, name)]);
   mkdirSync(join(root, "tmp"));
   await output("chmod", ["1777", join(root, "tmp")]); // regardless of the umask
-  const node = node24Path();
+  const node = nodePath();
   copyInto(root, node, "usr/local/bin/node");
   copyInto(root, nodeLicence(), "usr/local/LICENSE");
   for (const path of LICENCES.filter((one) => existsSync(one))) copyInto(root, path, path);
@@ -85,7 +85,7 @@ export async function packDebianBase(archive, packages) {
     archive,
     ...(process.env.DEBIAN_MIRROR ? [process.env.DEBIAN_MIRROR] : []),
   ];
-  await logged("debian-base", "mmdebstrap", args, { env: { NODE_FILE: node24Path(), NODE_LICENCE: nodeLicence() } });
+  await logged("debian-base", "mmdebstrap", args, { env: { NODE_FILE: nodePath(), NODE_LICENCE: nodeLicence() } });
 }
 
 const browserPackages = () =>
@@ -102,7 +102,7 @@ export const packBrowserBase = (archive) => packDebianBase(archive, browserPacka
 async function provideBase(containers, { name, pack, inputs = [], ...progress }) {
   if (!containers.offline) return { image: PUBLISHED_BASE, key: PUBLISHED_BASE };
   const image = `localhost/archivestream/${name}:24`;
-  const key = keyOf([fileURLToPath(import.meta.url), join(dirname(node24Path()), "../package.json")], ...inputs);
+  const key = keyOf([fileURLToPath(import.meta.url), join(dirname(nodePath()), "../package.json")], ...inputs);
   const make = async () => {
     const archive = join(CACHE, `${name}.tar`);
     await pack(archive);

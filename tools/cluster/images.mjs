@@ -12,7 +12,7 @@ import { basename, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { makeContext } from "../../build/image-files.mjs";
 import { logged, output } from "../scripts/command.mjs";
-import { node24Path } from "../scripts/dependencies.mjs";
+import { nodePath } from "../scripts/dependencies.mjs";
 import { locked } from "../scripts/lock.mjs";
 import { runScript } from "../scripts/script.mjs";
 import { step } from "../scripts/steps.mjs";
@@ -61,7 +61,7 @@ function reserveArchive(name, tag) {
  * @returns {Promise<void>}
  */
 export async function bundleProgram(name) {
-  await logged(`bundle-${name}`, node24Path(), [join(ROOT, "build/programs.mjs"), name]);
+  await logged(`bundle-${name}`, nodePath(), [join(ROOT, "build/programs.mjs"), name]);
 }
 
 /**

@@ -1,5 +1,5 @@
 import { ArchiveNodeSpecSchema } from "@archivestream/crds";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { quantityBytes } from "./quantity.ts";
 

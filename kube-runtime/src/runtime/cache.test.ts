@@ -1,5 +1,5 @@
 /** After any sequence of events the cache equals the server's state, and its listeners can rebuild it. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { KubeObject } from "../client/objects.ts";
 import { ObjectCache } from "./cache.ts";

@@ -1,5 +1,5 @@
 /** Each key is returned once when it is due, and postponing a key repeatedly does not grow the heap. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { createFakeClock } from "../../../test/testkit/clocks/fake-clock.ts";
 import { DelayHeap } from "./delay-heap.ts";

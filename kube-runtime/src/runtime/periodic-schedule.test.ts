@@ -1,5 +1,5 @@
 /** Every key gets one turn per period, evenly spread and stable across restarts. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { isDueIn, phaseOf } from "./periodic-schedule.ts";
 

@@ -1,5 +1,5 @@
 /** Cached objects keep their meaning, lose unused fields, and share repeated values. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { KubeObject } from "../client/objects.ts";
 import { SharedParts, withoutUnusedFields } from "./transforms.ts";

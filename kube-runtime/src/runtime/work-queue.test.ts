@@ -1,5 +1,5 @@
 /** The queue's guarantees, as properties over random operation sequences with a fake clock. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { createFakeClock } from "../../../test/testkit/clocks/fake-clock.ts";
 import { NO_CONTROLLER_METRICS } from "./controller-metrics.ts";

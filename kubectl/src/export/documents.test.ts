@@ -7,7 +7,7 @@ import {
   type UserSetting,
   type UserValues,
 } from "@archivestream/node/contract";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import type { KubeObject } from "../cluster.ts";

@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../test/testkit/temp-dir.ts";
-import { node24Path, ROOT } from "../../../tools/scripts/dependencies.mjs";
+import { nodePath, ROOT } from "../../../tools/scripts/dependencies.mjs";
 import { OVERVIEW } from "./overview.ts";
 
 const PROGRAM = fileURLToPath(new URL("../../bin/archive-node", import.meta.url));
@@ -43,7 +43,7 @@ async function launch(version: string, { installed = "", entry = "bin/archive-no
   await cp(dirname(PROGRAM), join(folder.path, "bin"), { recursive: true });
   await write("dist/main.js", 'console.log("own");');
   await write("version.cjs", `Object.defineProperty(process.versions, "node", { value: "${version}" });`);
-  if (installed !== "") await write(relative(ROOT, node24Path()), installed);
+  if (installed !== "") await write(relative(ROOT, nodePath()), installed);
   const { stdout } = await runProgram(process.execPath, ["--require", "./version.cjs", entry, "help"], {
     cwd: folder.path,
   });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { tieBreakerOf } from "../search/index/tie-breaker.ts";
 import { countOf, DOCUMENT_SAMPLE, joinSamples, packSample, sampleOf, unpackSample } from "./document-samples.ts";

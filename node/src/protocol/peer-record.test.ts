@@ -1,5 +1,5 @@
 import { generateKeyPairSync } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { signDelegation } from "../contract/identity/delegation.ts";
 import { ASFP_LIMITS } from "./limits.ts";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { extended, isUnknownTo, knows, lineageOf, MAX_RUNS, type Mark, markOf, union } from "./record-lineage.ts";
 

@@ -1,5 +1,5 @@
 import { generateKeyPairSync, randomBytes } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ASFP_LIMITS } from "./limits.ts";
 import { openChallenge, openSession, SESSION_SCOPES, sealChallenge, sealSession } from "./sealed.ts";

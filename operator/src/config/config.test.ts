@@ -1,5 +1,5 @@
 /** All invalid settings are reported together, empty counts as unset, and each variable sets its field. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, expect, test, vi } from "vitest";
 import { ConfigError, checkConfig } from "./config.ts";
 import { type RawEnvironment, readEnvironment } from "./env.ts";

@@ -1,6 +1,6 @@
 /** The indexes find what a scan finds, and read only a few items. */
 import { type LabelSelector, matchesLabels } from "@archivestream/kube-runtime/client/label-selector.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { indexByLabels, indexBySelector } from "./selector-index.ts";
 

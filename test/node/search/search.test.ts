@@ -1,7 +1,7 @@
 /** A node's search over the real index: query language, timeline, access, hostile queries, snippets, resuming. */
 
 import { open, rm, stat, writeFile } from "node:fs/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Occurrence } from "../../../node/src/search/query/features.ts";
 import { makeSnippet } from "../../../node/src/search/query/snippet.ts";

@@ -1,7 +1,7 @@
 /** The queries that avoid a pass over all files or collections give the same results as such a pass. */
 import { hash as digestOf } from "node:crypto";
 import { DatabaseSync } from "node:sqlite";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { followJournal } from "../history/history-table.ts";
 import { digestKey, toBase32 } from "../warc/digest.ts";

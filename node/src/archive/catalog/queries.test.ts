@@ -1,7 +1,7 @@
 /** Reading a range in batches of any size, in either direction, equals sorting and filtering all captures. */
 
 import { DatabaseSync } from "node:sqlite";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ATTACHMENTS } from "./attachments.ts";
 import type { ScanPosition } from "./calls.ts";

@@ -1,7 +1,7 @@
 /** Searches with the takedown index find what a pass over all captures finds, however far the index has come. */
 import { hash as digestOf } from "node:crypto";
 import { DatabaseSync } from "node:sqlite";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { appendedUrl } from "../captures/post-append.ts";
 import { surt } from "../captures/surt.ts";

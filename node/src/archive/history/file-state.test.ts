@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseLine } from "../catalog/journal.ts";
 import { eventDecoder } from "./decode.ts";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { fileState } from "./file-state.ts";
 import { type HistoryEvent, historyOf, isFileEvent, mergeHistory, onlyRestrictions, subjectKey } from "./merge.ts";

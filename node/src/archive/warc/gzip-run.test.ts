@@ -1,5 +1,5 @@
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { pageRecord } from "../../../../test/testkit/samples/warc-builder.ts";
 import { memorySource, SourceWindow } from "./byte-source.ts";

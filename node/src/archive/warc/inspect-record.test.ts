@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { httpResponse } from "../../../../test/testkit/samples/warc-builder.ts";
 import { toBase32 } from "./digest.ts";

@@ -1,5 +1,5 @@
 import { validateHeaderValue } from "node:http";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { surt } from "../../archive/captures/surt.ts";
 import { archivedPath } from "./replay-path.ts";

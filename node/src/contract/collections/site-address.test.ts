@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { entryProblem } from "../settings/accept-entries.ts";
 import { addressOfSite, isInSite, parseSite, siteFinder } from "./site-address.ts";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { SYSTEM_CLOCK } from "./clock.ts";
 import { Membership } from "./membership.ts";

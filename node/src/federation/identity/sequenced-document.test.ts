@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { brotliCompressSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { type TrustDocument, TrustDocumentSchema } from "../../contract/documents/documents.ts";
 import { documentDigest } from "../../contract/documents/sequenced-documents.ts";

@@ -1,5 +1,5 @@
 /** Validation of responses from peers. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { SearchResponseMessage, SearchResultMessage } from "../../protocol/search-messages.ts";
 import { SCORER } from "../../search/query/ranking.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { runInNewContext } from "node:vm";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type ArchivedSite, readShortened, type SiteSpace, siteLabel, siteOfLabel, siteOrigin } from "./site-host.ts";
 

@@ -1,5 +1,5 @@
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { officeFile } from "../../../../test/testkit/samples/document-builder.ts";
 import { AS_SEEDS, asWritten, readUrlFields, readUrlFile, readUrlList, skippedText } from "./url-list.ts";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { captureOf, memoryCaptures } from "../../../../test/testkit/components/memory-captures.ts";
 import { hiddenKeys } from "../../../../test/testkit/search/hidden-keys.ts";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { archivedPath } from "../../contract/collections/replay-path.ts";
 import { ArchivedAddresses } from "./archived-addresses.ts";

@@ -1,7 +1,7 @@
 /** Postings across batches, merges and removals: what is read is what was written, minus what was removed. */
 import { join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { TermLists, termStatements } from "../query/term-lists.ts";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { analyse } from "../text/analyzer.ts";
 import { formOfTerm } from "./term-names.ts";

@@ -4,7 +4,7 @@
  *
  * @module-tag system
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { randomNumbers } from "../../../../test/bench/synthetic-pages.ts";
 import { pageEntry } from "../../../../test/testkit/search/page-entry.ts";

@@ -1,6 +1,6 @@
 /** Profiles and inventories that build on earlier ones. */
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { hiddenKeys } from "../../../../test/testkit/search/hidden-keys.ts";
 import { pageEntry } from "../../../../test/testkit/search/page-entry.ts";

@@ -1,6 +1,6 @@
 /** Phrase queries across several segments and among thousands of positions. */
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type IndexInProcess, openIndexInProcess } from "../../../../test/testkit/search/index-in-process.ts";
 import { pageEntry } from "../../../../test/testkit/search/page-entry.ts";

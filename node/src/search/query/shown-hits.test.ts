@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { RankedDocument } from "./index-query.ts";
 import { diversify } from "./shown-hits.ts";

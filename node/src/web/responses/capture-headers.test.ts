@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { siteHeaders } from "../../features/read/replay-hosts/site-headers.ts";

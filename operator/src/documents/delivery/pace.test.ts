@@ -1,5 +1,5 @@
 /** Never more calls than allowed in any stretch of time, none lost, in order. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { createFakeClock } from "../../../../test/testkit/clocks/fake-clock.ts";
 import { Pace } from "./schedule.ts";

@@ -1,5 +1,5 @@
 /** Nodes with the same information assign each site once, as nodes join and leave. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { shareOf } from "./site-shares.ts";
 

@@ -1,6 +1,6 @@
 /** Reconciliation finds the difference of two sets, and its messages match those of another implementation. */
 import { hash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { nip77 } from "nostr-tools";
 import { expect, test } from "vitest";
 import { ID_BYTES, RECONCILE_LIMITS } from "../../../protocol/reconcile-message.ts";

@@ -1,6 +1,6 @@
 /** Independent decisions yield the number of copies that a policy requires, and a short outage adds none. */
 import { hash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type CopyCounts, GRACE_MS, type OtherSite, type Presence, placementOf } from "./placement.ts";
 

@@ -1,5 +1,5 @@
 import { text } from "node:stream/consumers";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { captureOf, memoryCaptures } from "../../../../../test/testkit/components/memory-captures.ts";
 import { hiddenKeys } from "../../../../../test/testkit/search/hidden-keys.ts";

@@ -1,6 +1,6 @@
 /** For random captures and queries, the service matches a model that processes whole lists step by step. */
 import { text } from "node:stream/consumers";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { captureOf, memoryCaptures } from "../../../../../test/testkit/components/memory-captures.ts";
 import type { StoredCapture } from "../../../archive/catalog/stored-capture.ts";

@@ -6,7 +6,7 @@
 
 import { createPublicKey, generateKeyPairSync, hash } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Edit } from "../../../../archive/edits/edits.ts";
 import { signDelegation } from "../../../../contract/identity/delegation.ts";

@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type LogEntry, REPORT_LIMITS, type SiteEntry } from "../../../../protocol/campaign-reports.ts";
 import { SiteIndex } from "../definitions/site-index.ts";

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { effectOf, type SiteChange } from "../../../../archive/collections/site-changes.ts";
 import { addressOfSite, parseSite } from "../../../../contract/collections/site-address.ts";
