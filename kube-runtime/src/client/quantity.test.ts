@@ -26,11 +26,11 @@ test.each([
   expect(quantityBytes(text)).toBe(expected);
 });
 
-test("reads whatever the schema of the API lets through", () => {
+test("reads whatever the schema of the API lets through", async () => {
   const { size } = ArchiveNodeSpecSchema.properties.storage.properties;
   const { pattern } = size as { readonly pattern?: string };
   const texts = fc.stringMatching(new RegExp(pattern ?? ""));
-  fc.assert(fc.property(texts, (text) => Number.isFinite(quantityBytes(text))));
+  await fc.assert(fc.property(texts, (text) => Number.isFinite(quantityBytes(text))));
 });
 
 test.each(["", "Gi", "1gi", "1ki", "1 Gi"])("refuses %j", (text) => {

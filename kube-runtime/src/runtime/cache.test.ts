@@ -41,8 +41,8 @@ function play(cache: ObjectCache<KubeObject>, truth: Map<string, KubeObject>, ea
   }
 }
 
-test("listeners can rebuild the cache from changes alone", () => {
-  fc.assert(
+test("listeners can rebuild the cache from changes alone", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
       const cache = new ObjectCache<KubeObject>((error) => expect.unreachable(String(error)));
       const rebuilt = new Map<string, KubeObject>();

@@ -66,8 +66,8 @@ function setUpModel() {
   };
 }
 
-test("after any adds, moves and removals, each key fires once and on time", { tags: "system" }, () => {
-  fc.assert(
+test("after any adds, moves and removals, each key fires once and on time", { tags: "system" }, async () => {
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 100, maxLength: 600 }), (steps) => {
       const model = setUpModel();
       for (const each of steps) {

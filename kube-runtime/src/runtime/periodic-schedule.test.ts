@@ -5,8 +5,8 @@ import { isDueIn, phaseOf } from "./periodic-schedule.ts";
 
 const PERIOD_MS = 1_800_000;
 
-test("an object has exactly one turn per period, wherever the period begins and however it is cut", () => {
-  fc.assert(
+test("an object has exactly one turn per period, wherever the period begins and however it is cut", async () => {
+  await fc.assert(
     fc.property(
       fc.uuid(),
       fc.integer({ min: 0, max: 2e12 }),
@@ -47,8 +47,8 @@ test.each([
   expect(Math.min(...slices)).toBeGreaterThan(40);
 });
 
-test("nothing is due in an empty span, nor when the clock went back", () => {
-  fc.assert(
+test("nothing is due in an empty span, nor when the clock went back", async () => {
+  await fc.assert(
     fc.property(fc.uuid(), fc.integer({ min: 0, max: 2e12 }), fc.nat(PERIOD_MS), (uid, atMs, backMs) => {
       expect(isDueIn(uid, PERIOD_MS, { fromMs: atMs, toMs: atMs - backMs })).toBe(false);
     }),

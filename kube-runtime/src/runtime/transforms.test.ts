@@ -44,10 +44,10 @@ test("objects of different owners share the equal parts of their spec", () => {
   expect(b?.spec.selector).toEqual({ owner: "beta" });
 });
 
-test("sharing never changes an object, even when all values collide", () => {
+test("sharing never changes an object, even when all values collide", async () => {
   const similar = fc.constantFrom<unknown>([], {}, ["1"], [1], { 0: 1 }, { a: null }, { b: null }, "null");
   const specs = fc.array(fc.oneof(fc.jsonValue(), similar, fc.array(similar)), { maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(specs, fc.constantFrom(1, 2, 1_000), (values, size) => {
       const { transform } = new SharedParts(size);
       for (const spec of values) {

@@ -250,12 +250,12 @@ test("the patch keeps the items that its lists have, and refers to Secrets", () 
   expect(patch).toContain("create the Secret library-mail");
 });
 
-test("any text stays text, in values, keys and comments", () => {
+test("any text stays text, in values, keys and comments", async () => {
   const tricky = fc.constantFrom(
     ...'\n|\r|\u0085|\u2028|\u202e|\u{e0041}|---|: | #|no|1e3|22:00|*a|!!x|"|\\'.split("|"),
   );
   const text = fc.array(fc.oneof(tricky, fc.string({ unit: "binary", maxLength: 3 }))).map((parts) => parts.join(""));
-  fc.assert(
+  await fc.assert(
     fc.property(text, (one) => {
       const value = { list: [one, { [one]: one }] };
       const written = comment(one) + yamlOf(value);

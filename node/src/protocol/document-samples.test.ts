@@ -18,9 +18,9 @@ test("few documents are counted exactly, many within a few per cent, each once",
   }
 });
 
-test("the samples of overlapping parts make the sample of the whole, whatever the parts are", () => {
+test("the samples of overlapping parts make the sample of the whole, whatever the parts are", async () => {
   const parts = fc.array(fc.tuple(fc.nat(3_000), fc.nat(3_000)), { minLength: 1, maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(parts, (ranges) => {
       const held = ranges.map(([from, count]) => hashes(from, from + count));
       const whole = sampleOf(Uint32Array.from(held.flatMap((part) => [...part])));

@@ -44,9 +44,9 @@ describe("a peer record", () => {
     expect(recordHash(arrived as typeof signed)).toBe(recordHash(signed));
   });
 
-  test("changed in any member is refused", () => {
+  test("changed in any member is refused", async () => {
     const signed = signPeerRecord(record(), own.serviceKey);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom("seq", "endpoint", "features", "tls_spki", "extra"), fc.string(), (member, text) => {
         const changes: Readonly<Record<string, unknown>> = {
           seq: NOW + 1,
@@ -95,7 +95,7 @@ describe("a peer record", () => {
     expect(refusal({ ...signed, record: { ...signed.record, half: "\ud800" } })).toBeTypeOf("string");
   });
 
-  test("is never anything else", () => {
-    fc.assert(fc.property(fc.jsonValue(), (value) => typeof refusal(value) === "string"));
+  test("is never anything else", async () => {
+    await fc.assert(fc.property(fc.jsonValue(), (value) => typeof refusal(value) === "string"));
   });
 });

@@ -27,12 +27,12 @@ function signAll(steps: readonly { type: string; pick: number }[]): readonly Sig
   return all;
 }
 
-test("a lineage knows exactly the changes that its signer had, after any restarts, losses and merges", () => {
+test("a lineage knows exactly the changes that its signer had, after any restarts, losses and merges", async () => {
   const property = fc.property(fc.array(Step, { maxLength: 60 }).map(signAll), (all) => {
     for (const { lineage, ancestors } of all)
       expect(all.map((one) => !isUnknownTo(lineage, one))).toEqual(all.map(({ version }) => ancestors.has(version)));
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
 test("a full lineage forgets its earliest runs, which then count as known", () => {

@@ -31,9 +31,9 @@ describe("a challenge", () => {
     expect(openChallenge(privateKey, challenge, of, MIDNIGHT + 48 * 3_600_000)).toBe("foreign");
   });
 
-  test("with any byte changed is not recognised", () => {
+  test("with any byte changed is not recognised", async () => {
     const sealed = Buffer.from(sealChallenge(privateKey, of, NOON), "base64url");
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(sealed.length - 1), fc.integer({ min: 1, max: 255 }), (at, flip) => {
         const changed = Buffer.from(sealed);
         changed[at] = (changed[at] ?? 0) ^ flip;
@@ -44,8 +44,8 @@ describe("a challenge", () => {
 });
 
 describe("a session", () => {
-  test("names its node and scope until it ends", () => {
-    fc.assert(
+  test("names its node and scope until it ends", async () => {
+    await fc.assert(
       fc.property(fc.subarray([...SESSION_SCOPES]), fc.uint8Array({ minLength: 32, maxLength: 32 }), (scope, id) => {
         const nodeId = Buffer.from(id).toString("hex");
         const token = sealSession(privateKey, { nodeId, scope }, NOON);
@@ -56,8 +56,8 @@ describe("a session", () => {
     );
   });
 
-  test("cannot be forged, and a challenge is not one", () => {
-    fc.assert(
+  test("cannot be forged, and a challenge is not one", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "binary" }), (text) => {
         expect(openSession(privateKey, text, NOON)).toBeUndefined();
         expect(openChallenge(privateKey, text, of, NOON)).toBe("foreign");

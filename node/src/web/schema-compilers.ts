@@ -9,7 +9,7 @@ import type { SerializerFactory } from "@fastify/fast-json-stringify-compiler";
 type CompileValidator = ReturnType<BuildCompilerFromPool>;
 type Validate = ReturnType<CompileValidator>;
 
-/** The compilers are also loaded lazily. */
+/** The compilers are also loaded lazily. Their versions are those that Fastify depends on. */
 const require = createRequire(import.meta.url);
 
 /**
@@ -31,7 +31,7 @@ const buildValidator: BuildCompilerFromPool = (schemas, options) => {
       return isValid;
     };
     // `schemaEnv` tells Fastify that the function accepts a context, which specifies where to store a coerced value.
-    const lazy = Object.assign(validate, { errors: null, schema: route, schemaEnv: {} }) as Validate;
+    const lazy = Object.assign(validate, { errors: null, schema: route, schemaEnv: {} }) as unknown as Validate;
     return lazy;
   };
 };

@@ -144,8 +144,8 @@ const RANGES = [
   ["RESYNC_SECONDS", 1, 86_400],
 ] as const;
 
-test.each(RANGES)("%s takes whole numbers from %d to %d, and nothing else", (name, min, max) => {
-  fc.assert(
+test.each(RANGES)("%s takes whole numbers from %d to %d, and nothing else", async (name, min, max) => {
+  await fc.assert(
     fc.property(fc.oneof(fc.integer(), fc.double(), fc.integer({ min: min - 2, max: max + 2 })), (number) => {
       const isGood = Number.isInteger(number) && number >= min && number <= max;
       expect(problemsOf({ [name]: String(number) })).toHaveLength(isGood ? 0 : 1);
@@ -160,8 +160,8 @@ test.each(["1e999", "0x1F5G", "12 34", "--1", "NaN", "Infinity", "1.5", "٣"])(
   },
 );
 
-test("any environment yields a configuration or a list of problems", () => {
-  fc.assert(
+test("any environment yields a configuration or a list of problems", async () => {
+  await fc.assert(
     fc.property(
       fc.record({
         LOG_LEVEL: fc.string(),

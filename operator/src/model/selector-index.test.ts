@@ -11,18 +11,18 @@ const operator = fc.constantFrom("In", "NotIn", "Exists", "DoesNotExist");
 const matchExpressions = fc.array(fc.record({ key, operator, values: fc.array(value) }), { maxLength: 1 });
 const selector = fc.record({ matchLabels: labels, matchExpressions }, { requiredKeys: [] });
 
-test("items by labels are those of a scan, in the same order", () => {
+test("items by labels are those of a scan, in the same order", async () => {
   const find = indexByLabels((item: Record<string, string>) => item);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(labels), selector, (items, wanted) => {
       expect(find(items, wanted)).toEqual(items.filter((item) => matchesLabels(wanted, item)));
     }),
   );
 });
 
-test("items by selector are those of a scan, in the same order", () => {
+test("items by selector are those of a scan, in the same order", async () => {
   const find = indexBySelector((item: LabelSelector | undefined) => item);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.option(selector, { nil: undefined })), labels, (items, given) => {
       expect(find(items, given)).toEqual(items.filter((item) => item !== undefined && matchesLabels(item, given)));
     }),

@@ -53,7 +53,7 @@ test("a mirror has its own name, and follows description, image, tags and page w
   expect((await holder.api.upload(sample("foreign").bytes, "their-news")).status).toBeGreaterThanOrEqual(400);
 
   await owner.saveCollection("news", { title: "Town <news>", contact: "desk@example.org", licence: "CC BY 4.0" });
-  const image = new Blob([pngImage(4, 4)]);
+  const image = new Blob([Buffer.from(pngImage(4, 4))]);
   expect(await (await owner.user()).send("/collection", "/collection/image?name=news", { image })).toBe(303);
   await tag("news", file.urls[0], "election");
   const withdrawal = await withdrawPage("news", file.urls[1]);

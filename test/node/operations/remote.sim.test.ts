@@ -36,7 +36,10 @@ afterAll(() => cleanUp.disposeAsync());
 async function startPartner(name: string) {
   const partner = cleanUp.use(await startTestNode({ web: true }));
   const file = sampleFile({ name: `partner-${name}`, pages: 1 });
-  await createClient({ server: partner.webUrl ?? "", token: partner.token }).upload("default", new Blob([file.bytes]));
+  await createClient({ server: partner.webUrl ?? "", token: partner.token }).upload(
+    "default",
+    new Blob([Buffer.from(file.bytes)]),
+  );
   await sendNodeCommand(partner.dataDir, "peer-add", { endpoint: primary.url, nodeId: primary.nodeId });
   return { ...partner, page: file.urls[0] ?? "" };
 }
@@ -106,7 +109,7 @@ test("by the client", async () => {
   const { bytes, urls } = sampleFile({ name, pages: 2 });
   const { call, upload } = createClient({ server: replica.webUrl ?? "", token: await tokenNamed(name) });
   await call("collection-save", { name, access: "Private" });
-  await upload(name, new Blob([bytes]), { filename: "minutes.warc.gz" });
+  await upload(name, new Blob([Buffer.from(bytes)]), { filename: "minutes.warc.gz" });
   const { id } = await call("crawl-create", { seed: `${site.url}/`, collection: name, networks: "private" });
   await waitUntil("the crawl", async () => (await call("crawl-status", { id })).isOver, SOON);
   await call("peer-save", { nodeId: partner.nodeId, addresses: [partner.url] });
@@ -123,7 +126,7 @@ test("by the client", async () => {
 test("a dry run that is not a preview is refused on every way, and changes nothing", async () => {
   const client = createClient({ server: replica.webUrl ?? "", token: primary.token });
   const { bytes, urls, sha256: hash } = sampleFile({ name: "kept", pages: 1 });
-  await client.upload("default", new Blob([bytes]));
+  await client.upload("default", new Blob([Buffer.from(bytes)]));
   const { id } = await client.call("peer-invite", {});
   const before = await client.call("audit-list", {});
   const file = { collection: "default", hash };
@@ -150,7 +153,9 @@ test("a dry run that is not a preview is refused on every way, and changes nothi
   for (const { dataDir } of [primary, replica])
     await expect(sendNodeCommand(dataDir, "withdraw", { ...file, dryRun: true } as never)).rejects.toThrow("/dryRun");
   await expect(client.call("withdraw", file, { dryRun: true } as never)).rejects.toThrow("use preview");
-  await expect(client.upload("default", new Blob([bytes]), { dryRun: true } as never)).rejects.toThrow("use preview");
+  await expect(client.upload("default", new Blob([Buffer.from(bytes)]), { dryRun: true } as never)).rejects.toThrow(
+    "use preview",
+  );
   expect(await client.call("audit-list", {})).toEqual(before);
 
   const headers = { authorization: `Bearer ${primary.token}` };

@@ -18,7 +18,7 @@ test("an image is checked by content, follows the access of its collection, and 
     const person = await logIn(node);
     const send = (path: string, fields: Record<string, string | Blob>) => person.send("/collection", path, fields);
     const upload = (bytes: Buffer | string, more = {}) =>
-      send(PATH, { image: new Blob([bytes], { type: "image/png" }), ...more });
+      send(PATH, { image: new Blob([Buffer.from(bytes)], { type: "image/png" }), ...more });
     const anonymous = (init?: RequestInit) => fetch(`${node.webUrl}${PATH}`, init);
     await send("/collection", { name: "maps", access: "Private", do: "save" });
 

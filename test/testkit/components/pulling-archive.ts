@@ -1,6 +1,6 @@
 /** In-process archives that sync with each other, and scripted servers that act as peers. */
 
-import { generateKeyPairSync, type KeyPairKeyObjectResult } from "node:crypto";
+import { generateKeyPairSync, type KeyPairExportResult } from "node:crypto";
 import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { Registry } from "prom-client";
@@ -35,12 +35,12 @@ export const DEADLINE_MS = 60_000;
 const POLICY: PolicyEntry = { name: "copies", intervalSeconds: 1 };
 
 /** The service key of a node id, the same throughout the process. */
-export function serviceKeyOf(nodeId: string): KeyPairKeyObjectResult {
+export function serviceKeyOf(nodeId: string): KeyPairExportResult<object> {
   const keys = serviceKeys.get(nodeId) ?? generateKeyPairSync("ed25519");
   serviceKeys.set(nodeId, keys);
   return keys;
 }
-const serviceKeys = new Map<string, KeyPairKeyObjectResult>();
+const serviceKeys = new Map<string, KeyPairExportResult<object>>();
 
 const ended: (() => Promise<unknown>)[] = [];
 

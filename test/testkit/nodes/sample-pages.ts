@@ -149,7 +149,7 @@ export async function addSampleContent(node: TestNode, person: LoggedIn): Promis
   };
   await send("/collection/description", { name: "town", ...description, featured: "on" });
   const stripes = Buffer.from(Array.from({ length: 64 * 32 }, (_, index) => 60 + 2 * (index % 64)));
-  await send("/collection/image?name=town", { image: new Blob([pngImage(64, 32, stripes)]) });
+  await send("/collection/image?name=town", { image: new Blob([Buffer.from(pngImage(64, 32, stripes))]) });
   await archive.upload(FILE, "town");
   await send("/tags", { collection: "town", url: HOME, tags: "politics\nauthor: Jane Smith" });
   await send("/_site/notes", { collection: "town", host: HOME, description: "Minutes since 2012.", show: "featured" });

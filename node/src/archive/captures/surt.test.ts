@@ -32,7 +32,7 @@ test("the repaired rules keep www2 and names that only start like www", () => {
   expect(surt("http://www.example.com/", "ia-2")).toBe("com,example)/");
 });
 
-test("whatever the URL, the key is printable ASCII without spaces", () => {
+test("whatever the URL, the key is printable ASCII without spaces", async () => {
   const part = fc.oneof(
     fc.string({ unit: "binary", maxLength: 6 }),
     fc.constantFrom(
@@ -56,7 +56,7 @@ test("whatever the URL, the key is printable ASCII without spaces", () => {
       " ",
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(part, { maxLength: 12 }), fc.constantFrom("ia-1", "ia-2"), (parts, rules) => {
       expect(surt(parts.join(""), rules)).toMatch(/^[!-~]+$/);
     }),
@@ -73,9 +73,9 @@ const ID = "abcdefghijklmnopqrstuvwx";
 const withoutAspSession = (path: string): string =>
   path.replace(/^(.*\/)(?:\((?:[a-z]\([0-9a-z]{24}\))+\)|\([0-9a-z]{24}\))\/([^?]+\.aspx.*)$/, "$1$2");
 
-test("of several sessions in a path, the last one before a page is removed", () => {
+test("of several sessions in a path, the last one before a page is removed", async () => {
   const part = fc.constantFrom("/a", "b", `/(${ID})`, `/(s(${ID}))`, `/(s(${ID})f(${ID}))`, "/p.aspx", ".aspx", "%3f");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(part, { maxLength: 10 }), (parts) => {
       const path = `/c${parts.join("")}`;
       expect(surt(`http://example.com${path}`)).toBe(`com,example)${withoutAspSession(path.replaceAll("%3f", "?"))}`);
@@ -89,13 +89,13 @@ test("a URL of a megabyte of sessions costs no more than any other", () => {
   expect(surt(`http://example.com${path}`)).toBe(`com,example)${path}`);
 });
 
-test("a plain URL has the same key as with a fragment, which takes the long way", () => {
+test("a plain URL has the same key as with a fragment, which takes the long way", async () => {
   const joined = (maxLength: number, ...parts: readonly string[]) =>
     fc.array(fc.constantFrom(...parts), { maxLength }).map((some) => some.join(""));
   const host = joined(4, "www.", "WWW2.", "a-.", "Example.", "12345678.", "0x7f.", "www");
   const path = joined(6, "/", "/a", "/B_~", "/1-", ".", "..", ".aspx", "c");
   const rules = fc.constantFrom("ia-1" as const, "ia-2" as const);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom("http", "HTTPS"), host, path, rules, (scheme, name, rest, version) => {
       const url = `${scheme}://${name}Org${rest}`;
       expect(surt(url, version)).toBe(surt(`${url}#`, version));

@@ -61,7 +61,7 @@ function earlierCatalog(passedPerCall?: number) {
   };
 }
 
-test("totals equal the sums over all files, whenever the catalog was upgraded", () => {
+test("totals equal the sums over all files, whenever the catalog was upgraded", async () => {
   const captures = fc.array(fc.record({ second: fc.nat(59), type: fc.constantFrom("response", "metadata") }));
   const steps = fc.array(fc.tuple(fc.integer({ min: 1, max: 3 }), captures, fc.nat(12)), { minLength: 5 });
   const sums = `SELECT '' || collection AS collection, count(*) AS files, sum(captures - notes) AS captures, sum(size) AS bytes,
@@ -78,10 +78,10 @@ test("totals equal the sums over all files, whenever the catalog was upgraded", 
       .map((one) => ({ ...one, firstTime: one.firstTime ?? null, lastTime: one.lastTime ?? null }));
     expect(totals).toEqual(catalog.database.prepare(sums).all());
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
-test("exactly the collections with a key in the ranges are candidates", () => {
+test("exactly the collections with a key in the ranges are candidates", async () => {
   const key = fc.stringMatching(/^[abc]{0,4}$/);
   const ranges = fc.array(fc.oneof(key.map(onlyKey), key.map(keysBeginning)), { maxLength: 4 });
   const property = fc.property(fc.array(fc.array(key, { maxLength: 4 })), ranges, (all, asked) => {
@@ -98,7 +98,7 @@ test("exactly the collections with a key in the ranges are candidates", () => {
       collections.filter((_name, at) => all[at]?.some(isAsked)),
     );
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
 test("a withdrawal makes no calls for unrelated collections", async () => {
@@ -219,7 +219,7 @@ test("a scan for a period finds the same captures in its files as in the index",
   const keys = { keyFrom: fc.constantFrom("", "b"), keyTo: fc.constantFrom("f", "z") };
   const ranges = fc.record({ ...keys, timeFrom: time, timeTo: time, descending: fc.boolean() });
   const calls = new Set<string>();
-  const property = fc.asyncProperty(files, fc.array(ranges, { minLength: 10 }), async (all, asked) => {
+  const property = fc.property(files, fc.array(ranges, { minLength: 10 }), async (all, asked) => {
     using catalog = earlierCatalog(3);
     addLookups(catalog.database);
     for (const [collection, rows] of all) catalog.add(collection, rows);

@@ -63,9 +63,9 @@ function wanted(rows: readonly Row[], { keyFrom, keyTo, timeFrom, timeTo, descen
   return descending ? found.reverse() : found;
 }
 
-test("the batches of a range add up to the whole range", () => {
+test("the batches of a range add up to the whole range", async () => {
   const limits = fc.record({ limit: fc.integer({ min: 1, max: 7 }), passed: fc.integer({ min: 1, max: 9 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(captures, range, limits, (made, query, { limit, passed }) => {
       const rows = made.map((row, at) => ({ ...row, id: at + 1 }));
       using database = catalogOf(rows);
@@ -128,8 +128,8 @@ test.each([
   expect(plan[0]?.detail).toMatch(used);
 });
 
-test("each key of a call gets its own first times", () => {
-  fc.assert(
+test("each key of a call gets its own first times", async () => {
+  await fc.assert(
     fc.property(captures, fc.integer({ min: 1, max: 7 }), (made, limit) => {
       using database = catalogOf(made.map((row, at) => ({ ...row, id: at + 1 })));
       const keys = [
@@ -145,14 +145,14 @@ test("each key of a call gets its own first times", () => {
   );
 });
 
-test("the pages of the times of a key add up to one time for each capture", () => {
-  fc.assert(
+test("the pages of the times of a key add up to one time for each capture", async () => {
+  await fc.assert(
     fc.property(captures, fc.integer({ min: 1, max: 7 }), (made, limit) => {
       using database = catalogOf(made.map((row, at) => ({ ...row, id: at + 1 })));
       const { allTimes } = catalogQueries(database);
       const urlkey = "org,a)/";
       const found: number[] = [];
-      for (let length = limit; length >= limit; ) {
+      for (let length = limit; length >= limit;) {
         const page = allTimes({ collection: "web", urlkey, after: found.at(-1) ?? -1, limit });
         found.push(...page);
         length = page.length;

@@ -131,7 +131,7 @@ async function placesOf(batches: AsyncIterable<readonly StoredCapture[]>): Promi
 
 test("the captures with some content, and the revisits of some keys, are those that a scan finds", async () => {
   const contents = fc.array(fc.nat(9), { maxLength: 4 });
-  const property = fc.asyncProperty(history, perStep, contents, fc.boolean(), async (steps, size, asked, isAnyType) => {
+  const property = fc.property(history, perStep, contents, fc.boolean(), async (steps, size, asked, isAnyType) => {
     using catalog = catalogAfter(steps, size);
     const scanned = (fits: (one: File["captures"][number]) => boolean) =>
       new Set(
@@ -154,7 +154,7 @@ test("the captures with some content, and the revisits of some keys, are those t
 
 test("each indexed file with any record of an erased page is a candidate", async () => {
   let found = 0;
-  const property = fc.asyncProperty(history, perStep, erased, async (steps, size, one) => {
+  const property = fc.property(history, perStep, erased, async (steps, size, one) => {
     using catalog = catalogAfter(steps, size);
     const { sequences, last } = await candidateFiles(catalog.index, [one], undefined, signal);
     const scope = scopeWithout([one]);
@@ -172,7 +172,7 @@ test("each indexed file with any record of an erased page is a candidate", async
   expect(found).toBeGreaterThan(50);
 });
 
-test("the files with hidden captures are those that a scan finds, and others are ruled out unread", () => {
+test("the files with hidden captures are those that a scan finds, and others are ruled out unread", async () => {
   let ruledOut = 0;
   const elsewhere = { url: "https://e.org/", urlkey: "org,e)/", method: undefined };
   const other = { address: elsewhere, timestamp: "20230101000000", digest: "-", type: "response" as const };
@@ -204,11 +204,11 @@ test("the files with hidden captures are those that a scan finds, and others are
     const rows = database.prepare("SELECT * FROM blobs WHERE collection = 1").all() as unknown as FileRow[];
     ruledOut += rows.length - possibleFiles(database, { collection: "town", ranges }, rows).length;
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
   expect(ruledOut).toBeGreaterThan(40);
 });
 
-test("the former files that may have a page are those that a pass over their captures finds", () => {
+test("the former files that may have a page are those that a pass over their captures finds", async () => {
   const property = fc.property(history, erased, (steps, one) => {
     using catalog = catalogAfter(steps, 30);
     const { database } = catalog;
@@ -232,7 +232,7 @@ test("the former files that may have a page are those that a pass over their cap
     const found = catalogQueries(database).filesThatMayHave({ collection: "town", hashes: hashesOf(files), captures });
     expect(new Set(found)).toEqual(new Set(hashesOf(expected)));
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
 test("other files are no candidates, except those in the trash, and no address stays when its file goes", async () => {

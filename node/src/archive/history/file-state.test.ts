@@ -63,16 +63,16 @@ const moves = (["trash", "quarantine"] as const).flatMap((shelf) => [kept(shelf)
 const removal = fc.oneof(fc.constantFrom<FileEvent>(...withdrawals), fc.constantFrom(...moves));
 const history = fc.array(fc.oneof(removal, fc.constantFrom<FileEvent>(ADDED, READMITTED, gone("freed"))));
 
-test("a later cause never weakens a takedown", () => {
-  fc.assert(
+test("a later cause never weakens a takedown", async () => {
+  await fc.assert(
     fc.property(history, fc.array(removal), (before, after) => {
       expect(fileState([...before, gone("takedown"), ...after]).withdrawal).toMatchObject(gone("takedown"));
     }),
   );
 });
 
-test("events give the same state after they were encoded, also in parts, and decoded", () => {
-  fc.assert(
+test("events give the same state after they were encoded, also in parts, and decoded", async () => {
+  await fc.assert(
     fc.property(history, history, (first, rest) => {
       const lines = [...encodeEvents(first), ...encodeEvents(rest, fileState(first))];
       expect(fileState(decoded(lines))).toEqual(fileState([...first, ...rest]));
@@ -81,8 +81,8 @@ test("events give the same state after they were encoded, also in parts, and dec
   );
 });
 
-test("releases without causes show the same files, and find the time at the end of each line", () => {
-  fc.assert(
+test("releases without causes show the same files, and find the time at the end of each line", async () => {
+  await fc.assert(
     fc.property(history, (events) => {
       const lines = encodeEvents(events);
       const last = lines.findLast((line) => "hash" in line && line.collection === "web");

@@ -124,7 +124,7 @@ function haltingSource(bytes: Uint8Array, atMost: number): ByteSource {
 
 test("with runs or one by one, sound or damaged, a file gives the same entries", { tags: "system" }, async () => {
   await fc.assert(
-    fc.asyncProperty(file, fc.integer({ min: 1, max: 5000 }), async (bytes, atMost) => {
+    fc.property(file, fc.integer({ min: 1, max: 5000 }), async (bytes, atMost) => {
       const single = await entriesOf(memorySource(bytes), ONE_BY_ONE, WHOLE_FILE.stored);
       expect(await entriesOf(haltingSource(bytes, atMost), gzipCodec, RUN_BYTES)).toEqual(single);
     }),
@@ -132,8 +132,8 @@ test("with runs or one by one, sound or damaged, a file gives the same entries",
   );
 });
 
-test("a run contains exactly the members of the file", () => {
-  fc.assert(
+test("a run contains exactly the members of the file", async () => {
+  await fc.assert(
     fc.property(
       fc.array(
         content.filter((bytes) => bytes.length > 0),

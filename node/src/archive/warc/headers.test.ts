@@ -21,8 +21,8 @@ const token = fc.oneof(
   fc.string(),
 );
 
-test("folded, blank and unusual fields are parsed", () => {
-  fc.assert(
+test("folded, blank and unusual fields are parsed", async () => {
+  await fc.assert(
     fc.property(fc.array(token, { maxLength: 30 }), (tokens) => {
       const text = tokens.join("");
       expect(parseFields(text)).toEqual(fieldsByLine(text));

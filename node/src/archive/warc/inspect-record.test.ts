@@ -89,7 +89,7 @@ const comparable = (found: InspectedRecord): unknown => ({
 
 test("a block gives the same result in memory and streamed in chunks of any size", async () => {
   await fc.assert(
-    fc.asyncProperty(cases, fc.integer({ min: 1, max: 400 }), async (item, step) => {
+    fc.property(cases, fc.integer({ min: 1, max: 400 }), async (item, step) => {
       expect(comparable(await held(item))).toEqual(comparable(await streamed(item, step)));
     }),
     { numRuns: 500 },

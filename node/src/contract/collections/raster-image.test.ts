@@ -38,7 +38,7 @@ test.each(["", "<svg/>", "<!doctype html>", "GIF89a", "RIFF0000WAVEfmt 000000000
   expect(checkImage(Buffer.from(text))).toEqual({ problem: "type" });
 });
 
-test("truncated and corrupted headers never throw", () => {
+test("truncated and corrupted headers never throw", async () => {
   const damaged = fc.property(
     fc.constantFrom(...samples(4096)),
     fc.nat(110),
@@ -47,5 +47,5 @@ test("truncated and corrupted headers never throw", () => {
       expect(checkImage(Buffer.concat([sample.subarray(0, length), rest]))).toBeDefined();
     },
   );
-  fc.assert(damaged, { numRuns: 2_000 });
+  await fc.assert(damaged, { numRuns: 2_000 });
 });

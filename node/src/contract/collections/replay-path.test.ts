@@ -4,8 +4,8 @@ import { expect, test } from "vitest";
 import { surt } from "../../archive/captures/surt.ts";
 import { archivedPath } from "./replay-path.ts";
 
-test("the replay path of any recorded URL is valid in a header and finds that URL", () => {
-  fc.assert(
+test("the replay path of any recorded URL is valid in a header and finds that URL", async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: "binary" }), (text) => {
       const url = `http://example.org/${text.replaceAll("#", "")}`;
       const path = archivedPath("web", "2020", url);

@@ -50,7 +50,7 @@ test.each([
   expect(find(`http://old.town.example${page}`)).toBeUndefined();
 });
 
-test("every site is valid, has its start URL, and is read back from its address", () => {
+test("every site is valid, has its start URL, and is read back from its address", async () => {
   const pieces = fc.constantFrom(..."/ / ? & = % %2e %2F %41 . .. a Ä ' | index.html b.php utm_a= ; + %20".split(" "));
   const hosts = fc.constantFrom("town.example", "http://www.town.example:81", "http://intranet", "www.de");
   const holds = (host: string, path: readonly string[]) => {
@@ -59,5 +59,5 @@ test("every site is valid, has its start URL, and is read back from its address"
     expect(entryProblem("siteCare", { collection: "a", ...site, url })).toBeUndefined();
     expect(addressOfSite(siteOf(addressOfSite(site)))).toBe(addressOfSite(site));
   };
-  fc.assert(fc.property(hosts, fc.array(pieces), holds), { seed: 1, numRuns: 2_000 });
+  await fc.assert(fc.property(hosts, fc.array(pieces), holds), { seed: 1, numRuns: 2_000 });
 });

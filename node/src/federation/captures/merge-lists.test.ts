@@ -15,9 +15,9 @@ const at = (second: number, digest: string): ListedCapture => ({
 const part = (list: readonly ListedCapture[], from: string | undefined, limit: number) =>
   list.filter(({ timestamp }) => from === undefined || timestamp >= from).slice(0, limit);
 
-test("lists that follow each other have every capture once, however the archives share them", () => {
+test("lists that follow each other have every capture once, however the archives share them", async () => {
   const capture = fc.tuple(fc.integer({ min: 0, max: 59 }), fc.constantFrom("a", "b"));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.array(capture, { maxLength: 30 }), { maxLength: 4 }), (contents) => {
       const archives = contents.map((list) =>
         // An archive has no duplicate captures.

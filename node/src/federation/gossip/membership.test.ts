@@ -48,11 +48,11 @@ test("suspicion is half a minute in small federations and grows with the logarit
   expect([1, 10, 100, 1_000].map((peers) => suspicionMs(peers))).toEqual([30_000, 30_000, 60_000, 90_000]);
 });
 
-test("for any sequence of responses and misses, a peer that responded last is alive, and none dies before the suspicion timeout", () => {
+test("for any sequence of responses and misses, a peer that responded last is alive, and none dies before the suspicion timeout", async () => {
   const events = fc.array(
     fc.tuple(fc.constantFrom("answered", "missed", "advance"), fc.integer({ min: 0, max: 40_000 })),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(events, (steps) => {
       const members = new Membership(rotating);
       members.keepOnly(new Set([A]), 0);

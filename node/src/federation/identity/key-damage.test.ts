@@ -41,7 +41,7 @@ test.each([
 ])("a changed bit in %s is reported, repaired or harmless", async (name, numRuns) => {
   expect((await findKeyDamage(keys)).size).toBe(0);
   const before = await identity();
-  for (const position of fc.sample(fc.noBias(fc.nat()), { numRuns, seed: 1 })) {
+  for (const position of await fc.sample(fc.noBias(fc.nat()), { numRuns, seed: 1 })) {
     const intact = await readFile(at(name));
     const offset = (position >> 3) % intact.length;
     await writeFile(at(name), intact.with(offset, intact.readUInt8(offset) ^ (1 << (position % 8))));

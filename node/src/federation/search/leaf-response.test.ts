@@ -94,9 +94,9 @@ test("long texts are truncated", () => {
   expect([hit?.shown?.title.length, hit?.shown?.snippet.length]).toEqual([300, 600]);
 });
 
-test("the only markup left in a snippet is <mark>", () => {
+test("the only markup left in a snippet is <mark>", async () => {
   const part = fc.constantFrom("<mark>", "</mark>", "<", ">", "&lt;", "&amp;", '"', "<script>", "<b onclick=x>", "a");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(part, { maxLength: 30 }), (parts) => {
       const clean = cleanSnippet(parts.join(""));
       expect(clean.replace(/<mark>[^<>]*<\/mark>/g, "")).not.toMatch(/[<>"]/);

@@ -69,9 +69,9 @@ const pages = fc.uniqueArray(
   { selector: ({ name }) => name, maxLength: 40 },
 );
 
-test("hits of disjoint archives are in the order of a single index, whichever responds first", () => {
+test("hits of disjoint archives are in the order of a single index, whichever responds first", async () => {
   const parts = fc.tuple(pages, fc.array(fc.nat(2), { minLength: 40, maxLength: 40 }));
-  fc.assert(
+  await fc.assert(
     fc.property(parts, ([all, places]) => {
       const leaves = ["a", "b", "c"].map((nodeId, share) =>
         leafOf(

@@ -61,8 +61,8 @@ const sites: fc.Arbitrary<ArchivedSite> = fc
     origin: new URL(`${made.scheme}://${made.host}${made.port}`).origin,
   }));
 
-test("every label decodes to its site, and no two sites share one", () => {
-  fc.assert(
+test("every label decodes to its site, and no two sites share one", async () => {
+  await fc.assert(
     fc.property(sites, (site) => {
       const name = siteLabel(site);
       expect(name).toBeDefined();
@@ -76,14 +76,14 @@ test("every label decodes to its site, and no two sites share one", () => {
   );
 });
 
-test("the browser script encodes and decodes hosts by the same rules", () => {
+test("the browser script encodes and decodes hosts by the same rules", async () => {
   const script = readFileSync(new URL("../../replay/sites/in-site-hosts.js", import.meta.url), "utf8");
   const run = (document: object) =>
     runInNewContext(`(() => {${script}\nreturn { labelOf, recordedOrigin }; })()`, { document, URL }) as {
       readonly labelOf: (url: URL) => string | undefined;
       readonly recordedOrigin: (origin: string) => string;
     };
-  fc.assert(
+  await fc.assert(
     fc.property(sites, (site) => {
       const isShortened = readShortened(siteLabel(site) ?? "") !== undefined;
       const own = isShortened ? { origin: site.origin, label: siteLabel(site) } : {};

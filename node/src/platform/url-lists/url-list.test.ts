@@ -200,11 +200,11 @@ test.each(['"', ",", ',"a', " ", "\n", "(", "a.", "<a ", `${"a".repeat(4_000)} `
   },
 );
 
-test("plain addresses are read like those that need the parser", { tags: "system" }, () => {
+test("plain addresses are read like those that need the parser", { tags: "system" }, async () => {
   const part = (...choices: readonly string[]) => fc.constantFrom(...choices);
   const host = part("a.org", "www.a-b.co.uk", "a.pdf", "a.lan", "xn--a.org", "1.2.3.org", "a-.org", "a.b.0x");
   const path = fc.array(part(..."/ / . .. a ? = & % %2e ~ + _ - .pdf https".split(" ")), { maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(part("", "http://", "https://"), host, path, part("", "7\t"), (scheme, name, parts, cell) => {
       const rest = parts.length === 0 ? "" : `/${parts.join("")}`;
       const [plain, parsed] = [name, name.replace(/[a-z]$/, (last) => last.toUpperCase())].map((written) => [

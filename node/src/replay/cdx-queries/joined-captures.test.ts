@@ -36,7 +36,7 @@ const at = (urlkey: string, timestamp: string, offset = 0, hash = "a") =>
 test("captures of several collections are merged in order, forwards and backwards", async () => {
   const capture = fc.record({ key: fc.constantFrom("a", "b", "c"), year: fc.integer({ min: 2000, max: 2009 }) });
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.array(capture, { maxLength: 12 }), { maxLength: 4 }), async (contents) => {
+    fc.property(fc.array(fc.array(capture, { maxLength: 12 }), { maxLength: 4 }), async (contents) => {
       const collections = Object.fromEntries(
         contents.map((list, name) => [
           `c${name}`,

@@ -13,14 +13,14 @@ const BASES = [
 ];
 const PARTS = "a B _ - . .. / // # ? : @ %2e \\ ü http: http:// https://example.org".split(" ");
 
-test("every URL is resolved as the URL Standard says", () => {
+test("every URL is resolved as the URL Standard says", async () => {
   const addresses = fc.array(fc.constantFrom(...PARTS), { minLength: 1, maxLength: 6 }).map((parts) => parts.join(""));
   const resolves = fc.property(fc.constantFrom(...BASES), addresses, (url, address) => {
     const href = address.startsWith("#") ? "" : (URL.parse(address, url)?.href ?? "");
     const expected = /^https?:/.test(href) ? archivedPath("c", "1im_", href) : undefined;
     expect(new ArchivedAddresses({ collection: "c", timestamp: "1", url }).of(address, "im")).toBe(expected);
   });
-  fc.assert(resolves, { seed: 1, numRuns: 3_000 });
+  await fc.assert(resolves, { seed: 1, numRuns: 3_000 });
 });
 
 test("a base element applies to the URLs after it", () => {

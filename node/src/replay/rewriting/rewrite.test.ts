@@ -237,7 +237,7 @@ test("a short page that repeats a long URL does not grow without limit", () => {
   expect(length).toBeLessThan(2 ** 22);
 });
 
-test("everything outside of tags stays unchanged, byte for byte", { tags: "system" }, () => {
+test("everything outside of tags stays unchanged, byte for byte", { tags: "system" }, async () => {
   const piece = fc.oneof(
     fc.string({ unit: "binary" }).map((text) => text.replaceAll("<", "")),
     fc.constantFrom(
@@ -250,7 +250,7 @@ test("everything outside of tags stays unchanged, byte for byte", { tags: "syste
       "<title>&amp;</title>",
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece), (pieces) => {
       const page = pieces.join("");
       expect(html(page)).toBe(Buffer.from(page).toString("latin1"));
@@ -258,9 +258,9 @@ test("everything outside of tags stays unchanged, byte for byte", { tags: "syste
   );
 });
 
-test("any URL in a page resolves to a path in the archive", () => {
+test("any URL in a page resolves to a path in the archive", async () => {
   const address = fc.oneof(fc.webUrl({ withQueryParameters: true, withFragments: true }), fc.webPath(), fc.string());
-  fc.assert(
+  await fc.assert(
     fc.property(address, (value) => {
       const quoted = value.replaceAll("&", "&amp;").replaceAll('"', "&quot;");
       const found = /src="([^"]*)"/.exec(html(`<img src="${quoted}">`))?.[1] ?? "";

@@ -8,9 +8,9 @@ const PART = fc.oneof(
   fc.string({ unit: "binary", maxLength: 3 }),
 );
 
-test("the words are those of the tokenizer, and have equal hashes only if they are equal", () => {
+test("the words are those of the tokenizer, and have equal hashes only if they are equal", async () => {
   const found = new FoundWords();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(PART, { maxLength: 60, size: "max" }), (parts) => {
       const text = parts.join("");
       const expected: (readonly [number, number])[] = [];

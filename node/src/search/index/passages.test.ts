@@ -5,8 +5,8 @@ import { cutIntoPassages, packPassage, unpackPassages } from "./passages.ts";
 
 const PIECE = fc.constantFrom("lake ", "\n", "東京都", "é", "x".repeat(9_000), "word ".repeat(700), " ", "𠮷");
 
-test("passages cover the whole text, end between words, and are unpacked by one call", () => {
-  fc.assert(
+test("passages cover the whole text, end between words, and are unpacked by one call", async () => {
+  await fc.assert(
     fc.property(fc.array(PIECE, { maxLength: 30 }), (pieces) => {
       const text = pieces.join("");
       const passages = cutIntoPassages(text);

@@ -115,8 +115,8 @@ class Mirrored {
   }
 }
 
-test("after any additions and removals, each term has its documents and positions", () => {
-  fc.assert(
+test("after any additions and removals, each term has its documents and positions", async () => {
+  await fc.assert(
     fc.property(HISTORY, (history) => {
       const index = new Mirrored();
       for (const { documents, removed } of history) {

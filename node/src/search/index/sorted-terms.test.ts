@@ -10,8 +10,8 @@ const TERM = fc.oneof(
   }),
 );
 
-test("terms are in the order of their bytes, as in the database", () => {
-  fc.assert(
+test("terms are in the order of their bytes, as in the database", async () => {
+  await fc.assert(
     fc.property(fc.uniqueArray(TERM, { maxLength: 300, size: "max" }), (terms) => {
       const starts = new Uint32Array(terms.length + 1);
       for (const [at, term] of terms.entries()) starts[at + 1] = (starts[at] ?? 0) + Buffer.byteLength(term);

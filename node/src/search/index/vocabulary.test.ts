@@ -20,9 +20,9 @@ const WORD = fc.oneof(
   fc.integer({ min: 0, max: 20_000 }).map((number) => `word${number.toString(36)}`),
 );
 
-test("cached words have the same terms as the analyser produces", () => {
+test("cached words have the same terms as the analyser produces", async () => {
   const vocabulary = new Vocabulary();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(WORD, { maxLength: 200 }), fc.constantFrom("en", "de", "ja", undefined), (words, language) => {
       const text = words.join(" ");
       const terms = noTerms();

@@ -221,17 +221,17 @@ test("totals, facets and the first ten hits are those of an exhaustive search", 
       texts.map(({ entry }) => entry),
     );
   };
-  const compare = (seed: number): void => {
+  const compare = async (seed: number): Promise<void> => {
     const texts = files.flat();
     const isSame = fc.property(queries(), (query) => {
       expect(matcher.match(query, FIRST_TEN, 1)).toMatchObject(exhaustively(texts, query));
     });
-    fc.assert(isSame, { seed, numRuns: 50, endOnFailure: true });
+    await fc.assert(isSame, { seed, numRuns: 50, endOnFailure: true });
   };
   for (let first = 0; first < PAGES; first += PAGES_PER_FILE) {
     add(Array.from({ length: PAGES_PER_FILE }, (_none, at) => makeText(first + at, 0)));
   }
-  compare(SEED);
+  await compare(SEED);
   // Pages get a second text, and the file with some of these is withdrawn.
   add(Array.from({ length: 200 }, (_none, at) => makeText(7 * at + 1, 1)));
   const withdrawn = { sequence: 1, blob: files.length };
@@ -240,5 +240,5 @@ test("totals, facets and the first ten hits are those of an exhaustive search", 
   while (!writer.remove(withdrawn));
   while (writer.purgeWithdrawn() === undefined);
   files[withdrawn.blob - 1] = [];
-  compare(SEED + 1);
+  await compare(SEED + 1);
 });

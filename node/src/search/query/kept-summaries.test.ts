@@ -41,7 +41,7 @@ const steps = fc.record({
 
 test("they equal those of a new reader after any files, withdrawals and rules", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(steps, { minLength: 10, maxLength: 14 }), async (all) => {
+    fc.property(fc.array(steps, { minLength: 10, maxLength: 14 }), async (all) => {
       await using folder = await tempDir("kept");
       const file = join(folder.path, "index.db");
       using written = openWriter(file);

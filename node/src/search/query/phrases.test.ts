@@ -41,7 +41,7 @@ async function found(q: string, { search }: IndexInProcess = index): Promise<rea
 
 test("a phrase is found in exactly the pages that contain it", { tags: "system" }, async () => {
   const phrase = fc.array(fc.constantFrom(...new Set(WORDS)), { minLength: 2, maxLength: 5 });
-  const asked = fc.asyncProperty(phrase, fc.boolean(), async (words, isInTitle) => {
+  const asked = fc.property(phrase, fc.boolean(), async (words, isInTitle) => {
     const wanted = ` ${words.join(" ")} `;
     const has = (text: string): boolean => ` ${text} `.includes(wanted);
     const pages = texts.flatMap(({ title, body }, n) =>
@@ -58,7 +58,7 @@ test("adjacent words are found as written in quotes, and otherwise in any form, 
   const pages = fc.array(fc.record({ title: words(4), body: words(12), path: words(3) }), { maxLength: 12 });
   const phrases = fc.array(words(4), { minLength: 1, maxLength: 8 });
   let run = 0;
-  const asked = fc.asyncProperty(pages, phrases, async (made, wanted) => {
+  const asked = fc.property(pages, phrases, async (made, wanted) => {
     run += 1;
     using own = openIndexInProcess(join(dir.path, `${run}.db`));
     const read = made.map(({ title, body, path }, n) => {

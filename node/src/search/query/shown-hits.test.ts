@@ -32,11 +32,11 @@ test("copies of a text come after other texts", () => {
   expect(docs(diversify(ranked))).toEqual([1, 3, 2]);
 });
 
-test("no hit is lost or added", () => {
+test("no hit is lost or added", async () => {
   const list = fc.array(fc.tuple(fc.constantFrom("a", "b", "c"), fc.double({ min: 0, max: 10, noNaN: true })), {
     maxLength: 260,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(list, (pairs) => {
       const ranked = pairs.map(([host, score], at) => hit(at, host, score)).toSorted((a, b) => b.score - a.score);
       expect(docs(diversify(ranked)).toSorted((a, b) => a - b)).toEqual(docs(ranked).toSorted((a, b) => a - b));

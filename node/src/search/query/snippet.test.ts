@@ -6,10 +6,10 @@ import { makeSnippet } from "./snippet.ts";
 const ASKED = ["lake", "boat"];
 const OTHERS = ["a", "of", "winter", "extraordinarily"];
 
-test("wherever the query words are in a long text, the snippet contains one and marks all that it contains", () => {
+test("wherever the query words are in a long text, the snippet contains one and marks all that it contains", async () => {
   const stretch = fc.tuple(fc.constantFrom(...ASKED), fc.array(fc.constantFrom(...OTHERS), { maxLength: 300 }));
   const before = fc.array(fc.constantFrom(...OTHERS), { maxLength: 300 });
-  fc.assert(
+  await fc.assert(
     fc.property(before, fc.array(stretch, { minLength: 1, maxLength: 6 }), fc.nat(5_000), (start, stretches, word) => {
       const words = [...start, ...stretches.flat(2)];
       const marks = words.flatMap((text, at): Occurrence[] => {

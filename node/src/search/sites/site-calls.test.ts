@@ -232,7 +232,7 @@ test("after any changes and restarts, the list shows nothing hidden, loses no si
   timeout: 300_000,
 }, async () => {
   const steps = fc.array(fc.tuple(changes, sequels), { minLength: 4, maxLength: 16, size: "max" });
-  const property = fc.asyncProperty(fc.tuple(files, files), steps, live);
+  const property = fc.property(fc.tuple(files, files), steps, live);
   await fc.assert(property, { seed: Number(process.env["ARCHIVE_TEST_SEED"] ?? 1), numRuns: 20, endOnFailure: true });
 });
 

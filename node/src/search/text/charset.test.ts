@@ -61,8 +61,8 @@ test.each([undefined, "text/html", "text/html; charset=", "text/html; charset=no
   },
 );
 
-test("never throws, whatever the bytes and the header", () => {
-  fc.assert(
+test("never throws, whatever the bytes and the header", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 400 }), fc.string(), fc.boolean(), (bytes, charset, html) => {
       expect(typeof decodeText(bytes, `text/html; charset=${charset}`, html).text).toBe("string");
     }),

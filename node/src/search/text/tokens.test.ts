@@ -36,9 +36,9 @@ test("leaves out runs too long to be words", () => {
   expect(wordsOf("x".repeat(64))).toHaveLength(1);
 });
 
-test("offsets point at the word in the text, whatever the text", () => {
+test("offsets point at the word in the text, whatever the text", async () => {
   const piece = fc.constantFrom("lake", "東京", "𠮷", "İ", "é", " ", "-", "\u{301}", "ß", "42");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece), (pieces) => {
       const text = pieces.join("");
       let last = 0;
@@ -64,8 +64,8 @@ test.each([
   expect(foldWord(word)).toBe(folded);
 });
 
-test("folding is idempotent", () => {
-  fc.assert(
+test("folding is idempotent", async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: "grapheme" }), (word) => {
       expect(foldWord(foldWord(word))).toBe(foldWord(word));
     }),

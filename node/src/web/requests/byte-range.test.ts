@@ -19,8 +19,8 @@ test.each([
   expect(parseRange(header, 10)).toEqual(expected);
 });
 
-test("any parsed range lies inside the file", () => {
-  fc.assert(
+test("any parsed range lies inside the file", async () => {
+  await fc.assert(
     fc.property(fc.nat(1_000), fc.stringMatching(/^bytes=\d{0,4}-\d{0,4}$/), (size, header) => {
       const range = parseRange(header, size);
       if (range === undefined || range === "unsatisfiable") return;

@@ -5,8 +5,8 @@ import { declaredSha256, reprDigest } from "./digest-fields.ts";
 
 const HASH = createHash("sha256").update("hello").digest("hex");
 
-test("what is written is read back, for every hash", () => {
-  fc.assert(
+test("what is written is read back, for every hash", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 32, maxLength: 32 }), (bytes) => {
       const hash = Buffer.from(bytes).toString("hex");
       expect(declaredSha256({ "repr-digest": reprDigest(hash) })).toBe(hash);

@@ -2,9 +2,9 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { jsonProblem } from "./strict-json.ts";
 
-test("ordinary JSON is accepted, up to a depth of sixteen", () => {
+test("ordinary JSON is accepted, up to a depth of sixteen", async () => {
   const values = fc.jsonValue({ maxDepth: 15 });
-  fc.assert(fc.property(values, (value) => jsonProblem(JSON.stringify(value)) === undefined));
+  await fc.assert(fc.property(values, (value) => jsonProblem(JSON.stringify(value)) === undefined));
 });
 
 test.each([

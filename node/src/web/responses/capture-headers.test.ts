@@ -120,9 +120,9 @@ test("a redirect to a script leads nowhere", () => {
   expect(sent([["Location", "javascript:alert(1)"]]).filter((line) => line.startsWith("Location"))).toEqual([]);
 });
 
-test("no recorded header can set a cookie or a policy, or break the framing of the response", () => {
+test("no recorded header can set a cookie or a policy, or break the framing of the response", async () => {
   const header = fc.tuple(fc.string(), fc.string({ unit: "binary" }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(header), fc.webUrl(), (headers, url) => {
       for (const [name, value] of replayHeaders(capture(headers, url), { collection: "main", purpose: "id" })) {
         expect(name).toMatch(/^[!#$%&'*+.^_`|~0-9A-Za-z-]+$/);

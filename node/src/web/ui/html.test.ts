@@ -26,8 +26,8 @@ const HOSTILE = fc.oneof(
     .map((parts) => parts.join("")),
 );
 
-test("a value is read as it was given, in text and in attributes", () => {
-  fc.assert(
+test("a value is read as it was given, in text and in attributes", async () => {
+  await fc.assert(
     fc.property(HOSTILE, (value) => {
       const given = html`<p title="${value}">${[value, html`<b>${value}</b>`]}</p>`;
       expect(read(given)).toEqual({ elements: ["p", "b"], attributes: [value], text: value + value });
@@ -35,8 +35,8 @@ test("a value is read as it was given, in text and in attributes", () => {
   );
 });
 
-test("a snippet brings marks and no other elements", () => {
-  fc.assert(
+test("a snippet brings marks and no other elements", async () => {
+  await fc.assert(
     fc.property(HOSTILE, (value) => {
       expect(read(markedText(`${value}<mark>word</mark>`)).elements.filter((name) => name !== "mark")).toEqual([]);
     }),

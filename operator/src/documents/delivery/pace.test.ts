@@ -31,17 +31,14 @@ async function letThrough(
 
 test("however calls arrive, all pass, in order, and no second sees more than its share and one burst", async () => {
   await fc.assert(
-    fc.asyncProperty(
-      fc.array(fc.integer({ min: 1, max: 1_000 }), { minLength: 1, maxLength: 120 }),
-      async (arrivals) => {
-        const passed = await letThrough(arrivals);
-        expect(passed.map(({ call }) => call)).toEqual(arrivals.map((_, index) => index));
-        for (const { atMs: fromMs } of passed) {
-          const within = passed.filter(({ atMs }) => atMs >= fromMs && atMs < fromMs + 1_000);
-          expect(within.length).toBeLessThanOrEqual(RATE.perSecond + RATE.burst);
-        }
-      },
-    ),
+    fc.property(fc.array(fc.integer({ min: 1, max: 1_000 }), { minLength: 1, maxLength: 120 }), async (arrivals) => {
+      const passed = await letThrough(arrivals);
+      expect(passed.map(({ call }) => call)).toEqual(arrivals.map((_, index) => index));
+      for (const { atMs: fromMs } of passed) {
+        const within = passed.filter(({ atMs }) => atMs >= fromMs && atMs < fromMs + 1_000);
+        expect(within.length).toBeLessThanOrEqual(RATE.perSecond + RATE.burst);
+      }
+    }),
     { numRuns: 30 },
   );
 });

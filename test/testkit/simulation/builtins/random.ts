@@ -1,5 +1,5 @@
 /** Random numbers and keys from the seed. They are not secret. */
-import crypto, { type KeyPairKeyObjectResult } from "node:crypto";
+import crypto, { type KeyPairExportResult } from "node:crypto";
 import { callBackLater, simulation } from "../core/simulation.ts";
 import { type AnyFunction, notSimulated, replace } from "./replace.ts";
 
@@ -21,7 +21,7 @@ function randomInt(first: number, second?: number): number {
   return min + Math.floor(simulation().random() * (max - min));
 }
 
-function generateKeyPairSync(type: string, options?: { readonly namedCurve?: string }): KeyPairKeyObjectResult {
+function generateKeyPairSync(type: string, options?: { readonly namedCurve?: string }): KeyPairExportResult<object> {
   const prefix = KEY_PREFIXES[options?.namedCurve ?? type];
   if (prefix === undefined) throw notSimulated(`a key of type ${options?.namedCurve ?? type}`);
   const key = Buffer.concat([Buffer.from(prefix, "hex"), randomBytes(32)]);

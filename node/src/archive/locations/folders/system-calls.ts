@@ -93,7 +93,7 @@ export function failureOf(error: unknown): Outcome {
     return { coded: { name, code, details, message } };
   }
   const { message, code, syscall } = error as NodeJS.ErrnoException;
-  return { system: { message, code, syscall } };
+  return { system: { message, ...(code !== undefined && { code }), ...(syscall !== undefined && { syscall }) } };
 }
 
 export function unwrap(outcome: Outcome): unknown {

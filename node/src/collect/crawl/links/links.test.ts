@@ -96,7 +96,7 @@ test("links in a style sheet are relative to the style sheet", () => {
   ]);
 });
 
-test("any input yields only web URLs without a fragment", () => {
+test("any input yields only web URLs without a fragment", async () => {
   const piece = fc.constantFrom(
     "<a href=",
     '"',
@@ -113,7 +113,7 @@ test("any input yields only web URLs without a fragment", () => {
     "x",
     "<style>",
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 60 }), (pieces) => {
       const { pages, embedded } = readHtml(pieces.join(""), PAGE);
       for (const link of [...pages, ...embedded]) expect(link).toMatch(/^https?:\/\/[^#]+$/);

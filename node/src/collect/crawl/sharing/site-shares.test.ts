@@ -19,14 +19,14 @@ function sharesOf(self: string, nodes: readonly string[]): readonly string[] {
   }
 }
 
-test("each site has one node, and sites move only to a node that joins", { tags: "system" }, () => {
+test("each site has one node, and sites move only to a node that joins", { tags: "system" }, async () => {
   const nodes = fc.uniqueArray(fc.string({ minLength: 8, maxLength: 8 }), { minLength: 2, maxLength: 9 });
   const property = fc.property(nodes, (all) => {
     const before = all.slice(1);
     expect(all.flatMap((self) => sharesOf(self, all)).toSorted()).toEqual(SITES.toSorted());
     for (const self of before) expect(sharesOf(self, before)).toEqual(expect.arrayContaining([...sharesOf(self, all)]));
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test("a site that another node has started stays with it", () => {

@@ -10,8 +10,8 @@ const timestamp = fc
   )
   .map((parts) => parts.join(""));
 
-test("periods have the timestamps that begin with their digits", () => {
-  fc.assert(
+test("periods have the timestamps that begin with their digits", async () => {
+  await fc.assert(
     fc.property(fc.array(timestamp), timestamp, fc.constantFrom(0, 4, 8, 14), (some, other, length) => {
       const all = some.toSorted();
       const times = new CaptureTimes(Float64Array.from(all, Number));

@@ -43,8 +43,8 @@ const sidesArbitrary = fc.array(
   { maxLength: 600, size: "max" },
 );
 
-test("whatever both hold, the initiator learns what only the other has, also in small messages", () => {
-  fc.assert(
+test("whatever both hold, the initiator learns what only the other has, also in small messages", async () => {
+  await fc.assert(
     fc.property(sidesArbitrary, fc.constantFrom(4_096, MAX_BYTES), (told, maxBytes) => {
       const sides = new Map<string, { readonly item: Item; readonly side: string }>();
       for (const { item, side } of told) {
@@ -65,10 +65,10 @@ test("whatever both hold, the initiator learns what only the other has, also in 
   );
 });
 
-test("an updated set equals a rebuilt one", () => {
+test("an updated set equals a rebuilt one", async () => {
   const items = Array.from({ length: 300 }, (_, at): Item => [at % 7, idOf(String(at))]);
   const some = fc.subarray(items);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(some, some, fc.nat(9)), { maxLength: 6 }), (steps) => {
       const changed = new ItemSet();
       let held = new Set<Item>();

@@ -38,22 +38,22 @@ function decisions(all: readonly OtherSite[], holding: number, asked: CopyCounts
 }
 const copying = (made: ReturnType<typeof decisions>) => made.filter(({ kind }) => kind === "copy");
 
-test("nodes with the same view make as many copies as are missing, never more", () => {
+test("nodes with the same view make as many copies as are missing, never more", async () => {
   const property = fc.property(sites(20), fc.nat(13), counts, (all, held, asked) => {
     const holding = 1 + (held % (all.length - 1));
     const missing = Math.min(all.length - holding, Math.max(0, asked.targetCopies - holding));
     expect(copying(decisions(all, holding, asked))).toHaveLength(missing);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
-test("the minimum number of copies is spread over as many owners as possible", () => {
+test("the minimum number of copies is spread over as many owners as possible", async () => {
   const property = fc.property(sites(4), counts, (all, asked) => {
     const groups = [all[0], ...copying(decisions(all, 1, asked)).map(({ self }) => self)].map((one) => one?.group);
     const owners = new Set(all.map(({ group }) => group)).size;
     expect(new Set(groups).size).toBeGreaterThanOrEqual(Math.min(asked.minCopies, owners));
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 const FIVE = ["a", "b", "c", "d", "e"];

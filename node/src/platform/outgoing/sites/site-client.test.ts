@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { constants, createSecureServer } from "node:http2";
+import { constants, createSecureServer, type ServerHttp2Stream } from "node:http2";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { createServer as createTlsServer, type TlsOptions } from "node:tls";
 import { afterEach, beforeAll, describe, expect, test } from "vitest";
@@ -198,7 +198,7 @@ describe("over TLS", () => {
     const server = createSecureServer(pair);
     let sessions = 0;
     server.on("session", () => (sessions += 1));
-    server.on("stream", (stream, headers) => {
+    server.on("stream", (stream: ServerHttp2Stream, headers) => {
       const path = headers[":path"];
       stream.on("error", () => undefined).respond({ "set-cookie": ["a=1", "b=2"] });
       if (path === "/") stream.end("fern".repeat(1e6));

@@ -275,7 +275,7 @@ describe("bounds", () => {
     expect((await ask(`url=example.com&fields=${"__proto__,".repeat(9)}`)).text).toContain(" {}\n");
     await expect(ask(`url=example.com&fields=${"url,".repeat(1_000)}`)).rejects.toThrow("fields: at most 64");
     await fc.assert(
-      fc.asyncProperty(fc.dictionary(fc.constantFrom(...PARAMETERS), fc.string()), async (given) => {
+      fc.property(fc.dictionary(fc.constantFrom(...PARAMETERS), fc.string()), async (given) => {
         const failure = await ask(new URLSearchParams(given).toString()).then(
           () => undefined,
           (error: unknown) => error,

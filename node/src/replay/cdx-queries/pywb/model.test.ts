@@ -94,7 +94,7 @@ describe("a model of pywb", () => {
 
   test("gives the same rows in the same order", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(capture, { maxLength: 25 }), question, async (drawn, asked) => {
+      fc.property(fc.array(capture, { maxLength: 25 }), question, async (drawn, asked) => {
         const captures = drawn.map((row, index) => ({ ...row, filename: `${index}.warc.gz`, hash: "" }));
         const rows = await answered(captures, queryOf(asked));
         const shown = rows.map((row) => `${row["filename"]} ${row["orig.filename"] ?? ""}`);

@@ -38,12 +38,12 @@ describe("keys of a url", () => {
     }
   });
 
-  test("a prefix's range holds the texts that start with it, and no others", () => {
+  test("a prefix's range holds the texts that start with it, and no others", async () => {
     const text = fc.string({
       unit: fc.constantFrom("a", "b", "/", "~", "\ud7ff", "\ue000", "\u{10ffff}"),
       maxLength: 4,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(text, text, (prefix, other) => {
         fc.pre(prefix.replaceAll("\u{10ffff}", "") !== "");
         const from = Buffer.from(prefix);

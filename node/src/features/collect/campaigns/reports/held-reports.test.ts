@@ -506,7 +506,7 @@ describe("exchange", () => {
   test("all members converge after restarts, lost folders and partitions", async () => {
     const at = fc.nat(3);
     const step = fc.record({ action: fc.constantFrom("append", "append", "stop", "restore", "cut"), at, other: at });
-    const histories = fc.sample(fc.array(step, { minLength: 25, maxLength: 40 }), { seed: 7, numRuns: 8 });
+    const histories = await fc.sample(fc.array(step, { minLength: 25, maxLength: 40 }), { seed: 7, numRuns: 8 });
     await Promise.all(histories.map(converges));
   });
 });
@@ -651,7 +651,7 @@ describe("dishonest members", () => {
     expect(owner.heard(ann)?.status).toEqual(active("new.example"));
   });
 
-  test("logs that got any batches in any order are equal after they have exchanged pages", () => {
+  test("logs that got any batches in any order are equal after they have exchanged pages", async () => {
     const signer = new Campaign(1).member(0);
     // Several batches have each version.
     const signed = Array.from({ length: 300 }, (_, at) => signer.batch(`site-${at}.example`, { version: at % 90 }));
@@ -660,7 +660,7 @@ describe("dishonest members", () => {
     const all = signed.map((batch) => packBatch(keyed(batch), packed));
     const byHash = new Map(all.map((batch) => [batch.hash, batch]));
     const pull = (to: BatchLog, from: BatchLog): void => {
-      for (let reached: string[] = []; reached[0] !== from.mark; ) {
+      for (let reached: string[] = []; reached[0] !== from.mark;) {
         const { keys, mark } = from.pageAfter([...reached, ...to.marks()]);
         to.add(keys.flatMap((key) => byHash.get(key.hash) ?? []));
         reached = [mark];
@@ -678,6 +678,6 @@ describe("dishonest members", () => {
       for (const log of [one, other])
         expect([log.mark, log.bytes, arrayOf(log.entries)]).toEqual([both.mark, both.bytes, arrayOf(both.entries)]);
     });
-    fc.assert(agree, { seed: 7, numRuns: 25 });
+    await fc.assert(agree, { seed: 7, numRuns: 25 });
   });
 });

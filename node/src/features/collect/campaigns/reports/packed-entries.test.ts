@@ -21,7 +21,7 @@ function expectSame(entries: readonly LogEntry[], index = indexOf(names(3))): vo
   expect(entries.map((entry) => packed.add(entry)).map((position) => packed.at(position))).toEqual(entries);
 }
 
-test("any entries are read as they were written", () => {
+test("any entries are read as they were written", async () => {
   const [count, time] = [fc.oneof(fc.nat(300), fc.maxSafeNat()), fc.nat(8.64e15)];
   const [site, oneHash] = [fc.constantFrom(...names(6), "[::1]"), fc.constantFrom(...hashes(4))];
   const required = {
@@ -44,7 +44,7 @@ test("any entries are read as they were written", () => {
     fc.record({ kind: fc.constantFrom(...(["held", "dropped"] as const)), hashes: fc.array(oneHash) }),
     fc.record({ kind: fc.constant("rejected" as const), site, crawler: oneHash, ended: time }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(entry), (entries) => expectSame(entries)),
     { seed: 7, numRuns: 40 },
   );

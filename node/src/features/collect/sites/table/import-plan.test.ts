@@ -133,7 +133,7 @@ test("an export gives another collection the same records", () => {
   expect(imported([...csvLinesOf(records)].join("")).sites).toEqual(records);
 });
 
-test("importing an export changes nothing, whatever the texts are", () => {
+test("importing an export changes nothing, whatever the texts are", async () => {
   const unit = fc.constantFrom(..."a;,|\t\n\r\"'=#- é\u200f\u00ad\u2028".split(""), "https://x.example/", "URL");
   const text = fc.string({ unit, maxLength: 8 });
   const fields = fc.record({
@@ -146,7 +146,7 @@ test("importing an export changes nothing, whatever the texts are", () => {
     const records = all.map((set, at) => recordOf(`s${at}.example`, set));
     expect(imported([...csvLinesOf(records)].join(""), records)).toMatchObject({ rows: [], unchanged: all.length });
   });
-  fc.assert(property, { seed: 1, numRuns: 100 });
+  await fc.assert(property, { seed: 1, numRuns: 100 });
 });
 
 test("refuses other files and long lists", () => {
