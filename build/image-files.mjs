@@ -1,6 +1,6 @@
 /**
  * The files that our images add to their base. `node build/image-files.mjs NAME FOLDER` writes them from the bundle of
- * `programs.mjs`. Node 20, no dependencies.
+ * `programs.mjs`. No dependencies.
  */
 import { chmodSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";

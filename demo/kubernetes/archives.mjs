@@ -1,4 +1,4 @@
-/** Makes the demo's archives reachable from this machine, and calls their HTTP API. Node 20, no dependencies. */
+/** Makes the demo's archives reachable from this machine, and calls their HTTP API. No dependencies. */
 import { CLUSTERS, publishedPort } from "../../tools/cluster/kind.mjs";
 import { output } from "../../tools/scripts/command.mjs";
 import { MANUAL_HOST, manualWarcFile } from "../samples/npm-manual.mjs";

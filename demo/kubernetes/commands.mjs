@@ -1,4 +1,4 @@
-/** The demo's steps as shell commands, for users who want to repeat them. Node 20, no dependencies. */
+/** The demo's steps as shell commands, for users who want to repeat them. No dependencies. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { BIN, CACHE } from "../../tools/cluster/cache-folder.mjs";

@@ -1,6 +1,6 @@
 /**
  * `npm run demo`: sets up a small federation in a real cluster, and checks that it is healthy. Safe to run again at any
- * time. Node 20, no dependencies.
+ * time. No dependencies.
  */
 import { fileURLToPath } from "node:url";
 import { installPackages } from "../../tools/cluster/host.mjs";

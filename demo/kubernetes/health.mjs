@@ -1,4 +1,4 @@
-/** Checks the demo as its user would: with kubectl, and as a reader without a login. Node 20, no dependencies. */
+/** Checks the demo as its user would: with kubectl, and as a reader without a login. No dependencies. */
 import { createHash } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { formatDuration, PlainError } from "../../tools/scripts/steps.mjs";

@@ -1,4 +1,4 @@
-/** Provides `kubectl archive` for the demo's cluster. Node 20, no dependencies. */
+/** Provides `kubectl archive` for the demo's cluster. No dependencies. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { bundleProgram } from "../../tools/cluster/images.mjs";

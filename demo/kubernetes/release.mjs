@@ -1,6 +1,6 @@
 /**
  * Installs the operator with its Helm chart, and applies ArchiveNodes: the part of the demo that the
- * end-to-end tests share. Node 20, no dependencies.
+ * end-to-end tests share. No dependencies.
  */
 import { join } from "node:path";
 import { logged, output } from "../../tools/scripts/command.mjs";

@@ -1,4 +1,4 @@
-/** The demo's whitelist, and the archive that federates through it alone. Node 20, no dependencies. */
+/** The demo's whitelist, and the archive that federates through it alone. No dependencies. */
 import { kubectl, NAMESPACE, OWNED, searchPath } from "./archives.mjs";
 
 /** It is not in the group, gets no uploads, and is not published on this machine. */

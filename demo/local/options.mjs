@@ -1,4 +1,4 @@
-/** The command line of `npm start`. Pure. Node 20, no dependencies. */
+/** The command line of `npm start`. Pure. No dependencies. */
 import { parseArgs } from "node:util";
 import { PlainError } from "../../tools/scripts/steps.mjs";
 

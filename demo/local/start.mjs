@@ -1,4 +1,4 @@
-/** `npm start`: installs and builds what the sample archives need, and runs `main.ts` on the installed Node. Node 20, no dependencies. */
+/** `npm start`: installs and builds what the sample archives need, and runs `main.ts` on the installed Node. No dependencies. */
 import { once } from "node:events";
 import { mkdirSync, realpathSync } from "node:fs";
 import { join, resolve } from "node:path";

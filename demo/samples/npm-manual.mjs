@@ -1,6 +1,6 @@
 /**
- * Real pages for the demo: the manual of the npm command, from its package (npm, Inc. and contributors, Artistic-2.0). Node 20, no
- * dependencies.
+ * Real pages for the demo: the manual of the npm command, from its package (npm, Inc. and contributors, Artistic-2.0).
+ * No dependencies.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** Renders a sample site as it was at one of its dates. Node 20, no dependencies. */
+/** Renders a sample site as it was at one of its dates. No dependencies. */
 import { readFileSync } from "node:fs";
 import { DATES } from "./sites.mjs";
 

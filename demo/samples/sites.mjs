@@ -1,4 +1,4 @@
-/** The texts of the sample sites. The town of Ferndale and all in it are fictitious. Node 20, no dependencies. */
+/** The texts of the sample sites. The town of Ferndale and all in it are fictitious. No dependencies. */
 
 /**
  * @typedef {object} Site

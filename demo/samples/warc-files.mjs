@@ -1,6 +1,6 @@
 /**
  * The sample sites as WARC files, as if a crawler had fetched them. The bytes are the same on every run, so an archive
- * recognises a repeated upload. Node 20, no dependencies.
+ * recognises a repeated upload. No dependencies.
  */
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";

@@ -1,6 +1,6 @@
 /**
  * `npm test`, `npm run test:system` and `npm run test:full`: prepares what the tests need, runs them, and ends with one line
- * `N passed, N failed, N skipped`. Node 20, no dependencies.
+ * `N passed, N failed, N skipped`. No dependencies.
  *
  *   all.mjs [--system | --full] [NAME...]  only test files whose path contains a NAME, and projects of that name
  *   all.mjs [--system | --full] --changed  only checks and tests that changes affect: see `changed-files.mjs`

@@ -1,4 +1,4 @@
-/** Which files differ from the main branch, and which tests they affect. Node 20, no dependencies. */
+/** Which files differ from the main branch, and which tests they affect. No dependencies. */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
 import { output } from "../../tools/scripts/command.mjs";

@@ -1,4 +1,4 @@
-/** `npm run check`. With paths of changed files it runs only the affected checks. Node 20, no dependencies. */
+/** `npm run check`. With paths of changed files it runs only the affected checks. No dependencies. */
 import { installDependencies } from "../../tools/scripts/dependencies.mjs";
 import { runScript } from "../../tools/scripts/script.mjs";
 import { runChecks } from "./checks.mjs";

@@ -1,6 +1,6 @@
 /**
  * The checks of format, lint, types, layers, unused code, generated files, suites, and paths and commands in the documentation. All of them
- * run even after a failure, so one run shows every problem. Node 20, no dependencies.
+ * run even after a failure, so one run shows every problem. No dependencies.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,5 +1,5 @@
 /**
- * `npm run test:suite`, and the work of `.ci/run`. Node 20, no dependencies.
+ * `npm run test:suite`, and the work of `.ci/run`. No dependencies.
  *
  *   ci.mjs           the gate, and then as many suites as fit into the time of continuous integration
  *   ci.mjs NAME...   these of the gate and the suites, however long they take

@@ -1,4 +1,4 @@
-/** Checks the imports against the rules in `.dependency-cruiser.mjs`. Node 20, no dependencies. */
+/** Checks the imports against the rules in `.dependency-cruiser.mjs`. No dependencies. */
 import { output } from "../../tools/scripts/command.mjs";
 import { PlainError } from "../../tools/scripts/steps.mjs";
 

@@ -1,6 +1,6 @@
 /**
  * A level is what one of `npm test`, `test:system` and `test:full` runs. The tags `system` and `full` decide, on a test or on a
- * whole file. Node 20, no dependencies.
+ * whole file. No dependencies.
  */
 
 /**

@@ -1,4 +1,4 @@
-/** What tests use where this machine has it, and what a run reports where it does not. Needs no root. Node 20, no dependencies. */
+/** What tests use where this machine has it, and what a run reports where it does not. Needs no root. No dependencies. */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { mustCompile } from "../../tools/cluster/host.mjs";

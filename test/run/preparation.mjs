@@ -1,6 +1,6 @@
 /**
  * What the system tests need beyond npm dependencies. It is downloaded, built and started in parallel with
- * the tests that need less. Node 20, no dependencies.
+ * the tests that need less. No dependencies.
  */
 import { basename } from "node:path";
 import { azuriteProgram } from "../../tools/cluster/azurite-program.mjs";

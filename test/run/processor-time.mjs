@@ -1,4 +1,4 @@
-/** The processor time that this process has used. Node 20, no dependencies. */
+/** The processor time that this process has used. No dependencies. */
 import { readFileSync } from "node:fs";
 
 const TICK_MS = 10;

@@ -1,4 +1,4 @@
-/** One status line for the parts of a test run, which run side by side. Node 20, no dependencies. */
+/** One status line for the parts of a test run, which run side by side. No dependencies. */
 import { formatDuration } from "../../tools/scripts/steps.mjs";
 
 const IS_TERMINAL = process.stdout.isTTY;

@@ -1,4 +1,4 @@
-/** Runs vitest projects and counts their results. Node 20, no dependencies. */
+/** Runs vitest projects and counts their results. No dependencies. */
 import { appendFileSync, closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { output, shown } from "../../tools/scripts/command.mjs";

@@ -1,4 +1,4 @@
-/** Where test runs keep their reports. Node 20, no dependencies. */
+/** Where test runs keep their reports. No dependencies. */
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { CACHE } from "../../tools/cluster/cache-folder.mjs";

@@ -1,4 +1,4 @@
-/** Finds the files of the suites in the checkout. Node 20, no dependencies. */
+/** Finds the files of the suites in the checkout. No dependencies. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { output } from "../../tools/scripts/command.mjs";

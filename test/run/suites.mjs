@@ -1,6 +1,6 @@
 /**
  * Divides the system tests into the gate, which continuous integration always runs, and named suites. A file belongs to the one that
- * its `@module-tag` names, or else to the one that lists its nearest folder. Pure. Node 20, no dependencies.
+ * its `@module-tag` names, or else to the one that lists its nearest folder. Pure. No dependencies.
  */
 import { PlainError } from "../../tools/scripts/steps.mjs";
 import { mayHaveTests, moduleTags } from "./levels.mjs";

@@ -1,4 +1,4 @@
-/** The Debian packages that the system tests need. As a script it installs them. Node 20, no dependencies. */
+/** The Debian packages that the system tests need. As a script it installs them. No dependencies. */
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { installPackages, isOnPath } from "../../tools/cluster/host.mjs";

@@ -36,7 +36,7 @@ const { scripts: SCRIPTS } = read("package.json") as { readonly scripts: Readonl
 /** Of GitHub's hosted runners. */
 const MAX_JOB_MINUTES = 360;
 
-/** Those in `.mjs` files run on Node 20, and install what they need. */
+/** Those in `.mjs` files install what they need. */
 const installsItself = (script: string) => /^node \S+\.mjs\b/.test(SCRIPTS[script] ?? "");
 
 function scriptsWithoutDependencies(steps: readonly Step[]): string[] {

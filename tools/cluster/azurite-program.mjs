@@ -1,6 +1,6 @@
 /**
  * Azurite, Microsoft's emulator of Azure Blob Storage. It has 370 packages and 160 MB, so it is installed into the cache
- * from its own lock file, and not by `npm install`. Node 20, no dependencies.
+ * from its own lock file, and not by `npm install`. No dependencies.
  */
 import { cpSync, existsSync, rmSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** The bases of the project's images: the published one, or stand-ins where no registry can be reached. Node 20, no dependencies. */
+/** The bases of the project's images: the published one, or stand-ins where no registry can be reached. No dependencies. */
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";

@@ -1,4 +1,4 @@
-/** The cache for downloads and build results. Runs before `npm install`, on Node 20. */
+/** The cache for downloads and build results. Runs before `npm install`. */
 import { homedir } from "node:os";
 import { join } from "node:path";
 

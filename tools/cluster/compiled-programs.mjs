@@ -1,6 +1,6 @@
 /**
  * The cluster's programs compiled from Go modules: all of Kubernetes, kind, kubectl and helm in one file (see kube/), or those three
- * tools alone. Node 20, no dependencies.
+ * tools alone. No dependencies.
  */
 import { rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";

@@ -1,6 +1,6 @@
 /**
  * The container engine for clusters: Docker where it can pull kind's published node image, else podman with a
- * separate store in the cache and a node image built here. Node 20, no dependencies.
+ * separate store in the cache and a node image built here. No dependencies.
  */
 import { execFile } from "node:child_process";
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";

@@ -1,6 +1,6 @@
 /**
  * Unpacks Debian packages into the cache instead of installing them, which would need root and could start a server. They come from a
- * named release of Debian, whatever the machine runs, and its own package lists stay as they are. Node 20, no dependencies.
+ * named release of Debian, whatever the machine runs, and its own package lists stay as they are. No dependencies.
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";

@@ -1,5 +1,5 @@
 /**
- * Maintenance and faults of the machines of `archive-machines`. `repair` ends all of them. Node 20, no dependencies.
+ * Maintenance and faults of the machines of `archive-machines`. `repair` ends all of them. No dependencies.
  * As a script: `node tools/cluster/faults.mjs drain|kill|freeze|partition WORKER`, `stop-control-plane` or `repair`.
  */
 import { setTimeout as delay } from "node:timers/promises";

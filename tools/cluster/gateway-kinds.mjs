@@ -1,6 +1,6 @@
 /**
  * The Gateway API CRDs for the routes that the operator creates, from that project's Go module. They are
- * kept in the cache. Node 20, no dependencies.
+ * kept in the cache. No dependencies.
  */
 import { copyFileSync, existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** Downloads published Go modules for the other files that they contain. Node 20, no dependencies. */
+/** Downloads published Go modules for the other files that they contain. No dependencies. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { logged, output, succeeds } from "../scripts/command.mjs";

@@ -1,6 +1,6 @@
 /**
  * Programs of other projects that are only available as Go modules, compiled for `npm run test:full` and kept in the cache.
- * Node 20, no dependencies.
+ * No dependencies.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";

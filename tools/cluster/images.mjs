@@ -1,7 +1,7 @@
 /**
  * Builds the project's images from their Dockerfiles and loads them into a cluster. As a script: `node tools/cluster/images.mjs NAME`, for a
- * cluster that kind.mjs brought up, or `node tools/cluster/images.mjs browser` for a file with the image of browser pods. Node 20, no
- * dependencies.
+ * cluster that kind.mjs brought up, or `node tools/cluster/images.mjs browser` for a file with the image of browser pods.
+ * No dependencies.
  *
  * An image holds the bundle from `build/programs.mjs`, and Node. The tag is a hash of the content: unchanged
  * sources are neither built nor loaded again, and changed ones reach the pods as a new version.

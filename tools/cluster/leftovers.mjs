@@ -1,7 +1,7 @@
 /**
  * Removes what podman leaves on the machine after its last cluster: firewall chains, cgroups, folders below
  * /run, all empty. They are removed only while empty, and podman recreates them, so the user's own podman may run
- * concurrently. Node 20, no dependencies.
+ * concurrently. No dependencies.
  */
 import { existsSync, readdirSync, rmdirSync, rmSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** Builds the offline node image once; node-image.sh does the work. Node 20, no dependencies. */
+/** Builds the offline node image once; node-image.sh does the work. No dependencies. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";

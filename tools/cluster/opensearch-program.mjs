@@ -1,6 +1,6 @@
 /**
  * Installs OpenSearch for the tests from Maven Central into the cache: the minimal distribution, and the one module that the node needs.
- * Node 20, no dependencies. As a program, it installs all versions.
+ * No dependencies. As a program, it installs all versions.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,6 +1,6 @@
 /**
  * The server and client programs of a cluster: installed where `micromamba` can do that, else compiled with
- * Go. As a script: `node tools/cluster/programs.mjs` provides what the integration tests need. Node 20, no dependencies.
+ * Go. As a script: `node tools/cluster/programs.mjs` provides what the integration tests need. No dependencies.
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** Provides Prometheus, and promtool, which checks its rules. Node 20, no dependencies. */
+/** Provides Prometheus, and promtool, which checks its rules. No dependencies. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { CACHE } from "./cache-folder.mjs";

@@ -1,4 +1,4 @@
-/** Chart and images of a released commit, built with its own Dockerfiles and kept in the cache. Node 20, no dependencies. */
+/** Chart and images of a released commit, built with its own Dockerfiles and kept in the cache. No dependencies. */
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { output } from "../scripts/command.mjs";

@@ -1,4 +1,4 @@
-/** Installs a released commit with its dependencies, and keeps it in the cache. Node 20, no dependencies. */
+/** Installs a released commit with its dependencies, and keeps it in the cache. No dependencies. */
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { logged, output } from "../scripts/command.mjs";

@@ -1,6 +1,6 @@
 /**
  * The cluster's programs as others release them: Kubernetes, CoreDNS, kind and Helm of conda-forge, etcd of Debian. Installing them
- * takes seconds, compiling them (compiled-programs.mjs) minutes. Node 20, no dependencies.
+ * takes seconds, compiling them (compiled-programs.mjs) minutes. No dependencies.
  */
 import { rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";

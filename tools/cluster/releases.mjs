@@ -1,4 +1,4 @@
-/** The released commits, whose interfaces and stored data must keep working. Node 20, no dependencies. */
+/** The released commits, whose interfaces and stored data must keep working. No dependencies. */
 
 export const LAST_RELEASE = "8c160acfa";
 

@@ -1,6 +1,6 @@
 /**
  * Fills the `node_modules` of another commit with the packages that this checkout has in the same versions, which is much
- * cheaper than unpacking them again. Node 20, no dependencies.
+ * cheaper than unpacking them again. No dependencies.
  */
 import { copyFileSync, existsSync, linkSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";

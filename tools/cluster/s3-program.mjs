@@ -1,5 +1,5 @@
 /**
- * SeaweedFS, the S3 server of the tests, as conda-forge builds it. It is kept in the cache. Node 20, no dependencies.
+ * SeaweedFS, the S3 server of the tests, as conda-forge builds it. It is kept in the cache. No dependencies.
  */
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";

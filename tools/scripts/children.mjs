@@ -1,6 +1,6 @@
 /**
  * The child processes of an entry script. When the script is stopped (Ctrl-C, SIGTERM, a closed terminal, its own
- * deadline), they and their descendants are terminated. Node 20, no dependencies.
+ * deadline), they and their descendants are terminated. No dependencies.
  */
 import { spawn } from "node:child_process";
 import { setTimeout as delay } from "node:timers/promises";

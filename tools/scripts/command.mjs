@@ -1,4 +1,4 @@
-/** Runs programs for the entry scripts: output into a log, and the end of the log in the error. Node 20, no dependencies. */
+/** Runs programs for the entry scripts: output into a log, and the end of the log in the error. No dependencies. */
 import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { CACHE } from "../cluster/cache-folder.mjs";

@@ -1,4 +1,4 @@
-/** Installs the npm dependencies, the Node 24 runtime among them, when the lock file changed. Node 20, no dependencies. */
+/** Installs the npm dependencies, the Node 24 runtime among them, when the lock file changed. No dependencies. */
 
 import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** Runs after a plain `npm install`. Node 20, no dependencies. */
+/** Runs after a plain `npm install`. No dependencies. */
 import { linkNode } from "./dependencies.mjs";
 
 linkNode();

@@ -1,5 +1,5 @@
 /**
- * Locks between processes, which become free however their owner exits. Node 20, no dependencies.
+ * Locks between processes, which become free however their owner exits. No dependencies.
  *
  * Node has no call for file locks, and macOS has no `flock` command. So a lock is a folder with a named pipe that its owner keeps
  * open. It is taken by renaming such a folder into place, which fails while the one there has files. Their names are unique, so

@@ -1,6 +1,6 @@
 /**
  * Finds what goes wrong when commands are pasted into an interactive zsh, the default shell of macOS, or run with the programs
- * of macOS. Node 20, no dependencies.
+ * of macOS. No dependencies.
  */
 
 const SHELL_BLOCK = /^ *```(?:sh|bash|zsh|shell)\n(.*?)^ *```/gms;

@@ -1,5 +1,5 @@
 /**
- * Progress output: a line per step with its duration, and a bar for long ones. Runs before `npm install`, on Node 20.
+ * Progress output: a line per step with its duration, and a bar for long ones. Runs before `npm install`.
  *
  * The bar is based on the step's last duration, kept in the cache; it is an estimate and never completes by itself.
  * Without a terminal (CI) a line is printed periodically instead.

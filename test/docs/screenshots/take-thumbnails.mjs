@@ -1,4 +1,4 @@
-/** Replaces the files in `demo/samples/thumbnails`. Run it with Node 24 and Chromium after a sample site has changed. */
+/** Replaces the files in `demo/samples/thumbnails`. Run it with Chromium after a sample site has changed. */
 import { fileURLToPath } from "node:url";
 import { downloadManual, manualCapture } from "../../../demo/samples/npm-manual.mjs";
 import { COLLECTIONS, DATES } from "../../../demo/samples/sites.mjs";
