@@ -4,10 +4,10 @@
  */
 import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { rolldown } from "rolldown";
 import { escapeHtmlTemplates } from "./ascii-templates.mjs";
 import { ROOT } from "./build-once.mjs";
 import { loadBuiltinsQuickly } from "./builtin-imports.mjs";
-import { rolldown } from "./bundler.mjs";
 import { followFileUrls } from "./file-urls.mjs";
 import { NOTICES, noticesOf } from "./licences.mjs";
 import { loadOnDemand } from "./on-demand.mjs";
@@ -37,7 +37,6 @@ const EXPECTED_WARNINGS = [
  * @property {Readonly<Record<string, Part>>} [parts] modules that become one file with all that they import, except for what an
  *   earlier part has. Node loads a few large files much faster than many small ones
  * @property {boolean} [isOneFile] modules that are imported on demand are in it too, and still run only on demand
- * @property {string} [target] the oldest Node that must be able to parse it, if that is not ours
  * @property {readonly (readonly [RegExp, string | ((path: string) => string)])[]} [replaced] modules that are left out, and the code in their place
  */
 
@@ -50,7 +49,7 @@ const EXPECTED_WARNINGS = [
  *   there is now in `out`, files and folders
  */
 export async function bundle({ entries, sources, out, packageFiles = {}, onDemand = [], parts = {}, ...options }) {
-  const { isOneFile = false, target, replaced = [] } = options;
+  const { isOneFile = false, replaced = [] } = options;
   const urls = followFileUrls({ sources, packageFiles, entries: Object.values(entries) });
   const threads = separateThreads((modules) =>
     write(modules, [urls.plugin(), loadOnDemand(onDemand)], { dir: out, entryFileNames: CHUNK_NAMES }),
@@ -69,7 +68,6 @@ export async function bundle({ entries, sources, out, packageFiles = {}, onDeman
     dir: out,
     entryFileNames: "[name].js",
     codeSplitting: isOneFile ? false : { groups },
-    target,
   });
   const output = [...program, ...(await threads.output())];
   if (isOneFile && output.filter(({ type }) => type === "chunk").length > 1)
@@ -106,13 +104,12 @@ function isInPart(part, module) {
   return !part.importedBy.test(id) && importers.some((importer) => part.importedBy.test(importer));
 }
 
-async function write(input, plugins, { target, ...options }) {
+async function write(input, plugins, options) {
   const build = await rolldown({
     cwd: ROOT,
     input,
     platform: "node",
     moduleTypes: { ".arb": "text" },
-    ...(target !== undefined && { transform: { target } }),
     // It takes calls such as `decodeURIComponent(url)` for useless when only their exception counts, and removes them.
     treeshake: false,
     plugins: [...plugins, escapeHtmlTemplates(), omitTypeBoxLocales(), loadBuiltinsQuickly()],

@@ -1,9 +1,9 @@
 /** Turns what other programs import from this repository into JavaScript with type declarations. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
+import { rolldown } from "rolldown";
 import ts from "typescript";
 import { buildOnce, ROOT } from "./build-once.mjs";
-import { rolldown } from "./bundler.mjs";
 import { NOTICES, noticesOf } from "./licences.mjs";
 
 const CRDS = "@archivestream/crds";

@@ -101,7 +101,6 @@ const PROGRAMS = {
     sources: "kubectl/src",
     out: "kubectl/dist",
     isOneFile: true,
-    target: "node20.19",
     // It has the commands that call an archive, and nothing that opens a data folder or starts a server or a browser.
     replaced: [
       [/src\/web\/ui\/texts\/built-in\.ts$/, 'import text from "./en.arb"; export const readBuiltIn = () => text;'],

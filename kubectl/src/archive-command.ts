@@ -3,15 +3,12 @@ import type { Cluster, KubeObject } from "./cluster.ts";
 import type { LocalTask, NeedsPod } from "./local-command.ts";
 import { runInPod, type Task } from "./pod-command.ts";
 
-/** The plugin's own commands also work on Node 20 and 22, which cannot run the command line. */
-export async function localCommands(): Promise<typeof import("./local-command.ts") | undefined> {
-  return Number.parseInt(process.versions.node, 10) < 24 ? undefined : import("./local-command.ts");
-}
+/** Loaded on demand, because the plugin's own commands do not need the command line of `archive-node`. */
+export const localCommands = () => import("./local-command.ts");
 
 /** @returns the exit code @throws {UserError} */
 export async function tryLocally(cluster: Cluster, task: LocalTask): Promise<number | NeedsPod> {
-  const outcome = await (await localCommands())?.runLocally(cluster, task);
-  return outcome ?? { reason: `commands need Node 24 on this machine, and this is ${process.version}` };
+  return (await localCommands()).runLocally(cluster, task);
 }
 
 /** @returns the exit code @throws {UserError} */

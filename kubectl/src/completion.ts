@@ -19,7 +19,7 @@ export async function completions(typed: readonly string[], ownWords: readonly s
 
 async function choicesFor(typed: readonly string[], ownWords: readonly string[]): Promise<readonly string[]> {
   const { word, archive, operands, clusterOptions } = commandLineOf(typed);
-  const after = async (words: readonly string[]) => (await (await localCommands())?.choicesAfter(words)) ?? [];
+  const after = async (words: readonly string[]) => (await localCommands()).choicesAfter(words);
   if (word === "") return [...ownWords, ...(await after([])), "--help", "--version"];
   if (archive !== "") return after(nodeArguments({ word, rest: ["", ...operands] }).filter(Boolean));
   if (word === "identity") return ["create", "export", "import"];

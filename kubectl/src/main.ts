@@ -1,4 +1,5 @@
 /** `kubectl archive`: tasks in a cluster, and the commands of `archive-node` for its archives, using only kubectl. */
+import "./node-version.ts";
 import { parseArgs } from "node:util";
 import { LABELS } from "@archivestream/crds";
 import packageJson from "../package.json" with { type: "json" };
@@ -112,8 +113,8 @@ async function isClusterCommand(
 async function helpFor({ word, archive, operands, options }: CommandLine): Promise<string> {
   const typed = [word, archive, ...operands].filter(Boolean).slice(word === "help" ? 1 : 0);
   const [first = "", ...others] = typed;
-  const local = first !== "" || options.has("all") ? await localCommands() : undefined;
-  if (local === undefined) return HELP;
+  if (first === "" && !options.has("all")) return HELP;
+  const local = await localCommands();
   if (first === "") return local.helpFor([]);
   const [group = "", ...words] = nodeArguments({ word: first, rest: [""] }).filter(Boolean);
   const isOwn = others.length === 0 && Object.hasOwn(CLUSTER_COMMANDS, first);
@@ -126,7 +127,7 @@ async function helpFor({ word, archive, operands, options }: CommandLine): Promi
 /** Whether it names a command, with enough arguments to find its archive. */
 async function isComplete({ word, archive, operands }: CommandLine): Promise<boolean> {
   if ((archive === "" ? 0 : 1 + operands.length) < (MIN_ARGUMENTS[word] ?? 1)) return false;
-  return OWN_WORDS.includes(word) || ((await (await localCommands())?.isOffered(word)) ?? true);
+  return OWN_WORDS.includes(word) || (await localCommands()).isOffered(word);
 }
 
 /** The output of a command line that needs no archive. */

@@ -1,16 +1,14 @@
 /** Hints for failures that are caused by the environment. Pure. */
 
-/** The oldest that the scripts have run on. Node 20.0 ignores `recursive` when it lists a folder, so it would leave out files. */
-const NODE_MINIMUM = { major: 20, minor: 11 };
+const NODE_MINIMUM = 26;
 const MIB = 2 ** 20;
 /** Below this a disk counts as full: programs clean up after a failed write, so it is rarely at zero afterwards. */
 const FULL_BELOW = 100 * MIB;
 
-/** @param {string} version of the Node that runs the scripts, like "20.11.1" */
+/** @param {string} version of the Node that runs the scripts, like "26.1.0" */
 export function nodeProblem(version) {
-  const [major, minor] = version.split(".").map(Number);
-  if (major > NODE_MINIMUM.major || (major === NODE_MINIMUM.major && minor >= NODE_MINIMUM.minor)) return undefined;
-  return `Node is ${version}, too old. Install Node ${NODE_MINIMUM.major}.${NODE_MINIMUM.minor} or newer from https://nodejs.org/ and run this again.`;
+  if (Number.parseInt(version, 10) >= NODE_MINIMUM) return undefined;
+  return `Node is ${version}, too old. Install Node ${NODE_MINIMUM} or newer from https://nodejs.org/ and run this again.`;
 }
 
 /**

@@ -4,9 +4,9 @@ import { failureHint, nodeProblem } from "./failure-hint.mjs";
 const GIB = 2 ** 30;
 
 test("a Node version that is too old gets an installation hint; supported versions do not", () => {
-  expect(nodeProblem("18.20.4")).toMatch(/^Node is 18\.20\.4, too old\. Install Node 20\.11 or newer/);
-  for (const version of ["20.0.0", "20.9.0"]) expect(nodeProblem(version)).toContain("too old");
-  for (const version of ["20.11.0", "22.0.0", "24.21.0", "100.1.0"]) expect(nodeProblem(version)).toBeUndefined();
+  expect(nodeProblem("18.20.4")).toMatch(/^Node is 18\.20\.4, too old\. Install Node 26 or newer/);
+  for (const version of ["8.17.0", "24.21.0", "25.9.0"]) expect(nodeProblem(version)).toContain("too old");
+  for (const version of ["26.0.0", "27.1.0", "100.1.0"]) expect(nodeProblem(version)).toBeUndefined();
 });
 
 describe("a failure caused by the environment gets a hint", () => {

@@ -1,6 +1,6 @@
 /**
  * Shared by all entry scripts: the Node version check, termination of child processes, and failure hints. Runs before
- * `npm install`; on a Node older than 20 it must still be able to report the version problem.
+ * `npm install`; on an older Node it must still be able to report the version problem.
  */
 import { statfsSync } from "node:fs";
 import { CACHE } from "../cluster/cache-folder.mjs";

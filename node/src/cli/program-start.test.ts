@@ -50,24 +50,24 @@ async function launch(version: string, { installed = "", entry = "bin/archive-no
   return stdout.trim();
 }
 
-test.each(["20.19.0", "24.8.0"])("Node %s is refused in one line, also without the launcher", async (version) => {
+test.each(["24.21.0", "25.9.0"])("Node %s is refused in one line, also without the launcher", async (version) => {
   for (const entry of ["bin/archive-node", join(ROOT, "node/src/main.ts")])
     await expect(launch(version, { entry })).rejects.toMatchObject({
       code: 2,
-      stderr: expect.stringMatching(/^archive-node needs Node 24\.9 or newer.*\n$/) as string,
+      stderr: expect.stringMatching(/^archive-node needs Node 26 or newer.*\n$/) as string,
     });
 });
 
-test.each(["20.19.0", "24.4.1", "26.0.0"])("the installed Node is preferred to %s", async (version) => {
-  expect(await launch(version, { installed: "#!/bin/sh\necho v24.21.0" })).toBe("v24.21.0");
+test.each(["24.21.0", "26.0.0", "28.0.0"])("the installed Node is preferred to %s", async (version) => {
+  expect(await launch(version, { installed: "#!/bin/sh\necho v26.1.0" })).toBe("v26.1.0");
 });
 
 test.each([
   ["is missing", ""],
-  ["is too old", "#!/bin/sh\necho v22.12.0"],
+  ["is too old", "#!/bin/sh\necho v24.21.0"],
   ["cannot run", "#!/no/such/loader"],
 ])("a Node that is new enough runs the program if the installed one %s", async (_case, installed) => {
-  expect(await launch("24.9.0", { installed })).toBe("own");
+  expect(await launch("26.0.0", { installed })).toBe("own");
 });
 
 /** The schema library alone is larger. See `parts` in `build/programs.mjs`. */
