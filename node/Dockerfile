@@ -1,7 +1,7 @@
 # Image of an archive node. In the root of the repository:
 #
 #   docker build -f node/Dockerfile -t localhost/archive-node .
-ARG BASE=docker.io/library/node:24-bookworm-slim
+ARG BASE=docker.io/library/node:26-bookworm-slim
 
 # Tests, the demo and releases replace this stage by the bundle of their checkout: see build/image-files.mjs.
 FROM ${BASE} AS build

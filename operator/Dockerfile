@@ -1,7 +1,7 @@
 # Image of the operator. In the root of the repository:
 #
 #   docker build -f operator/Dockerfile -t localhost/archive-operator .
-ARG BASE=docker.io/library/node:24-bookworm-slim
+ARG BASE=docker.io/library/node:26-bookworm-slim
 
 # Tests, the demo and releases replace this stage by the bundle of their checkout: see build/image-files.mjs.
 FROM ${BASE} AS build

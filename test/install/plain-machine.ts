@@ -1,4 +1,4 @@
-/** A minimal Debian 13 file tree with only Node 20 and git, in which an ordinary user runs commands. Making and entering it needs root. */
+/** A minimal Debian 13 file tree with only Node 26 and git, in which an ordinary user runs commands. Making and entering it needs root. */
 import { appendFile, copyFile, mkdir, rm, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -21,11 +21,11 @@ async function makeTree(): Promise<void> {
   await installPackages(["mmdebstrap"]);
   await output("rm", ["-rf", "--one-file-system", TREE]);
   const mirror = process.env["DEBIAN_MIRROR"] || "http://deb.debian.org/debian";
-  const options = ["--variant=essential", "--include=git,libstdc++6", "trixie", TREE, mirror];
+  const options = ["--variant=essential", "--include=git,libstdc++6,libatomic1", "trixie", TREE, mirror];
   await logged("plain-machine", "unshare", ["--mount", "mmdebstrap", ...options]);
   // Debian's own npm would bring Python and a compiler's files along.
   const node = `node-linux-${process.arch}`;
-  await logged("plain-node", "npm", ["install", "--no-save", "--prefix", join(TREE, "opt"), `${node}@20`, "npm@10"]);
+  await logged("plain-node", "npm", ["install", "--no-save", "--prefix", join(TREE, "opt"), `${node}@26`, "npm@11"]);
   await symlink(`/opt/node_modules/${node}/bin/node`, join(TREE, "usr/bin/node"));
   await symlink("/opt/node_modules/npm/bin/npm-cli.js", join(TREE, "usr/bin/npm"));
   await appendFile(join(TREE, "etc/passwd"), `reader:x:${USER_ID}:${USER_ID}::${HOME}:/bin/sh\n`);

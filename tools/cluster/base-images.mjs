@@ -1,6 +1,6 @@
 /** The bases of the project's images: the published one, or stand-ins where no registry can be reached. No dependencies. */
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { logged, output, succeeds } from "../scripts/command.mjs";
 import { nodePath, ROOT } from "../scripts/dependencies.mjs";
@@ -9,11 +9,13 @@ import { inBuildStore } from "./containers.mjs";
 import { keyOf, once } from "./once.mjs";
 
 /** What the Dockerfiles name as their base; used where it can be pulled. */
-const PUBLISHED_BASE = "docker.io/library/node:24-bookworm-slim";
+const PUBLISHED_BASE = "docker.io/library/node:26-bookworm-slim";
 const USER_ID = 65532;
+/** The Debian packages of the libraries that the Node binary links to. */
+const NODE_LIBRARIES = ["libc6", "libstdc++6", "libgcc-s1", "libatomic1"];
 /** Of the libraries and certificates that are copied from this machine. */
 const LICENCES = [
-  ...["libc6", "libstdc++6", "libgcc-s1", "ca-certificates"].map((name) => `/usr/share/doc/${name}/copyright`),
+  ...[...NODE_LIBRARIES, "ca-certificates"].map((name) => `/usr/share/doc/${name}/copyright`),
   ...["LGPL-2.1", "GPL-2", "GPL-3", "MPL-2.0"].map((name) => `/usr/share/common-licenses/${name}`),
 ];
 
@@ -32,7 +34,7 @@ function copyInto(root, source, path) {
 }
 
 /**
- * A base image of the Node 24 binary, the C library and what that needs to resolve names and check certificates.
+ * A base image of the Node binary, the C library and what that needs to resolve names and check certificates.
  * No shell, no package manager.
  */
 async function packBase(archive) {
@@ -53,8 +55,9 @@ async function packBase(archive) {
   const folder = dirname(libraries.find((path) => path.includes("libc.so")) ?? "");
   const lookups = readdirSync(folder).filter((name) => /^libnss_(files|dns)\.so|^libresolv\.so\.2$/.test(name));
   for (const path of [...libraries, ...lookups.map((name) => join(folder, name))]) {
-    const inUsr = path.startsWith("/usr/") ? path : `/usr${path}`;
-    copyInto(root, path, inUsr);
+    // The image has no `ld.so.cache`, so the linker would not find a library in a folder such as a compiler's own.
+    const target = basename(path).startsWith("ld-") ? path : join(folder, basename(path));
+    copyInto(root, existsSync(target) ? target : path, target.startsWith("/usr/") ? target : `/usr${target}`);
   }
   copyInto(root, "/etc/ssl/certs/ca-certificates.crt", "etc/ssl/certs/ca-certificates.crt");
   writeFileSync(join(root, "etc/nsswitch.conf"), "passwd: files\ngroup: files\nhosts: files dns\n");
@@ -65,7 +68,7 @@ async function packBase(archive) {
 }
 
 /**
- * Debian with the Node 24 binary, as files of a base image. With `SOURCE_DATE_EPOCH` they are the same each time.
+ * Debian with the Node binary, as files of a base image. With `SOURCE_DATE_EPOCH` they are the same each time.
  *
  * @param {string} archive
  * @param {readonly string[]} packages
@@ -73,7 +76,7 @@ async function packBase(archive) {
 export async function packDebianBase(archive, packages) {
   const args = [
     "--variant=essential",
-    `--include=${packages.join(",")}`,
+    `--include=${[...NODE_LIBRARIES, ...packages].join(",")}`,
     "--skip=output/dev",
     "--dpkgopt=force-unsafe-io",
     ...["doc", "man", "locale"].map((name) => `--dpkgopt=path-exclude=/usr/share/${name}/*`),
@@ -101,7 +104,7 @@ export const packBrowserBase = (archive) => packDebianBase(archive, browserPacka
  */
 async function provideBase(containers, { name, pack, inputs = [], ...progress }) {
   if (!containers.offline) return { image: PUBLISHED_BASE, key: PUBLISHED_BASE };
-  const image = `localhost/archivestream/${name}:24`;
+  const image = `localhost/archivestream/${name}:26`;
   const key = keyOf([fileURLToPath(import.meta.url), join(dirname(nodePath()), "../package.json")], ...inputs);
   const make = async () => {
     const archive = join(CACHE, `${name}.tar`);
@@ -120,7 +123,7 @@ async function provideBase(containers, { name, pack, inputs = [], ...progress })
 }
 
 export const chooseBase = (containers) =>
-  provideBase(containers, { name: "base", pack: packBase, title: "base image of Node 24", expectedMs: 5_000 });
+  provideBase(containers, { name: "base", pack: packBase, title: "base image of Node 26", expectedMs: 5_000 });
 
 export const chooseBrowserBase = (containers) =>
   provideBase(containers, {

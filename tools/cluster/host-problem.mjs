@@ -7,7 +7,7 @@ const NEEDED_GIB = 8;
 const NEEDED_TO_COMPILE_GIB = 12;
 /** With everything built, a cluster and the tests' data remain. */
 const NEEDED_WARM_GIB = 4;
-const GO_MINIMUM = [1, 26];
+const GO_MINIMUM = [1, 27];
 /** The first whose node image has Kubernetes 1.32, the chart's `kubeVersion`. */
 const KIND_MINIMUM = [0, 26];
 

@@ -5,7 +5,7 @@ const GIB = 2 ** 30;
 const READY = {
   isWarm: false,
   mustCompile: true,
-  goVersion: "go1.26.1",
+  goVersion: "go1.27.1",
   freeBytes: 50 * GIB,
   cache: "/big/disk",
 };
@@ -17,8 +17,8 @@ describe("a machine that cannot run clusters gets a hint", () => {
       { goVersion: undefined, tools: ["kind", "helm"] },
       /Install kind, helm\. Or put micromamba/,
     ],
-    ["nothing to install or compile with", { goVersion: undefined }, /Nothing.*micromamba on PATH.*or Go 1\.26/],
-    ["old Go", { goVersion: "go1.25.9" }, /go1\.25\.9, too old.*micromamba on PATH.*or Go 1\.26/],
+    ["nothing to install or compile with", { goVersion: undefined }, /Nothing.*micromamba on PATH.*or Go 1\.27/],
+    ["old Go", { goVersion: "go1.26.9" }, /go1\.26\.9, too old.*micromamba on PATH.*or Go 1\.27/],
     ["disk full", { freeBytes: 3.21 * GIB }, /Only 3\.2 GiB are free at \/big\/disk, 12 are needed.*ARCHIVE_CACHE/],
     ["disk full, nothing to compile", { freeBytes: 3.21 * GIB, mustCompile: false }, /8 are needed/],
     ["disk full, all built", { freeBytes: 3.21 * GIB, isWarm: true }, /4 are needed/],

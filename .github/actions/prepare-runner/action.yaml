@@ -4,8 +4,7 @@ runs:
   using: composite
   steps:
     - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
-      # The oldest that the project supports. The scripts install their own Node 24.
-      with: { node-version: 20, package-manager-cache: false }
+      with: { node-version: 26, package-manager-cache: false }
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
       # The runner's default is too old for the programs that tests compile.
       with: { go-version-file: tools/cluster/kube/go.mod, cache: false }
