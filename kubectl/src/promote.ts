@@ -125,7 +125,7 @@ async function waitForPromotion(
 /** Waits until a promotion after this term is complete or refused, and prints what it waits for. */
 async function waitForOutcome(cluster: Cluster, name: string, term: number): Promise<KubeObject> {
   let printed = "";
-  for (const deadline = Date.now() + WAIT_MS; Date.now() < deadline; ) {
+  for (const deadline = Date.now() + WAIT_MS; Date.now() < deadline;) {
     await delay(POLL_MS);
     const archive = await cluster.get("archivenode", name);
     const { status, reason = "", message = "" } = conditionOf(archive, "Promoted") ?? {};

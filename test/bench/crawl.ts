@@ -98,7 +98,7 @@ async function watched({ pid = 0 }: Pick<ChildProcess, "pid">, isOver: () => boo
   let cpuMs = 0;
   let bytes = 0;
   const before = await processorMs(pid).catch(() => 0);
-  for (const endMs = performance.now() + LONGEST_MS; !isOver(); ) {
+  for (const endMs = performance.now() + LONGEST_MS; !isOver();) {
     if (performance.now() > endMs) throw new Error("the crawl does not end");
     const running = await family(pid);
     // The usage of processes that exit meanwhile is counted with their parent.

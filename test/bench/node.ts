@@ -93,7 +93,7 @@ async function bareFastify(): Promise<Idle> {
 }
 
 async function untilResponding(url: string, child: ChildProcess): Promise<void> {
-  for (const deadline = performance.now() + 60_000; performance.now() < deadline; ) {
+  for (const deadline = performance.now() + 60_000; performance.now() < deadline;) {
     if (child.exitCode !== null) throw new Error(`${child.spawnfile} ended with ${child.exitCode}`);
     if (
       await fetch(url).then(

@@ -25,7 +25,7 @@ async function settled(seed: number, delayMs: number, without?: Guard): Promise<
 }
 
 async function within(limitMs: number, isMet: () => boolean): Promise<boolean> {
-  for (const endMs = Date.now() + limitMs; !isMet() && Date.now() < endMs; ) await delay(1_000);
+  for (const endMs = Date.now() + limitMs; !isMet() && Date.now() < endMs;) await delay(1_000);
   return isMet();
 }
 
@@ -149,7 +149,7 @@ test("writes pause without both the operator and the successor, and resume with 
 /** @returns the longest time without a writer, until the condition is met */
 async function longestPauseMs(cluster: Cluster, isOver: () => boolean): Promise<number> {
   let [longestMs, wroteMs] = [0, Date.now()];
-  for (const endMs = Date.now() + 600_000; !isOver() && Date.now() < endMs; ) {
+  for (const endMs = Date.now() + 600_000; !isOver() && Date.now() < endMs;) {
     await delay(500);
     if (cluster.writers.length > 0) wroteMs = Date.now();
     longestMs = Math.max(longestMs, Date.now() - wroteMs);

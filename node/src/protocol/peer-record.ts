@@ -73,8 +73,7 @@ export function recordHash(signed: SignedPeerRecord): string {
 }
 
 export type CheckedRecord =
-  | { readonly signed: SignedPeerRecord; readonly record: PeerRecord; readonly serviceKey: KeyObject }
-  | RefusedRecord;
+  { readonly signed: SignedPeerRecord; readonly record: PeerRecord; readonly serviceKey: KeyObject } | RefusedRecord;
 
 interface RefusedRecord {
   readonly refused: string;

@@ -24,7 +24,7 @@ export async function* pieceDigests(
   let digest = createHash("sha256");
   let length = 0;
   for await (const chunk of chunks) {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const part = chunk.subarray(at, at + pieceBytes - length);
       digest.update(part);
       length += part.length;

@@ -16,9 +16,7 @@ export interface PartToken {
 }
 
 export type Token =
-  | PartToken
-  | { readonly kind: "("; readonly negated: boolean }
-  | { readonly kind: ")" | "AND" | "OR" | "NOT" };
+  PartToken | { readonly kind: "("; readonly negated: boolean } | { readonly kind: ")" | "AND" | "OR" | "NOT" };
 
 /** Languages differ in which mark opens a quotation and which closes it, so each can do both. */
 const QUOTE_FAMILIES = ["“”„‟", "«»", "「」", "『』", "＂″〝〞〟❝❞"];

@@ -98,7 +98,7 @@ class Reader {
    * A varint: seven bits per byte, most significant first. Uses arithmetic, because shifts would truncate to 32 bits.
    */
   number(): number {
-    for (let value = 0; ; ) {
+    for (let value = 0; ;) {
       const byte = this.bytes(1)[0] ?? 0;
       value = value * 128 + (byte % 128);
       if (value > Number.MAX_SAFE_INTEGER) throw refusal("a number beyond 2^53");

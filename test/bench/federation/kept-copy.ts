@@ -98,7 +98,7 @@ async function keep(owner: SyncNode, name: string, setting: Partial<MirrorSettin
 
 /** @returns the processor time so far */
 async function atRest(pid: number): Promise<number> {
-  for (let beforeMs = await processorMs(pid); ; ) {
+  for (let beforeMs = await processorMs(pid); ;) {
     await delay(REST.everyMs);
     const nowMs = await processorMs(pid);
     if (nowMs - beforeMs < REST.usedMs) return nowMs;

@@ -49,7 +49,7 @@ const PAGES: Readonly<Record<string, string>> = {
 };
 
 async function untilQuiet({ pid }: ArchiveNodeProcess): Promise<void> {
-  for (let before = Number.NEGATIVE_INFINITY; (await processorMs(pid)) - before > QUIET.processorMs; ) {
+  for (let before = Number.NEGATIVE_INFINITY; (await processorMs(pid)) - before > QUIET.processorMs;) {
     before = await processorMs(pid);
     await pause(QUIET.forMs);
   }

@@ -43,7 +43,7 @@ export async function copiesTable({ cluster, originals, pages }: Setup): Promise
 async function urlkeysIn({ call }: ClusterMember, copy: "p" | "r"): Promise<readonly string[]> {
   const path = `/${ARCHIVE}.search/_search?preference=${copy === "p" ? "_primary" : "_replica"}`;
   const urlkeys: string[] = [];
-  for (let after: unknown, isDone = false; !isDone; ) {
+  for (let after: unknown, isDone = false; !isDone;) {
     const body = { size: LISTED, sort: ["urlkey", "doc"], search_after: after, stored_fields: "_none_" };
     const { hits } = (await call<Listed>("POST", `${path}&allow_partial_search_results=false`, body)).hits;
     urlkeys.push(...hits.map(({ sort }) => sort[0]));

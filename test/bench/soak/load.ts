@@ -64,7 +64,7 @@ export async function preload(archives: readonly NodeArchive[], count: number): 
 }
 
 function* generatedFiles(seed: number): Generator<Buffer, never> {
-  for (let nextPage = seed * 100_000_000; ; ) {
+  for (let nextPage = seed * 100_000_000; ;) {
     const records = Array.from({ length: PAGES_PER_FILE }, () => makePage(nextPage++)).map((page) =>
       warcRecord({ uri: page.url, block: httpResponse({ body: htmlOf(page) }) }),
     );

@@ -167,7 +167,7 @@ test("the pages of the audit log have every change once", async () => {
   for (const name of ["a", "b", "c"]) await call("POST", "logins/end", { name });
   const whole = (await call("GET", "audit-log?limit=1000")).json;
   const paged: unknown[] = [];
-  for (let after: unknown = ""; typeof after === "string"; ) {
+  for (let after: unknown = ""; typeof after === "string";) {
     const { json } = await call("GET", `audit-log?limit=2${after && `&after=${after}`}`);
     paged.push(...(json["changes"] as unknown[]));
     after = json["next"];

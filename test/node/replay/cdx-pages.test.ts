@@ -93,7 +93,7 @@ class Catalog {
   }
 
   async finishCounting(): Promise<void> {
-    for (let isDone = false; !isDone; ) isDone = await this.index.countBlocks();
+    for (let isDone = false; !isDone;) isDone = await this.index.countBlocks();
   }
 
   async ask(scopes: readonly AccessScope[], query: string): Promise<readonly string[]> {

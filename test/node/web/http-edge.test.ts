@@ -286,7 +286,7 @@ test("an address that requests too many lists gets a retry time; pages, files an
   const ask = (headers: Record<string, string> = {}) => calls.call(path, { headers });
   // Pipelined, so that even a slow machine serves them all within the limit's one-minute window.
   using raw = await rawTls(own.url, own.caPem);
-  for (let asked = 0; asked < 2 * TOO_MANY; ) {
+  for (let asked = 0; asked < 2 * TOO_MANY;) {
     const [wanted, count] = asked < TOO_MANY ? [page, AT_ONCE] : [path, LISTS_AT_ONCE];
     raw.socket.write(`GET ${wanted} HTTP/1.1\r\nHost: localhost\r\n\r\n`.repeat(count));
     asked += count;

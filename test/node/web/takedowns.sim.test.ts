@@ -276,7 +276,7 @@ test("the search for the same content can be continued to its end", async () => 
 
   const user = await owner.user();
   const offered: string[] = [];
-  for (let path: string | undefined = `${FORM}&address=${encodeURIComponent(at("ann"))}`; path !== undefined; ) {
+  for (let path: string | undefined = `${FORM}&address=${encodeURIComponent(at("ann"))}`; path !== undefined;) {
     const text: string = (await user.get(path)).text.replaceAll("&amp;", "&");
     offered.push(...Array.from(text.matchAll(/name="also-\d+" value="town ([^"]+)">/g), ([, value = ""]) => value));
     path = /href="([^"]+)"[^>]*>Continue the search/.exec(text)?.[1];

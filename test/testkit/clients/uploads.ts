@@ -154,7 +154,7 @@ export class NodeArchive implements AsyncDisposable {
   /** Hashes of all files of a collection. */
   async hashes(collection = DEFAULT_COLLECTION): Promise<readonly string[]> {
     const all: string[] = [];
-    for (let after = ""; ; ) {
+    for (let after = ""; ;) {
       const answer = await this.get(`/api/v1/collections/${collection}/warcs?limit=1000${after}`);
       const page = answer.json as { blobs: readonly { hash: string }[]; next?: string };
       all.push(...page.blobs.map((blob) => blob.hash));

@@ -43,7 +43,7 @@ export class DeflateFragments {
   decodeAt(offset: number): number {
     this.#bit = offset * 8;
     this.#length = 0;
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       isLast = this.#bits(1) === 1;
       const type = this.#bits(2);
       const codes = type === 1 ? FIXED : type === 2 && this.#codes();

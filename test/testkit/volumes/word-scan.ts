@@ -80,7 +80,7 @@ function encodedBody(bytes: Buffer): Buffer {
 
 function joinChunks(body: Buffer): Buffer {
   const chunks: Buffer[] = [];
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const end = body.indexOf("\r\n", at);
     const size = Number.parseInt(body.toString("latin1", at, end), 16);
     if (Number.isNaN(size) || size <= 0) return Buffer.concat(chunks);

@@ -178,7 +178,7 @@ export class Bucket implements AsyncDisposable {
 
   async *#chunks(object: StoredObject, from: number, signal: AbortSignal): AsyncGenerator<Buffer, void> {
     let failures = 0;
-    for (let at = from; at < object.sizeBytes; ) {
+    for (let at = from; at < object.sizeBytes;) {
       const start = at;
       try {
         for await (const chunk of await this.#rest(object, at, signal)) {

@@ -22,7 +22,7 @@ export class SpoolWriter implements Disposable {
   /** Writes unbuffered, so that no row is lost if the thread dies at the next record. The call costs 1 µs. */
   write(row: CaptureRow): void {
     const line = Buffer.from(`${JSON.stringify(row)}\n`);
-    for (let at = 0; at < line.length; ) at += writeSync(this.#file, line, at);
+    for (let at = 0; at < line.length;) at += writeSync(this.#file, line, at);
     this.#rows += 1;
   }
 

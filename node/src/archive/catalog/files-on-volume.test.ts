@@ -20,7 +20,7 @@ test.each([0, Number.POSITIVE_INFINITY])(
       if (content !== undefined) await writeFile(blobPath(folder.path, hash), content);
     }
     const found: boolean[] = [];
-    for (let after: number | undefined = 0; after !== undefined; ) {
+    for (let after: number | undefined = 0; after !== undefined;) {
       const { files, next } = filesOnVolume(database, { blobs: folder.path, after }, callMs);
       found.push(...files.map(({ isOnVolume }) => isOnVolume));
       after = next;

@@ -66,7 +66,7 @@ const TOP_DOMAIN = /^[\w+.:-]*[,)]/;
 function* formerCaptures(database: DatabaseSync, ranges: readonly HiddenCaptures[], paths: Iterable<string>) {
   for (const { keyFrom, keyTo } of [...ranges, ...Array.from(paths, (path) => keysBeginning(`${path}?`))])
     yield* prepared(database, FORMER).iterate(keyFrom, keyTo);
-  for (let from: string | undefined = ""; from !== undefined; ) {
+  for (let from: string | undefined = ""; from !== undefined;) {
     let domain: string | undefined;
     for (const row of prepared(database, FORMER).iterate(from, keysBeginning("").keyTo)) {
       domain = TOP_DOMAIN.exec(String(row["urlkey"]))?.[0];

@@ -69,7 +69,7 @@ export function readRange(file: number, { start, end }: ByteRange): Buffer {
 }
 
 export function writeAt(file: number, bytes: Uint8Array, position: number): void {
-  for (let at = 0; at < bytes.length; ) at += writeSync(file, bytes, at, bytes.length - at, position + at);
+  for (let at = 0; at < bytes.length;) at += writeSync(file, bytes, at, bytes.length - at, position + at);
 }
 
 /**

@@ -111,7 +111,7 @@ export class Journal {
     // Damage must not swallow the new line.
     if (last?.end === start && readRange(this.#file, { start: start - 1, end: start })[0] !== 10)
       this.#endLineAt(start);
-    for (let at = 0; at < lines.length; ) at += writeSync(this.#file, lines, at);
+    for (let at = 0; at < lines.length;) at += writeSync(this.#file, lines, at);
     fsyncSync(this.#file);
     if (digests !== undefined) this.#addDigests(digests, last, start, lines);
   }
@@ -165,7 +165,7 @@ export class Journal {
 
   #endOfLastLine(bytes: number): number {
     const buffer = Buffer.alloc(READ_BYTES);
-    for (let end = bytes; end > 0; ) {
+    for (let end = bytes; end > 0;) {
       const start = Math.max(0, end - buffer.length);
       const read = readSync(this.#file, buffer, 0, end - start, start);
       const newline = buffer.subarray(0, read).lastIndexOf(10);
@@ -182,7 +182,7 @@ export function* journalChunks(
   start: number,
   end: number,
 ): Generator<{ readonly lines: Buffer; readonly offset: number }, void> {
-  for (let offset = start, wanted = READ_BYTES; offset < end; ) {
+  for (let offset = start, wanted = READ_BYTES; offset < end;) {
     const buffer = Buffer.allocUnsafe(Math.min(wanted, end - offset));
     const read = readSync(file, buffer, 0, buffer.length, offset);
     const whole = buffer.subarray(0, read).lastIndexOf(10) + 1;

@@ -60,7 +60,7 @@ export class KeyRanges<R extends KeyRange> {
   /** Those with the longest `keyFrom` first. Each step is a binary search, and shortens the key. */
   containing(key: string): readonly R[] {
     const found: R[] = [];
-    for (let start = this.#longestPrefix(key); start !== undefined; ) {
+    for (let start = this.#longestPrefix(key); start !== undefined;) {
       for (const range of this.#byStart.get(start) ?? []) if (key < range.keyTo) found.push(range);
       start = start === "" ? undefined : this.#longestPrefix(start.slice(0, -1));
     }
@@ -68,7 +68,7 @@ export class KeyRanges<R extends KeyRange> {
   }
 
   #longestPrefix(key: string): string | undefined {
-    for (let rest = key; ; ) {
+    for (let rest = key; ;) {
       const start = this.#starts[this.#lastUpTo(rest)];
       if (start === undefined || rest.startsWith(start)) return start;
       rest = rest.slice(0, commonLength(start, rest));

@@ -58,7 +58,7 @@ export class PreviousCatalog implements Disposable {
   *edits(): Generator<Edit, void> {
     for (const database of this.#versions) {
       for (const { kind } of salvage(() => database.prepare("SELECT DISTINCT kind FROM edits").all())) {
-        for (let after: string | undefined; ; ) {
+        for (let after: string | undefined; ;) {
           const page = salvage(() => editsOf(database, { kind: String(kind), after, limit: EDITS_AT_ONCE }));
           yield* page;
           if (page.length < EDITS_AT_ONCE) break;

@@ -237,7 +237,7 @@ export class AuditLog implements AuditLogService, Component {
 
   async *all(): AsyncGenerator<Change, void> {
     await this.#store();
-    for (let after: string | undefined; ; ) {
+    for (let after: string | undefined; ;) {
       const page = await this.#parts.edits.list({ kind: KIND, after, limit: PER_PAGE });
       yield* page.map(changeOf);
       if (page.length < PER_PAGE) return;

@@ -163,7 +163,7 @@ export class ErasureStore {
    */
   chainOf({ collection, hash }: FileName): readonly Rewrite[] {
     const chain: Rewrite[] = [];
-    for (let next = this.rewriteOf({ collection, hash }); next && !next.isUndone && !chain.includes(next); ) {
+    for (let next = this.rewriteOf({ collection, hash }); next && !next.isUndone && !chain.includes(next);) {
       chain.push(next);
       next = next.copy === undefined ? undefined : this.rewriteOf({ collection, hash: next.copy });
     }

@@ -102,7 +102,7 @@ export class PageFiles {
         await findAttachments(this.#parts, { after: sequence - 1, last: sequence }, signal);
       await add(wanted);
     }
-    for (let sequence = indexed; ; ) {
+    for (let sequence = indexed; ;) {
       const batch = await index.read("blobsAfter", { sequence, limit: FILES_PER_CALL }, signal);
       const wanted = batch.filter(isWanted);
       const [first, last] = [wanted[0], wanted.at(-1)];

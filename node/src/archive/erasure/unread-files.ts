@@ -45,7 +45,7 @@ export class UnreadFiles {
   }
 
   async *#files(collection: string, signal: AbortSignal): AsyncGenerator<UnreadFile, void> {
-    for (let after: number | undefined = 0; after !== undefined; ) {
+    for (let after: number | undefined = 0; after !== undefined;) {
       const files: readonly UnreadFile[] = await this.#parts.index.read("unread", { collection, after }, signal);
       yield* files;
       after = files.at(-1)?.sequence;

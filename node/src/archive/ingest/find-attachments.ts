@@ -22,7 +22,7 @@ export async function findAttachments(
 ): Promise<{ readonly read: number; readonly left: number }> {
   const { index } = parts;
   let [read, left] = [0, 0];
-  for (let { after } = range; ; ) {
+  for (let { after } = range; ;) {
     const files = await index.read("unexamined", { after, last: range.last }, signal);
     if (files.length === 0) return { read, left };
     const plain = files.filter(({ mustRead }) => !mustRead);

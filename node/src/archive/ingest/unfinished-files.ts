@@ -36,7 +36,7 @@ export class UnfinishedFiles extends BackgroundTask {
   readonly wake = this.#wakeup.wake;
 
   protected async run(signal: AbortSignal): Promise<void> {
-    for (let failures = 0; !signal.aborted; ) {
+    for (let failures = 0; !signal.aborted;) {
       const isDone = await this.#readAll(signal).catch((err: unknown) => {
         if (!signal.aborted) this.#parts.logger.warn({ err }, "cannot index the rest of a file; will retry");
         return false;
@@ -69,7 +69,7 @@ export class UnfinishedFiles extends BackgroundTask {
   }
 
   async *#files(signal: AbortSignal): AsyncGenerator<CatalogBlob, void> {
-    for (let after: number | undefined = 0; after !== undefined; ) {
+    for (let after: number | undefined = 0; after !== undefined;) {
       const page = { sequence: after, limit: FILES_PER_CALL };
       const files: readonly CatalogBlob[] = await this.#parts.index.read("unfinishedAfter", page, signal);
       yield* files.filter(({ sequence }) => !this.#tried.has(sequence));

@@ -74,7 +74,7 @@ export class IncidentLog implements Component {
   /** Newest first. */
   async *of(collection: string, signal: AbortSignal): AsyncGenerator<Incident, void> {
     const query = { kind: KIND, prefix: `${collection}/`, limit: PAGE, descending: true };
-    for (let after: string | undefined; ; ) {
+    for (let after: string | undefined; ;) {
       const page = await this.#parts.edits.list({ ...query, after }, signal);
       yield* page.flatMap(({ value }) => (isIncident(value) ? value : []));
       if (page.length < PAGE) return;

@@ -67,7 +67,7 @@ export async function commonLength(
     (await primary.page({ ...journalPosition(journal, bytes), isProbe: true }, false, signal)) !== undefined;
   if (await isShared(end)) return end;
   let shared = 0;
-  for (let differs = end; differs - shared > 1; ) {
+  for (let differs = end; differs - shared > 1;) {
     const middle = Math.floor((shared + differs) / 2);
     if (await isShared(middle)) shared = middle;
     else differs = middle;
@@ -186,7 +186,7 @@ async function* primaryJournal(
   signal: AbortSignal,
 ): AsyncGenerator<Buffer, void> {
   yield* journalPart(journal, 0, common) as AsyncIterable<Buffer>;
-  for (const cursor = new JournalCursor(journal, common); ; ) {
+  for (const cursor = new JournalCursor(journal, common); ;) {
     const page = await primary.page({ ...cursor.position, isProbe: true }, false, signal);
     if (page === undefined) throw new PeerError("BAD_ANSWER", { reason: "its journal has changed" });
     yield Buffer.from(page.lines);

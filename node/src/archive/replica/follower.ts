@@ -127,7 +127,7 @@ export class Follower implements Component {
   }
 
   async #follow(signal: AbortSignal): Promise<void> {
-    for (let failures = 0; !signal.aborted; ) {
+    for (let failures = 0; !signal.aborted;) {
       let pauseMs = OTHER_JOURNAL_MS;
       try {
         const isContinued = await this.#step(signal);

@@ -15,7 +15,7 @@ export function* lineGroups({
   start,
   lines,
 }: JournalLines): Generator<JournalLines & { readonly count: number }, void> {
-  for (let from = 0; from < lines.length; ) {
+  for (let from = 0; from < lines.length;) {
     let to = from;
     let count = 0;
     let files = 0;
@@ -37,7 +37,7 @@ export function* lineGroups({
 export function* splitAtReturns({ start, lines }: JournalLines): Generator<JournalLines, void> {
   const withdrawn = new Set<string>();
   let from = 0;
-  for (let at = 0; at < lines.length; ) {
+  for (let at = 0; at < lines.length;) {
     const end = lines.indexOf(LINE_FEED, at) + 1;
     const { entry, withdrawal } = parseLine(textOf(lines.subarray(at, end)));
     if (withdrawal !== undefined) withdrawn.add(withdrawal.hash);

@@ -70,7 +70,7 @@ export class PendingRestrictions {
       this.#cursor = new JournalCursor(files.journal, this.#appliedBytes);
     }
     const cursor = this.#cursor;
-    for (let end = Number.POSITIVE_INFINITY; cursor.bytes < end; ) {
+    for (let end = Number.POSITIVE_INFINITY; cursor.bytes < end;) {
       const page = await primary.page({ ...cursor.position, isProbe: true }, false, signal);
       if (page === undefined) {
         this.#cursor = undefined;
@@ -106,7 +106,7 @@ export class PendingRestrictions {
 
 /** The length of these lines up to the last one that may restrict access. */
 export function restrictingLength(lines: Buffer): number {
-  for (let end = lines.length; end > 0; ) {
+  for (let end = lines.length; end > 0;) {
     const start = lines.subarray(0, end - 1).lastIndexOf("\n") + 1;
     if (mayRestrict(parseLine(lines.toString("utf8", start, end)))) return end;
     end = start;

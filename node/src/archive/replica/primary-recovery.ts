@@ -186,7 +186,7 @@ export class PrimaryRecovery implements Component {
   /** Polls for a while, because a starting replica asks the primary before it opens its own listeners. */
   async #restartIfBehind(signal: AbortSignal): Promise<void> {
     const { journal, restart, logger, monotonicMs } = this.#parts;
-    for (const untilMs = monotonicMs() + STARTING_MS; monotonicMs() < untilMs; ) {
+    for (const untilMs = monotonicMs() + STARTING_MS; monotonicMs() < untilMs;) {
       const longest = furthest(await this.#queryAll(JOURNAL_START, signal));
       // Read after the replicas, which may be copying new lines. `place` would wait for running uploads.
       const own = await journal.page(JOURNAL_START, signal);

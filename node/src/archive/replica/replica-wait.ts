@@ -89,7 +89,7 @@ export class ReplicaWait {
     const { bytes: end } = await journal.place(signal);
     const common = Math.min(end, ...this.#expected().map((replica) => this.#confirmed.get(replica) ?? end));
     if (end - common > MAX_READ_BYTES) return end;
-    for (const cursor = new JournalCursor(journalFile, common); cursor.bytes < end; ) {
+    for (const cursor = new JournalCursor(journalFile, common); cursor.bytes < end;) {
       const page = await journal.page(cursor.position, signal);
       if (page === undefined || restrictingLength(Buffer.from(page.lines)) > 0) return end;
       cursor.advance(page.lines);

@@ -35,8 +35,7 @@ export interface QueryLeaf {
 }
 
 export type Expression<Leaf extends QueryLeaf> =
-  | Leaf
-  | { readonly operator: Operator; readonly operands: readonly Expression<Leaf>[] };
+  Leaf | { readonly operator: Operator; readonly operands: readonly Expression<Leaf>[] };
 
 /** The filters of a leaf are alternatives, all of one field. */
 export type ConditionLeaf = QueryLeaf & ({ readonly clause: Clause } | { readonly filters: readonly FacetFilter[] });

@@ -92,12 +92,7 @@ export function isFileFault(error: unknown): error is StorageError {
 
 /** Codes of failures that a file and a reason describe. */
 type Described =
-  | "INDEX_DAMAGED"
-  | "INDEX_LOCKED"
-  | "DISK_FULL"
-  | "DISK_READ_ONLY"
-  | "DISK_FAILED"
-  | "HANDLES_EXHAUSTED";
+  "INDEX_DAMAGED" | "INDEX_LOCKED" | "DISK_FULL" | "DISK_READ_ONLY" | "DISK_FAILED" | "HANDLES_EXHAUSTED";
 
 const BY_SYSTEM_CODE: ReadonlyMap<unknown, Described> = new Map([
   ["ENOSPC", "DISK_FULL"],

@@ -99,7 +99,7 @@ export class PartFile implements AsyncDisposable {
   }
 
   async #write(chunk: Uint8Array): Promise<void> {
-    for (let at = 0; at < chunk.length; ) at += (await this.#file.write(chunk, at)).bytesWritten;
+    for (let at = 0; at < chunk.length;) at += (await this.#file.write(chunk, at)).bytesWritten;
   }
 
   /** Starts a background flush. Returns when the previous one has finished. */
@@ -126,7 +126,7 @@ export async function hashFile(
 ): Promise<{ readonly hash: Hash; readonly size: number }> {
   const hash = createHash("sha256");
   const buffer = new Uint8Array(READ_BYTES);
-  for (let size = 0; ; ) {
+  for (let size = 0; ;) {
     signal.throwIfAborted();
     const { bytesRead } = await file.read(buffer, 0, READ_BYTES, size);
     if (bytesRead === 0) return { hash, size };

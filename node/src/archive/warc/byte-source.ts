@@ -147,7 +147,7 @@ export const STREAM_BYTES = 1 << 17;
 
 /** The source from `position` to its end, in order. */
 export async function* chunksFrom(source: ByteSource, position: number): AsyncGenerator<Uint8Array> {
-  for (let at = position; at < source.size; ) {
+  for (let at = position; at < source.size;) {
     const chunk = await source.read(at, STREAM_BYTES);
     if (chunk.length === 0) return;
     at += chunk.length;
@@ -158,7 +158,7 @@ export async function* chunksFrom(source: ByteSource, position: number): AsyncGe
 /** Bytes from `start` to `end`, both inclusive; closes the file at the end, or when the consumer stops. */
 export async function* chunksBetween(source: FileSource, start: number, end: number): AsyncGenerator<Uint8Array, void> {
   try {
-    for (let at = start; at <= end; ) {
+    for (let at = start; at <= end;) {
       const chunk = await source.read(at, Math.min(READ_BYTES, end - at + 1));
       if (chunk.length === 0) return;
       at += chunk.length;
@@ -186,7 +186,7 @@ export async function* reusedChunks(source: FileSource, start: number, end: numb
   let [buffer, spare]: readonly [Buffer, Buffer] = buffers;
   let next = read(start, buffer);
   try {
-    for (let at = start; at <= end; ) {
+    for (let at = start; at <= end;) {
       const length = await next;
       if (length === 0) return;
       at += length;

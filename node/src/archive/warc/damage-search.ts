@@ -72,7 +72,7 @@ export class MemberSearch {
   }
 
   async from(position: number): Promise<number> {
-    for (let at = position; at < this.#window.size; ) {
+    for (let at = position; at < this.#window.size;) {
       const bytes = await this.#window.view(at, READ_BYTES + PROBE_BYTES);
       const last = Math.min(READ_BYTES, bytes.length);
       const found = this.#startIn(bytes, last);

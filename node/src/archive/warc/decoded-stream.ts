@@ -114,7 +114,7 @@ export class DecodedStream {
 
   /** Skips bytes that may not be buffered yet; stops at the end of the data. */
   async pass(bytes: number): Promise<void> {
-    for (let left = bytes; left > 0; ) {
+    for (let left = bytes; left > 0;) {
       const part = await this.take(left);
       if (part === undefined) return;
       left -= part.length;

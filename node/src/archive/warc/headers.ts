@@ -58,7 +58,7 @@ export function parseFields(text: string): { readonly startLine: string; readonl
   const fields: [string, string][] = [];
   const firstEnd = endOfLine(text, 0);
   let colon = firstEnd;
-  for (let start = firstEnd + 1; start < text.length; ) {
+  for (let start = firstEnd + 1; start < text.length;) {
     const end = endOfLine(text, start);
     const last = isFold(text.charCodeAt(start)) ? fields.at(-1) : undefined;
     // NOTE: search for the next colon only once the previous one is passed. Otherwise a header of only line ends takes

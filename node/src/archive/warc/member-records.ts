@@ -277,7 +277,7 @@ const WARC_MAGIC = "warc/1";
 
 /** Moves to the next WARC header that starts a line. */
 function* seekRecord(stream: DecodedStream): Steps<boolean> {
-  for (let searched = 0; searched < MAX_SEARCH_BYTES; ) {
+  for (let searched = 0; searched < MAX_SEARCH_BYTES;) {
     if (stream.lacks(START_BYTES)) yield START_BYTES;
     const line = stream.ahead.indexOf(LF);
     const step = line === -1 ? stream.aheadBytes : line + 1;

@@ -74,7 +74,7 @@ export async function openPayload(record: ArchiveRecord): Promise<OpenedPayload>
 async function headOf(block: RecordBlock): Promise<{ start: Uint8Array; chunks: AsyncIterator<Uint8Array> }> {
   const chunks = block.chunks()[Symbol.asyncIterator]();
   let start: Uint8Array = new Uint8Array(0);
-  for (let scanned = 0; start.length < MAX_HEADER_BYTES && httpHeadLength(start, scanned) === undefined; ) {
+  for (let scanned = 0; start.length < MAX_HEADER_BYTES && httpHeadLength(start, scanned) === undefined;) {
     const next = await chunks.next();
     if (next.done === true) break;
     scanned = start.length;

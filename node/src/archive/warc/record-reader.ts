@@ -56,7 +56,7 @@ export async function* readEntryGroups(
   let compression = await compressionOf(window, 0);
   let codec: MemberCodec | undefined;
   const costs = new SearchCosts();
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     if (compression !== "none" && codec?.name !== compression) codec = codecOf(compression);
     offset =
       compression === "none" || codec === undefined
@@ -168,7 +168,7 @@ async function checkSum(stream: DecodedStream, { skip }: RecordPlace): Promise<v
 }
 
 async function moveTo(stream: DecodedStream, skip: number, signal: AbortSignal | undefined): Promise<void> {
-  for (let left = skip; left > 0; ) {
+  for (let left = skip; left > 0;) {
     signal?.throwIfAborted();
     const part = await stream.take(left);
     if (part === undefined) throw new MemberDamage("place beyond end of member");

@@ -106,7 +106,7 @@ async function* recordParts(window: SourceWindow, codec: MemberCodec, segment: S
   let index = -1;
   for await (const { offset, skip, bytes } of decodedChunks(window, codec, segment)) {
     let from = 0;
-    for (let next = segment.records[index + 1]; next?.offset === offset && next.skip < skip + bytes.length; ) {
+    for (let next = segment.records[index + 1]; next?.offset === offset && next.skip < skip + bytes.length;) {
       yield { index, bytes: bytes.subarray(from, next.skip - skip) };
       from = next.skip - skip;
       index += 1;
@@ -117,7 +117,7 @@ async function* recordParts(window: SourceWindow, codec: MemberCodec, segment: S
 }
 
 async function* decodedChunks(window: SourceWindow, codec: MemberCodec, { start, end }: Segment) {
-  for (let offset = start; offset < end; ) {
+  for (let offset = start; offset < end;) {
     const member = await codec.open(window, offset, WHOLE_FILE);
     if (member.kind === "whole") yield { offset, skip: 0, bytes: member.bytes };
     let skip = 0;

@@ -40,7 +40,7 @@ export async function knownVersions({ edits, ingest }: KnownVersionParts, collec
 async function notedVersions(edits: KnownVersionParts["edits"], collection: string): Promise<Replacements> {
   const noted = new Map<string, string>();
   const prefix = `${collection}/`;
-  for (let after: string | undefined; ; ) {
+  for (let after: string | undefined; ;) {
     const page = await edits.list({ kind: LONGER_VERSION, prefix, after, limit: PAGE });
     for (const { key, value } of page) if (typeof value === "string") noted.set(key.slice(prefix.length), value);
     if (page.length < PAGE) return noted;

@@ -99,7 +99,7 @@ export async function* journalOfBackup(
   for (let index = 0; index < whole; index += 1) {
     const part = buffers[index % 2] ?? Buffer.allocUnsafe(PART_BYTES);
     buffers[index % 2] = part;
-    for (let at = 0; at < PART_BYTES; ) {
+    for (let at = 0; at < PART_BYTES;) {
       const { bytesRead } = await file.read(part, at, PART_BYTES - at, index * PART_BYTES + at);
       if (bytesRead === 0) throw new Error("the journal has become shorter during the backup");
       at += bytesRead;

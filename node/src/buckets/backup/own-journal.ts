@@ -57,7 +57,7 @@ export class OwnJournal {
     const hash = (this.#steps[step] as Hash).copy();
     await using file = await open(this.#path);
     this.#buffer ??= Buffer.allocUnsafe(STEP_BYTES);
-    for (let at = 0; at < bytes; ) {
+    for (let at = 0; at < bytes;) {
       const { bytesRead } = await file.read(this.#buffer, 0, bytes - at, step * STEP_BYTES + at);
       if (bytesRead === 0) break;
       hash.update(this.#buffer.subarray(0, bytesRead));

@@ -67,7 +67,7 @@ type Choice = (unused: readonly string[]) => Promise<readonly string[]>;
 
 async function deleteWithdrawn(deps: FollowDeps, before: Progress, admit: Choice, signal: AbortSignal) {
   const { offloads, listing, remember } = deps;
-  for (let progress = before; ; ) {
+  for (let progress = before; ;) {
     const withdrawn = await offloads.withdrawnAfter(progress.deleted, FILES_PER_STEP, signal);
     const last = withdrawn.at(-1);
     if (last === undefined) return progress;
@@ -97,7 +97,7 @@ async function deleteUnused(
 
 async function sendNew(deps: FollowDeps, before: Progress, signal: AbortSignal): Promise<Progress> {
   const { offloads, remember, isTimeUp } = deps;
-  for (let progress = before; ; ) {
+  for (let progress = before; ;) {
     const files = await offloads.filesAfter(progress.sent, FILES_PER_STEP, signal);
     if (files.length === 0) return progress;
     let { sent } = progress;

@@ -79,7 +79,7 @@ async function checkPart(
       await sleep(POLL_MS, undefined, { signal });
     }
     const sites: SiteResult[] = [];
-    for (let matching = 1; sites.length < matching; ) {
+    for (let matching = 1; sites.length < matching;) {
       const page = await call("coverage-sites", { id, ...date, show, offset: sites.length });
       sites.push(...page.sites);
       matching = page.matching;

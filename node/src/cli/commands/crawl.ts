@@ -307,7 +307,7 @@ function proxyOf({ proxy: url, proxyCredentials }: Input<typeof CRAWL>): Pick<Cr
 /** Shows the progress until the crawl ends. Ctrl-C ends the crawl, and what it fetched is kept. */
 async function followCrawl(started: StartedCrawl, { stderr, signal }: CommandIo): Promise<CrawlStatus> {
   let status = await started.status();
-  for (let stopped: Promise<void> | undefined; !status.isOver; ) {
+  for (let stopped: Promise<void> | undefined; !status.isOver;) {
     redrawLine(stderr, summaryOf(status));
     if (signal.aborted) stopped ??= started.stop();
     await stopped;

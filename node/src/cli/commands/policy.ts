@@ -119,7 +119,7 @@ async function fieldsOf(call: Call, options: Parameters<typeof givenFields>[0]):
 async function watchPolicies(call: Call, { stdout, signal }: CommandIo): Promise<number> {
   if (stdout.isTTY !== true) throw badUsage("--watch needs a terminal: use --json in scripts");
   const watch = new PolicyWatch();
-  for (let drawn = 0; !signal.aborted; ) {
+  for (let drawn = 0; !signal.aborted;) {
     const lines = watch.lines(await call("policy-list", {}), performance.now());
     // Lines are truncated to the terminal width, because a wrapped line would take two rows when the cursor moves back.
     const shown = lines.map((line) => `${printable(line).slice(0, (process.stdout.columns || DEFAULT_COLUMNS) - 1)}\n`);

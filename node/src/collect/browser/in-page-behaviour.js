@@ -122,7 +122,7 @@ function readerActions({ all, awaited, findRoots, keepText, state }, banners) {
       element[axis.whole] - Math.min(element[axis.visible], axis === AXES[0] ? innerHeight : innerWidth);
     if (start >= end() - 1) return false;
     if (!(await reactsToScrolling(scroller))) return true;
-    for (let at = start; at < end() && performance.now() < endMs; ) {
+    for (let at = start; at < end() && performance.now() < endMs;) {
       const { removals } = state;
       at += visible * 0.8;
       await scrollTo(scroller, at);

@@ -26,7 +26,7 @@ export async function* followingCaptures(
   const hourOf = ({ timestamp }: StoredCapture) => Math.floor(epochSecondsOf(timestamp) / FOLLOWING_SECONDS);
   const hours = new Set(pages.flatMap((page) => [hourOf(page), hourOf(page) + 1]));
   for (const offset of pages.map(({ place }) => place.offset).sort((a, b) => a - b)) {
-    for (let high = blob.captures; low < high && done < blob.captures; ) {
+    for (let high = blob.captures; low < high && done < blob.captures;) {
       const middle = Math.floor((low + high) / 2);
       const [row] = await read(middle, 1);
       if (row !== undefined && row.place.offset < offset) low = middle + 1;

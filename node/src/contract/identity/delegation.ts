@@ -65,8 +65,7 @@ export function signDelegation(
 }
 
 export type CheckedDelegation =
-  | { readonly delegation: Delegation["delegation"]; readonly serviceKey: KeyObject }
-  | { readonly refused: string };
+  { readonly delegation: Delegation["delegation"]; readonly serviceKey: KeyObject } | { readonly refused: string };
 
 /**
  * Checks everything about a delegation except its validity period: its shape, that the node id belongs to the identity

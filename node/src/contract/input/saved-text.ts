@@ -39,7 +39,7 @@ function toUtf8(bytes: Uint8Array): Uint8Array {
   const table = Array.from({ length: 256 }, (_, byte) => Buffer.from(legacy.decode(Uint8Array.of(byte))));
   const converted = Buffer.allocUnsafe(3 * bytes.length);
   let size = 0;
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = at + utf8Length(bytes, at);
     if (end === at) for (const byte of table[bytes[at++] ?? 0] ?? []) converted[size++] = byte;
     while (at < end) converted[size++] = bytes[at++] ?? 0;

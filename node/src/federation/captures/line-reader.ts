@@ -12,7 +12,7 @@ export class LineReader {
   /** @returns `undefined` if the response ends first, or the line is too long @throws {SyntaxError} */
   async json(maxBytes: number): Promise<unknown> {
     const parts: Uint8Array[] = [];
-    for (let length = 0; length <= maxBytes; ) {
+    for (let length = 0; length <= maxBytes;) {
       const chunk = await this.#next();
       if (chunk === undefined) return undefined;
       const end = chunk.indexOf(LINE_FEED);

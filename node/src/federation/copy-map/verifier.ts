@@ -169,7 +169,7 @@ export class Verifier {
   async #renewAll({ name, call }: MappedCollection): Promise<void> {
     const { stored, nowMs, monotonicMs, refresh, signal } = this.#parts;
     const query = { collection: name, beforeMs: nowMs() - RENEW_AFTER_MS, limit: PAGE };
-    for (let tried = new Set<string>(); ; ) {
+    for (let tried = new Set<string>(); ;) {
       const due = await call("due", query);
       const untried = due.filter(({ hash }) => !tried.has(hash));
       if (untried.length === 0) return;
@@ -219,7 +219,7 @@ export class Verifier {
 }
 
 async function* ownFilesOf({ name, call }: MappedCollection): AsyncGenerator<SizedFile, void> {
-  for (let after: number | undefined = 0; after !== undefined; ) {
+  for (let after: number | undefined = 0; after !== undefined;) {
     const page: OwnFiles = await call("ownFiles", { collection: name, after, limit: PAGE });
     yield* page.files;
     after = page.next;

@@ -71,7 +71,7 @@ export class DocumentFollower {
     const { watches, pull, isStandIn } = this.#parts;
     using _listening = watches.onPeersChange(this.recheck);
     const retry = isStandIn ? STAND_IN_RETRY : PEER_RETRY;
-    for (let failures = 0; !signal.aborted; ) {
+    for (let failures = 0; !signal.aborted;) {
       const [peer, news] = [this.#parts.peer(), this.#open?.watch.news];
       const contact = await pull(peer, signal).catch(unreachable);
       failures = "cursor" in contact ? 0 : failures + 1;

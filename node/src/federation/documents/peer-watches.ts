@@ -86,7 +86,7 @@ export class PeerWatch {
   }
 
   async run(poll: Poll, signal: AbortSignal): Promise<void> {
-    for (let failures = 0; !signal.aborted; ) {
+    for (let failures = 0; !signal.aborted;) {
       const startedMs = performance.now();
       this.outcome = await poll(this.#state, signal).then((response) => this.#take(response), outcomeOf);
       failures = this.outcome === "responded" ? 0 : failures + 1;

@@ -69,7 +69,7 @@ export class OwnAddress implements Component {
 
   async #run(signal: AbortSignal): Promise<void> {
     const { firstMs, nextMs } = this.#parts.pauses ?? PAUSES;
-    for (let isAnswered = false; !signal.aborted; ) {
+    for (let isAnswered = false; !signal.aborted;) {
       await background.pause(isAnswered ? nextMs : firstMs, { signal, ref: false }).catch(() => undefined);
       // Failing peers are reported by the probes.
       if (!signal.aborted) isAnswered = await this.#ask(signal).catch(() => false);

@@ -162,8 +162,7 @@ export interface MemberStatuses extends Changing {
 }
 
 export type Presence =
-  | { readonly health: "connected" | "unknown" }
-  | { readonly health: "away" | "lost"; readonly sinceMs: number };
+  { readonly health: "connected" | "unknown" } | { readonly health: "away" | "lost"; readonly sinceMs: number };
 
 /** The owner's side: where this archive's collections are kept. */
 export interface Placements extends Changing {

@@ -208,7 +208,7 @@ export class ArchiveRequests {
   async #turn(kind: RequestKind, { isForReader, signal }: Asking): Promise<Disposable> {
     const all = { key: "all", limit: CONCURRENT.all };
     const quotas = isForReader ? [all] : [all, { key: "background", limit: CONCURRENT.background }];
-    for (let waitedMs = 0; ; ) {
+    for (let waitedMs = 0; ;) {
       const permit = await this.#slots.acquire(quotas, signal);
       const { outage } = this.#pace;
       const waitMs = outage === undefined ? this.#pace.take(kind, isForReader) : Number.POSITIVE_INFINITY;

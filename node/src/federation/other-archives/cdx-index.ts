@@ -87,7 +87,7 @@ export class CdxIndex implements ArchiveIndex {
 
   async *#resumed(parameters: Parameters, firstKey: string, asking: Asking): Parts {
     const used = new Set<string>();
-    for (let resumeKey: string | undefined = firstKey; resumeKey !== undefined; ) {
+    for (let resumeKey: string | undefined = firstKey; resumeKey !== undefined;) {
       if (used.has(resumeKey) || used.size >= maxPagesFor(asking)) throw endlessList();
       used.add(resumeKey);
       const page: CdxPage = await this.#page({ ...parameters, resumeKey }, asking);

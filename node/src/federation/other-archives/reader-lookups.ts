@@ -33,8 +33,7 @@ export interface CaptureList {
 type Wanted = Pick<OtherCapture, "url" | "timestamp" | "location">;
 type Head = Omit<OtherRawCapture, "body" | typeof Symbol.asyncDispose>;
 type Content =
-  | { readonly kind: "missing" | "long" }
-  | { readonly kind: "short"; readonly head: Head; readonly bytes: Uint8Array };
+  { readonly kind: "missing" | "long" } | { readonly kind: "short"; readonly head: Head; readonly bytes: Uint8Array };
 
 /** It is cached like a result, because the archive would refuse again. */
 interface Refusal {

@@ -51,7 +51,7 @@ export class Throttle {
    */
   async *slowed(bytes: AsyncIterable<Uint8Array>, signal: AbortSignal): AsyncGenerator<Uint8Array, void> {
     for await (const chunk of bytes) {
-      for (let at = 0; at < chunk.length; ) {
+      for (let at = 0; at < chunk.length;) {
         const speed = this.#bytesPerSecond() ?? Number.POSITIVE_INFINITY;
         const portion = chunk.subarray(at, at + Math.max(MIN_PORTION_BYTES, speed / 4));
         await this.pass(portion.length, signal);

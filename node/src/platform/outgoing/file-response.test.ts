@@ -39,7 +39,7 @@ const ANSWERS: Readonly<Record<string, (response: ServerResponse) => void>> = {
 };
 
 async function sendParts(response: ServerResponse, sizeAt: (at: number) => number): Promise<void> {
-  for (let at = 0; at < FILE.length; ) {
+  for (let at = 0; at < FILE.length;) {
     const part = FILE.subarray(at, at + sizeAt(at));
     at += part.length;
     if (!response.write(part)) await once(response, "drain");

@@ -188,7 +188,7 @@ interface Head {
 
 /** @throws {Error} the response is not HTTP, or the connection closed */
 async function readHead(connection: FileConnection): Promise<Head> {
-  for (let held: Buffer = Buffer.alloc(0); ; ) {
+  for (let held: Buffer = Buffer.alloc(0); ;) {
     const end = held.indexOf(HEAD_END);
     if ((end < 0 ? held.length : end) > ASFP_LIMITS.headerBytes) {
       throw new Error("the response header is too long");

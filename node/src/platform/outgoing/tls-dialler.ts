@@ -153,7 +153,7 @@ function secureConnection(
 function copyInto(reader: RingReader, socket: TLSSocket): void {
   let buffer = reader.buffer();
   socket.on("data", (chunk: Buffer) => {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const copied = chunk.copy(buffer, 0, at);
       at += copied;
       if (!reader.callback(copied)) socket.pause();

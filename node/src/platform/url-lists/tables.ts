@@ -51,7 +51,7 @@ export function* rowsOf(
 ): Generator<Row, void> {
   const following = pieces[Symbol.iterator]();
   let [text, at, line] = ["", 0, 1];
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     const next = following.next();
     const rest = text.slice(at);
     isLast = next.done === true;
@@ -92,7 +92,7 @@ function cellsOfRow(
 
 function cellsAt(text: string, from: number, delimiter: string): { cells: string[]; end: number } {
   const cells: string[] = [];
-  for (let at = from; ; ) {
+  for (let at = from; ;) {
     const { cell, end } =
       cells.length === MAX_CELLS
         ? plainCell(text, at, "\n")

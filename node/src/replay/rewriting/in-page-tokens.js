@@ -205,7 +205,7 @@ class ScriptTokens {
   #readPattern() {
     let isInClass = false;
     let at = this.from;
-    for (let sign = "["; sign !== "" && !LINE_END.test(sign) && (sign !== "/" || isInClass); ) {
+    for (let sign = "["; sign !== "" && !LINE_END.test(sign) && (sign !== "/" || isInClass);) {
       at = this.#unescaped(PATTERN_STOP, at + 1);
       sign = this.#text.charAt(at);
       if (sign !== "/") isInClass = sign === "[";

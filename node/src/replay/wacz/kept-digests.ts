@@ -55,7 +55,7 @@ export class KeptDigests implements Disposable {
   of({ hash, place }: Pick<StoredCapture, "hash" | "place">): string | undefined {
     const table = this.#tables.get(hash);
     if (table === undefined) return undefined;
-    for (let low = 0, high = table.length / ROW_BYTES; low < high; ) {
+    for (let low = 0, high = table.length / ROW_BYTES; low < high;) {
       const middle = Math.floor((low + high) / 2);
       const at = middle * ROW_BYTES;
       const { start, end } = rangeAt(table, at);

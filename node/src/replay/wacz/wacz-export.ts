@@ -142,7 +142,7 @@ async function* blobsOf(
   index: CaptureIndex,
   signal: AbortSignal,
 ): AsyncGenerator<CatalogBlob, void> {
-  for (let before: number | undefined; ; ) {
+  for (let before: number | undefined; ;) {
     const blobs = await index.read("blobs", { collection, before, limit: BLOBS_PER_CALL }, signal);
     const ages = await index.read("fileAges", { collection, hashes: blobs.map(({ hash }) => hash) }, signal);
     const repeated = new Set(ages.flatMap(({ hash, isRepeated }) => (isRepeated ? hash : [])));

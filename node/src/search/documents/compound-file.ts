@@ -103,7 +103,7 @@ function chainsIn(body: Body, table: Buffer): (start: number, owner: Buffer | st
     const chain = new Set<number>();
     const isFree = (sector: number): boolean =>
       sector * sectorBytes < bytes.length && !chain.has(sector) && (owners.get(sector) ?? owner) === owner;
-    for (let sector = start; chain.size * sectorBytes < sizeBytes && isFree(sector); ) {
+    for (let sector = start; chain.size * sectorBytes < sizeBytes && isFree(sector);) {
       chain.add(sector);
       owners.set(sector, owner);
       if ((sector + 1) * NUMBER_BYTES > table.length) break;

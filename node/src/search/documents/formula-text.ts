@@ -140,7 +140,7 @@ class FormulaReader {
 
   /** Their digits have four bits, and 15 ends each length. */
   #skipLengths(): void {
-    for (let left = this.#byte(); left > 0; ) {
+    for (let left = this.#byte(); left > 0;) {
       const digits = this.#byte();
       left -= Number(digits >> 4 === 15) + Number((digits & 15) === 15);
     }

@@ -28,7 +28,7 @@ const VERSION = { excel97: 0x600, graph97: 0x680 } as const;
 const KIND = { cells: 0x10, macroModule: 6, textBox: 6 } as const;
 
 function* recordsOf(stream: Buffer): Generator<{ type: number; data: Buffer; at: number }, void> {
-  for (let at = 0; at + 4 <= stream.length; ) {
+  for (let at = 0; at + 4 <= stream.length;) {
     const data = stream.subarray(at + 4, at + 4 + stream.readUInt16LE(at + 2));
     yield { type: stream.readUInt16LE(at), data, at };
     at += 4 + data.length;

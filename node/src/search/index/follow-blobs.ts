@@ -75,7 +75,7 @@ export async function followBlobs(deps: FollowDeps, signal: AbortSignal): Promis
   const pass = beginPass(deps, signal);
   const slices = slicesOf(pass, 0);
   const lane = { slices, pace: new CommitSchedule(deps.nowMs), isUrgent: false };
-  for (let retried = 0; !signal.aborted; ) {
+  for (let retried = 0; !signal.aborted;) {
     await listNewBlobs(pass);
     if (source.isLoading?.() === true) {
       await indexArrivals(pass, { after: 0, maxSize: SMALL_BYTES });

@@ -22,7 +22,7 @@ const END = Buffer.of(3, 0);
 /** Cuts a text between words. The passages together are the text. */
 export function cutIntoPassages(text: string): readonly string[] {
   const passages: string[] = [];
-  for (let from = 0; from < text.length; ) {
+  for (let from = 0; from < text.length;) {
     const to = endOfPassage(text, from);
     passages.push(text.slice(from, to));
     from = to;

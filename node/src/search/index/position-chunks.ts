@@ -44,7 +44,7 @@ export function writeChunk(list: ByteWriter, { id, count }: Chunk): void {
 
 export function readChunks(list: Uint8Array): readonly Chunk[] {
   const chunks: Chunk[] = [];
-  for (const reader = new ByteReader(list); !reader.isAtEnd; )
+  for (const reader = new ByteReader(list); !reader.isAtEnd;)
     chunks.push({ id: reader.integer(), count: reader.integer() });
   return chunks;
 }

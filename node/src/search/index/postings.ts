@@ -47,7 +47,7 @@ export function readDocs(
   let next = at;
   const length = packed.length | 0;
   const view = new DataView(packed.buffer, packed.byteOffset, length);
-  for (let index = 0; index < length; ) {
+  for (let index = 0; index < length;) {
     const pair = index + 4 <= length ? view.getInt32(index, true) : LONG_DELTAS;
     if ((pair & LONG_DELTAS) === 0) {
       doc = (doc + (pair & 0x7f)) | 0;

@@ -67,7 +67,7 @@ export class ReadAhead implements AsyncDisposable {
     const isQueued = this.#next === blob && skip === 0 && this.#withdrawn === this.#deps.writer.removedUpTo;
     if (!isQueued) await this.#open(reading, signal);
     this.#next = undefined;
-    for (let ordinal = skip; ; ) {
+    for (let ordinal = skip; ;) {
       signal.throwIfAborted();
       const item = await this.#take();
       if (item.kind === "error") throw item.error;

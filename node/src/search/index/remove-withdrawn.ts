@@ -79,7 +79,7 @@ async function removePages(deps: CommitDeps, signal: AbortSignal): Promise<void>
     if (withdrawn.length === 0) return;
     commit(deps);
     for (const one of withdrawn) {
-      for (let isDone = false; !isDone; ) {
+      for (let isDone = false; !isDone;) {
         isDone = writer.remove(one);
         await setImmediate();
         if (signal.aborted) return;

@@ -56,7 +56,7 @@ async function renewRest(deps: FollowDeps, signal: AbortSignal): Promise<boolean
     commit(deps);
     if (!(await yieldToNewFiles(deps, signal))) return false;
   }
-  for (let done: number | undefined = 0; ; ) {
+  for (let done: number | undefined = 0; ;) {
     done = await salvageDocuments(deps, done, signal);
     if (done === undefined) return true;
     await purgeIfDue(deps, signal);

@@ -62,7 +62,7 @@ async function resolveUpTo(
   blob: number | undefined,
   signal: AbortSignal,
 ): Promise<void> {
-  for (let [count, yielded] = [0, 0]; count < most && !signal.aborted; ) {
+  for (let [count, yielded] = [0, 0]; count < most && !signal.aborted;) {
     const group = await readGroup(deps, blob, signal);
     if (group.length === 0) return;
     for (const one of group) await addRevisit(deps, one, signal);

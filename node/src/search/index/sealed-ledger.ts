@@ -168,7 +168,7 @@ function copyFileList(
   const queries = catalogQueries(database);
   database.exec("BEGIN");
   const { epoch, lastSequence } = queries.changes({ collection: "", after: 0, limit: 1 });
-  for (let after: number | undefined = 0; after !== undefined; ) {
+  for (let after: number | undefined = 0; after !== undefined;) {
     const files: readonly CatalogBlob[] = queries.blobsAfter({ sequence: after, limit: FILES_PER_STEP });
     for (const { sequence, collection, hash, captures } of files) add.run({ sequence, collection, hash, captures });
     after = files.at(-1)?.sequence;

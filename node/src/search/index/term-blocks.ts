@@ -123,7 +123,7 @@ function writeEntry(
 export function* readEntries(blocks: Iterable<Uint8Array>): Generator<BlockEntry, void> {
   for (const block of blocks) {
     const entry = new BlockEntry(block);
-    for (const reader = new BlockReader(block); !reader.isAtEnd; ) {
+    for (const reader = new BlockReader(block); !reader.isAtEnd;) {
       reader.readInto(entry);
       yield entry;
     }

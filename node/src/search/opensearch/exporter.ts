@@ -102,7 +102,7 @@ export class Exporter {
 
   /** Runs until it is aborted. @throws {OpenSearchError} `INDEX_MISSING` when the ledger was abandoned; errors of the database */
   async run(signal: AbortSignal): Promise<void> {
-    for (let failures = 0; !signal.aborted; ) {
+    for (let failures = 0; !signal.aborted;) {
       this.#wake = new AbortController();
       const outcome = await this.#step().catch((error: unknown) => {
         if (error instanceof OpenSearchError) return error;

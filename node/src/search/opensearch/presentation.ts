@@ -141,7 +141,7 @@ export class HitReader {
   async #readTimes(pages: readonly number[]): Promise<ReadonlyMap<number, readonly PageTimes[]>> {
     type Text = PageTimes & { readonly page: readonly [number] };
     const texts: Text[] = [];
-    for (let after: readonly number[] | undefined = [0]; after !== undefined; ) {
+    for (let after: readonly number[] | undefined = [0]; after !== undefined;) {
       const { hits }: { hits: { hits: readonly Hit<never, Text>[] } } = await this.#session.search({
         query: all([{ terms: { page: pages } }, this.#visible]),
         size: TEXTS_PER_REQUEST,

@@ -42,7 +42,7 @@ export class WithdrawnFiles {
   /** Reads new withdrawals from the catalog. Calls must not overlap. */
   async update(signal: AbortSignal): Promise<void> {
     const isFirst = this.#sequence === 0;
-    for (let isAll = false; !isAll; ) {
+    for (let isAll = false; !isAll;) {
       const withdrawn = await this.#catalog.read(
         "withdrawnAfter",
         { sequence: this.#sequence, limit: PER_READ },

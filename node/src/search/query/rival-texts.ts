@@ -44,7 +44,7 @@ function bestOf(docs: readonly number[], { scoreOf, compareTexts }: TextScores):
  */
 export function rivalsAmong(docs: readonly number[], scores: TextScores): { rivals: number[]; rest: number } {
   const rivals: number[] = [];
-  for (let left = docs; ; ) {
+  for (let left = docs; ;) {
     const best = bestOf(left, scores);
     if (best === undefined) return { rivals, rest: 0 };
     if (rivals.length === MAX_RIVALS) return { rivals, rest: scores.scoreOf(best) };

@@ -138,7 +138,7 @@ function keepFollowed(starts: PositionBuffer, { all: positions, count }: Positio
   const { all, count: before } = starts;
   let kept = 0;
   // The processor cannot predict which list advances, so the loop computes that instead of branching.
-  for (let index = 0, at = 0; index < before && at < count; ) {
+  for (let index = 0, at = 0; index < before && at < count;) {
     const start = all[index] ?? 0;
     const ahead = ((positions[at] ?? 0) - start - distance) | 0;
     if (ahead === 0) {

@@ -89,7 +89,7 @@ function findMatches({ text, word: first, mainWords }: ShownPassage, marks: read
   let start = 0;
   let word = first;
   let next = marks.findIndex(({ position }) => position >= first);
-  for (let from = 0; from < text.length && (word <= wanted || from < start + PIECE_CHARS); ) {
+  for (let from = 0; from < text.length && (word <= wanted || from < start + PIECE_CHARS);) {
     const space = text.indexOf(" ", from + PIECE_CHARS);
     const to = space < 0 ? text.length : space;
     visitSpans(text.slice(from, to), (begin, end) => {

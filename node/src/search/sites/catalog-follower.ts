@@ -128,7 +128,7 @@ export class CatalogFollower {
     const { collection } = view;
     const [kept, usage] = [[] as KeptCapture[], new UsageTally()];
     let [cursor, lastId] = [this.#cursorOf(collection), 0];
-    for (let read = 0; read < BATCH; ) {
+    for (let read = 0; read < BATCH;) {
       const file = catalog.fileFrom(collection, cursor.file);
       if (file === undefined || file.file > upTo) break;
       const first = Math.max(file.firstId, file.file === cursor.file ? cursor.capture : 0);

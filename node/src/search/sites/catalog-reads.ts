@@ -112,7 +112,7 @@ export class CatalogReads {
 
   /** By key and time. */
   *entriesIn(collection: string, { keyFrom, keyTo }: KeyRange): Generator<IndexEntry, void> {
-    for (let after: IndexEntry | undefined = { urlkey: keyFrom, time: -1, id: 0 }; after !== undefined; ) {
+    for (let after: IndexEntry | undefined = { urlkey: keyFrom, time: -1, id: 0 }; after !== undefined;) {
       const entries: readonly IndexEntry[] = this.#all(ENTRIES_AFTER, { collection, keyTo, ...after });
       yield* entries;
       after = entries[STEP - 1];

@@ -107,7 +107,7 @@ export class SiteBuilder {
     const { catalog, follower, trimmer, views } = this.#parts;
     // Later files wait for the next round, so that a constant stream of them does not hold back the cards.
     let upTo = catalog.lastFile;
-    for (let hasMore = true; hasMore; ) {
+    for (let hasMore = true; hasMore;) {
       hasMore = false;
       if (follower.hasChangedFiles) {
         await this.#giveWay(true);

@@ -131,7 +131,7 @@ export class SiteList implements SiteListService {
   async find(collection: string, address: string, signal: AbortSignal): Promise<FoundSite> {
     const wanted = parseSite(`http://${address}`).site ?? { host: address };
     // The thread answers one call at a time, so the waiting is done here.
-    for (let waitedMs = 0; ; ) {
+    for (let waitedMs = 0; ;) {
       const found = await this.#read(collection, (view) => this.#thread.call("find", { view, wanted }, signal));
       if (!found?.isPending || waitedMs >= PENDING_MS) return { site: found?.site, isUpdating: !!found?.isUpdating };
       const delayMs = 3 + waitedMs / 2;

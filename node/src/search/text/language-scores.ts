@@ -106,7 +106,7 @@ export function likelyLanguage(text: string): LikelyLanguage | undefined {
   const length = endOf(bytes);
   seen.clear();
   totals.fill(0);
-  for (let start = 0; start < length; ) {
+  for (let start = 0; start < length;) {
     let end = start;
     while (end < length && bytes[end] !== SPACE) end += 1;
     if (end > start) noteWord(bytes, start, end);

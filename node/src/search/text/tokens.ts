@@ -92,7 +92,7 @@ export function visitRun(text: string, start: number, first: number, visit: Span
 
 /** Visits the offsets of the words of a text in order, without copying the words. */
 export function visitSpans(text: string, visit: SpanVisitor): void {
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const kind = kindAt(text, at);
     at = kind === OTHER ? at + 1 : visitRun(text, at, kind, visit);
   }

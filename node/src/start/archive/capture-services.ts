@@ -238,7 +238,7 @@ async function* timesOf(
       );
     return;
   }
-  for (let after: number | undefined = -1; after !== undefined; ) {
+  for (let after: number | undefined = -1; after !== undefined;) {
     const page: AllTimesInput = { collection: scope.name, urlkey, after, limit: TIMES_PER_CALL };
     const times = await index.read("allTimes", page, signal);
     yield visibleTimes(scope, urlkey, times);

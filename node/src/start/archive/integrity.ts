@@ -63,7 +63,7 @@ function rememberedFiles(index: CaptureIndex, fileEvents: FileEvents, blobs: str
       return;
     }
     const files: CatalogFile[] = [];
-    for (let after: number | undefined = 0; after !== undefined; ) {
+    for (let after: number | undefined = 0; after !== undefined;) {
       const page: FilesOnVolume = await index.read("filesOnVolume", { blobs, after }, signal);
       if (files.length < MAX_REMEMBERED_FILES) files.push(...page.files.map(({ hash, size }) => ({ hash, size })));
       yield page.files;
@@ -75,7 +75,7 @@ function rememberedFiles(index: CaptureIndex, fileEvents: FileEvents, blobs: str
 
 /** Oldest first, once for each collection that has the file. */
 export async function* catalogFilesOf(index: CaptureIndex, signal: AbortSignal): AsyncGenerator<CatalogFile, void> {
-  for (let sequence: number | undefined = 0; sequence !== undefined; ) {
+  for (let sequence: number | undefined = 0; sequence !== undefined;) {
     const files: readonly (CatalogFile & { readonly sequence: number })[] = await index.read(
       "sizesAfter",
       { sequence, limit: FILES_PER_CALL },

@@ -23,8 +23,7 @@ export interface ObservedRoute {
 
 /** With `RollingUpdate`, Kubernetes replaces the pods whose number is at least `partition`. */
 export type UpdateStrategy =
-  | { readonly type: "OnDelete" }
-  | { readonly type: "RollingUpdate"; readonly partition: number };
+  { readonly type: "OnDelete" } | { readonly type: "RollingUpdate"; readonly partition: number };
 
 export interface ObservedStatefulSet {
   readonly uid: string;

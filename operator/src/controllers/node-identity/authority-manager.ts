@@ -87,7 +87,7 @@ export class AuthorityManager {
   /** Keeps CA and client certificate up to date until `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, failed, random } = this.#deps;
-    for (let failures = 0; !signal.aborted; ) {
+    for (let failures = 0; !signal.aborted;) {
       const error = await this.ensure(signal).then(
         () => undefined,
         (thrown: unknown) => thrown ?? new Error("unknown"),

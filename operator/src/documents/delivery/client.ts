@@ -42,9 +42,7 @@ export interface AdminTarget {
 export type StatusResponse = "unchanged" | { readonly etag: string | undefined; readonly status: AdminStatus };
 /** `unknown`: the pod does not know the page. */
 export type ReportResponse<P extends ReportPage> =
-  | "unchanged"
-  | "unknown"
-  | { readonly etag: string | undefined; readonly report: Reports[P] };
+  "unchanged" | "unknown" | { readonly etag: string | undefined; readonly report: Reports[P] };
 /** The result of a push: accepted, not newer than the pod's document, or rejected as invalid. */
 export type PushOutcome = "taken" | "not-newer" | "refused";
 

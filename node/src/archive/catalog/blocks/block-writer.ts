@@ -107,7 +107,7 @@ function changeBlock(database: DatabaseSync, group: Row, sign: 1 | -1): readonly
 function divideBlock(database: DatabaseSync, id: number): void {
   const block = prepared(database, BLOCK).get(id);
   const collections = [...new Set(talliesIn(block ?? {})?.map(({ collection }) => collection))];
-  for (let rest = block; rest !== undefined; ) rest = countBlock(database, rest, collections);
+  for (let rest = block; rest !== undefined;) rest = countBlock(database, rest, collections);
 }
 
 /** Adds the captures of a row of `counted_files` to their blocks, or removes them. */
@@ -201,7 +201,7 @@ export function countInBackground(database: DatabaseSync): boolean {
   const collections = prepared(database, WITH_CAPTURES)
     .all()
     .map(({ collection }) => Number(collection));
-  for (const endMs = performance.now() + STEP_MS; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + STEP_MS; performance.now() < endMs;) {
     const file = prepared(database, TAKE_WAITING).get();
     if (file !== undefined) {
       countFile(database, String(file["hash"]));

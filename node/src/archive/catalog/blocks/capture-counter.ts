@@ -58,7 +58,7 @@ async function* countedBlocks(counting: Counting): AsyncGenerator<CountedBlock |
   const names = scopes.map(({ name }) => name);
   const allShares = scopes.map((scope) => new ScopeShares(scope, range));
   const span = spanOf(range);
-  for (let from: Moment | undefined = span.from; from !== undefined; ) {
+  for (let from: Moment | undefined = span.from; from !== undefined;) {
     const list: BlockList | undefined = await index.read("captureBlocks", { names, from, to: span.to }, signal);
     if (list === undefined) {
       yield undefined;

@@ -112,7 +112,7 @@ class SiteWalk {
 
   #walk({ keyFrom, keyTo }: KeyRange): void {
     const next = prepared(this.#database, NEXT_KEY);
-    for (let from = keyFrom, hidden = 0; !this.isCut; ) {
+    for (let from = keyFrom, hidden = 0; !this.isCut;) {
       const row = next.get(this.#source.id, from, keyTo);
       if (row === undefined) return;
       const urlkey = String(row["urlkey"]);

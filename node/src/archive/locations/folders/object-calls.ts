@@ -154,7 +154,7 @@ function readObject({ root, key, position, length, isDirect }: Reading) {
 function writeDraft(input: Draft & { readonly position: number; readonly bytes: Uint8Array }): void {
   const { root, draft, position, bytes } = input;
   const write = (fd: number): void => {
-    for (let at = 0; at < bytes.length; ) at += writeSync(fd, bytes, at, bytes.length - at, position + at);
+    for (let at = 0; at < bytes.length;) at += writeSync(fd, bytes, at, bytes.length - at, position + at);
     fsyncSync(fd);
   };
   if (position === 0) {

@@ -131,7 +131,7 @@ export class Survey {
     range: { readonly after: number; readonly through: number },
     signal: AbortSignal,
   ): AsyncGenerator<BlobInfo, void> {
-    for (let { after } = range; after < range.through; ) {
+    for (let { after } = range; after < range.through;) {
       const query = { after, limit: FILES_PER_PART, withDamaged: true };
       const page = await this.#services.holdings.changes(name, query, signal);
       if (page.blobs === undefined) return;

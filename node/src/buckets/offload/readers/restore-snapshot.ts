@@ -137,7 +137,7 @@ async function createMarks(
       adoptPlaces(placed, line.hash, line.places);
       continue;
     }
-    for (let folder = blobPath(blobs, line.hash); folder !== blobs; ) {
+    for (let folder = blobPath(blobs, line.hash); folder !== blobs;) {
       folder = dirname(folder);
       folders.add(folder);
     }

@@ -77,7 +77,7 @@ async function databaseBytes(file: string): Promise<number> {
 }
 
 async function* filesOf(copier: DatabaseCopier, file: string, signal: AbortSignal) {
-  for (let afterHash = ""; ; ) {
+  for (let afterHash = ""; ;) {
     const page: readonly ArchiveFile[] = await copier.run(
       "catalogFiles",
       { file, afterHash, limit: FILES_PER_QUERY },

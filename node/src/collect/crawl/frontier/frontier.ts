@@ -258,7 +258,7 @@ export class Frontier {
   /** Removes matching URLs from the queue. Yields after each batch, because a queue can hold millions. */
   *exclude(isExcluded: (url: string) => boolean): Generator<void, void> {
     const batch = "SELECT id, key FROM urls WHERE state = 'waiting' AND id > ? ORDER BY id LIMIT ?";
-    for (let after = 0; ; ) {
+    for (let after = 0; ;) {
       const rows = prepared(this.#database, batch).all(after, EXCLUSION_BATCH);
       inTransaction(this.#database, () => {
         for (const { id } of rows.filter(({ key }) => isExcluded(String(key)))) {

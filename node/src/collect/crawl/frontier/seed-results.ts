@@ -104,7 +104,7 @@ function* pastResults(database: DatabaseSync, begunMs: number, after: number): G
     database,
     `SELECT id, result FROM past_seeds WHERE begun_ms = :begunMs AND id > :id ORDER BY id LIMIT ${BATCH}`,
   );
-  for (let id = after; ; ) {
+  for (let id = after; ;) {
     const rows = batch.all({ begunMs, id });
     for (const { result } of rows) yield JSON.parse(String(result)) as SeedResult;
     if (rows.length < BATCH) return;

@@ -44,7 +44,7 @@ export class CrawlStore {
   /** By crawl name, the oldest first. Values that this version cannot read are skipped. */
   async load(): Promise<Map<string, CrawlRecord>> {
     const records: (readonly [string, CrawlRecord])[] = [];
-    for (let after: string | undefined; ; ) {
+    for (let after: string | undefined; ;) {
       const page = await this.#edits.list({ kind: KIND, after, limit: PER_PAGE });
       const readable = page.filter(({ value }) => Value.Check(Stored, value));
       const migrated = readable.map(({ key, value }) => this.#migrated(key, value as StoredRecord));

@@ -195,7 +195,7 @@ class HtmlReader {
   }
 
   read(html: string): HtmlPage {
-    for (const steps = this.steps(html); ; ) {
+    for (const steps = this.steps(html); ;) {
       const step = steps.next();
       if (step.done === true) return step.value;
     }

@@ -133,8 +133,7 @@ export class WarcWriter {
     const bytes = Buffer.concat(members);
     const { name, size } = this.#open ?? { name: "", size: 0 };
     await using file = await openFile(this.#pathOf({ name }), size === 0 ? "w" : "r+");
-    for (let at = 0; at < bytes.length; )
-      at += (await file.write(bytes, at, bytes.length - at, size + at)).bytesWritten;
+    for (let at = 0; at < bytes.length;) at += (await file.write(bytes, at, bytes.length - at, size + at)).bytesWritten;
     this.#open = { name, size: size + bytes.length };
   }
 

@@ -197,7 +197,7 @@ async function* inBatches(
   sites: readonly Placed[],
   ask: (keys: readonly string[]) => Promise<readonly SiteSummary[]>,
 ): AsyncGenerator<readonly [Placed, SiteSummary], void> {
-  for (let done = 0; done < sites.length; ) {
+  for (let done = 0; done < sites.length;) {
     const batch = sites.slice(done, done + COVERAGE.sites);
     const summaries = await ask(batch.map(({ key }) => key));
     for (const [at, site] of batch.entries()) {

@@ -223,7 +223,7 @@
     async sendRest() {
       const { url, ...begun } = await this.begin();
       const { size } = this.file;
-      for (let { offset } = begun; offset < size; ) {
+      for (let { offset } = begun; offset < size;) {
         const body = this.file.slice(offset, offset + partBytes);
         await mustBeReadable(body);
         if (this.state !== "running") return;

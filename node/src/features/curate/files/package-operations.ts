@@ -46,10 +46,10 @@ function explained(error: unknown): never {
 
 async function* partsOf(chunks: AsyncGenerator<Uint8Array, void>): AsyncGenerator<string, void> {
   let pending: ReturnType<typeof chunks.next> | undefined;
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     const part: Uint8Array[] = [];
     const timeUp = delay(PART_MS, undefined, { ref: false });
-    for (let bytes = 0; bytes < PART_BYTES && !isDone; ) {
+    for (let bytes = 0; bytes < PART_BYTES && !isDone;) {
       pending ??= chunks.next();
       const next = await Promise.race([pending, timeUp]).catch(explained);
       if (next === undefined) break;

@@ -43,7 +43,7 @@ async function allPages(folder: string, first: ListPlace) {
       createCdxService({ captures, scopeOf: openScope, firstKey }).query("web", ...query),
   };
   const listed: string[] = [];
-  for (let next: ListPlace | undefined = first; next !== undefined; ) {
+  for (let next: ListPlace | undefined = first; next !== undefined;) {
     const page = await listAddresses(
       view,
       "example.org/*",

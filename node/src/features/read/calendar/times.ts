@@ -42,7 +42,7 @@ export class CaptureTimes {
   periods(length: 4 | 8, within = ""): readonly Period[] {
     const periods: Period[] = [];
     const { start, end } = this.rangeOf(within);
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       const first = this.at(at) ?? "";
       const digits = first.slice(0, length);
       const captures = Math.max(1, this.rangeOf(digits).end - at);

@@ -67,7 +67,7 @@ const LOOK_UPS = 16;
 
 /** Keeps the order of the matches. */
 async function* batchesOfMatches(run: Run, matches: readonly ListedMatch[]): AsyncGenerator<ExportBatch, void> {
-  for (let at = 0; at < matches.length; ) {
+  for (let at = 0; at < matches.length;) {
     const collection = matches[at]?.collection ?? "";
     const next = matches.slice(at, at + LOOK_UPS);
     const end = next.findIndex((match) => match.collection !== collection);

@@ -89,7 +89,7 @@ async function* partsOf(
   isAllowed: () => Promise<boolean>,
 ): AsyncGenerator<string, void> {
   let pending: ReturnType<typeof lines.next> | undefined;
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     let text = "";
     const timeUp = delay(PART_MS, undefined, { ref: false });
     while (text.length < PART_CHARS && !isDone) {

@@ -45,7 +45,7 @@ async function* takedownsIn(
 ): AsyncGenerator<RequestedWithdrawal, void> {
   for (const { address, from, to } of services.withdrawnPages.of(name))
     yield { address, ...(from && { since: from }), ...(to && { until: to }), reason: REASON };
-  for (let after: number | undefined = 0; after !== undefined; ) {
+  for (let after: number | undefined = 0; after !== undefined;) {
     const page = await services.holdings.inventory(name, after, signal);
     const states = await services.history.states(name, page.withdrawn, signal);
     for (const { hash, cause } of states.values()) if (cause === "takedown") yield { file: hash, reason: REASON };

@@ -188,7 +188,7 @@ export class Reopenings {
 
   async *#list(name: string, signal: AbortSignal): AsyncGenerator<Waiting, void> {
     const query = { kind: REOPENING, prefix: `${name}/`, limit: PAGE };
-    for (let after: string | undefined; ; ) {
+    for (let after: string | undefined; ;) {
       const edits = await this.#parts.services.edits.list({ ...query, after }, signal);
       if (edits.length === 0) return;
       const page = edits.map(({ key, value }) => ({

@@ -489,7 +489,7 @@ export class Recovery implements Component {
     const [asked, restored] = [new Set<string>(), new Set<string>()];
     const failed = new Map<string, string>();
     let members: readonly string[] = [];
-    for (let peers = [first]; peers.length > 0; ) {
+    for (let peers = [first]; peers.length > 0;) {
       for (const peer of peers) asked.add(peer);
       const waiting = peers[0] === first ? signal : anySignal([signal, AbortSignal.timeout(SURVEY_MS)]);
       const requestsOf = async (peer: string) =>

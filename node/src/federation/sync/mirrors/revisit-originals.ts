@@ -86,7 +86,7 @@ export class RevisitOriginals {
     const { store, holdings, monotonicMs } = this.#parts;
     const { collection } = plan;
     let place = await store.call("searchedUpTo", collection);
-    for (let isMore = true; isMore; ) {
+    for (let isMore = true; isMore;) {
       const after = place?.sequence ?? 0;
       const page = await holdings.changes(collection, { after, epoch: place?.epoch, limit: FILES_PER_PAGE }, signal);
       place = undefined;

@@ -109,7 +109,7 @@ export async function* piecesOfPeer(
       if (at + chunk.length > end + 1)
         throw new SyncError("WRONG_BYTES", { reason: "more bytes than the requested range" });
       at += chunk.length;
-      for (let taken = 0; taken < chunk.length; ) {
+      for (let taken = 0; taken < chunk.length;) {
         const part = chunk.subarray(taken, taken + pieceBytes - length);
         piece.set(part, length);
         length += part.length;

@@ -160,7 +160,7 @@ async function writeAt(file: FileHandle, content: readonly Uint8Array[], positio
   const { bytesWritten } = await file.writev(content, position);
   if (bytesWritten === length) return;
   const whole = Buffer.concat(content);
-  for (let at = bytesWritten; at < length; ) {
+  for (let at = bytesWritten; at < length;) {
     at += (await file.write(whole, at, length - at, position + at)).bytesWritten;
   }
 }

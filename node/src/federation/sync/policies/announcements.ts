@@ -134,7 +134,7 @@ class Announcement {
     const { holdings } = this.#parts;
     const { collection } = this.planned;
     let cursor = this.#cursor ?? (await this.#initialCursor(signal));
-    for (let isMore = true; isMore; ) {
+    for (let isMore = true; isMore;) {
       const page = await holdings.changes(collection, { after: cursor, limit: SYNC_LIMITS.items }, signal);
       // A restriction applies at once, before the new plan stops this target.
       if (page.blobs === undefined || !mayAnnounce(this.planned, this.#parts)) return;

@@ -148,7 +148,7 @@ async function readPiece(file: FileHandle, piece: Buffer, start: number): Promis
 
 async function append(file: FileHandle, bytes: Uint8Array, fileHash: Hash): Promise<void> {
   fileHash.update(bytes);
-  for (let done = 0; done < bytes.length; ) done += (await file.write(bytes, done)).bytesWritten;
+  for (let done = 0; done < bytes.length;) done += (await file.write(bytes, done)).bytesWritten;
 }
 
 /** @param range - offsets of the first and the last byte */

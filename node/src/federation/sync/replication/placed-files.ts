@@ -62,7 +62,7 @@ export async function reviewStandingBy(
   files: Pick<TargetFiles, "standingBy" | "place">,
   { decide, nowMs }: PlacedFilesParts,
 ): Promise<void> {
-  for (let after: string | undefined = ""; after !== undefined; ) {
+  for (let after: string | undefined = ""; after !== undefined;) {
     const items: readonly DueItem[] = await files.standingBy(after, REVIEW_PAGE);
     const waiting = items.map((item) => ({ ...item, dueMs: 0 }));
     const placements = (await decide(waiting)) ?? [];

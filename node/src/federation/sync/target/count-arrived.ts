@@ -14,7 +14,7 @@ export async function countArrived(
   nowMs: number,
   signal: AbortSignal,
 ): Promise<void> {
-  for (let after: DueItem | undefined; ; ) {
+  for (let after: DueItem | undefined; ;) {
     const items: readonly DueItem[] = await files.due({ nowMs, limit: SYNC_LIMITS.items, after });
     if (items.length === 0) return;
     const hashes = items.map(({ hash }) => hash);

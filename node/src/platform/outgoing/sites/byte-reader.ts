@@ -50,7 +50,7 @@ export class ByteReader {
 
   /** @returns a line without its end; `undefined` if it is incomplete or too long */
   async readLine(maxBytes: number, silenceMs: number): Promise<string | undefined> {
-    for (let line = ""; line.length <= maxBytes; ) {
+    for (let line = ""; line.length <= maxBytes;) {
       const chunk = await this.read(silenceMs);
       if (chunk === undefined) return undefined;
       const end = chunk.subarray(0, maxBytes).indexOf(LF);

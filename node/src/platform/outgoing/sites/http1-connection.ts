@@ -128,7 +128,7 @@ export class Http1Connection implements Connection {
 
   async #headText(waitMs: number): Promise<string> {
     let text = "";
-    for (let tail = ""; text.length <= MAX_HEAD_BYTES; ) {
+    for (let tail = ""; text.length <= MAX_HEAD_BYTES;) {
       const chunk = await this.#reader.read(waitMs);
       if (chunk === undefined) return this.#unfinishedHead(text);
       const part = chunk.toString("latin1");
@@ -178,7 +178,7 @@ class StaleConnection extends Error {}
 
 /** @returns whether all of them arrived */
 async function* bytes(reader: ByteReader, count: number, silenceMs: number): AsyncGenerator<Buffer, boolean> {
-  for (let left = count; left > 0; ) {
+  for (let left = count; left > 0;) {
     const chunk = await reader.read(silenceMs);
     if (chunk === undefined) return false;
     const wanted = chunk.subarray(0, Math.min(left, chunk.length));

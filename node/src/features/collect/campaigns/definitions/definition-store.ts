@@ -80,7 +80,7 @@ export class DefinitionStore {
 
   async load(signal: AbortSignal): Promise<void> {
     const loaded: [string, Indexed | undefined][] = [];
-    for (let after: string | undefined; ; ) {
+    for (let after: string | undefined; ;) {
       const page = await this.#edits.list({ kind: INDEX, after, limit: PAGE }, signal);
       for (const index of page) loaded.push([index.key, await this.#read(index, signal)]);
       if (page.length < PAGE) break;

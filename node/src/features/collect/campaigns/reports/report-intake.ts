@@ -80,7 +80,7 @@ export class ReportIntake {
     const { member, run } = head;
     const isWanted = () => logs.get(head)?.startsWith(head.mark) !== true && this.#hasRoom(head);
     if (!this.#acceptsLogOf(member, peer)) return;
-    for (let reached: string[] = [], left = countOf(head.mark); left > 0 && isWanted(); ) {
+    for (let reached: string[] = [], left = countOf(head.mark); left > 0 && isWanted();) {
       const turn = anySignal([signal, AbortSignal.timeout(TURN_MS)]);
       using _turn = await this.#turns.acquire(`${member} ${run}`, turn).catch(() => undefined);
       if (!isWanted()) return;

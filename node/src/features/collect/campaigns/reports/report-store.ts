@@ -118,7 +118,7 @@ export class ReportStore {
   }
 
   async *#pages(below: string): AsyncGenerator<readonly Edit[]> {
-    for (let after: string | undefined; ; ) {
+    for (let after: string | undefined; ;) {
       const page = await this.#edits.list({ kind: KIND, prefix: this.#prefix + below, after, limit: PAGE });
       if (page.length > 0) yield page;
       if (page.length < PAGE) return;

@@ -126,7 +126,7 @@ export class InPlaceSource {
   }
 
   async #catchUp(allowance: Allowance | undefined, load: Load, signal: AbortSignal): Promise<Differences["skipped"]> {
-    for (let hadDoubts = false; ; ) {
+    for (let hadDoubts = false; ;) {
       const { skipped, hasDoubts } = await this.#scan(allowance, signal);
       const { doneFiles } = load;
       const untilMs = Date.now() + Math.max(LOAD_MS, this.#readerPauseMs);
