@@ -10,6 +10,7 @@ import { constants, createZstdDecompress, type ZstdDecompress, zstdDecompressSyn
 import { chunksFrom, type SourceWindow, STREAM_BYTES } from "./byte-source.ts";
 import { errorCode } from "./gzip-members.ts";
 import { type MemberCodec, MemberDamage, type MemberOutcome, MemberTruncated, type MemoryLimits } from "./members.ts";
+import { FrameBounds } from "./zstd-frame-bounds.ts";
 
 /** 2^25 = 32 MiB: four times what decoders must support (RFC 8878, 3.1.1.1.2), a quarter of what `--ultra` asks for. */
 const MAX_WINDOW_LOG = 25;
@@ -93,7 +94,7 @@ interface FramePlace {
 
 async function openFrame(place: FramePlace, dictionary: Buffer | undefined): Promise<MemberOutcome> {
   const { window, offset, limits } = place;
-  const stored = await window.view(offset, limits.stored);
+  const stored = new FrameBounds().take(await window.view(offset, limits.stored));
   const common = { params: decoderParams(), ...(dictionary === undefined ? {} : { dictionary }) };
   try {
     const options = { ...common, info: true, maxOutputLength: limits.decoded };
@@ -115,7 +116,7 @@ function streamFrame(
   const member = { length: 0, read: 0 };
   async function* chunks(): AsyncGenerator<Uint8Array> {
     const engine = createZstdDecompress({ ...options, chunkSize: STREAM_BYTES });
-    const input = Readable.from(chunksFrom(window.source, offset), { objectMode: true, highWaterMark: 1 });
+    const input = Readable.from(frameChunks(window, offset), { objectMode: true, highWaterMark: 1 });
     input.on("error", (error) => engine.destroy(error));
     try {
       for await (const chunk of input.pipe(engine) as AsyncIterable<Buffer>) {
@@ -134,6 +135,14 @@ function streamFrame(
     }
   }
   return { kind: "streamed", chunks: chunks(), member };
+}
+
+async function* frameChunks(window: SourceWindow, offset: number): AsyncGenerator<Uint8Array> {
+  const bounds = new FrameBounds();
+  for await (const chunk of chunksFrom(window.source, offset)) {
+    yield bounds.take(chunk);
+    if (bounds.isEnded) return;
+  }
 }
 
 function reasonOf(code: string): string {
