@@ -84,7 +84,8 @@ test.each([
 ])("a stop does not wait for a caller who %s", async (_, isTls, sent) => {
   const { listener, port } = await listening(isTls);
   const caller = connect(port, HOST);
-  const closed = once(caller, "close");
+  // Not `once`, which rejects if the stop resets the connection.
+  const closed = new Promise((resolve) => caller.on("close", resolve));
   await once(caller, "connect");
   caller.on("error", () => {});
   caller.write(sent, "latin1");

@@ -155,14 +155,6 @@ test("the next address of a name is tried when one does not respond; a name with
   await expect(dialled(endpoint, AUTHORED, flipping([]))).rejects.toMatchObject({ code: "UNREACHABLE" });
 });
 
-test("a certificate that Node.js returns only once stays available", async () => {
-  const server = await serve("127.0.0.1");
-  const socket = await dialled(`https://127.0.0.1:${server.port}/`);
-  // Control case: without it the rest of the test proves nothing.
-  expect(socket.getPeerX509Certificate()).toBeUndefined();
-  expect([tlsDetailsOf(socket).spki, tlsDetailsOf(socket).spki]).toEqual([server.spki, server.spki]);
-});
-
 test("a channel checks the key of a connection, and still knows it after the first response", async () => {
   const server = await serve("127.0.0.1");
   const channel = new Channel({ endpoint: `https://127.0.0.1:${server.port}`, rule: AUTHORED });

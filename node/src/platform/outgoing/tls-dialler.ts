@@ -38,10 +38,7 @@ export interface DialTarget extends Pick<SocketTarget, "rule" | "proxy" | "onRes
   readonly onConnected?: (() => void) | undefined;
 }
 
-/**
- * The TLS details of a connection, read once because Node.js returns a self-signed certificate only on the first
- * request.
- */
+/** The TLS details of a connection, as they were at the end of its handshake. */
 export interface TlsDetails {
   /** `sha256:<hex>` of the certificate's public key. */
   readonly spki: string;

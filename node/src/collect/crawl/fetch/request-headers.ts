@@ -28,7 +28,7 @@ const CRAWLER_AGENT = `${ROBOT_NAME}/1.0 (web archive)`;
  * The version is that for which Playwright was made. The installed one is unknown when the first page is fetched, and
  * can differ between browser pods.
  */
-const BROWSER_AGENT = `Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/156.0.0.0 Safari/537.36 ${CRAWLER_AGENT}`;
+const BROWSER_AGENT = `Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/161.0.0.0 Safari/537.36 ${CRAWLER_AGENT}`;
 const PLAIN = /^(?:accept(?:-.*)?|dnt|from|referer|sec-.*|upgrade-insecure-requests)$/i;
 
 /** Such a crawl never falls back to HTTP, where others could read what it sends. */
