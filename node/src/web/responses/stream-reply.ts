@@ -104,8 +104,10 @@ async function nextAllowed<C>(reply: FastifyReply, chunks: AsyncIterator<C>): Pr
 function writeChunk(raw: ServerResponse, chunk: Uint8Array): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<void>();
   raw.once("close", resolve);
-  raw.write(chunk, () => {
+  raw.write(chunk, (error) => {
     raw.off("close", resolve);
+    // Otherwise the response counts as open until the event loop turns, which failing writes never let it do.
+    if (error) raw.destroy();
     resolve();
   });
   return promise;
