@@ -127,7 +127,6 @@ export class DocumentHolder<T extends Sequenced> {
  */
 function digestOf(document: object): string {
   try {
-    JSON.stringify(document);
     return documentDigest(document);
   } catch (error) {
     throw new IdentityError("BAD_DOCUMENT", { reason: "/: has no canonical form" }, { cause: error });
