@@ -84,7 +84,7 @@ export const openTokensOf = (tokenizer: Tokenizer): readonly unknown[] => [
   tokenizer["currentCharacterToken"],
 ];
 
-/** The parser appends single characters to its strings. V8 needs 32 bytes for each, until the string is read. */
+/** The parser can append single characters to its strings. V8 needs 32 bytes for each, until the string is read. */
 function compactStrings(pending: unknown[]): void {
   while (pending.length > 0) {
     const value = pending.pop();

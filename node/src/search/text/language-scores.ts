@@ -21,6 +21,8 @@ const SCALE = 25;
 /** A text with fewer parts, or with less than this share of the usual score, is inconclusive. */
 const RELIABLE_PARTS = 3;
 const RELIABLE_SHARE = 0.75;
+/** So is one whose two best scores are closer than this. */
+const RELIABLE_LEAD = 0.01;
 
 /** The distinct parts of the current text. There are fewer than its maximum number of bytes. */
 const seen = new PartTable(1_024);
@@ -86,12 +88,17 @@ function endOf(bytes: Uint8Array): number {
 }
 
 /** The language with the highest score; the first of equal ones. */
-function highest(): number {
-  let best = 0;
-  for (let language = 1; language < totals.length; language += 1) {
-    if ((totals[language] ?? 0) > (totals[best] ?? 0)) best = language;
+function highest(except = -1): number {
+  let best = except === 0 ? 1 : 0;
+  for (let language = best + 1; language < totals.length; language += 1) {
+    if (language !== except && (totals[language] ?? 0) > (totals[best] ?? 0)) best = language;
   }
   return best;
+}
+
+function scoreOf(language: number): number {
+  const ofPart = (totals[language] ?? 0) / seen.size;
+  return ofPart / (ofPart + SCALE);
 }
 
 export interface LikelyLanguage {
@@ -116,11 +123,9 @@ export function likelyLanguage(text: string): LikelyLanguage | undefined {
   addScores(seen.size);
   const best = highest();
   const code = MODEL.codes[best];
-  const ofPart = (totals[best] ?? 0) / seen.size;
-  if (code === undefined || seen.size === 0 || ofPart === 0) return undefined;
-  const score = ofPart / (ofPart + SCALE);
-  return {
-    code,
-    isReliable: seen.size >= RELIABLE_PARTS && score >= (MODEL.averageScores[code] ?? 0) * RELIABLE_SHARE,
-  };
+  if (code === undefined || totals[best] === 0) return undefined;
+  const score = scoreOf(best);
+  const isUsual = score >= (MODEL.averageScores[code] ?? 0) * RELIABLE_SHARE;
+  const isAhead = score - scoreOf(highest(best)) >= RELIABLE_LEAD;
+  return { code, isReliable: seen.size >= RELIABLE_PARTS && isUsual && isAhead };
 }
