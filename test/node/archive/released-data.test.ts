@@ -192,6 +192,7 @@ describe.each(releasesSince("9619e632"))("the data of %s", (commit) => {
     // What the upgraded node knows about its partner must come from its folder.
     await partner.stop();
     written = Object.fromEntries(Object.keys(FORMATS[commit] ?? STORES).map((name) => [name, formatOf(name)]));
+    site.asked.length = 0;
     pages["/slow"] = "<title>Moss</title><p>Moss grows slowly.</p>";
     isWebhookUp = true;
     upgraded = cleanUp.use(await startArchiveNode(place));
@@ -239,8 +240,7 @@ describe.each(releasesSince("9619e632"))("the data of %s", (commit) => {
   test("the crawl continues, and fetches no stored page again", async () => {
     for (const path of Object.keys(pages))
       await expect.poll(() => archive.cdx(`${site.url}${path}`), PATIENTLY).toHaveLength(1);
-    expect(site.asked.filter((path) => path === "/")).toHaveLength(1);
-    expect(site.asked.filter((path) => path === "/slow")).toHaveLength(2);
+    expect(site.asked.filter((path) => path === "/" || path === "/slow")).toEqual(["/slow"]);
   });
 
   test("the watch sends what it could not send before, once", async () => {
