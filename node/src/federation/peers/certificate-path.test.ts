@@ -109,3 +109,10 @@ test("the authority of a SPIFFE trust domain vouches for its identities", async 
   expect(await vouched([identity], [domain])).toBe(1);
   expect(await vouched([identity], [root])).toBe(0);
 });
+
+test("the certificate of a member does not vouch for a stranger, wherever it stands in the chain", async () => {
+  const [own, member] = [await make("stranger", undefined, {}), await leaf(root)];
+  const others = [own, member, root];
+  const rests = others.flatMap((a) => [[a], ...others.flatMap((b) => [[a, b], ...others.map((c) => [a, b, c])])]);
+  for (const rest of rests) expect(await vouched([own, ...rest], [root])).toBe(0);
+});

@@ -54,9 +54,15 @@ export async function vouchersOf(
       checkDate: new Date(nowMs),
     });
     const { result, certificatePath: path = [] } = await engine.verify();
-    if (result && respectsPathLengths(path)) vouchers.push({ authority, untilMs: earliestExpiry(path) });
+    if (result && startsAt(path, shown[0]) && respectsPathLengths(path))
+      vouchers.push({ authority, untilMs: earliestExpiry(path) });
   }
   return vouchers;
+}
+
+/** If the chain repeats the node's own certificate, the library validates another one, whose key the node need not have. */
+function startsAt([first]: readonly Certificate[], own: Certificate | undefined): boolean {
+  return first !== undefined && own !== undefined && Buffer.compare(first.tbsView, own.tbsView) === 0;
 }
 
 /** The library does not check path length constraints. @param path - the node's own certificate first */
