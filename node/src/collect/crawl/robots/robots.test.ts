@@ -51,6 +51,11 @@ test("a Sitemap line does not end the user agents of a group", async () => {
   expect((await rulesOf(text)).allows("https://example.org/x")).toBe(false);
 });
 
+test("a group with only a delay does not get the rules of the next one", async () => {
+  const rules = await rulesOf("User-agent: *\nCrawl-delay: 10\n\nUser-agent: other\nDisallow: /");
+  expect([rules.allows("https://example.org/"), rules.delayMs]).toEqual([true, 10_000]);
+});
+
 test("rules of ignored hosts do not apply, even if they cannot be fetched", async () => {
   const isIgnored = hostMatcher(["example.org", "*.example.com"]);
   const options = { name: "archive-node", isIgnored };

@@ -190,6 +190,8 @@ function withoutOthers(text: string, robot: string): string {
     if (RULES.has(key)) {
       names = undefined;
       kept.push(plain(rule));
+      // An empty rule ends the group. The parser would otherwise join it with the next, and refuse what that one refuses.
+      if (key === "crawl-delay") kept.push("disallow:");
     }
     if (key !== "user-agent") continue;
     names ??= new Set();
