@@ -22,6 +22,10 @@ test.each([
   expect(decodeText(page, "text/html", true).text).toContain("Műszaki Főiskola");
 });
 
+test.each(["binary", "HEX", "base-64"])("the declared charset %s is ignored", (name) => {
+  expect(decodeText(Buffer.from(CZECH), `text/html; charset=${name}`, true).text).toBe(CZECH);
+});
+
 test("a meta element far down in the body does not count", () => {
   expect(shownCharset(Buffer.from(`<body>${LONG}${OTHER_META}${CZECH}`), "text/html")).toBe("utf-8");
 });

@@ -26,7 +26,11 @@ const BYTE_ORDER_MARKS: readonly (readonly [string, readonly number[]])[] = [
   ["utf-16le", [0xff, 0xfe]],
 ];
 
+/** The library knows these, but they are no charsets, and it cannot encode every text in them. */
+const BYTE_CODINGS = /^(?:binary|hex|base64)(?:\d{4})?$/i;
+
 function isKnown(name: string): boolean {
+  if (BYTE_CODINGS.test(name.replace(/[^\da-z]/gi, ""))) return false;
   return standardDecoder(name) !== undefined || iconv.encodingExists(name);
 }
 
