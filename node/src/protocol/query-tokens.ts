@@ -2,7 +2,8 @@
  * Splits a query as people type and paste it into words, phrases, filters, operators and brackets. Typographic marks and
  * the spellings of other search engines are rewritten to those that peers of all versions understand. Pure.
  */
-import { domainToASCII, domainToUnicode } from "node:url";
+import { domainToUnicode } from "node:url";
+import { asciiHost } from "../contract/ascii-host.ts";
 import { mediaTypesOfSuffix } from "./file-suffixes.ts";
 
 export interface PartToken {
@@ -159,6 +160,6 @@ export function hostsOf(written: string): readonly string[] {
     .replace(/^\*?\.|[.,;]$/g, "")
     .toLowerCase();
   if (host === "") return [written];
-  const ascii = /[^\0-\x7f]|%|xn--/.test(host) ? domainToASCII(host) : "";
+  const ascii = /[^\0-\x7f]|%|xn--/.test(host) ? asciiHost(host) : "";
   return ascii === "" || ascii.includes('"') ? [host] : [...new Set([ascii, domainToUnicode(ascii)])];
 }

@@ -27,6 +27,14 @@ test.each([
   expect(surt(url)).toBe(key);
 });
 
+test.each([
+  ["24.مصر", "xn--wgbh1c,24)/"],
+  ["ישראל.4u.com", "com,4u,xn--4dbrk0ce)/"],
+  ["_a.ישראל.com", "com,xn--4dbrk0ce,_a)/"],
+])("the right-to-left name %s has the stored key %s", (host, key) => {
+  expect(surt(`http://${host}/`)).toBe(key);
+});
+
 test("the repaired rules keep www2 and names that only start like www", () => {
   expect(surt("http://www2.example.com/", "ia-2")).toBe("com,example,www2)/");
   expect(surt("http://www.example.com/", "ia-2")).toBe("com,example)/");

@@ -5,7 +5,7 @@
  * derived from the outputs of these tools, with their known defects, and test/interop compares them. `SurtRules` has a
  * version without the defects.
  */
-import { domainToASCII } from "node:url";
+import { asciiHost } from "../../contract/ascii-host.ts";
 
 /**
  * `ia-1`: as existing indexes. `ia-2`: only `www.` itself is dropped, and only before a name with a dot, because `www2` can
@@ -96,7 +96,7 @@ function cleanHost(host: string, rules: SurtRules): string {
   const number = /^\d{8,10}$/.test(dots) ? Number(dots) : Number.NaN;
   if (number < 2 ** 32) return [24, 16, 8, 0].map((shift) => Math.floor(number / 2 ** shift) % 256).join(".");
   // NOTE: only for non-ASCII names; it would also rewrite `0x7f.1` as an address, which existing keys do not.
-  const ascii = /[^\0-\x7f]/.test(dots) ? domainToASCII(dots) || unescapeAll(host) : dots;
+  const ascii = /[^\0-\x7f]/.test(dots) ? asciiHost(dots) || unescapeAll(host) : dots;
   return escapeBytes(withoutWww(ascii, rules)).toLowerCase();
 }
 

@@ -1,10 +1,10 @@
 /** Finds out cheaply that matches of several collections are different pages: pages of different sites are. Pure. */
-import { domainToASCII } from "node:url";
+import { asciiHost } from "../../contract/ascii-host.ts";
 import type { DocColumns } from "./doc-columns.ts";
 
 /** Hosts whose pages can have the same keys are one site. */
 export function siteOfHost(host: string): string {
-  const ascii = /^[a-z0-9.-]*$/.test(host) ? host : domainToASCII(host);
+  const ascii = /^[a-z0-9.-]*$/.test(host) ? host : asciiHost(host);
   return ascii.replace(/^(?:www\d*\.)+|\.$/g, "");
 }
 

@@ -1,6 +1,7 @@
 /** Matches a search against the public description of a site. Pure. */
-import { domainToASCII, domainToUnicode } from "node:url";
+import { domainToUnicode } from "node:url";
 import type { Expression } from "../../archive/services/search-services.ts";
+import { asciiHost } from "../../contract/ascii-host.ts";
 import { plainHost, type SiteSetting } from "../../contract/settings/sites.ts";
 import { typedHost } from "../../model/input/typed-host.ts";
 import { fold, joined, leavesOf } from "../syntax/expression.ts";
@@ -48,7 +49,7 @@ function searchedOf(note: SiteSetting): Searched {
 function partTest(part: Part, field: "title" | "all"): Test {
   const { value, isQuoted, negated } = part;
   if (kindOf(part) === "host") {
-    const end = `.${plainHost(domainToASCII(typedHost(value).replace(/:\d+$/, "")))}`;
+    const end = `.${plainHost(asciiHost(typedHost(value).replace(/:\d+$/, "")))}`;
     return ({ host }) => host.endsWith(end) !== negated;
   }
   const words = spaced(plainHost(value.replace(/^https?:\/\//i, "")));
