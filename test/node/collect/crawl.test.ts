@@ -465,7 +465,7 @@ test("a crawl follows a redirected robots.txt, applies its delay, and truncates 
     };
   const endless: SiteHandler = (_request, response) => {
     response.writeHead(200, { "content-type": "text/html" });
-    const more = () => void (response.destroyed || response.write(Buffer.alloc(64 * 1024), more));
+    const more = (error?: Error | null) => void (error || response.write(Buffer.alloc(64 * 1024), more));
     more();
   };
   await using site = await startWebsite({
