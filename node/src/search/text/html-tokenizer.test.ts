@@ -39,7 +39,7 @@ function theirs(html: string): Found {
     if (tag !== undefined) found.push(`<${tag.name}`, tag.attributes);
   };
   const tokenizer = new Tokenizer(
-    { decodeEntities: false },
+    { decodeEntities: false, recognizeCDATA: true },
     {
       onopentagname: (from, to) => {
         tag = { name: html.slice(from, to).toLowerCase(), attributes: {} };
@@ -55,7 +55,8 @@ function theirs(html: string): Found {
       },
       onopentagend: endTag,
       onselfclosingtag: endTag,
-      onclosetag: (from, to) => void found.push(`</${html.slice(from, to).toLowerCase()}`),
+      // It reports `</>`, which the standard ignores.
+      onclosetag: (from, to) => void (to > from && found.push(`</${html.slice(from, to).toLowerCase()}`)),
       ontext: (from, to) => addText(found, html.slice(from, to)),
       onattribentity: () => {},
       ontextentity: () => {},

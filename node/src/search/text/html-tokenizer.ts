@@ -166,15 +166,16 @@ class Tokenizer {
   #readEndTag(start: number): number {
     const nameEnd = endOfName(this.#html, start, END);
     this.#visitor.close(nameAt(this.#html, start, nameEnd));
-    const end = this.#html.charCodeAt(nameEnd) === END ? nameEnd : this.#html.indexOf(">", nameEnd);
-    return end < 0 ? this.#html.length : end + 1;
+    // The attributes of an end tag mean nothing, but a `>` in their quotes does not end it.
+    const end = this.#codeAt(nameEnd) === END ? nameEnd : this.#readAttributes(nameEnd, false);
+    return Math.min(end + 1, this.#html.length);
   }
 
   #readOpenTag(start: number): number {
     const nameEnd = endOfName(this.#html, start, END);
     const name = nameAt(this.#html, start, nameEnd);
     this.#attributes = NO_ATTRIBUTES;
-    const end = this.#codeAt(nameEnd) === END ? nameEnd : this.#readAttributes(name, nameEnd);
+    const end = this.#codeAt(nameEnd) === END ? nameEnd : this.#readAttributesOf(name, nameEnd);
     // An unterminated tag is ignored.
     if (end >= this.#html.length) return end;
     const hasSlash = this.#codeAt(end - 1) === SLASH;
@@ -182,10 +183,14 @@ class Tokenizer {
     return isOpen && RAW.has(name) ? this.#readRaw(name, end + 1) : end + 1;
   }
 
-  /** @returns where the tag ends */
-  #readAttributes(element: string, from: number): number {
+  #readAttributesOf(element: string, from: number): number {
     this.#relevant = CONTAINERS.has(element) ? CONTAINER_ATTRIBUTES : RELEVANT_ATTRIBUTES;
-    for (let at = from; ; at = this.#readAttribute(at)) {
+    return this.#readAttributes(from, true);
+  }
+
+  /** @returns where the tag ends */
+  #readAttributes(from: number, areVisited: boolean): number {
+    for (let at = from; ; at = this.#readAttribute(at, areVisited)) {
       let code = this.#codeAt(at);
       while (code === SLASH || isSpace(code)) {
         at += 1;
@@ -196,13 +201,14 @@ class Tokenizer {
   }
 
   /** @returns where it ends */
-  #readAttribute(start: number): number {
+  #readAttribute(start: number, isVisited: boolean): number {
     // A name can begin with an equals sign.
     const nameEnd = endOfName(this.#html, start + 1, EQUALS);
     const equals = this.#skipSpaces(nameEnd);
     const hasValue = this.#codeAt(equals) === EQUALS;
     const value = hasValue ? this.#skipSpaces(equals + 1) : equals;
     const end = hasValue ? this.#endOfValue(value) : equals;
+    if (!isVisited) return end;
     this.#visitor.attribute?.({ name: start, nameEnd, value, end });
     if (this.#relevant[shapeOf(nameEnd - start, this.#codeAt(start))] === 1 || this.#visitor.wantsAllAttributes) {
       if (this.#attributes === NO_ATTRIBUTES) this.#attributes = {};
