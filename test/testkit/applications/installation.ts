@@ -28,7 +28,7 @@ const PACKAGES = [
 ];
 /** These are unpacked even if the machine has them, so that their files are always in one place. */
 const ALWAYS_UNPACKED = /^(php|libphp|libjs|mariadb|mediawiki|wordpress|dokuwiki)/;
-const FORUM_PINS = ["django-machina==1.3.1", "Django==4.2.30", "django-haystack==3.4.0", "django-mptt==0.25.0"];
+const FORUM_PINS = ["django-machina==1.3.1", "Django==6.1.4", "django-haystack==3.4.0", "django-mptt==0.25.0"];
 
 export const forumEnv = (): Promise<PythonEnv> => pythonEnv(FORUM_PINS);
 

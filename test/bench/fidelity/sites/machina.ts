@@ -5,7 +5,7 @@ import { link, see, seeExactly } from "./reader.ts";
 import { POSTS } from "./records.ts";
 
 const HOST = "forum.machina.example";
-const PINS = ["django-machina==1.3.1", "django==4.2.25", "whoosh==2.7.4", "setuptools==80.9.0"];
+const PINS = ["django-machina==1.3.1", "django==6.1.4", "whoosh==2.7.4", "setuptools==80.9.0"];
 const SETTINGS = `from machina import MACHINA_MAIN_STATIC_DIR, MACHINA_MAIN_TEMPLATE_DIR
 INSTALLED_APPS += ["mptt", "haystack", "widget_tweaks", "machina"] + ["machina.apps.forum" + name for name in ["",
     *"_conversation _conversation.forum_attachments _conversation.forum_polls _feeds".split(),
