@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
-import { pythonEnv } from "../interop/python-env.ts";
+import { PYTHON_PINS, pythonEnv } from "../interop/python-env.ts";
 import { freePort } from "../testkit/free-port.ts";
 import { startArchiveNode } from "../testkit/nodes/archive-node-process.ts";
 import { processorMs, residentBytes } from "./processes.ts";
@@ -18,7 +18,7 @@ import { percentile, table } from "./table.ts";
 const SETTLE_MS = Number(process.env["BENCH_NODE_SETTLE_MS"] ?? 90_000);
 const WATCHED_MS = 60_000;
 const STARTS = 9;
-const PYWB = ["pywb==2.10.0", "setuptools<81"];
+const PYWB = PYTHON_PINS.pywb;
 const ROOT = resolve(import.meta.dirname, "../..");
 const runProgram = promisify(execFile);
 
@@ -75,7 +75,7 @@ async function pywb(): Promise<Idle> {
   const args = ["--bind", "127.0.0.1", "--port", String(port)];
   const child = spawn(join(bin, "pywb"), args, { cwd: folder, stdio: "ignore" });
   await untilResponding(`http://127.0.0.1:${port}/`, child);
-  return { name: "pywb 2.10", pid: child.pid ?? 0, stop: () => stop(child, folder) };
+  return { name: "pywb", pid: child.pid ?? 0, stop: () => stop(child, folder) };
 }
 
 async function bareFastify(): Promise<Idle> {
