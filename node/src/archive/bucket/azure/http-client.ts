@@ -1,4 +1,7 @@
-/** Lets the Azure SDK use the node's own connections. Tokens are added here, so that no error of the SDK has them. */
+/**
+ * Lets the Azure SDK use the node's own connections. Tokens are added here, so that no error of the SDK has them.
+ * The SDK stays at 12.34: with this client, 12.35 cannot stream downloads, and takes any web page for an empty container.
+ */
 import { type HttpOperationResponse, type IHttpClient, RestError, type WebResource } from "@azure/storage-blob";
 import { PeerError } from "../../../platform/outgoing/errors.ts";
 import { readUpTo } from "../../../platform/outgoing/read-body.ts";
