@@ -13,8 +13,10 @@ const isRightToLeft = (label: string): boolean => RIGHT_TO_LEFT.test(domainToUni
  */
 export function asciiHost(host: string): string {
   const whole = domainToASCII(host);
+  if (whole !== "") return whole;
   const labels = host.split(DOTS);
-  if (whole !== "" || !labels.some(isRightToLeft)) return whole;
+  if (!labels.some(isRightToLeft)) return "";
+  // The other labels are checked as one name, with a placeholder for each right-to-left label.
   const others = domainToASCII(labels.map((label) => (isRightToLeft(label) ? "a" : label)).join(".")).split(".");
   const ascii = labels.map((label, at) => (isRightToLeft(label) ? domainToASCII(label) : (others[at] ?? "")));
   return ascii.some((label, at) => label === "" && labels[at] !== "") ? "" : ascii.join(".");
