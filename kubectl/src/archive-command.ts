@@ -4,7 +4,7 @@ import type { LocalTask, NeedsPod } from "./local-command.ts";
 import { runInPod, type Task } from "./pod-command.ts";
 
 /** Loaded on demand, because the plugin's own commands do not need the command line of `archive-node`. */
-export const localCommands = () => import("./local-command.ts");
+export const localCommands = (): Promise<typeof import("./local-command.ts")> => import("./local-command.ts");
 
 /** @returns the exit code @throws {UserError} */
 export async function tryLocally(cluster: Cluster, task: LocalTask): Promise<number | NeedsPod> {
