@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import type { ArchiveServices } from "../archive/archive.ts";
 import type { Successor } from "../archive/promotion/fencing/successor.ts";
+import { type FollowedPrimary, lastFollowed, noteFollowed } from "../archive/promotion/followed-primary.ts";
 import { takeOverProgress } from "../archive/promotion/progress/take-over.ts";
 import { createRejoin } from "../archive/promotion/rejoin.ts";
 import { replicaPosition } from "../archive/promotion/replica-position.ts";
@@ -61,6 +62,8 @@ export interface Role extends LoadedConfig {
     /** Present until this primary has taken over or refused the ledger of OpenSearch. */
     readonly awaitedLedger?: AwaitedLedger | undefined;
     readonly isCacheReplica: boolean;
+    /** The primary that this member last followed. Known only with files in a bucket. */
+    readonly former?: FollowedPrimary | undefined;
     readonly current: (identity: NodeIdentity) => PrimaryAssignment;
     /** Otherwise the assignment is that of the configuration. */
     readonly isByOperator: (identity: NodeIdentity) => boolean;
@@ -101,6 +104,7 @@ export async function assumeRole(
   if (member === "replica") {
     await followLedger(config, started);
     await discardThumbnails(dataDir);
+    if (config.objectStore !== undefined) await noteFollowed(dataDir, started).catch(() => undefined);
   }
   const awaitedLedger = member === "primary" ? await expectLedger(config, started) : undefined;
   const isLossless = member === "primary" && (await beginTerm(config, started));
@@ -117,6 +121,7 @@ export async function assumeRole(
       isByOperator,
       isLossless,
       isCacheReplica: config.objectStore !== undefined && isCacheReplica(self, primary.name),
+      former: await lastFollowed(dataDir),
       wasServing: await wasServing(dataDir),
       awaitedLedger,
     },

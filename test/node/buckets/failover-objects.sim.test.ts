@@ -4,7 +4,9 @@
  * @module-tag system
  * @module-tag gate
  */
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
+import { MEMBER_PATHS } from "../../../node/src/model/replicas/member-api.ts";
+import { MemberConnection } from "../../../node/src/platform/outgoing/member-connection.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { isOnVolume } from "../../testkit/nodes/stored-files.ts";
 import { simulatedBucket } from "../../testkit/simulation/bucket.ts";
@@ -23,6 +25,7 @@ import {
 } from "./failover-stage.ts";
 
 const [stock, again] = [file("stock"), file("again")];
+const { request } = MemberConnection.prototype;
 const deletionOf = (line: string) => line.startsWith("DELETE") && line.includes(again.sha256);
 
 test.for([
@@ -98,22 +101,59 @@ test.for(Object.entries(EVENTS))(
   },
 );
 
-test("a new replica gets its own copy of such a file, although it begins with the snapshot", async () => {
-  await using stage = await failoverStage(await simulatedBucket());
-  const { zero, one } = stage;
-  await start(zero);
-  await stage.upload(zero, stock, again);
-  await freed(zero, stock, again);
-  await addDuringDeletion(stage);
-  await world.pass("30s");
-  await start(one);
-  await zero.place.kill();
-  await zero.proxy.deliver();
-  expect(await stage.hasObject(again)).toBe(false);
+test.for([0, 2])(
+  "a new replica gets its own copy of such a file after the snapshot and %i failures",
+  async (failures) => {
+    await using stage = await failoverStage(await simulatedBucket());
+    const { zero, one } = stage;
+    await start(zero);
+    await stage.upload(zero, stock, again);
+    await freed(zero, stock, again);
+    await addDuringDeletion(stage);
+    await world.pass("30s");
+    using requests = vi.spyOn(MemberConnection.prototype, "request");
+    let failuresLeft = failures;
+    requests.mockImplementation(function (this: MemberConnection, call, signal) {
+      const fails = failuresLeft > 0 && call.path.startsWith(`${MEMBER_PATHS.files}/${again.sha256}`);
+      failuresLeft -= Number(fails);
+      return fails ? Promise.reject(new Error("the connection was reset")) : request.call(this, call, signal);
+    });
+    await start(one);
+    expect(failuresLeft).toBe(0);
+    await zero.place.kill();
+    await zero.proxy.deliver();
+    expect(await stage.hasObject(again)).toBe(false);
 
-  await stage.failOver(zero, one);
-  expect(await servedHash(one, again)).toBe(again.sha256);
-});
+    await stage.failOver(zero, one);
+    expect(await servedHash(one, again)).toBe(again.sha256);
+  },
+);
+
+test.for([false, true])(
+  "an upload that arrives after its file's takedown is deleted (restart: %s)",
+  async (restarts) => {
+    await using stage = await failoverStage(await simulatedBucket());
+    const { zero } = stage;
+    await start(zero);
+    await stage.upload(zero, stock);
+    zero.proxy.fault = (line) => (line.startsWith("PUT") && line.includes(again.sha256) ? "late" : undefined);
+    await stage.upload(zero, again);
+    await until("the upload", () => zero.proxy.held.length > 0);
+    zero.proxy.release();
+    await until("its repetition", () => stage.hasObject(again));
+    await stage.takeDown(zero, again);
+    await stage.expectAsLogged([zero]);
+    if (restarts) {
+      await zero.place.end();
+      await start(zero);
+    }
+    await world.pass("70s");
+    await zero.proxy.deliver();
+    expect(await stage.hasObject(again)).toBe(true);
+    await world.skip("16m");
+    await stage.expectAsLogged([zero]);
+  },
+);
 
 const lastPassOf = async ({ place }: Member) => (await place.ask("status", {})).lastFixityAt;
 

@@ -182,6 +182,18 @@ export async function failoverStage(service: Service, { hasBucket = true, hasRea
       await promote(to, { isSwitchover: true, isLossless: true });
       expect(await exited).toBe(0);
     },
+    /** As without an operator, after the primary has stopped. @param replicas - the list in the new configuration */
+    promoteByHand: async (to: Member, replicas?: readonly Member[]) => {
+      const primary = {
+        name: to.name,
+        url: to.url,
+        term: 1,
+        ...(replicas && { replicas: replicas.map(({ url }) => url) }),
+      };
+      for (const member of [zero, one, ...readers]) await configure(member, (config) => ({ ...config, primary }));
+      await start(to);
+      await serves(to, "primary");
+    },
     /** The former primary is not told. */
     failOver: (from: Member, to: Member) => promote(to, { isFailover: true, unmerged: [from.name] }, [to, ...readers]),
     /** @param resume - lets the former primary run again, if it does not */

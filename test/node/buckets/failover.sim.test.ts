@@ -21,7 +21,6 @@ import {
   freed,
   type Member,
   servedHash,
-  serves,
   start,
   startWithStock,
   until,
@@ -376,29 +375,4 @@ test("a new replica fetches a file that its snapshot lists, but that the bucket 
   // The indexer tries again what it could not read from the bucket.
   await world.skip("16m");
   await stage.expectAsLogged([one]);
-});
-
-test("without an operator, deletions wait until the former primary follows", async () => {
-  await using stage = await newStage();
-  const { zero, one } = stage;
-  await start(zero);
-  await stage.upload(zero, stock, erased);
-  await start(one);
-  await one.place.end();
-  await stage.upload(zero, added);
-  await freed(zero, added);
-  await zero.place.kill();
-  const primary = { name: one.name, url: one.url, replicas: [zero.url], term: 1 };
-  for (const member of [zero, one]) await stage.configure(member, (config) => ({ ...config, primary }));
-  await start(one);
-  await serves(one, "primary");
-  await stage.remove(one, erased);
-  await world.pass("70s");
-  expect(await stage.hasObject(erased)).toBe(true);
-  const unmerged = async () =>
-    (await one.place.ask("status", {})).problems.filter(({ code }) => code === "primary-unmerged");
-  expect((await unmerged()).map(({ message }) => message)).toEqual([expect.stringContaining(zero.url)]);
-  await start(zero);
-  await stage.expectAsLogged();
-  expect(await unmerged()).toEqual([]);
 });

@@ -5,7 +5,7 @@ import { BucketProgress, type BucketProgressParts } from "./bucket-progress.ts";
 const { signal } = new AbortController();
 const bucket = { list: () => expect.unreachable() };
 const services = {
-  offloads: { epoch: async () => "epoch" },
+  offloads: { epoch: async () => "epoch", lastSequence: async () => 0 },
   holdings: { lastSequence: async () => 0 },
 } as unknown as BucketProgressParts["services"];
 
@@ -17,7 +17,7 @@ test("a former primary's deletions are expected until a pass has noted the merge
     {
       config: { dataDir: dir.path },
       services,
-      members: { isUnmerged: () => isUnmerged, successorBytes: () => 0 },
+      members: { isUnmerged: () => isUnmerged, successorBytes: () => 0, promotableBytes: () => 0 },
       beforeComparison: async () => {
         if (failure !== undefined) throw failure;
       },

@@ -10,6 +10,7 @@ import { writeDurably } from "../../platform/files/durable-file.ts";
 import { type FolderListing, listFolder } from "./folder-listing.ts";
 import type { Progress } from "./follow-commits.ts";
 import type { OffloadState } from "./own-folder.ts";
+import { LATE_MS } from "./running-deletions.ts";
 import { NO_MEMBERS, type OtherMembers } from "./take-over-bucket.ts";
 import { WaitingDeletions } from "./waiting-deletions.ts";
 import { WithdrawnHashes } from "./withdrawn-hashes.ts";
@@ -54,6 +55,8 @@ export class BucketProgress {
   #stored: OffloadState;
   #listing: FolderListing | undefined;
   #comparisonDueMs: number;
+  /** The withdrawals that `settle` takes next, and when. */
+  #settling: { readonly upTo: number; readonly dueMs: number } | undefined;
 
   constructor(parts: BucketProgressParts, stored: OffloadState) {
     const { config, services, members = NO_MEMBERS } = parts;
@@ -64,7 +67,7 @@ export class BucketProgress {
       history: services.history,
       withdrawn: new WithdrawnHashes(services.offloads),
       isUnmerged: () => this.isUnmerged,
-      successorBytes: members.successorBytes,
+      members,
       journalBytes: async () => (await sizeOf(dataFiles(config.dataDir).journal)) ?? 0,
     });
   }
@@ -90,6 +93,8 @@ export class BucketProgress {
   /** @returns what the bucket has, while all files are being compared with it */
   async beginPass(bucket: Pick<Bucket, "list">, signal: AbortSignal): Promise<FolderListing | undefined> {
     const { services, beforeComparison } = this.#parts;
+    const epoch = await services.offloads.epoch(signal);
+    await this.#beginSettling(epoch, signal);
     const [wasUnmerged, isUnmerged] = [this.#stored.isUnmerged === true, this.isUnmerged];
     if (isUnmerged !== wasUnmerged || performance.now() >= this.#comparisonDueMs) {
       const merged = wasUnmerged ? "merged" : undefined;
@@ -97,7 +102,7 @@ export class BucketProgress {
       await this.#store({ epoch: "", sent: 0, deleted: 0, isUnmerged, ...(wasUnmerged && { hasInherited: true }) });
       this.#comparisonDueMs = isUnmerged ? performance.now() + COMPARISON_MS : Number.POSITIVE_INFINITY;
     }
-    if (this.#stored.epoch !== (await services.offloads.epoch(signal))) {
+    if (this.#stored.epoch !== epoch) {
       const upTo = await services.holdings.lastSequence(signal);
       this.#listing = upTo === 0 ? undefined : await listFolder(bucket, this.#stored.folder, upTo, signal);
     }
@@ -107,12 +112,33 @@ export class BucketProgress {
   /** Durable when it returns. */
   readonly remember = ({ epoch, sent, deleted }: Progress): Promise<void> => this.#store({ epoch, sent, deleted });
 
+  /** Passes on each range of withdrawals once more, when no upload from before their deletion can still arrive. */
+  async settle(deleteAgain: (after: number, upTo: number) => Promise<void>): Promise<void> {
+    const { epoch, deleted, settled } = this.#stored;
+    if (settled?.epoch !== epoch || settled.sequence >= deleted) return;
+    this.#settling ??= { upTo: deleted, dueMs: performance.now() + LATE_MS };
+    const { upTo, dueMs } = this.#settling;
+    if (performance.now() < dueMs) return;
+    await deleteAgain(settled.sequence, upTo);
+    await this.#store({ settled: { epoch, sequence: upTo } });
+    this.#settling = undefined;
+  }
+
   /** @param isComplete - the pass has reached the newest file */
   async endPass(isComplete: boolean): Promise<void> {
     if (isComplete) this.#listing = undefined;
     const isSettled = isComplete && this.waiting.size === 0;
     if (isSettled && this.#stored.hasInherited === true) await this.#store({ hasInherited: false });
     if ((this.#stored.hasWaiting === true) !== this.waiting.size > 0) await this.#store({});
+  }
+
+  /** Leaves out the withdrawals that were deleted already, or that a comparison will delete. The next deletion stores the position. */
+  async #beginSettling(epoch: string, signal: AbortSignal): Promise<void> {
+    if (this.#stored.settled?.epoch === epoch) return;
+    const { offloads } = this.#parts.services;
+    const sequence = this.#stored.epoch === epoch ? this.#stored.deleted : await offloads.lastSequence(signal);
+    this.#stored = { ...this.#stored, settled: { epoch, sequence } };
+    this.#settling = undefined;
   }
 
   async #store(change: Partial<OffloadState>): Promise<void> {

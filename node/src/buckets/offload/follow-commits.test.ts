@@ -33,6 +33,7 @@ function setUp({ marks = {}, lost = [] }: { marks?: Readonly<Record<string, stri
         return { key: `own/${hash}`, sizeBytes: size, etag: "e" };
       },
       checked: async ({ hash, size }) => (lost.includes(hash) ? undefined : { key: `own/${hash}`, size, etag: "e" }),
+      find: async () => undefined,
       delete: async (hash) => void done.push(`deleted ${hash}`),
     },
     running: { begin: () => new DisposableStack(), watch: (_hash, deletion) => deletion },

@@ -35,7 +35,7 @@ export interface FollowDeps {
   readonly listing?: FolderListing | undefined;
   readonly offloads: Pick<OffloadService, "epoch" | "filesAfter" | "withdrawnAfter" | "markOf" | "offload">;
   readonly holdings: Pick<HoldingQueries, "filesOf">;
-  readonly copies: Pick<BucketCopies, "keyOf" | "ensure" | "checked" | "delete">;
+  readonly copies: Pick<BucketCopies, "keyOf" | "ensure" | "checked" | "find" | "delete">;
   /** Also notes whether deletions are waiting. Durable when it returns. */
   readonly remember: (progress: Progress) => Promise<void>;
   /** Sending all files of an archive may take days. Meanwhile others are withdrawn, and the volume needs room. */
@@ -60,6 +60,31 @@ export async function followCommits(deps: FollowDeps, before: Progress, signal: 
   const progress = await deleteWithdrawn(deps, begun, admit, signal);
   await deps.waiting?.release((hashes) => deleteUnused(deps, hashes, async (due) => due, signal), signal);
   return sendNew(deps, progress, signal);
+}
+
+/**
+ * Deletes the objects that have returned after their deletion, among the files that were withdrawn in a range of the commit order.
+ * The service may carry out an upload that got no response long after its repetition has succeeded.
+ */
+export async function deleteReturned(
+  deps: FollowDeps,
+  after: number,
+  upTo: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const choose: Choice = async (unused) => {
+    const present: string[] = [];
+    await copyConcurrently(unused, async (hash) => {
+      if ((await deps.copies.find(hash, signal)) !== undefined) present.push(hash);
+    });
+    return (await deps.waiting?.admit(present, signal)) ?? present;
+  };
+  for (let from = after; from < upTo;) {
+    const withdrawn = await deps.offloads.withdrawnAfter(from, FILES_PER_STEP, signal);
+    const hashes = new Set(withdrawn.flatMap(({ hash, sequence }) => (sequence <= upTo ? hash : [])));
+    await deleteUnused(deps, [...hashes], choose, signal);
+    from = withdrawn.at(-1)?.sequence ?? upTo;
+  }
 }
 
 /** Chooses the objects to delete now, among those of files that no collection holds. */

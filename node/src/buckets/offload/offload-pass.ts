@@ -39,12 +39,9 @@ export async function createPass(parts: PassParts, state: BucketProgress, lifeti
   await running.expectEarlier(lifetime);
   const { waiting, remember } = state;
   // Loaded lazily: most nodes have no bucket.
-  const [{ findLost }, { followCommits }, { evictFiles: makeRoom }, { sendCopied }] = await Promise.all([
-    import("./find-lost.ts"),
-    import("./follow-commits.ts"),
-    import("./evict-files.ts"),
-    import("./send-copied.ts"),
-  ]);
+  const [{ findLost }, { deleteReturned, followCommits }, { evictFiles: makeRoom }, { sendCopied }] = await Promise.all(
+    [import("./find-lost.ts"), import("./follow-commits.ts"), import("./evict-files.ts"), import("./send-copied.ts")],
+  );
   return async (signal) => {
     await using opened = await openCopies(parts, state.stored.folder);
     const { copies } = opened;
@@ -66,6 +63,7 @@ export async function createPass(parts: PassParts, state: BucketProgress, lifeti
       if (isFolderFull(error)) await evict();
       throw error;
     });
+    await state.settle((after, upTo) => deleteReturned(deps, after, upTo, signal));
     await state.endPass(!isTimeUp());
     if (progress.sent === sent && progress.deleted === deleted) await copies.probe(signal);
     await parts.unsent.sendRepaired({ ...services, copies, isTimeUp }, signal);

@@ -15,6 +15,8 @@ export interface OffloadState extends Progress {
   readonly hasInherited?: boolean;
   /** Withdrawn files before `deleted` may still have objects, so a start compares all files again. */
   readonly hasWaiting?: boolean;
+  /** No upload can still bring back the object of a file that was withdrawn up to this position. */
+  readonly settled?: { readonly epoch: string; readonly sequence: number };
 }
 
 export interface Identity {

@@ -6,7 +6,7 @@ import type { OffloadService } from "../../archive/archive.ts";
 import { WithdrawnHashes } from "./withdrawn-hashes.ts";
 
 /** The service may still carry out a request that got no response. */
-const LATE_MS = 15 * 60_000;
+export const LATE_MS = 15 * 60_000;
 /** A deletion that takes longer may have been sent again after a request without a response. */
 const PROMPT_MS = 3_000;
 
@@ -35,7 +35,7 @@ export class RunningDeletions {
 
   /** Call it once an earlier process sends no more requests. Nothing records which of its deletions are under way. */
   async expectEarlier(signal: AbortSignal): Promise<void> {
-    const withdrawn = new WithdrawnHashes(this.#offloads, await this.#offloads.lastSequence(signal));
+    const withdrawn = new WithdrawnHashes(this.#offloads, { upTo: await this.#offloads.lastSequence(signal) });
     this.#earlier = { withdrawn, untilMs: performance.now() + LATE_MS };
   }
 

@@ -14,9 +14,15 @@ export interface OtherMembers {
   readonly isUnmerged: (wasUnmerged: boolean) => boolean;
   /** How much of the journal the successor has applied. Infinite without a successor. */
   readonly successorBytes: () => number;
+  /** How much of it all replicas have applied that can be promoted, also by a person. Infinite without such a replica. */
+  readonly promotableBytes: () => number;
 }
 
-export const NO_MEMBERS: OtherMembers = { isUnmerged: () => false, successorBytes: () => Number.POSITIVE_INFINITY };
+export const NO_MEMBERS: OtherMembers = {
+  isUnmerged: () => false,
+  successorBytes: () => Number.POSITIVE_INFINITY,
+  promotableBytes: () => Number.POSITIVE_INFINITY,
+};
 
 /** Replicas copy the note. After a key change, the identity alone does not tell which folder the archive uses. */
 export async function noteFolder(dataDir: string, folder: string): Promise<void> {

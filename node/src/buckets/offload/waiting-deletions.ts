@@ -4,6 +4,7 @@
  * file was taken down. See docs/internals/fencing.md#files-in-a-bucket.
  */
 import type { ArchiveServices } from "../../archive/archive.ts";
+import type { OtherMembers } from "./take-over-bucket.ts";
 import type { WithdrawnHashes } from "./withdrawn-hashes.ts";
 
 export interface WaitingParts {
@@ -12,8 +13,7 @@ export interface WaitingParts {
   readonly isUnmerged: () => boolean;
   /** Length of this primary's journal. */
   readonly journalBytes: () => Promise<number>;
-  /** How much of it the successor has applied. Infinite without a successor. */
-  readonly successorBytes: () => number;
+  readonly members: Pick<OtherMembers, "successorBytes" | "promotableBytes">;
 }
 
 /** It keeps nothing on the volume: after a restart, the caller goes through all withdrawals again. */
@@ -34,10 +34,11 @@ export class WaitingDeletions {
 
   /**
    * The files that must stay on the volume, because another member may delete their objects for an earlier withdrawal: a former
-   * primary that was frozen in the middle of the deletion, or a successor that is promoted before it learns that they are back.
+   * primary that was frozen in the middle of the deletion, or a replica that is promoted before it learns that they are back.
    */
   async filesAtRisk(signal: AbortSignal): Promise<ReadonlySet<string>> {
-    const isShared = (await this.#parts.journalBytes()) <= this.#safeBytes();
+    const isShared =
+      (await this.#parts.journalBytes()) <= Math.min(this.#safeBytes(), this.#parts.members.promotableBytes());
     return isShared ? new Set() : this.#parts.withdrawn.all(signal);
   }
 
@@ -63,7 +64,7 @@ export class WaitingDeletions {
   }
 
   #safeBytes(): number {
-    return this.#parts.isUnmerged() ? -1 : this.#parts.successorBytes();
+    return this.#parts.isUnmerged() ? -1 : this.#parts.members.successorBytes();
   }
 
   async #takenDown(hashes: readonly string[], signal: AbortSignal): Promise<ReadonlySet<string>> {

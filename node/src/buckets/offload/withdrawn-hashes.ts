@@ -5,13 +5,18 @@ const FILES_PER_CALL = 1_000;
 
 export class WithdrawnHashes {
   readonly #offloads: Pick<OffloadService, "epoch" | "withdrawnAfter">;
+  readonly #after: number;
   readonly #upTo: number;
   readonly #hashes = new Set<string>();
   #read = { epoch: "", sequence: 0 };
 
-  /** @param upTo - leaves out the withdrawals after this sequence */
-  constructor(offloads: Pick<OffloadService, "epoch" | "withdrawnAfter">, upTo = Number.POSITIVE_INFINITY) {
+  /** @param range - of the commit order; by default all withdrawals */
+  constructor(
+    offloads: Pick<OffloadService, "epoch" | "withdrawnAfter">,
+    { after = 0, upTo = Number.POSITIVE_INFINITY } = {},
+  ) {
     this.#offloads = offloads;
+    this.#after = after;
     this.#upTo = upTo;
   }
 
@@ -19,7 +24,7 @@ export class WithdrawnHashes {
   async all(signal: AbortSignal): Promise<ReadonlySet<string>> {
     const epoch = await this.#offloads.epoch(signal);
     for (;;) {
-      const after = this.#read.epoch === epoch ? this.#read.sequence : 0;
+      const after = this.#read.epoch === epoch ? this.#read.sequence : this.#after;
       const withdrawn = await this.#offloads.withdrawnAfter(after, FILES_PER_CALL, signal);
       const last = withdrawn.at(-1);
       if (last === undefined) return this.#hashes;

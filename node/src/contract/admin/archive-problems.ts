@@ -263,7 +263,7 @@ export const PROBLEM_KINDS = {
   "primary-unmerged": warning(
     "replicas",
     "a former primary is not merged, so deletions in the bucket and erasures wait",
-    "Start it as a replica. To give up its volume, remove its address from primary.replicas and restart the primary.",
+    "Start it as a replica. To give up its volume, set primary.replicas without its address and restart the primary.",
   ),
   "redis-unavailable": error("replicas", "Redis cannot be used", "Check its server and credentials."),
 

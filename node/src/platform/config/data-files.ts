@@ -337,6 +337,11 @@ export const FILE_STATES = {
     keep: "member",
     contents: "the last promotion that the journal was checked against",
   }),
+  followedPrimary: defineState({
+    file: "followed-primary.json",
+    keep: "member",
+    contents: "with files in a bucket, the primary that this member last followed as a replica",
+  }),
   journalDigests: defineState({
     file: "journal.ndjson.digests",
     keep: "member",

@@ -22,14 +22,13 @@ import { FileCache, type FileCacheParts } from "./file-cache.ts";
 import { restoreSnapshot } from "./restore-snapshot.ts";
 
 interface ReaderParts
-  extends Pick<FileCacheParts, "dataDir" | "objectStore" | "identity" | "reads" | "logger">,
+  extends Pick<FileCacheParts, "dataDir" | "objectStore" | "identity" | "reads" | "isPromotable" | "logger">,
     Pick<BucketJournalParts, "blobs"> {
   readonly services: ArchiveServices;
   readonly primary: Primary & SnapshotSource & DeletionSource;
   readonly memory: ReplicaProgress;
   readonly state: NodeState;
   readonly registry: Registry;
-  readonly isPromotable: boolean;
 }
 
 export interface BucketReader {

@@ -6,11 +6,10 @@
 import { randomUUID } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { ArchiveServices } from "../../../archive/archive.ts";
+import type { ArchiveServices, OffloadService } from "../../../archive/archive.ts";
 import { READ_ONLY } from "../../../archive/bucket/access.ts";
 import type { Bucket } from "../../../archive/bucket/bucket.ts";
 import { openBucket } from "../../../archive/bucket/open-bucket.ts";
-import type { OffloadMark } from "../../../archive/locations/offload-mark.ts";
 import type { Primary } from "../../../archive/replica/primary.ts";
 import type { ObjectStoreConfig } from "../../../contract/config/config-schema.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
@@ -22,10 +21,12 @@ import { background } from "../../../platform/scheduling/background.ts";
 import { BackgroundTask } from "../../../platform/scheduling/background-task.ts";
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
 import { downloadVerified } from "../download-verified.ts";
+import { OffloadError } from "../errors.ts";
 import { evictFiles } from "../evict-files.ts";
 import { type Identity, possibleFolders } from "../own-folder.ts";
 import { type ArchiveFile, VerifiedObjects } from "../verified-objects.ts";
 import { volumeSpace } from "../volume-space.ts";
+import { WithdrawnHashes } from "../withdrawn-hashes.ts";
 import type { BucketJournalParts } from "./bucket-journal.ts";
 import type { ReadCounts } from "./read-counts.ts";
 
@@ -36,6 +37,7 @@ export interface FileCacheParts {
   readonly services: Pick<ArchiveServices, "stored" | "holdings" | "offloads" | "intake">;
   readonly primary: Pick<Primary, "file">;
   readonly mayRelyOn: BucketJournalParts["mayRelyOn"];
+  readonly isPromotable: boolean;
   readonly reads: ReadCounts;
   /** Runs a change of a stored file while no journal lines are being applied: one of them may withdraw it. */
   readonly exclusively: <T>(change: () => Promise<T>) => Promise<T>;
@@ -47,10 +49,17 @@ export interface FileCacheParts {
 const PAUSE = { firstMs: 500, maxMs: 60_000 } as const;
 /** Time limit for each kind of work in a round. */
 const TURN_MS = 30_000;
+/**
+ * How long a promotable replica asks for a file of which the primary may have the only copy. It is limited, because a file that
+ * the primary has lost too must not keep a new replica from starting.
+ */
+const RETRIES_MS = 600_000;
 
 export class FileCache extends BackgroundTask implements Component {
   readonly name = "file cache";
   readonly #parts: FileCacheParts;
+  /** By hash. */
+  readonly #retriesEndMs = new Map<string, number>();
 
   constructor(parts: FileCacheParts) {
     super();
@@ -90,7 +99,7 @@ export class FileCache extends BackgroundTask implements Component {
     const end = AbortSignal.timeout(TURN_MS);
     const deps = {
       ...services,
-      offloads: { offload: (hash: string, mark: OffloadMark) => this.#offload(hash, mark) },
+      offloads: await this.#offloadsFromNow(signal),
       copies: {
         checked: async (file: ArchiveFile) =>
           (await mayRelyOn(file.hash, signal)) ? objects.markOf(file, services.stored, signal) : undefined,
@@ -103,32 +112,43 @@ export class FileCache extends BackgroundTask implements Component {
   }
 
   async #repairLost(objects: VerifiedObjects, signal: AbortSignal): Promise<boolean> {
-    const { services, mayRelyOn, logger } = this.#parts;
-    const { lost } = services.offloads;
+    const { stored, offloads } = this.#parts.services;
     const end = AbortSignal.timeout(TURN_MS);
-    for (const hash of lost.waiting) {
-      if (end.aborted) return true;
-      const size = await services.stored.sizeOf(hash, signal);
-      const mayLink = size !== undefined && (await mayRelyOn(hash, signal));
-      const mark = mayLink ? await objects.markOf({ hash, size }, undefined, signal) : undefined;
-      if (mark !== undefined) await this.#offload(hash, mark);
-      else if (size !== undefined) {
-        await this.#fetchFromPrimary({ hash, size }, signal).catch((error: unknown) => {
-          signal.throwIfAborted();
-          logger.warn({ err: error, hash }, "neither the bucket nor the primary has a file of this read replica");
-        });
-      }
-      lost.markChecked(hash);
+    for (const hash of offloads.lost.waiting) {
+      if (end.aborted) break;
+      const size = await stored.sizeOf(hash, signal);
+      const isSettled = size === undefined || (await this.#repair({ hash, size }, objects, signal));
+      if (!isSettled) continue;
+      offloads.lost.markChecked(hash);
+      this.#retriesEndMs.delete(hash);
     }
-    return false;
+    return offloads.lost.waiting.length > 0;
   }
 
-  async #fetchFromPrimary(file: ArchiveFile, signal: AbortSignal): Promise<void> {
-    const { primary } = this.#parts;
-    await this.#store(file, async function* () {
-      const content = await primary.file(file.hash, signal);
-      if (content !== undefined && !("places" in content)) yield* content;
-    });
+  /** @returns false if it has to be tried again */
+  async #repair(file: ArchiveFile, objects: VerifiedObjects, signal: AbortSignal): Promise<boolean> {
+    const { primary, mayRelyOn, isPromotable, logger } = this.#parts;
+    const { hash } = file;
+    const { offload } = await this.#offloadsFromNow(signal);
+    const mark = (await mayRelyOn(hash, signal)) ? await objects.markOf(file, undefined, signal) : undefined;
+    if (mark !== undefined) {
+      await offload(hash, mark);
+      return true;
+    }
+    try {
+      await this.#store(file, async function* () {
+        const content = await primary.file(hash, signal);
+        if (content !== undefined && !("places" in content)) yield* content;
+      });
+      return true;
+    } catch (err) {
+      signal.throwIfAborted();
+      const endMs = this.#retriesEndMs.getOrInsert(hash, performance.now() + RETRIES_MS);
+      // After an `OffloadError`, the primary has answered that it lacks the file, or has sent other bytes.
+      if (isPromotable && !(err instanceof OffloadError) && performance.now() < endMs) return false;
+      logger.warn({ err, hash }, "neither the bucket nor the primary has a file of this read replica");
+      return true;
+    }
   }
 
   async #cacheOftenRead(bucket: Bucket, signal: AbortSignal): Promise<boolean> {
@@ -162,7 +182,14 @@ export class FileCache extends BackgroundTask implements Component {
     }
   }
 
-  #offload(hash: string, mark: OffloadMark): Promise<boolean> {
-    return this.#parts.exclusively(() => this.#parts.services.offloads.offload(hash, mark));
+  /** Refuses files that are withdrawn from now on: one that is added again may lose the object that has just been verified. */
+  async #offloadsFromNow(signal: AbortSignal): Promise<Pick<OffloadService, "offload">> {
+    const { services, exclusively } = this.#parts;
+    const { offloads } = services;
+    const withdrawn = new WithdrawnHashes(offloads, { after: await offloads.lastSequence(signal) });
+    return {
+      offload: (hash, mark) =>
+        exclusively(async () => !(await withdrawn.all(signal)).has(hash) && offloads.offload(hash, mark)),
+    };
   }
 }
