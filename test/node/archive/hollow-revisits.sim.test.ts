@@ -1,11 +1,11 @@
 /** The search for hollow revisits checks only what a change can affect, and finds the same as a pass over all revisits. */
 import { createHash } from "node:crypto";
-import { cp, rm, writeFile } from "node:fs/promises";
+import { cp, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { toBase32 } from "../../../node/src/archive/warc/digest.ts";
 import { type CollectionConfig, DEFAULT_COLLECTION } from "../../../node/src/contract/settings/collections.ts";
-import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { RevisitCheck } from "../../../node/src/replay/hollow/revisit-check.ts";
 import { configOf, startedArchive, storeFile } from "../../testkit/components/archive-in-process.ts";
 import { httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
@@ -93,6 +93,29 @@ test("a takedown is followed at once, by a check of the revisits that it can aff
   expect(await node.outcome()).toEqual({ checked: 2, hollow: 2 });
   await node.store([original(page)]);
   expect(await node.outcome()).toEqual({ checked: 2, hollow: 0 });
+});
+
+test.for(["a start", "a day"])("a revisit whose file was missing is checked again after %s", async (event) => {
+  await using folder = await tempDir("hollow");
+  await using first = new AsyncDisposableStack();
+  let node = first.use(await started(folder.path));
+  const [page, other] = ["http://band.example/", "http://copy.example/"];
+  await node.store([original(page)]);
+  const refersToPage = { ...digestOf(page), "WARC-Refers-To-Target-URI": page };
+  const hash = await node.store([revisitAt(other, "2026-02-01T00:00:00Z", 200, refersToPage)]);
+  const [path, away] = [blobPath(dataFiles(folder.path).blobs, hash), join(folder.path, "away")];
+  await rename(path, away);
+  expect(await node.outcome()).toEqual({ checked: 1, hollow: 0 });
+  expect(await node.outcome()).toEqual({ checked: 0, hollow: 0 });
+  await rename(away, path);
+  await using second = new AsyncDisposableStack();
+  if (event === "a day") await world.skip("24h");
+  else {
+    await first.disposeAsync();
+    node = second.use(await started(folder.path));
+  }
+  await node.withdrawPage(page);
+  expect((await node.outcome()).hollow).toBe(1);
 });
 
 test("changes of more keys than a batch has are followed completely", async () => {

@@ -33,6 +33,8 @@ const CHECK_MS = 60_000;
 const STEP_MS = 3_000;
 /** After each period of work, the background search pauses for at least this many times as long as it has worked. */
 const PAUSE_FACTOR = 20;
+/** Revisits whose records could not be read are tried again at this interval, and after a start. */
+const UNREAD_MS = 24 * 3_600_000;
 
 export class HollowRevisits implements HollowRevisitService {
   readonly name = "hollow revisits";
@@ -44,6 +46,7 @@ export class HollowRevisits implements HollowRevisitService {
    * `fileEvent` is compared by identity: each change of the files replaces that promise.
    */
   #completeFor: { readonly fileEvent: Promise<void>; readonly rules: string } | undefined;
+  #unreadDueMs = 0;
   #scheduler: Scheduler | undefined;
 
   constructor(parts: Parts) {
@@ -117,19 +120,27 @@ export class HollowRevisits implements HollowRevisitService {
     const owned = this.#owned();
     const names = new Set(owned.map(({ name }) => name));
     for (const name of searchedCollections(database)) if (!names.has(name)) new HollowStore(database, name).forget();
+    this.#retryUnreadIfDue(database);
     let complete = 0;
     for (const config of owned) {
       // Rules with an age change their ranges every hour. The search follows them once a month.
       const hidden = hiddenRangesOf(this.#scopeOf(config, new Date(month())));
-      const step = { index, integrity, store: new HollowStore(database, config.name), scope: this.#scopeOf(config) };
+      const store = new HollowStore(database, config.name);
+      const step = { index, integrity, store, scope: this.#scopeOf(config), hidden, signal };
       try {
-        complete += Number(await continueSearch({ ...step, hidden, signal }, untilMs));
+        complete += Number((await continueSearch(step, untilMs)) && !store.hasUnread);
       } catch (err) {
         if (signal.aborted || this.#isUnusable(err)) throw err;
         logger.warn({ err, collection: config.name }, "cannot check the revisits of a collection; will retry");
       }
     }
     return complete === owned.length;
+  }
+
+  #retryUnreadIfDue(database: DatabaseSync): void {
+    if (performance.now() < this.#unreadDueMs) return;
+    for (const name of searchedCollections(database)) new HollowStore(database, name).retryUnread();
+    this.#unreadDueMs = performance.now() + UNREAD_MS;
   }
 
   /** Opens the database for some work, and then reads the summaries from it. @returns `undefined` after a failure */

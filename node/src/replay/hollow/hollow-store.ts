@@ -7,7 +7,7 @@ import type { FileEvent } from "../../archive/catalog/withdrawn-keys.ts";
 import type { HollowRevisit } from "../../archive/services/revisit-service.ts";
 import { inTransaction, type Migration, prepared } from "../../archive/storage/database.ts";
 import { ALL_TIMES, type HiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
-import type { RevisitCheck } from "./revisit-check.ts";
+import { type RevisitCheck, UNREAD } from "./revisit-check.ts";
 
 const count = (row: "new" | "old", sign: "+" | "-"): string =>
   `UPDATE searches SET total = total ${sign} 1, latest = latest ${sign} ${row}.is_latest WHERE collection = ${row}.collection;`;
@@ -138,6 +138,18 @@ export class HollowStore {
         this.#run(`${ADD_DUE} VALUES (:collection, :key)`, { key });
         this.#run(`${DEPENDENT} AND key = :key`, { key });
       }
+    });
+  }
+
+  get hasUnread(): boolean {
+    return this.#run(`SELECT 1 FROM dependencies WHERE ${OWN} AND key = :key LIMIT 1`, { key: UNREAD }).length > 0;
+  }
+
+  /** The revisits whose records could not be read become due, because their files may have been repaired. */
+  retryUnread(): void {
+    inTransaction(this.#database, () => {
+      this.#run(`${DEPENDENT} AND key = :key`, { key: UNREAD });
+      this.#run(`DELETE FROM dependencies WHERE ${OWN} AND key = :key`, { key: UNREAD });
     });
   }
 

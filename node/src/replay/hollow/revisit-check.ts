@@ -15,6 +15,9 @@ import type { RevisitParts } from "../usable-originals.ts";
 
 type Parts = Pick<RevisitParts, "index" | "integrity">;
 
+/** In place of the keys on which a revisit depends, if its record could not be read. No URL has this key. */
+export const UNREAD = " unread";
+
 /** Remembers what it has looked up, so use it for one batch only. */
 export class RevisitCheck {
   readonly hollow: StoredCapture[] = [];
@@ -54,6 +57,7 @@ export class RevisitCheck {
     this.#depend(revisit.urlkey, hidingKeysOf(revisit));
     if (!isVisible(this.#scope, revisit) || (await this.#repeatsOwnUrl(revisit))) return false;
     const lookUp = await unlessDamaged(originalLookUp(this.#parts.integrity.open, revisit, this.#signal));
+    if (lookUp === undefined) this.#depend(revisit.urlkey, [UNREAD]);
     const reader = this.#readerFor(revisit.urlkey);
     return lookUp !== undefined && (await lookUp(reader, this.#scope, () => false)) === undefined;
   }
