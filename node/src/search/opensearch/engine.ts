@@ -163,7 +163,7 @@ export class OpenSearchEngine {
     const { epoch, lastSequence } = await catalog.read("changes", { collection: "", after: 0, limit: 1 }, signal);
     this.#lastSequence.reached(lastSequence);
     if (config.embeddedIndex !== "Delete" || existsSync(embedded.file)) this.#embedded = embedded.open();
-    else removeSetAside(embedded.file);
+    else removeWithSetAside(embedded.file);
     await this.#embedded?.start(signal);
     if (owner === undefined) return;
     await this.#checkEmbedded(lastSequence);
@@ -368,8 +368,7 @@ export class OpenSearchEngine {
     if (phase !== "Serving" || fault !== undefined || !this.#isPublished) return;
     this.#embedded = undefined;
     await running.stop();
-    removeDatabase(embedded.file);
-    removeSetAside(embedded.file);
+    removeWithSetAside(embedded.file);
     logger.info("deleted the embedded full-text index: OpenSearch serves all searches");
   }
 
@@ -391,4 +390,10 @@ export class OpenSearchEngine {
     this.#reported = text;
     logger[status.fault === undefined ? "info" : "warn"]({ openSearch: status }, "state of OpenSearch changed");
   }
+}
+
+/** Also completes a deletion that a kill has interrupted, whose write-ahead log would keep texts. */
+function removeWithSetAside(file: string): void {
+  removeDatabase(file);
+  removeSetAside(file);
 }
