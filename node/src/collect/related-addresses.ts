@@ -3,6 +3,7 @@ import { surt } from "../archive/captures/surt.ts";
 import { withoutTracking } from "../archive/captures/tracking-parameters.ts";
 import { keysBeginning, onlyKey } from "../archive/catalog/key-ranges.ts";
 import type { StoredCapture } from "../archive/catalog/stored-capture.ts";
+import { erasedCaptures } from "../archive/erasure/page-scope.ts";
 import type { SearchService } from "../archive/services/search-services.ts";
 import { digestKey, parseDigest } from "../archive/warc/digest.ts";
 import { ALL_TIMES, type HiddenCaptures, hiddenCaptures, hidingOf } from "../archive/withdrawals/hidden-captures.ts";
@@ -59,11 +60,13 @@ export async function relatedAddresses(
   deps: LossDeps & { readonly search: SearchService },
   collection: string,
   page: AddressInTime,
-  { others, along = [], after, isOnlyStored = false }: RelatedSearch,
+  { others, along = [], after, erased }: RelatedSearch,
   caller: AbortSignal,
 ): Promise<RelatedAddresses> {
+  const isOnlyStored = erased !== undefined;
   const isOnlyContent = isOnlyStored || after !== undefined;
-  const ranges = hiddenCaptures(page);
+  const rangesOf = (one: AddressInTime) => (isOnlyStored ? erasedCaptures(one) : hiddenCaptures(one));
+  const ranges = rangesOf(page);
   const { timeFrom, timeTo } = ranges[0] ?? ALL_TIMES;
   const isOwn = hidingOf(ranges).hides;
   const capturesIn = (among: readonly HiddenCaptures[], signal: AbortSignal) =>
@@ -106,7 +109,7 @@ export async function relatedAddresses(
           yield* batch.filter(isCopy).map(({ url, timestamp }) => ({ url, timestamp, foundIn }));
       digests.clear();
     }
-    for await (const capture of capturesIn([...ranges, ...along.flatMap((one) => hiddenCaptures(one))], signal)) {
+    for await (const capture of capturesIn([...ranges, ...along.flatMap(rangesOf)], signal)) {
       const digest = digestKey(capture.digest);
       if (isCompared(capture) && digest !== EMPTY_DIGEST && parseDigest(digest) !== undefined) digests.add(digest);
       if (digests.size === BATCH) yield* copies();
@@ -183,8 +186,10 @@ export async function relatedAddresses(
     return isCommon ? [] : hits;
   }
 
+  const counts =
+    erased === undefined ? (_one: Found, time: string) => time >= timeFrom && time <= timeTo : staysAfter(erased);
   const isNew = (one: Found, time: string) =>
-    time >= timeFrom && time <= timeTo && !found.has(placeOf(one)) && !isOwn(one.key, time);
+    !isOwn(one.key, undefined) && !found.has(placeOf(one)) && counts(one, time);
   const keep = (kind: RelatedAddress["kind"], one: Found) =>
     found.set(placeOf(one), { kind, collection: one.collection, address: one.address });
 
@@ -242,6 +247,12 @@ export async function relatedAddresses(
   }
   const related = [...found.values()];
   return next === undefined ? { related, isCut } : { related, isCut: true, next, areOthersCut: isCut };
+}
+
+function staysAfter(erased: NonNullable<RelatedSearch["erased"]>): (one: Found, time: string) => boolean {
+  const byCollection = [...Map.groupBy(erased, ({ collection }) => collection)];
+  const hidings = new Map(byCollection.map(([name, pages]) => [name, hidingOf(pages.flatMap(erasedCaptures))]));
+  return ({ collection, key }, time) => hidings.get(collection)?.hides(key, time) !== true;
 }
 
 /**

@@ -427,3 +427,26 @@ test("the reason of a file survives the restore of an older backup, and recovery
   await world.pass("1m");
   expect(await owner.shows(collection, file.urls[0])).toBe(false);
 });
+
+test("the preview of an erasure counts the copies beside its folder and outside its period", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  await owner.declare({ name: collection });
+  const dated = (path: string, date: string) =>
+    warcRecord({ uri: at(path), date, block: httpResponse({ body: "Kim" }) });
+  const pages = { "ann/cv": "Ann", "ann-cv": "Ann", anna: "Anna", other: "Anna" };
+  const ofKim = [dated("kim", "2019-12-31T23:59:00Z"), dated("kim-print", "2020-01-01T00:01:00Z")];
+  const records = Object.entries(pages).map(([path, body]) => record(path, body));
+  await owner.api.upload(gzipEach([...records, ...ofKim]), collection);
+  const staying = async (path: string, ...period: readonly string[]) => {
+    const args = [at(path), "--collection", collection, "--reason", "asked", "--dry-run", ...period];
+    const { stdout, stderr } = await runCommandInProcess("erase-page", ...args, "--data", owner.place.dataDir);
+    return /keep the same content: (.*)\. If/.exec(stdout + stderr)?.[1];
+  };
+  expect(await staying("ann/*")).toBe(`1 (${at("ann-cv")})`);
+  expect(await staying("kim", "--to", "2019")).toBe(`1 (${at("kim-print")})`);
+  await owner.place.ask("erase-page", { collection, address: at("kim-print"), to: "2019", reason: "asked" });
+  expect(await staying("kim", "--to", "2019")).toBe(`1 (${at("kim-print")})`);
+  await owner.place.ask("erase-page", { collection, address: at("kim-print"), from: "2020", reason: "asked" });
+  expect(await staying("kim", "--to", "2019")).toBeUndefined();
+});

@@ -81,6 +81,9 @@ export interface RelatedSearch {
   readonly along?: readonly AddressInTime[];
   /** Continues the search for the same content after this address, without a time limit. */
   readonly after?: string | undefined;
-  /** Whether only the same content is searched, as with `after`, and only where it is stored: a revisit has none of its own. */
-  readonly isOnlyStored?: boolean;
+  /**
+   * Searches only where the page's content stays stored after these erasures, which include its own. Copies of any time count, but
+   * not revisits, which have no content.
+   */
+  readonly erased?: readonly (AddressInTime & { readonly collection: string })[];
 }

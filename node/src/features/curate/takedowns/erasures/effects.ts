@@ -17,7 +17,7 @@ export type PageIn = AddressInTime & { readonly collection: string };
 const refusal = (obstacle: ErasureObstacle) =>
   new ErasureError("NOT_REWRITABLE", { cause: obstacleText(obstacle, "en") });
 
-export const erasedIn = ({ erasureStore }: FeatureNeeds, collection: string): readonly AddressInTime[] =>
+export const erasedIn = ({ erasureStore }: FeatureNeeds, collection: string): readonly PageIn[] =>
   erasureStore.all().filter((one) => one.collection === collection && erasureStore.isActive(one));
 
 /**

@@ -1,8 +1,5 @@
 /** Finds where a page stays stored after its erasure: in other collections, and at other addresses. For previews. */
 
-import { surt } from "../../../../archive/captures/surt.ts";
-import { erasedCaptures } from "../../../../archive/erasure/page-scope.ts";
-import { hidingOf } from "../../../../archive/withdrawals/hidden-captures.ts";
 import type { EffectNote } from "../../../../model/collections/effects.ts";
 import type { AddressInTime } from "../../../../model/takedowns/address-in-time.ts";
 import type { Call } from "../../../../operations/operation.ts";
@@ -33,7 +30,7 @@ export async function stillStoredIn(
   return [...names];
 }
 
-/** Gives the number of the other addresses that keep the content of pages after their erasure, and some of them. The pages have one period. */
+/** Gives the number of the other addresses that keep the content of pages after their erasure, and some of them. */
 export async function sameContentNotes(
   needs: FeatureNeeds,
   pages: readonly [PageIn, ...PageIn[]],
@@ -44,16 +41,13 @@ export async function sameContentNotes(
   const copies = new Map<string, PageIn>();
   let isCut = false;
   for (const [name, [page = pages[0], ...along]] of Map.groupBy(pages, ({ collection }) => collection)) {
-    const search = { others: otherManaged(needs, name, call), along, isOnlyStored: true };
-    const found = await needs.withdrawnPages.relatedTo(name, page, search, call.signal);
+    const others = otherManaged(needs, name, call);
+    const erased = [...pages, ...[name, ...others].flatMap((one) => erasedIn(needs, one))];
+    const found = await needs.withdrawnPages.relatedTo(name, page, { others, along, erased }, call.signal);
     for (const one of found.related) copies.set(nameOf(one), one);
     isCut ||= found.isCut;
   }
-  const left = [...Map.groupBy(copies.values(), ({ collection }) => collection)].flatMap(([name, found]) => {
-    const erased = [...erasedDuring(needs, name, pages[0]), ...pages.filter(({ collection }) => collection === name)];
-    const { hides } = hidingOf(erased.flatMap(erasedCaptures));
-    return found.filter(({ address }) => !hides(surt(address), undefined)).map(nameOf);
-  });
+  const left = [...Map.groupBy(copies.values(), ({ collection }) => collection).values()].flat().map(nameOf);
   const count = `${left.length}${isCut ? "+" : ""}`;
   if (count === "0") return [];
   return [{ code: "same-content", subject: left.length === 0 ? count : `${count} (${someOf(left)})` }];
