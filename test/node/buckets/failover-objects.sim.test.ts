@@ -168,12 +168,16 @@ async function withObject(stored: typeof stock) {
   return { ...stage, url: `${bucket.endpoint}/${bucket.name}/${key}` };
 }
 
-test("verify and the fixity pass send a file on the volume again if its object is gone or cut", async () => {
+test("verify and the fixity pass send a file on the volume again if its object is gone or differs", async () => {
   const small = sampleFile({ name: "small", pages: 1 });
   await using stage = await withObject(small);
   const { zero, url } = stage;
   expect(isOnVolume(zero.place.dataDir, small)).toBe(true);
-  for (const change of [{ method: "DELETE" }, { method: "PUT", body: "cut" }]) {
+  for (const change of [
+    { method: "DELETE" },
+    { method: "PUT", body: "cut" },
+    { method: "PUT", body: Buffer.alloc(small.bytes.length) },
+  ]) {
     await fetch(url, change);
     expect(await zero.place.ask("verify", {})).toMatchObject({ checked: 1, found: 1, damaged: [] });
     await stage.expectAsLogged([zero]);

@@ -6,7 +6,7 @@ import { fingerprint, sendFile } from "../../archive/bucket/send-file.ts";
 import type { OffloadMark } from "../../archive/locations/offload-mark.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
-import { type ArchiveFile, verifiedMark } from "./verified-objects.ts";
+import { type ArchiveFile, VerifiedObjects, verifiedMark } from "./verified-objects.ts";
 
 export type { ArchiveFile };
 
@@ -77,6 +77,12 @@ export class BucketCopies {
       logger.error({ hash, key: object.key }, "a file differs in the bucket; keeping its copy on the volume");
     }
     return undefined;
+  }
+
+  /** Whether the object has the bytes of a file on the volume. It is read only if its `ETag` does not tell. */
+  async isIntact(file: ArchiveFile, signal: AbortSignal): Promise<boolean> {
+    const { bucket, folder, stored } = this.#deps;
+    return (await new VerifiedObjects(bucket, [folder]).markOf(file, stored, signal)) !== undefined;
   }
 
   /** Checks that the bucket is usable when there are no other requests. */

@@ -1,4 +1,4 @@
-/** Checks that the bucket still has the objects of files that are read from the volume, and sends missing ones again. */
+/** Checks that the bucket still has the objects of files that are read from the volume, and sends missing or wrong ones again. */
 import type { ArchiveServices } from "../../archive/archive.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
@@ -9,14 +9,16 @@ import type { Progress } from "./follow-commits.ts";
 export interface ObjectCheckDeps {
   readonly services: Pick<ArchiveServices, "stored" | "offloads">;
   readonly progress: Progress;
-  readonly copies: () => Promise<Pick<BucketCopies, "find" | "ensure">>;
+  readonly copies: () => Promise<Pick<BucketCopies, "find" | "isIntact" | "checked">>;
+  /** Whether the content is compared too, which reads the file once more. */
+  readonly isComplete: boolean;
   /** Waits for the end of a pass. Otherwise the upload could outlast the deletion of a file that is withdrawn meanwhile. */
   readonly turn: () => Promise<Disposable>;
   readonly logger: Pick<Logger, "warn">;
 }
 
 /**
- * @returns false if the object was missing or had another size. The bucket has it again then
+ * @returns false if the object was missing or differed. The bucket has it again then
  * @throws {StorageError} `BUCKET_FAILED`
  */
 export async function checkObject(deps: ObjectCheckDeps, hash: string, signal: AbortSignal): Promise<boolean> {
@@ -24,12 +26,16 @@ export async function checkObject(deps: ObjectCheckDeps, hash: string, signal: A
   if (size === undefined) return true;
   try {
     const copies = await deps.copies();
-    if ((await copies.find(hash, signal))?.sizeBytes === size) return true;
+    const file = { hash, size };
+    const isSound = deps.isComplete
+      ? await copies.isIntact(file, signal)
+      : (await copies.find(hash, signal))?.sizeBytes === size;
+    if (isSound) return true;
     using _turn = await deps.turn();
     if ((await sentSize(deps, hash, signal)) === undefined) return true;
-    const object = await copies.ensure({ hash, size }, signal);
-    if (object?.sizeBytes !== size) throw new Error("its object is missing, and could not be sent again");
-    deps.logger.warn({ hash }, "the object of a file was missing or had another size, and was sent again");
+    if ((await copies.checked(file, signal)) === undefined)
+      throw new Error("its object is missing or differs, and could not be sent again");
+    deps.logger.warn({ hash }, "the object of a file was missing or differed, and was sent again");
     return false;
   } catch (cause) {
     signal.throwIfAborted();

@@ -152,7 +152,7 @@ function offloadingTo(objectStore: ObjectStoreConfig, parts: OffloadingParts): O
         return (await ofChecks).copies;
       };
       const turn = () => changing.acquire("", within);
-      return checkObject({ ...parts, progress: state, copies, turn }, hash, within);
+      return checkObject({ ...parts, progress: state, copies, turn, isComplete: isComplete === true }, hash, within);
     },
     isUnmerged: () => progress?.isUnmerged === true,
     mayFormerDelete: () => progress?.mayFormerDelete === true,
