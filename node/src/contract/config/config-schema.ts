@@ -59,7 +59,7 @@ const freePercent = Type.Optional(
     maximum: 100,
     description:
       "Files are evicted from the volume when less than this percentage of it is free. With 100, each file " +
-      "is evicted as soon as it is in the bucket and indexed.",
+      "is evicted as soon as it is in the bucket and indexed. Files below 16 KiB always stay.",
     "x-absent": "20",
   }),
 );
