@@ -533,7 +533,7 @@ export type Operations = {
   /** What a withdrawal would hide. */
   "withdrawn-page-preview": { input: { collection: string; address: string; from?: string; to?: string }; result: { captures: number; isCut: boolean; addresses: ReadonlyArray<string>; first?: string; last?: string } };
   /** Other addresses that may belong to a page. */
-  "withdrawn-page-related": { input: { collection: string; address: string; from?: string; to?: string; after?: string; countRevisits?: boolean }; result: { related: ReadonlyArray<{ kind: "same-path" | "same-content" | "redirect" | "image" | "quotation" | "other-collection"; collection: string; address: string }>; isCut: boolean; next?: string; areOthersCut?: boolean; revisits?: number; areRevisitsCut?: boolean } };
+  "withdrawn-page-related": { input: { collection: string; address: string; from?: string; to?: string; after?: string; countRevisits?: boolean }; result: { related: ReadonlyArray<{ kind: "same-path" | "same-content" | "redirect" | "image" | "quotation" | "other-collection"; collection: string; address: string }>; isCut: boolean; next?: string; areOthersCut?: boolean; revisits?: number; areRevisitsCut?: boolean; isErased?: boolean } };
   /** Restore a withdrawn page. */
   "withdrawn-page-restore": { input: { collection: string; id: string }; result: { id: string; address: string; from?: string; to?: string; reason: string; tellReaders: boolean; skipInCrawls?: boolean; partOf?: string; author: string; withdrawnAt: string; isDateUnknown?: boolean; problem?: string } };
 };

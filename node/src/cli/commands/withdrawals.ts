@@ -28,11 +28,12 @@ export const COMMANDS: Commands = {
         for (const one of more.related) related.set(`${one.collection} ${one.address}`, one);
         [isCut, after] = [isCut || (more.areOthersCut ?? more.isCut), more.next];
       }
-      const { revisits, areRevisitsCut } = first;
-      const found = { related: [...related.values()], isCut, revisits, areRevisitsCut };
+      const { revisits, areRevisitsCut, isErased } = first;
+      const found = { related: [...related.values()], isCut, revisits, areRevisitsCut, isErased };
       const table = tableOf(found.related, { KIND: "kind", COLLECTION: "collection", ADDRESS: "address" });
       const notes = [
         isCut && "the search was cut short, so there may be more",
+        isErased && "an erasure covers this address, and copies of erased captures cannot be found",
         countRevisits && `revisits that would lose their content: ${areRevisitsCut ? "at least " : ""}${revisits ?? 0}`,
       ].flatMap((note) => (note ? `archive-node: ${note}` : []));
       return show(found, table, notes.length > 0 && notes.join("\n"));

@@ -70,3 +70,6 @@ export const TakedownRecordSchema = Type.Object({
   remains: Type.Array(Type.Enum(REMAINS), { description: "What remains, or cannot be checked" }),
 });
 export type TakedownRecord = ValueOf<typeof TakedownRecordSchema>;
+
+/** The takedown of a file has the file's hash as its id. */
+export const isFileId = (id: string): boolean => id.length === 64;

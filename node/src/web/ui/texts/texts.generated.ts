@@ -4557,6 +4557,7 @@ export interface Texts {
     readonly waits: {
       readonly heading: string;
       readonly work: string;
+      readonly file: string;
       readonly moreFiles: (more: number) => string;
       readonly confirmation: (name: string) => string;
       readonly consent: (name: string) => string;

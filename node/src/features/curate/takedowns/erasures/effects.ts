@@ -4,6 +4,7 @@ import type { Attachment } from "../../../../archive/catalog/attachments.ts";
 import type { CatalogBlob } from "../../../../archive/catalog/blob-row.ts";
 import { ErasureError } from "../../../../archive/erasure/errors.ts";
 import { hasLongerVersion } from "../../../../archive/erasure/file-steps.ts";
+import { erasedCaptures } from "../../../../archive/erasure/page-scope.ts";
 import type { AddressInTime } from "../../../../model/takedowns/address-in-time.ts";
 import type { ErasureObstacle } from "../../../../model/takedowns/page-erasure.ts";
 import type { Previewed } from "../../../../operations/operation.ts";
@@ -19,6 +20,13 @@ const refusal = (obstacle: ErasureObstacle) =>
 
 export const erasedIn = ({ erasureStore }: FeatureNeeds, collection: string): readonly PageIn[] =>
   erasureStore.all().filter((one) => one.collection === collection && erasureStore.isActive(one));
+
+/** Whether an erasure covers the address at any time, or a part of it if it is a prefix. */
+export function isErasedIn(needs: FeatureNeeds, collection: string, page: AddressInTime): boolean {
+  const asked = erasedCaptures(page);
+  const erased = erasedIn(needs, collection).flatMap(erasedCaptures);
+  return erased.some(({ keyFrom, keyTo }) => asked.some((one) => one.keyFrom < keyTo && keyFrom < one.keyTo));
+}
 
 /**
  * Counts the revisits that would lose their content if all these pages were erased. A revisit that belongs to one of the pages

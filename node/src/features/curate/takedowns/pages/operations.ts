@@ -16,6 +16,7 @@ import { untilAborted } from "../../../../platform/lifecycle/unless-aborted.ts";
 import { CollectionName } from "../../../../web/responses/schemas.ts";
 import { shownEffects } from "../../change-previews/shown-effects.ts";
 import { combined, pageEffects } from "../content-effects.ts";
+import { isErasedIn } from "../erasures/effects.ts";
 import { LOST_REVISITS, lostRevisits } from "../lost-revisits.ts";
 import type { FeatureNeeds } from "../needs.ts";
 import {
@@ -112,13 +113,21 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
         }),
       ),
     }),
-    output: Type.Object({ ...RelatedAddressesSchema.properties, ...LOST_REVISITS }),
+    output: Type.Object({
+      ...RelatedAddressesSchema.properties,
+      ...LOST_REVISITS,
+      isErased: Type.Optional(
+        Type.Boolean({ description: "An erasure covers the address. Copies of erased captures cannot be found" }),
+      ),
+    }),
     ...adminOf("collection"),
     timeoutMs: TO_FINISH_MS,
-    run: async ({ withdrawnPages, collectionList }, { collection, after, countRevisits, ...page }, call) => {
+    run: async (needs, { collection, after, countRevisits, ...page }, call) => {
+      const { withdrawnPages } = needs;
       checkAddress(page, call);
-      const others = otherManaged({ collectionList }, collection, call);
+      const others = otherManaged(needs, collection, call);
       const found = {
+        ...(isErasedIn(needs, collection, page) && { isErased: true }),
         ...(await withdrawnPages.relatedTo(collection, page, { others, after }, call.signal)),
         ...(countRevisits === true &&
           (await lostRevisits(withdrawnPages.previewLoss(collection, { page, limitMs: TO_FINISH_MS }, call.signal)))),

@@ -3,6 +3,7 @@
 import Type from "typebox";
 import { hasRole } from "../../../../archive/caller.ts";
 import {
+  isFileId,
   REMAINS,
   TakedownId,
   type TakedownItem,
@@ -22,8 +23,6 @@ const operation = operationsWith<FeatureNeeds>();
 const BUCKET_SEARCH_MS = 20_000;
 
 type Named = Pick<TakedownItem, "collection" | "id">;
-
-const isFileId = (id: string): boolean => id.length === 64;
 
 interface Found {
   readonly item: TakedownItem;

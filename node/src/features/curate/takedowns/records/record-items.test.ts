@@ -55,3 +55,12 @@ test.each([
 ] as const)("the waits of a page that is %s (%#)", (state, status, holder, expected) => {
   expect(sectionsOf([itemOf("/ann", state, status)], holder)[1]).toMatch(expected);
 });
+
+test.each([
+  ["hidden", [], /yet to be deleted/],
+  ["hidden", ["press"], /\n {2}Nothing/],
+  ["erased", [], /^(?!.*yet to be deleted)/s],
+] as const)("the waits of a file that is %s, and held by %j", (state, stillIn, expected) => {
+  const item = { ...itemOf("crawl.warc.gz", state), id: hashOf(0), stillIn: [...stillIn] };
+  expect(sectionsOf([item], "hidden")[1]).toMatch(expected);
+});

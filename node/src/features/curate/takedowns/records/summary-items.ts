@@ -1,6 +1,6 @@
 /** The beginning of a takedown's record: how far the takedown has come, and what it still waits for. Pure. */
 import type { ErasureStatus } from "../../../../model/takedowns/page-erasure.ts";
-import type { TakedownItem, TakedownRecord } from "../../../../model/takedowns/takedown-record.ts";
+import { isFileId, type TakedownItem, type TakedownRecord } from "../../../../model/takedowns/takedown-record.ts";
 import { catalog } from "../../../../web/ui/catalog.ts";
 import type { Language } from "../../../../web/ui/language.ts";
 import { obstacleText } from "../erasures/obstacle-items.ts";
@@ -71,12 +71,16 @@ export function waitsSection({ items, holders, backups }: TakedownRecord, langua
   const isErasing = standing.some(({ state, erasure }) => state === "erased" || (erasure && erasure.state !== "ended"));
   const notes = [
     ...(standing.some(({ erasure }) => erasure?.state === "working") ? [t.work] : []),
+    ...(standing.some(isFileLeft) ? [t.file] : []),
     ...obstacleLines(standing, language),
     ...holders.flatMap(ofHolder),
     ...(isErasing && backups.state === "kept" ? [t.backups] : []),
   ];
   return { heading: t.heading, facts: [], notes: notes.length === 0 ? [t.nothing] : [...new Set(notes)] };
 }
+
+const isFileLeft = ({ id, state, stillIn }: TakedownItem): boolean =>
+  isFileId(id) && state === "hidden" && stillIn.length === 0;
 
 /** Every file of a site can have the same obstacle, so only the first file is named for each kind. */
 function obstacleLines(items: readonly TakedownItem[], language: Language): readonly string[] {
