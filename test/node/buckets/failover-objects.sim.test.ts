@@ -25,7 +25,7 @@ import {
 } from "./failover-stage.ts";
 
 const [stock, again] = [file("stock"), file("again")];
-const { request } = MemberConnection.prototype;
+const request = Reflect.get(MemberConnection.prototype, "request");
 const deletionOf = (line: string) => line.startsWith("DELETE") && line.includes(again.sha256);
 
 test.for([

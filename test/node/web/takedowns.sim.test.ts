@@ -451,6 +451,6 @@ test("the preview of an erasure counts the copies beside its folder and outside 
   expect(await staying("kim", "--to", "2019")).toBeUndefined();
   const noteOf = async (path: string) =>
     (await runCommandInProcess("withdrawn", "related", collection, at(path), "--data", owner.place.dataDir)).stderr;
-  const erased = expect.stringContaining("copies of erased captures cannot be found");
+  const erased: unknown = expect.stringContaining("copies of erased captures cannot be found");
   expect([await noteOf("kim"), await noteOf("kim-print"), await noteOf("*")]).toEqual(["", erased, erased]);
 });

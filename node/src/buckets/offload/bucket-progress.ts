@@ -67,7 +67,7 @@ export class BucketProgress {
       history: services.history,
       withdrawn: new WithdrawnHashes(services.offloads),
       isUnmerged: () => this.isUnmerged,
-      members,
+      replicas: members,
       journalBytes: async () => (await sizeOf(dataFiles(config.dataDir).journal)) ?? 0,
     });
   }

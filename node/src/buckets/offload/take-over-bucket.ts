@@ -4,18 +4,15 @@ import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { OffloadState } from "./own-folder.ts";
 import { readUnknownList } from "./restore/unknown-list.ts";
+import type { ReplicaPositions } from "./waiting-deletions.ts";
 
-export interface OtherMembers {
+export interface OtherMembers extends ReplicaPositions {
   /**
    * Whether a former primary may have changes that this one lacks.
    *
    * @param wasUnmerged - the last answer, also from before a restart. It is true after a promotion without an operator
    */
   readonly isUnmerged: (wasUnmerged: boolean) => boolean;
-  /** How much of the journal the successor has applied. Infinite without a successor. */
-  readonly successorBytes: () => number;
-  /** How much of it all replicas have applied that can be promoted, also by a person. Infinite without such a replica. */
-  readonly promotableBytes: () => number;
 }
 
 export const NO_MEMBERS: OtherMembers = {

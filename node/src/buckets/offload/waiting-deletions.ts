@@ -4,8 +4,14 @@
  * file was taken down. See docs/internals/fencing.md#files-in-a-bucket.
  */
 import type { ArchiveServices } from "../../archive/archive.ts";
-import type { OtherMembers } from "./take-over-bucket.ts";
 import type { WithdrawnHashes } from "./withdrawn-hashes.ts";
+
+export interface ReplicaPositions {
+  /** How much of the journal the successor has applied. Infinite without a successor. */
+  readonly successorBytes: () => number;
+  /** How much of it all replicas have applied that can be promoted, also by a person. Infinite without such a replica. */
+  readonly promotableBytes: () => number;
+}
 
 export interface WaitingParts {
   readonly history: Pick<ArchiveServices["history"], "everywhere">;
@@ -13,7 +19,7 @@ export interface WaitingParts {
   readonly isUnmerged: () => boolean;
   /** Length of this primary's journal. */
   readonly journalBytes: () => Promise<number>;
-  readonly members: Pick<OtherMembers, "successorBytes" | "promotableBytes">;
+  readonly replicas: ReplicaPositions;
 }
 
 /** It keeps nothing on the volume: after a restart, the caller goes through all withdrawals again. */
@@ -38,7 +44,7 @@ export class WaitingDeletions {
    */
   async filesAtRisk(signal: AbortSignal): Promise<ReadonlySet<string>> {
     const isShared =
-      (await this.#parts.journalBytes()) <= Math.min(this.#safeBytes(), this.#parts.members.promotableBytes());
+      (await this.#parts.journalBytes()) <= Math.min(this.#safeBytes(), this.#parts.replicas.promotableBytes());
     return isShared ? new Set() : this.#parts.withdrawn.all(signal);
   }
 
@@ -64,7 +70,7 @@ export class WaitingDeletions {
   }
 
   #safeBytes(): number {
-    return this.#parts.isUnmerged() ? -1 : this.#parts.members.successorBytes();
+    return this.#parts.isUnmerged() ? -1 : this.#parts.replicas.successorBytes();
   }
 
   async #takenDown(hashes: readonly string[], signal: AbortSignal): Promise<ReadonlySet<string>> {
