@@ -105,7 +105,8 @@ export class HollowRevisits implements HollowRevisitService {
     const begunMs = performance.now();
     const state = { fileEvent: fileEvents.next, rules: [collectionList.digest, withdrawnPages.digest, month()].join() };
     // Nothing is searched while no file or rule has changed, so that the catalog's threads stay idle.
-    if (this.#completeFor?.fileEvent === state.fileEvent && this.#completeFor.rules === state.rules) return CHECK_MS;
+    const isSame = this.#completeFor?.fileEvent === state.fileEvent && this.#completeFor.rules === state.rules;
+    if (isSame && begunMs < this.#unreadDueMs) return CHECK_MS;
     const isComplete = await this.#withDatabase(
       (database) => this.#searchAll(database, begunMs + STEP_MS, signal),
       signal,
@@ -128,7 +129,8 @@ export class HollowRevisits implements HollowRevisitService {
       const store = new HollowStore(database, config.name);
       const step = { index, integrity, store, scope: this.#scopeOf(config), hidden, signal };
       try {
-        complete += Number((await continueSearch(step, untilMs)) && !store.hasUnread);
+        complete += Number(await continueSearch(step, untilMs));
+        if (store.hasUnread) this.#unreadDueMs = Math.min(this.#unreadDueMs, performance.now() + UNREAD_MS);
       } catch (err) {
         if (signal.aborted || this.#isUnusable(err)) throw err;
         logger.warn({ err, collection: config.name }, "cannot check the revisits of a collection; will retry");
@@ -140,7 +142,7 @@ export class HollowRevisits implements HollowRevisitService {
   #retryUnreadIfDue(database: DatabaseSync): void {
     if (performance.now() < this.#unreadDueMs) return;
     for (const name of searchedCollections(database)) new HollowStore(database, name).retryUnread();
-    this.#unreadDueMs = performance.now() + UNREAD_MS;
+    this.#unreadDueMs = Number.POSITIVE_INFINITY;
   }
 
   /** Opens the database for some work, and then reads the summaries from it. @returns `undefined` after a failure */
