@@ -188,8 +188,7 @@ export async function relatedAddresses(
 
   const counts =
     erased === undefined ? (_one: Found, time: string) => time >= timeFrom && time <= timeTo : staysAfter(erased);
-  const isNew = (one: Found, time: string) =>
-    !isOwn(one.key, undefined) && !found.has(placeOf(one)) && counts(one, time);
+  const isNew = (one: Found, time: string) => !isOwn(one.key, time) && !found.has(placeOf(one)) && counts(one, time);
   const keep = (kind: RelatedAddress["kind"], one: Found) =>
     found.set(placeOf(one), { kind, collection: one.collection, address: one.address });
 

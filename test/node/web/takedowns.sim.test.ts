@@ -449,6 +449,8 @@ test("the preview of an erasure counts the copies beside its folder and outside 
   expect(await staying("kim", "--to", "2019")).toBe(`1 (${at("kim-print")})`);
   await owner.place.ask("erase-page", { collection, address: at("kim-print"), from: "2020", reason: "asked" });
   expect(await staying("kim", "--to", "2019")).toBeUndefined();
+  await owner.api.upload(gzipEach([dated("kim", "2021-01-01T00:00:00Z")]), collection);
+  expect(await staying("kim", "--to", "2019")).toBe(`1 (${at("kim")})`);
   const noteOf = async (path: string) =>
     (await runCommandInProcess("withdrawn", "related", collection, at(path), "--data", owner.place.dataDir)).stderr;
   const erased: unknown = expect.stringContaining("copies of erased captures cannot be found");
