@@ -18,10 +18,7 @@ export function otherMembers(node: Base, replicas?: ReplicaWait): OtherMembers {
       const successor = assigned.current(identity).fencing?.successor.name;
       return successor === undefined ? Number.POSITIVE_INFINITY : replicas.bytesOf(successor);
     },
-    promotableBytes: () => {
-      const promotable = replicas.expected.filter((name) => !isCacheReplica(name, assigned.self));
-      return Math.min(...promotable.map((name) => replicas.bytesOf(name)));
-    },
+    promotableBytes: () => replicas.leastBytes((name) => !isCacheReplica(name, assigned.self)),
   };
 }
 

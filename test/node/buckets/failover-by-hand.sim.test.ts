@@ -5,6 +5,7 @@
  * @module-tag gate
  */
 import { expect, test } from "vitest";
+import { isOnVolume } from "../../testkit/nodes/stored-files.ts";
 import { simulatedBucket } from "../../testkit/simulation/bucket.ts";
 import { world } from "../../testkit/simulation/world.ts";
 import { failoverStage, file, freed, type Member, type Stage, start, until } from "./failover-stage.ts";
@@ -15,7 +16,7 @@ const unmerged = async ({ place }: Member) =>
   (await place.ask("status", {})).problems.flatMap(({ code, message }) => (code === "primary-unmerged" ? message : []));
 
 /** The replica has the withdrawal of a file, but stops before the primary adds that file again and dies. */
-async function addAgainUnseen(stage: Stage, withdraw: Stage["remove"]): Promise<void> {
+async function addAgainUnseen(stage: Stage, withdraw: Stage["remove"], meanwhile?: () => Promise<void>): Promise<void> {
   const { zero, one } = stage;
   await start(zero);
   await stage.upload(zero, stock, again);
@@ -24,6 +25,7 @@ async function addAgainUnseen(stage: Stage, withdraw: Stage["remove"]): Promise<
   await withdraw(zero, again);
   await stage.expectAsLogged([zero, one]);
   await one.place.end();
+  await meanwhile?.();
   await stage.upload(zero, again, added);
   await freed(zero, added);
   await world.pass("5s");
@@ -38,6 +40,20 @@ test("an earlier takedown does not cost a file that the former primary has added
   await until("the deletion", async () => !(await stage.hasObject(again)));
   await start(zero);
   await stage.expectAsLogged();
+});
+
+test("the same holds if the primary has restarted, and heard only of an unlisted cache replica", async () => {
+  await using stage = await failoverStage(await simulatedBucket(), { hasReader: true });
+  const { zero, one, readers } = stage;
+  const primary = { name: zero.name, url: zero.url, replicas: [one.url] };
+  await stage.configure(zero, (config) => ({ ...config, primary }));
+  await addAgainUnseen(stage, stage.takeDown, async () => {
+    await zero.place.end();
+    for (const member of [zero, ...readers]) await start(member);
+    // After a start, the primary keeps such files for 15 minutes anyway.
+    await world.skip("16m");
+  });
+  expect(isOnVolume(zero.place.dataDir, again)).toBe(true);
 });
 
 test.for([

@@ -129,29 +129,25 @@ test.for([0, 2])(
   },
 );
 
-test.for([false, true])(
-  "an upload that arrives after its file's takedown is deleted (restart: %s)",
-  async (restarts) => {
+test.for(Object.entries(EVENTS).slice(0, 3))(
+  "an upload that arrives after its file's takedown and %s is deleted",
+  async ([, happen]) => {
     await using stage = await failoverStage(await simulatedBucket());
     const { zero } = stage;
-    await start(zero);
-    await stage.upload(zero, stock);
+    await startWithStock(stage, stock);
     zero.proxy.fault = (line) => (line.startsWith("PUT") && line.includes(again.sha256) ? "late" : undefined);
     await stage.upload(zero, again);
     await until("the upload", () => zero.proxy.held.length > 0);
     zero.proxy.release();
     await until("its repetition", () => stage.hasObject(again));
     await stage.takeDown(zero, again);
-    await stage.expectAsLogged([zero]);
-    if (restarts) {
-      await zero.place.end();
-      await start(zero);
-    }
+    await stage.expectAsLogged();
+    await happen(stage);
     await world.pass("70s");
     await zero.proxy.deliver();
     expect(await stage.hasObject(again)).toBe(true);
     await world.skip("16m");
-    await stage.expectAsLogged([zero]);
+    await stage.expectAsLogged();
   },
 );
 

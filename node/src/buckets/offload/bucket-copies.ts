@@ -82,7 +82,13 @@ export class BucketCopies {
   /** Whether the object has the bytes of a file on the volume. It is read only if its `ETag` does not tell. */
   async isIntact(file: ArchiveFile, signal: AbortSignal): Promise<boolean> {
     const { bucket, folder, stored } = this.#deps;
-    return (await new VerifiedObjects(bucket, [folder]).markOf(file, stored, signal)) !== undefined;
+    try {
+      return (await new VerifiedObjects(bucket, [folder]).markOf(file, stored, signal)) !== undefined;
+    } catch (error) {
+      // The file may have been withdrawn meanwhile.
+      if (error instanceof BucketError && error.code === "CHANGED") return false;
+      throw error;
+    }
   }
 
   /** Checks that the bucket is usable when there are no other requests. */

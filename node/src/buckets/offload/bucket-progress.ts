@@ -30,6 +30,8 @@ export interface BucketProgressParts {
 
 /** Interval between comparisons while a former primary is not merged. */
 const COMPARISON_MS = 3_600_000;
+/** Where nothing tells which withdrawals are recent, as after a promotion, those among this many last changes count as such. */
+const RECENT_CHANGES = 1_000;
 
 /**
  * Why the bucket may have objects of withdrawn files.
@@ -94,14 +96,21 @@ export class BucketProgress {
   async beginPass(bucket: Pick<Bucket, "list">, signal: AbortSignal): Promise<FolderListing | undefined> {
     const { services, beforeComparison } = this.#parts;
     const epoch = await services.offloads.epoch(signal);
-    await this.#beginSettling(epoch, signal);
     const [wasUnmerged, isUnmerged] = [this.#stored.isUnmerged === true, this.isUnmerged];
     if (isUnmerged !== wasUnmerged || performance.now() >= this.#comparisonDueMs) {
       const merged = wasUnmerged ? "merged" : undefined;
       await beforeComparison?.(isUnmerged ? "unmerged" : merged, signal);
-      await this.#store({ epoch: "", sent: 0, deleted: 0, isUnmerged, ...(wasUnmerged && { hasInherited: true }) });
+      await this.#store({
+        epoch: "",
+        sent: 0,
+        deleted: 0,
+        settled: undefined,
+        isUnmerged,
+        ...(wasUnmerged && { hasInherited: true }),
+      });
       this.#comparisonDueMs = isUnmerged ? performance.now() + COMPARISON_MS : Number.POSITIVE_INFINITY;
     }
+    await this.#beginSettling(epoch, signal);
     if (this.#stored.epoch !== epoch) {
       const upTo = await services.holdings.lastSequence(signal);
       this.#listing = upTo === 0 ? undefined : await listFolder(bucket, this.#stored.folder, upTo, signal);
@@ -132,11 +141,10 @@ export class BucketProgress {
     if ((this.#stored.hasWaiting === true) !== this.waiting.size > 0) await this.#store({});
   }
 
-  /** Leaves out the withdrawals that were deleted already, or that a comparison will delete. The next deletion stores the position. */
+  /** The next deletion stores the position. */
   async #beginSettling(epoch: string, signal: AbortSignal): Promise<void> {
     if (this.#stored.settled?.epoch === epoch) return;
-    const { offloads } = this.#parts.services;
-    const sequence = this.#stored.epoch === epoch ? this.#stored.deleted : await offloads.lastSequence(signal);
+    const sequence = Math.max(0, (await this.#parts.services.offloads.lastSequence(signal)) - RECENT_CHANGES);
     this.#stored = { ...this.#stored, settled: { epoch, sequence } };
     this.#settling = undefined;
   }

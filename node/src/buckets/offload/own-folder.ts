@@ -16,7 +16,7 @@ export interface OffloadState extends Progress {
   /** Withdrawn files before `deleted` may still have objects, so a start compares all files again. */
   readonly hasWaiting?: boolean;
   /** No upload can still bring back the object of a file that was withdrawn up to this position. */
-  readonly settled?: { readonly epoch: string; readonly sequence: number };
+  readonly settled?: { readonly epoch: string; readonly sequence: number } | undefined;
 }
 
 export interface Identity {
