@@ -145,6 +145,8 @@ test("the revisits of changed keys are not held in memory together, and a failed
   const revisitsIn = (year: number) => uris.map((uri) => revisitAt(uri, `${year}-02-01T00:00:00Z`, 200, digestOf(uri)));
   await node.store(Array.from({ length: 8 }, (_, at) => revisitsIn(2027 + at)).flat());
   while ((await node.outcome()).checked > 0);
+  // A run is due now, and could begin its checks before `outcome` counts them.
+  await world.pass("10s");
   await node.withdrawFile(file);
   expect(await node.outcome()).toEqual({ checked: 1_200, hollow: 1_200 });
   const add = vi.spyOn(RevisitCheck.prototype, "add");
