@@ -1,4 +1,8 @@
-/** The operator's decisions and the node's lease together: two members never may write at once, and writes resume. */
+/**
+ * The operator's decisions and the node's lease together: two members never may write at once, and writes resume.
+ *
+ * @module-tag gate
+ */
 import { setTimeout as delay } from "node:timers/promises";
 import { ANNOTATIONS } from "@archivestream/crds";
 import { expect, test } from "vitest";
@@ -53,7 +57,10 @@ async function throughFaults(seed: number, faults = ALL_FAULTS, without?: Guard)
   return { conflict: cluster.conflict, hasResumed, record: cluster.record };
 }
 
-test("under random faults, two members never may write at once, and writes resume", async () => {
+test("under random faults, two members never may write at once, and writes resume", {
+  tags: "system",
+  timeout: 600_000,
+}, async () => {
   const first = testSeed();
   let failovers = 0;
   for (let seed = first; seed < first + SEEDS; seed += 1) {
@@ -62,9 +69,12 @@ test("under random faults, two members never may write at once, and writes resum
     if (record.cause === "Failover") failovers += 1;
   }
   expect(failovers).toBeGreaterThan(SEEDS / 4);
-}, 600_000);
+});
 
-test("under each pair of lasting faults, writes resume unless a safeguard applies and the status names it", async () => {
+test("under each pair of lasting faults, writes resume unless a safeguard applies and the status names it", {
+  tags: "system",
+  timeout: 600_000,
+}, async () => {
   const pairs = ALL_FAULTS.flatMap((one, at) => ALL_FAULTS.slice(at).map((other) => [one, other] as const));
   const first = testSeed();
   for (let seed = first; seed < first + Math.max(SEEDS, pairs.length); seed += 1) {
@@ -88,7 +98,7 @@ test("under each pair of lasting faults, writes resume unless a safeguard applie
       .soft({ hasResumed: await recovery(cluster), conflict: cluster.conflict }, state())
       .toEqual({ hasResumed: true });
   }
-}, 600_000);
+});
 
 /** The faults that each guard is there for. Drawing from all would take many more seeds. */
 const THREATS: Record<Guard, readonly Fault[]> = {

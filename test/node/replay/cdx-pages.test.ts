@@ -1,4 +1,8 @@
-/** The pages and counts of CDX listings, which come from the blocks of the catalog, against a list of what was stored. */
+/**
+ * The pages and counts of CDX listings, which come from the blocks of the catalog, against a list of what was stored.
+ *
+ * @module-tag gate
+ */
 
 import { readFileSync } from "node:fs";
 import { expect, test, vi } from "vitest";
@@ -220,6 +224,7 @@ async function comparePages(catalog: Catalog, scopes: AccessScope[], query: stri
 }
 
 test("pages and counts are those of the whole list, whatever happens to the catalog", {
+  tags: "system",
   timeout: 300_000,
 }, async () => {
   await using dir = await tempDir("pages");
