@@ -1,9 +1,19 @@
-/** The released commits, whose interfaces and stored data must keep working. No dependencies. */
+/** The released commits. No dependencies. */
 
-export const LAST_RELEASE = "8c160acfa";
+/** Programs that follow its manual keep working, and its pods and peers work with this version. */
+export const LAST_RELEASE = "52d0ad522";
 
-/** Oldest first. `node/released/README.md` says what to record for a new one. */
-export const RELEASES = ["99d930e", "6c026ec4", "d9011c4e", "9619e632", "39c6209b", "f827afeb", LAST_RELEASE];
+/** The stored data of each must open. Oldest first. `node/released/README.md` says what to record for a new one. */
+export const RELEASES = [
+  "99d930e",
+  "6c026ec4",
+  "d9011c4e",
+  "9619e632",
+  "39c6209b",
+  "f827afeb",
+  "8c160acfa",
+  LAST_RELEASE,
+];
 
 /**
  * @param {string} first the release that introduced a feature
