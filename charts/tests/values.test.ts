@@ -4,6 +4,7 @@ import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { ArchiveDefaultsSchema } from "../../crds/src/index.ts";
 import { renderText } from "../../test/testkit/api-server/chart.ts";
+import { LAST_RELEASE } from "../../tools/cluster/releases.mjs";
 
 type Tree = Readonly<Record<string, unknown>>;
 interface Schema {
@@ -51,10 +52,12 @@ it("every value that a released chart lacked has its default where `helm upgrade
     path.split(".").reduce<unknown>((found, key) => (found as Tree | undefined)?.[key], tree);
   const template = await read("templates/_added-values.tpl");
   const [, added = ""] = /define "archive-operator\.addedValues" -\}\}\n(.*?)\{\{- end/s.exec(template) ?? [];
-  const [now, released] = [await read("values.yaml"), await read("../released/values-99d930e.yaml")].map(
+  const [now, released] = [await read("values.yaml"), await read(`../released/values-${LAST_RELEASE}.yaml`)].map(
     (text) => parse(text) as Tree,
   ) as [Tree, Tree];
-  const later = leaves(now).filter((path) => at(released, path) === undefined);
+  const lacks = (path: string) => at(released, path) === undefined;
+  // An installation that has always reused its values also lacks those that were added before the release.
+  const later = leaves(now).filter((path) => lacks(path) || at(parse(added), path) !== undefined);
   expect(later).toContain("upgrade.archivesAtOnce");
   for (const path of later) expect([path, at(parse(added), path)]).toEqual([path, at(now, path)]);
 });

@@ -37,7 +37,7 @@ spec:
           description: Pods that are ready.
         - name: Version
           type: string
-          jsonPath: .status.effective.version
+          jsonPath: .status.version.current
         - name: Peers
           type: integer
           jsonPath: .status.federation.peers.ready
@@ -203,10 +203,10 @@ spec:
                   minimum: 0
                   maximum: 32
                   default: 1
-                  description: "Number of pods, each with its own volume. One is the primary and accepts writes: the first, unless another was promoted. The others are read replicas, which copy its files and keep serving while it is unavailable. With `storage.objectStore` they read the files from the bucket instead: see `readers`. 0 hibernates the node and keeps the volumes, except those of cache replicas. This is the only field with a stored default, because `kubectl scale` cannot read an absent field. Absent: 1, set by the API server."
+                  description: "Number of pods, each with its own volume. One is the primary and accepts writes: the first, unless another was promoted. The others are read replicas, which copy its files and keep serving while it is unavailable. With `storage.objectStore` they read the files from the bucket instead: see `readers` and `failover.promotableReplica`. 0 hibernates the node and keeps the volumes, except those of cache replicas. This is the only field with a stored default, because `kubectl scale` cannot read an absent field. Absent: 1, set by the API server."
                 readers:
                   type: object
-                  description: "With `storage.objectStore` or `storage.filesVolume`, all pods but the primary run in the StatefulSet `NAME-reader`, and their volumes are caches. Otherwise this has no effect. Absent: Cache volumes of `storage.size`."
+                  description: "With `storage.objectStore` or `storage.filesVolume`, all pods but the primary and that of `failover.promotableReplica` run in the StatefulSet `NAME-reader`, and their volumes are caches. Otherwise this has no effect. Absent: Cache volumes of `storage.size`."
                   properties:
                     cacheSize:
                       x-kubernetes-int-or-string: true
@@ -606,7 +606,7 @@ spec:
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. New contents need no restart. Without the two keys, access is as without a Secret. Absent: In an ArchiveNode, the role of `podTemplate.webIdentity`, if any. Otherwise requests are not signed."
+                            description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. Without `access-key-id`, the keys `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and `AWS_SESSION_TOKEN` are used. New values need no restart. Without the two keys, access is as without a Secret. Absent: In an ArchiveNode, the role of `podTemplate.webIdentity`, if any. Otherwise requests are not signed."
                             properties:
                               name:
                                 type: string
@@ -1299,7 +1299,7 @@ spec:
                           required:
                             - name
                           x-kubernetes-map-type: atomic
-                          description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. New contents need no restart. Without the two keys, access is as without a Secret. Absent: In an ArchiveNode, the role of `podTemplate.webIdentity`, if any. Otherwise requests are not signed."
+                          description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. Without `access-key-id`, the keys `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and `AWS_SESSION_TOKEN` are used. New values need no restart. Without the two keys, access is as without a Secret. Absent: In an ArchiveNode, the role of `podTemplate.webIdentity`, if any. Otherwise requests are not signed."
                           properties:
                             name:
                               type: string
@@ -3461,7 +3461,7 @@ spec:
                       required:
                         - name
                       x-kubernetes-map-type: atomic
-                      description: "Secret with `endpoint` (URL of the S3 service), `bucket`, `access-key-id` and `secret-access-key`, and optionally `prefix`, `region`, `addressing`, `encryption`, `kms-key` (as in `storage.objectStore`), `session-token` and `ca.crt`. Without the two access keys, the role of `podTemplate.webIdentity` is used. For Azure Blob Storage: `provider` with the text `Azure`, `endpoint`, `bucket`, and `account-key` or `sas-token` unless `podTemplate.azureIdentity` is set."
+                      description: "Secret with `endpoint` (URL of the S3 service), `bucket`, `access-key-id` and `secret-access-key`, and optionally `prefix`, `region`, `addressing`, `encryption`, `kms-key` (as in `storage.objectStore`), `session-token` and `ca.crt`. The access keys can also have the names `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. Without them, the role of `podTemplate.webIdentity` is used. For Azure Blob Storage: `provider` with the text `Azure`, `endpoint`, `bucket`, and `account-key` or `sas-token` unless `podTemplate.azureIdentity` is set."
                       properties:
                         name:
                           type: string
@@ -3682,7 +3682,7 @@ spec:
                     description: A value of the chart's `archiveDefaults`.
                 failover:
                   type: object
-                  description: "When a read replica replaces a failed primary without `kubectl archive promote`. Has no effect with `storage.objectStore` or `storage.filesVolume`: cache replicas cannot be promoted. Absent: Automatically, after two minutes."
+                  description: "When a read replica replaces a failed primary without `kubectl archive promote`. With `storage.objectStore` or `storage.filesVolume`, that needs `promotableReplica`. Absent: Automatically, after two minutes."
                   properties:
                     mode:
                       type: string
@@ -3690,20 +3690,23 @@ spec:
                         - Automatic
                         - Manual
                       maxLength: 9
-                      description: "`Automatic`: when the primary is unreachable and has a successor on another machine, or when its pod is gone and no machine can run its replacement. The replica must have been nearly current when the primary became unavailable. A primary with a successor pauses writes while it reaches neither that pod nor the operator. `Manual`: never. Absent: `Automatic`."
+                      description: "`Automatic`: when the primary does not serve and has a successor on another machine, or when its pod is gone and no machine can run its replacement. The replica must have been nearly current when the primary became unavailable. A primary with a successor pauses writes while it reaches neither that pod nor the operator. `Manual`: never. Absent: `Automatic`."
                     delay:
                       type: string
                       minLength: 2
                       maxLength: 32
                       pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                      description: "How long the primary must have been unreachable or unschedulable. Absent: `2m`."
+                      description: "How long the primary must not have served. Without a successor: how long it must have been unschedulable. Absent: `2m`."
                       x-kubernetes-validations:
                         - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                           message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
                           reason: FieldValueInvalid
+                    promotableReplica:
+                      type: boolean
+                      description: "With `storage.objectStore` or `storage.filesVolume`, `true` makes the second pod of `replicas` one that can be promoted: `NAME-1`, with a volume of `storage.size`. Further pods are cache replicas. A change replaces the primary's pod. Without these fields, every replica can be promoted anyway. Absent: `false`: all replicas of such an archive are cache replicas, so it neither switches over nor fails over."
                 updateStrategy:
                   type: object
-                  description: "How pods are replaced: one at a time, `NAME-0` last. A rollout stops when a new pod does not become ready."
+                  description: "How pods are replaced: those that are not ready first, then one at a time while all others are ready, and the primary last."
                   properties:
                     type:
                       type: string
@@ -3723,7 +3726,7 @@ spec:
                       format: int32
                       minimum: 0
                       maximum: 3600
-                      description: "How long a new pod must stay ready to count as available. Absent: 0."
+                      description: "How long the other pods must have been ready before a ready pod is replaced. Absent: 0."
                 podTemplate:
                   type: object
                   description: Settings for the pods. There are none for privileges, capabilities, host paths or tokens for the Kubernetes API.
@@ -5819,7 +5822,7 @@ spec:
                           required:
                             - name
                           x-kubernetes-map-type: atomic
-                          description: "Secret with `endpoint` (URL of the S3 service), `bucket`, `access-key-id` and `secret-access-key`, and optionally `prefix`, `region`, `addressing`, `encryption`, `kms-key` (as in `storage.objectStore`), `session-token` and `ca.crt`. Without the two access keys, the role of `podTemplate.webIdentity` is used. For Azure Blob Storage: `provider` with the text `Azure`, `endpoint`, `bucket`, and `account-key` or `sas-token` unless `podTemplate.azureIdentity` is set."
+                          description: "Secret with `endpoint` (URL of the S3 service), `bucket`, `access-key-id` and `secret-access-key`, and optionally `prefix`, `region`, `addressing`, `encryption`, `kms-key` (as in `storage.objectStore`), `session-token` and `ca.crt`. The access keys can also have the names `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. Without them, the role of `podTemplate.webIdentity` is used. For Azure Blob Storage: `provider` with the text `Azure`, `endpoint`, `bucket`, and `account-key` or `sas-token` unless `podTemplate.azureIdentity` is set."
                           properties:
                             name:
                               type: string
@@ -6059,7 +6062,7 @@ spec:
                 sharedMachine:
                   type: string
                   maxLength: 253
-                  description: "The machine on which all scheduled pods run, if there are several. Affects no condition. Absent: The archive has at most one scheduled pod, or runs on several machines."
+                  description: "The machine on which all scheduled pods run, if there are several. With `spec.failover.promotableReplica`, cache replicas do not count. Affects no condition. Absent: The archive has at most one scheduled pod, or runs on several machines."
                 selector:
                   type: string
                   maxLength: 1024
@@ -7023,7 +7026,7 @@ spec:
                       minLength: 1
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                      description: The replica that confirms the primary, and replaces it if it becomes unreachable. Changes when the primary has acknowledged the change.
+                      description: The replica that confirms the primary, and replaces it if it stops serving. Changes when the primary has acknowledged the change.
                     silentSince:
                       type: string
                       maxLength: 20

@@ -1,5 +1,5 @@
 /** The kinds stay compatible with what was released, and the gate finds every incompatible change planted into them. */
-import { globSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
@@ -8,12 +8,9 @@ import { KINDS } from "./kinds.ts";
 import { type CustomResourceDefinition, customResourceDefinition } from "./manifest.ts";
 
 const RELEASED = join(import.meta.dirname, "../released");
-const MANIFESTS = Object.values(KINDS).flatMap((kind) =>
-  globSync(`**/${kind.plural}.yaml`, { cwd: RELEASED }).map((file) => [file, kind] as const),
-);
 
-it.each(MANIFESTS)("every object that the released %s accepted is still accepted", (file, kind) => {
-  const released = parse(readFileSync(join(RELEASED, file), "utf8")) as CustomResourceDefinition;
+it.each(Object.values(KINDS))("every object that the released $plural accepted is still accepted", (kind) => {
+  const released = parse(readFileSync(join(RELEASED, `${kind.plural}.yaml`), "utf8")) as CustomResourceDefinition;
   expect(incompatibilities(released, customResourceDefinition(kind))).toEqual([]);
 });
 

@@ -5,14 +5,14 @@
  */
 
 import { execFile } from "node:child_process";
-import { copyFile, mkdir, readFile } from "node:fs/promises";
+import { copyFile, mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { parse, parseAllDocuments } from "yaml";
+import { parse, parseAllDocuments, stringify } from "yaml";
 import { BIN } from "../../tools/cluster/cache-folder.mjs";
-import { RELEASES } from "../../tools/cluster/releases.mjs";
+import { LAST_RELEASE } from "../../tools/cluster/releases.mjs";
 import { type ApiServer, startApiServer } from "../testkit/api-server/api-server.ts";
 import { type ApiUser, apiUser } from "../testkit/api-server/api-user.ts";
 import { type Manifest, renderIn } from "../testkit/api-server/chart.ts";
@@ -155,7 +155,7 @@ describe("helm", () => {
 });
 
 describe("helm upgrade --reuse-values", () => {
-  const RELEASED = fileURLToPath(new URL("../../charts/released", import.meta.url));
+  const RELEASED = new URL(`../../charts/released/values-${LAST_RELEASE}.yaml`, import.meta.url);
   const SET = ["--set", "crds.enabled=false,replicas=3,resources.limits.memory=null"];
 
   /** Helm passes on the defaults of the installed chart and what was set, so a chart of values alone is enough. */
@@ -167,9 +167,16 @@ describe("helm upgrade --reuse-values", () => {
     await helmIn(namespace, ["install", "archive-operator", folder.path, "--create-namespace", ...SET]);
   }
 
-  it.each(RELEASES)("from the chart of %s keeps its values and adds new defaults", async (commit) => {
-    const values = join(RELEASED, `values-${commit}.yaml`);
-    const namespace = `from-${commit}`;
+  it.each([
+    ["released", []],
+    // These are what an installation lacks that has reused its values at each upgrade.
+    ["reused", ["podUser", "outgoingProxy", "archiveDefaults", "upgrade", "admissionPolicies"]],
+  ])("keeps %s values and adds new defaults", async (name, lacking: readonly string[]) => {
+    await using folder = await tempDir("released-values");
+    const values = join(folder.path, "values.yaml");
+    const released = Object.entries(parse(await readFile(RELEASED, "utf8")) as object);
+    await writeFile(values, stringify(Object.fromEntries(released.filter(([key]) => !lacking.includes(key)))));
+    const namespace = `from-${name}`;
     await installReleased(values, namespace);
     await helmIn(namespace, ["upgrade", "archive-operator", CHART, "--reuse-values"]);
     const upgraded = await helmIn(namespace, ["get", "manifest", "archive-operator"]);

@@ -9,7 +9,7 @@ import { API_VERSION, type Crawl } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { SILENT } from "@archivestream/kube-runtime/runtime/log.ts";
 import { expect, test } from "vitest";
-import { parse } from "yaml";
+import { parseDocument } from "yaml";
 import { installKinds, KIND_CHECK_MS } from "../testkit/api-server/optional-kinds.ts";
 import { federationObjects } from "../testkit/operator/federation-objects.ts";
 import { dedicatedOperatorEnv } from "../testkit/operator/operator-env.ts";
@@ -20,10 +20,23 @@ const POLL = { timeout: 60_000 };
 const RELEASED = ["archivenodes", "federationpeers", "syncpolicies"] as const;
 const SEEDS = ["https://example.org/"];
 
+/** Without `status.crawls`, which stands for a field that the operator has and its CRDs lack. */
 async function releasedKind(plural: string): Promise<KubeObject> {
-  return parse(
-    await readFile(new URL(`../../crds/released/d9011c4e/${plural}.yaml`, import.meta.url), "utf8"),
-  ) as KubeObject;
+  const document = parseDocument(
+    await readFile(new URL(`../../crds/released/${plural}.yaml`, import.meta.url), "utf8"),
+  );
+  document.deleteIn([
+    "spec",
+    "versions",
+    0,
+    "schema",
+    "openAPIV3Schema",
+    "properties",
+    "status",
+    "properties",
+    "crawls",
+  ]);
+  return document.toJS() as KubeObject;
 }
 
 test("archives work without the kinds Crawl and FederationGroup, which work once they are installed", {
@@ -42,7 +55,6 @@ test("archives work without the kinds Crawl and FederationGroup, which work once
     ),
   });
   await world.create("alpha", { crawl: [{ name: "own", seeds: SEEDS }] });
-  // The earlier schema lacks fields of the status.
   await expect.poll(() => failures.join(), POLL).toContain("field not declared in schema");
   await expect.poll(() => operator.standIn.settingsOf(`${NAMESPACE}/alpha-0`)?.entries.crawls, POLL).toHaveLength(1);
 

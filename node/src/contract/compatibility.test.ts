@@ -1,5 +1,5 @@
-/** What this version writes is read with the schemas of the releases: old and new run side by side during an upgrade. */
-import { globSync, readFileSync } from "node:fs";
+/** What this version writes is read with the schemas of the last release: old and new run side by side during an upgrade. */
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TSchema } from "typebox";
 import Value from "typebox/value";
@@ -9,25 +9,23 @@ import {
   SAMPLE_DOCUMENTS,
   SAMPLE_STATUS,
 } from "../../../test/testkit/operator/contract-samples.ts";
+import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
 import { AdminStatusSchema } from "./admin/admin-api.ts";
 import { NodeConfigSchema } from "./config/config-schema.ts";
 import { DOCUMENTS } from "./documents/sequenced-documents.ts";
 
 type Released = Readonly<Record<"config" | "trust" | "federation" | "adminStatus", TSchema>>;
-const RECORDED = join(import.meta.dirname, "../../released");
-const RELEASES = globSync("contract-*.json", { cwd: RECORDED }).map(
-  (file) => JSON.parse(readFileSync(join(RECORDED, file), "utf8")) as Released,
-);
+const RECORDED = join(import.meta.dirname, `../../released/contract-${LAST_RELEASE}.json`);
+const RELEASED = JSON.parse(readFileSync(RECORDED, "utf8")) as Released;
 
 test.each([
   ["config", NODE_CONFIG_SAMPLE, NodeConfigSchema],
   ["trust", SAMPLE_DOCUMENTS.trust, DOCUMENTS.trust.schema],
   ["federation", SAMPLE_DOCUMENTS.federation, DOCUMENTS.federation.schema],
   ["adminStatus", SAMPLE_STATUS, AdminStatusSchema],
-] as const)("today's fullest %s is read by this release and by earlier ones", (name, sample, schema) => {
+] as const)("today's fullest %s is read by this version and by the release", (name, sample, schema) => {
   expect(Value.Errors(schema, sample)).toEqual([]);
-  expect(RELEASES).not.toHaveLength(0);
-  for (const released of RELEASES) expect(Value.Errors(released[name], sample)).toEqual([]);
+  expect(Value.Errors(RELEASED[name], sample)).toEqual([]);
 });
 
 test("settings of a newer operator do not stop a node of this version", () => {

@@ -7,11 +7,12 @@ import Value from "typebox/value";
 import { expect, test } from "vitest";
 import { archiveNode } from "../../../test/testkit/operator/archive-node-builder.ts";
 import { SAMPLE_DOCUMENTS } from "../../../test/testkit/operator/contract-samples.ts";
+import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
 import { resolvePeer } from "../model/resolved-peers.ts";
 import { type FederationContent, nodeFederation } from "./federation-content.ts";
 
 const RELEASED = JSON.parse(
-  readFileSync(new URL("../../../node/released/contract-d9011c4e.json", import.meta.url), "utf8"),
+  readFileSync(new URL(`../../../node/released/contract-${LAST_RELEASE}.json`, import.meta.url), "utf8"),
 ) as { readonly federation: TSchema };
 
 function contentOf(spec: ArchiveNode["spec"], peer: FederationPeer["spec"] = {}): FederationContent {

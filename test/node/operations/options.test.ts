@@ -3,19 +3,16 @@
  *
  * @module-tag system
  */
-import type { TObject, TSchema } from "typebox";
+import type { TSchema } from "typebox";
 import Value from "typebox/value";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { OPERATIONS, type OperationName, operationNamed } from "../../../node/src/features/operations.ts";
-import type { AnyOperation } from "../../../node/src/operations/operation.ts";
-import { ignoredField } from "../../../node/src/start/control/released-fields.ts";
 import { callStrictly } from "../../../node/src/start/control/strict-call.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
 import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import type { TestNode } from "../../testkit/nodes/test-node.ts";
-import { readRecords } from "../released/records.ts";
 
 interface Described {
   readonly operationId?: string;
@@ -150,15 +147,6 @@ test("every destructive POST and PUT refuses an option that is unknown or in the
     expect
       .soft(await send(method, url, JSON.stringify({ ...body, keep: true }), "text/plain"), key)
       .toMatch(/^(400|415) /);
-  }
-});
-
-test.each(["9619e632", "39c6209b"] as const)("a node of %s is sent exactly the fields that it knows", (release) => {
-  for (const { name, parameters } of readRecords("socket").find(({ commit }) => commit === release)!.entries) {
-    for (const field of Object.keys(((operationNamed(name) as AnyOperation).input as TObject).properties))
-      expect(ignoredField(release, name, { [field]: true }), name).toBe(
-        field in parameters.properties ? undefined : field,
-      );
   }
 });
 

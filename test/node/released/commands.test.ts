@@ -1,5 +1,5 @@
 /**
- * The command line accepts what releases accepted, and prints what they printed.
+ * The command line accepts what the last release accepted, and prints what it printed.
  *
  * @module-tag system
  */
@@ -10,27 +10,19 @@ import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import { isRepeatable, linesOf } from "./command-lines.ts";
 import { type Output, withoutAdditions } from "./command-output.ts";
-import { readRecords } from "./records.ts";
+import { readRecord } from "./records.ts";
 import { playScenario } from "./scenario.ts";
 
 /** By command, what replaces parts of its recorded output. */
 type Changes = Readonly<Record<string, (recorded: Output) => Partial<Output>>>;
 
-/** Both list every field, and `languages` and `rateLimit` are new. */
-const APPEARANCE_FIELDS: Changes = {
-  "appearance show": ({ text = [] }) => ({ text: [...text, "languages  user  -", "rateLimit  user  -"] }),
-  "appearance show --json": ({ json = [] }) => ({
-    json: [[...json.flat(), ...["languages", "rateLimit"].map((field) => ({ field, value: "", owner: "user" }))]],
-  }),
-};
+/** Deliberate differences. Give the reason for each. */
+const CHANGED: Changes = {};
 
-/** Deliberate differences, by release. Give the reason for each. */
-const CHANGED: Readonly<Record<string, Changes>> = { "9619e632": APPEARANCE_FIELDS, "39c6209b": APPEARANCE_FIELDS };
-
-test.each(readRecords("commands"))("accepts every command, operand and option of $commit", async ({ entries }) => {
+test("accepts every command, operand and option of the release", async () => {
   const parse = async (args: readonly string[]): Promise<unknown> => parseWith(await loadCommands(args[0]), args);
   const refused: string[] = [];
-  for (const synopsis of entries) {
+  for (const synopsis of readRecord("commands")) {
     for (const args of linesOf(synopsis))
       await parse(args).catch((error: unknown) => refused.push(`${args.join(" ")}: ${String(error)}`));
     for (const term of synopsis.optional.filter((one) => one.endsWith("..."))) {
@@ -41,12 +33,13 @@ test.each(readRecords("commands"))("accepts every command, operand and option of
   expect(refused).toEqual([]);
 });
 
-test.each(readRecords("output"))("prints the output of $commit, with its exit codes", async ({ commit, entries }) => {
+test("prints the output of the release, with its exit codes", async () => {
+  const entries = readRecord("output");
   await using node = await startTestNode({ web: true });
   const commands = entries.map(({ command }) => command);
   const outputs = await playScenario(commands, node, runCommandInProcess);
   for (const [at, recorded] of entries.entries()) {
-    const expected = { ...recorded, ...CHANGED[commit]?.[recorded.command]?.(recorded) };
+    const expected = { ...recorded, ...CHANGED[recorded.command]?.(recorded) };
     expect.soft(withoutAdditions(outputs[at]!, expected), recorded.command).toEqual(expected);
   }
 });

@@ -1,4 +1,4 @@
-/** `npm run record-release -w test -- [COMMIT]`: writes the records of a release in `node/released`. */
+/** `npm run record-release -w test`: writes the records of the last release in `node/released`. */
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import type { TObject } from "typebox";
@@ -18,9 +18,8 @@ const CONTRACT = "node/src/contract/index.ts";
 const SOCKET_COMMANDS = "node/src/features/operations.ts";
 const COMMAND_MS = 60_000;
 
-const [commit = LAST_RELEASE] = process.argv.slice(2);
-const folder = await releasedFolder(commit);
-const program = await releasedProgram(commit);
+const folder = await releasedFolder(LAST_RELEASE);
+const program = await releasedProgram(LAST_RELEASE);
 process.env["ARCHIVE_TEST_BUNDLE"] = "1";
 
 function run(...args: readonly string[]): Promise<CommandResult> {
@@ -48,7 +47,7 @@ async function recordCommands(): Promise<void> {
       term.includes(" ") && (await isRepeatable(synopsis, term, parseArguments)) ? `${term}...` : term;
     synopses.push({ ...synopsis, optional: await Promise.all(synopsis.optional.map(marked)) });
   }
-  writeRecord("commands", commit, synopses);
+  writeRecord("commands", synopses);
 }
 
 async function recordSocket(): Promise<void> {
@@ -62,14 +61,14 @@ async function recordSocket(): Promise<void> {
     name,
     parameters: JSON.parse(JSON.stringify(input, withoutTexts)) as TObject,
   }));
-  writeRecord("socket", commit, commands);
+  writeRecord("socket", commands);
 }
 
 async function recordContract(): Promise<void> {
   const { NodeConfigSchema, DOCUMENTS, AdminStatusSchema } = (await import(
     join(folder, CONTRACT)
   )) as typeof import("../../../node/src/contract/index.ts");
-  writeContract(commit, {
+  writeContract({
     config: NodeConfigSchema,
     trust: DOCUMENTS.trust.schema,
     federation: DOCUMENTS.federation.schema,
@@ -80,8 +79,8 @@ async function recordContract(): Promise<void> {
 async function recordRunningNode(): Promise<void> {
   await using node = await startArchiveNode({ program, web: true });
   const response = await fetch(`${node.webUrl}/api/v1/openapi.json`);
-  writeRecord("routes", commit, routesOf((await response.json()) as OpenApiDocument));
-  writeRecord("output", commit, await playScenario(SCENARIO, node, run));
+  writeRecord("routes", routesOf((await response.json()) as OpenApiDocument));
+  writeRecord("output", await playScenario(SCENARIO, node, run));
 }
 
 await recordCommands();

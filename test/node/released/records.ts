@@ -1,7 +1,8 @@
-/** Reads and writes the records in `node/released`. All but the contract are files of JSON Lines. */
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+/** Reads and writes the records of the last release in `node/released`. All but the contract are files of JSON Lines. */
+import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { TObject } from "typebox";
+import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
 import type { Route } from "./api-routes.ts";
 import type { Synopsis } from "./command-lines.ts";
 import type { Output } from "./command-output.ts";
@@ -15,24 +16,17 @@ interface Entries {
 
 const FOLDER = resolve(import.meta.dirname, "../../../node/released");
 
-const fileOf = (kind: keyof Entries, commit: string): string => join(FOLDER, `${kind}-${commit}.jsonl`);
+const fileOf = (kind: keyof Entries): string => join(FOLDER, `${kind}-${LAST_RELEASE}.jsonl`);
 
-export function writeRecord<K extends keyof Entries>(kind: K, commit: string, entries: readonly Entries[K][]): void {
-  writeFileSync(fileOf(kind, commit), entries.map((entry) => `${JSON.stringify(entry)}\n`).join(""));
+export function writeRecord<K extends keyof Entries>(kind: K, entries: readonly Entries[K][]): void {
+  writeFileSync(fileOf(kind), entries.map((entry) => `${JSON.stringify(entry)}\n`).join(""));
 }
 
-export function writeContract(commit: string, schemas: object): void {
-  writeFileSync(join(FOLDER, `contract-${commit}.json`), `${JSON.stringify(schemas, null, 2)}\n`);
+export function writeContract(schemas: object): void {
+  writeFileSync(join(FOLDER, `contract-${LAST_RELEASE}.json`), `${JSON.stringify(schemas, null, 2)}\n`);
 }
 
-/** Of every release that has one. @throws {Error} none has */
-export function readRecords<K extends keyof Entries>(
-  kind: K,
-): readonly { readonly commit: string; readonly entries: readonly Entries[K][] }[] {
-  const commits = readdirSync(FOLDER).flatMap((name) => new RegExp(`^${kind}-(\\w+)\\.jsonl$`).exec(name)?.[1] ?? []);
-  if (commits.length === 0) throw new Error(`${FOLDER} has no record "${kind}"`);
-  return commits.map((commit) => {
-    const lines = readFileSync(fileOf(kind, commit), "utf8").trimEnd().split("\n");
-    return { commit, entries: lines.map((line) => JSON.parse(line) as Entries[K]) };
-  });
+export function readRecord<K extends keyof Entries>(kind: K): readonly Entries[K][] {
+  const lines = readFileSync(fileOf(kind), "utf8").trimEnd().split("\n");
+  return lines.map((line) => JSON.parse(line) as Entries[K]);
 }

@@ -1,16 +1,16 @@
-/** The OpenAPI document still promises what those of releases did. */
+/** The OpenAPI document still promises what that of the last release did. */
 import { expect, test } from "vitest";
 import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import { breakingChanges, type OpenApiDocument, routesOf } from "./api-routes.ts";
-import { readRecords } from "./records.ts";
+import { readRecord } from "./records.ts";
 
 /** Deliberate differences, as the test reports them. Give the reason for each. */
 const CHANGED: readonly string[] = [];
 
-test.each(readRecords("routes"))("has the routes of $commit, and requires no new input", async ({ entries }) => {
+test("has the routes of the release, and requires no new input", async () => {
   await using node = await startTestNode({ web: true });
   const response = await fetch(`${node.webUrl}/api/v1/openapi.json`);
-  const changes = breakingChanges(entries, routesOf((await response.json()) as OpenApiDocument));
+  const changes = breakingChanges(readRecord("routes"), routesOf((await response.json()) as OpenApiDocument));
   expect(changes.filter((change) => !CHANGED.includes(change))).toEqual([]);
 });
 

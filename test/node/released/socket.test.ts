@@ -8,13 +8,10 @@ import Value from "typebox/value";
 import { Client } from "undici";
 import { expect, test } from "vitest";
 import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
-import { readRecords } from "./records.ts";
+import { readRecord } from "./records.ts";
 
 /** Deliberate differences, as the test reports them. Give the reason for each. */
-const CHANGED: readonly string[] = [
-  // The release validated this parameter, and then ignored it.
-  "coverage-remove since: CHECK_UNKNOWN there is no such check; results are kept for an hour after their last use: check the list again",
-];
+const CHANGED: readonly string[] = [];
 
 /** No recorded schema accepts it. */
 const INVALID = [[null]];
@@ -42,7 +39,7 @@ function sampleOf(schema: Schema, texts: readonly string[]): unknown {
   return sample;
 }
 
-test.each(readRecords("socket"))("knows the commands of $commit, and their parameters", async ({ entries }) => {
+test("knows the commands of the release, and their parameters", async () => {
   await using node = await startTestNode();
   const client = new Client("http://localhost", { socketPath: join(node.dataDir, "control.sock") });
   await using _closing = { [Symbol.asyncDispose]: () => client.close() };
@@ -53,7 +50,7 @@ test.each(readRecords("socket"))("knows the commands of $commit, and their param
   };
   const texts = ["sample", "a".repeat(64), "a".repeat(16), node.url, "20200531120000", "fr"];
   const changes: string[] = [];
-  for (const { name, parameters } of entries) {
+  for (const { name, parameters } of readRecord("socket")) {
     const whole = await refusalOf(name, INVALID);
     if (!whole.startsWith("BAD_PARAMETERS")) changes.push(`${name}: ${whole}`);
     const valid = sampleOf(parameters, texts) as object;
