@@ -191,6 +191,16 @@ describe.skipIf(peer === undefined)("an imported pywb installation (needs PyPI)"
       "/news/timemap/link/2014mp_/http://example.org/",
     ];
     expect(await differences(theirs, maps, timesAt)).toEqual([]);
+    const rowsAt = async (url: string) => {
+      const response = await fetch(url);
+      const rows = (await response.text())
+        .trimEnd()
+        .split("\n")
+        .map((line) => JSON.parse(line) as Record<string, string>);
+      const fields = ["urlkey", "timestamp", "url", "mime", "status", "digest", "length", "offset"];
+      return [response.headers.get("content-type"), rows.map((row) => fields.map((name) => row[name]))];
+    };
+    expect(await differences(theirs, ["/news/timemap/json/http://example.org/"], rowsAt)).toEqual([]);
   });
 
   test.each([

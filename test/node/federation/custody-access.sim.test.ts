@@ -170,7 +170,7 @@ const ROUTES: Readonly<Record<string, Route>> = {
   "CDX of all collections": ["reads", ({ url }) => `/cdx/search/cdx?url=${url}*`, path],
   calendar: ["reads", ({ name, url }) => `/${name}/*/${url}*`, path],
   replay: ["reads", ({ name, url }) => `/${name}/2026id_/${url}`, text],
-  "replay of all collections": ["reads", ({ url }) => `/web/2026id_/${url}`, text],
+  "replay of all collections": ["reads", ({ url }) => `/web/${TIME}id_/${url}`, text],
   TimeMap: ["reads", ({ name, url }) => `/${name}/timemap/link/${url}`, time],
   "TimeMap of all collections": ["reads", ({ url }) => `/timemap/link/${url}`, time],
   TimeGate: ["reads", ({ name, url }) => `/${name}/timegate/${url}`, time],

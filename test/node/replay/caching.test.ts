@@ -128,15 +128,15 @@ test("the frame of a page is small, and a followed link needs only its toolbar",
     expect(toolbar.text).toContain(part.exec(frame.text)?.[0]);
 });
 
-test("only the client wayback is redirected to the time of a capture, and caches keep the two apart", async () => {
+test("below /web/, no cache keeps the redirect to the time of a capture, or shares its link to the requested host", async () => {
   const at = (time: string): Target => [`/web/${time}id_/${SITE}/page`];
-  expect(await get(direct, at("2015"), { "user-agent": "wayback/0.5.1" })).toMatchObject({
+  expect(await get(direct, at("2015"))).toMatchObject({
     status: 302,
     headers: { location: at(TIME)[0], "cache-control": expect.stringContaining("no-store") as string },
   });
-  const other = await get(direct, at("2015"));
-  expect([other.status, other.headers["vary"]]).toEqual([200, expect.stringContaining("User-Agent")]);
-  expect((await get(direct, at(TIME))).headers["vary"]).not.toContain("User-Agent");
+  const { status, headers } = await get(direct, at(TIME));
+  expect([status, headers["cache-control"]]).toEqual([200, expect.stringMatching(/^private, max-age/)]);
+  expect(headers["vary"]).not.toContain("User-Agent");
 });
 
 test("a nearer capture replaces the cached one", async () => {

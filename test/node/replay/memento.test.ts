@@ -68,12 +68,37 @@ test("a capture links to the TimeMap, whose links are absolute and in order", as
   expect(await archive.get(last.pathname + last.search)).toMatchObject({ status: 200, text: "third" });
 });
 
-test("the TimeMap is also served as JSON and as index lines", async () => {
-  const { json } = await archive.get(`/default/timemap/json/${PAGE}`);
-  expect(json).toMatchObject({
+test.each(["", "/memento"])("%s/timemap/json is that of MemGator", async (view) => {
+  expect((await archive.get(`${view}/timemap/json/${PAGE}`)).json).toMatchObject({
     original_uri: PAGE,
     mementos: { list: { length: 3 }, first: { datetime: "2019-01-01T00:00:00Z" } },
   });
+});
+
+test("/web/timemap/json has the rows of the Wayback Machine's CDX server, without lengths", async () => {
+  const { json: index } = await archive.get(`/cdx/search/cdx?output=json&from=1990&url=${encodeURIComponent(PAGE)}`);
+  const [columns, ...rows] = index as string[][];
+  expect(rows).toHaveLength(3);
+  const { json } = await archive.get(`/web/timemap/json/${PAGE}`);
+  expect(json).toEqual([columns, ...rows.map((row) => row.with(-1, "-"))]);
+  expect(await archive.get("/web/timemap/json/http://example.org/none")).toMatchObject({ status: 200, json: [] });
+});
+
+test("the TimeMap of a collection has the lines of pywb, as JSON or as an index", async () => {
+  const map = await archive.get(`/default/timemap/json/${PAGE}`);
+  expect(map.headers["content-type"]).toBe("text/x-ndjson");
+  expect(
+    map.text
+      .trimEnd()
+      .split("\n")
+      .map((line) => JSON.parse(line) as object),
+  ).toMatchObject(
+    [2019, 2020, 2021].map((year) => ({
+      urlkey: "org,example)/page?a=1&b=2",
+      timestamp: `${year}0101000000`,
+      url: PAGE,
+    })),
+  );
   const { text } = await archive.get(`/default/timemap/cdxj/${PAGE}`);
   expect(text).toMatch(/^org,example\)\/page\?a=1&b=2 \d{14} \{/);
 });

@@ -22,7 +22,7 @@ test("pages, lists and the availability of a URL are found at the paths of the W
   await using archive = await openFolder(dir.path);
   expect((await archive.upload(FILE)).status).toBe(201);
   expect(await archive.get(`/web/${TIME}id_/${URL}`)).toMatchObject({ status: 200, text: "the page" });
-  expect((await archive.get(`/web/2024im_/${URL}`)).status).toBe(200);
+  expect((await archive.get(`/web/${TIME}im_/${URL}`)).status).toBe(200);
   expect((await archive.get(`/web/${TIME}/${URL}`)).status).toBe(200);
   expect((await archive.get(`/web/${URL}`)).headers["location"]).toContain(TIME);
   for (const path of ["cdx", "xd"]) {
@@ -36,6 +36,28 @@ test("pages, lists and the availability of a URL are found at the paths of the W
     archived_snapshots: { closest: { ...closest, url: expect.stringMatching(`/web/${TIME}/${URL}$`) as string } },
   });
   expect(await available("url=club.example/other")).toEqual({ url: "club.example/other", archived_snapshots: {} });
+});
+
+test.each(["curl/8.0", "wayback/0.5.1"])("below /web/, %s is redirected to the time of the capture", async (agent) => {
+  await using dir = await tempDir("wayback");
+  await using archive = await openFolder(dir.path);
+  await archive.upload(FILE);
+  const get = (path: string) => archive.get(path, { "user-agent": agent });
+  for (const modifier of ["", "id_", "mp_", "im_", "js_"]) {
+    const { status, headers } = await get(`/web/2015${modifier}/${URL}`);
+    expect([status, headers["location"]]).toEqual([302, `/web/${TIME}${modifier}/${URL}`]);
+  }
+  for (const name of ["default", "memento"]) expect((await get(`/${name}/2015id_/${URL}`)).text).toBe("the page");
+});
+
+test("a collection named web redirects programs, but neither read replicas nor the resources of its pages", async () => {
+  await using dir = await tempDir("wayback");
+  await using archive = await openFolder(dir.path, [open("web")]);
+  await archive.upload(FILE, "web");
+  expect((await archive.get(`/web/2015id_/${URL}`)).headers["location"]).toBe(`/web/${TIME}id_/${URL}`);
+  expect((await archive.get(`/web/2015id_/${URL}`, { "archive-capture-use": "page" })).text).toBe("the page");
+  expect((await archive.get(`/web/2015im_/${URL}`)).status).toBe(200);
+  expect(JSON.parse((await archive.get(`/web/timemap/json/${URL}`)).text)).toMatchObject({ timestamp: TIME });
 });
 
 test("collections with these names keep their paths", async () => {

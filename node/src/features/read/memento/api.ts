@@ -1,16 +1,17 @@
 /**
  * Routes for clients of Memento (RFC 7089), which request a page as it was at a given time. `/{collection}/timegate/{url}`,
  * or the URL directly after the collection, redirects to the nearest capture. `/{collection}/timemap/{format}/{url}`
- * lists all captures of the URL. The paths are those of pywb, the formats those of MemGator.
+ * lists all captures of the URL. The paths and formats are those of pywb.
  *
- * With `memento` as the collection, or without one, they cover all archives: this one and its peers.
+ * With `memento` as the collection, or without one, they cover all archives, this one and its peers, in the formats of
+ * MemGator. So does `web`, whose JSON is that of the Wayback Machine.
  */
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { ViewReader } from "../../../archive/reader.ts";
-import { ALL_ARCHIVES, isViewOfArchives } from "../../../contract/collections/replay-path.ts";
+import { ALL_ARCHIVES, isViewOfArchives, WAYBACK } from "../../../contract/collections/replay-path.ts";
 import { timestampOf } from "../../../model/captures/timestamp.ts";
 import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
 import { keepLocation, originOf } from "../../../web/links.ts";
@@ -26,7 +27,7 @@ import { allowCaching, describeChoice } from "../../../web/responses/replay-cach
 import { CollectionName, ProblemReplies, textReply } from "../../../web/responses/schemas.ts";
 import { sendText } from "../../../web/responses/stream-reply.ts";
 import { navigationLinks } from "./navigation-links.ts";
-import { TIME_MAP_TYPES, type TimeMapFormat, timeMapPath, writeTimeMap } from "./time-map.ts";
+import { TIME_MAP_TYPES, type TimeMapFormat, timeMapPath, waybackRows, writeTimeMap } from "./time-map.ts";
 
 /** Maximum captures per list. Some clients fail on longer ones. */
 const LIST_ROWS = 10_000;
@@ -38,8 +39,9 @@ const GATE = {
 const MAP = {
   description:
     "At most 10000, oldest first. If there are more, the response links to the next list, whose path has a " +
-    "timestamp before the URL.",
-  response: { 200: textReply("The list", ...Object.values(TIME_MAP_TYPES)), ...ProblemReplies },
+    "timestamp before the URL. `json` and `cdxj` are those of pywb for a collection, and those of MemGator for all " +
+    "archives. Below `/web/`, `json` is that of the Wayback Machine.",
+  response: { 200: textReply("The list", ...Object.values(TIME_MAP_TYPES), "text/x-ndjson"), ...ProblemReplies },
 };
 
 export const mementoRoutes: FastifyPluginAsyncTypebox<ViewOptions> = async (app, options) => {
@@ -84,7 +86,9 @@ export const mementoRoutes: FastifyPluginAsyncTypebox<ViewOptions> = async (app,
     },
     async (request, reply) => {
       const { collection, format } = request.params;
-      return sendTimeMap(request, reply, { view: viewOf(request, collection), slashes: 4, format }, options);
+      const view = viewOf(request, collection);
+      const isWaybackJson = collection === WAYBACK && view.spansArchives && format === "json";
+      return sendTimeMap(request, reply, { view, slashes: 4, format, isWaybackJson }, options);
     },
   );
 
@@ -151,37 +155,59 @@ function wantedTime(header: string | string[] | undefined): string {
 /** A timestamp before the URL is the start of the list. */
 const FROM = /^(\d{14})\/(?=.)/;
 
+function listedPage(requestUrl: string, slashes: number): { readonly from: string | undefined; readonly url: string } {
+  const from = FROM.exec(requestUrl.split("/").slice(slashes).join("/"))?.[1];
+  return { from, url: archivedUrl(requestUrl, from === undefined ? slashes : slashes + 1) };
+}
+
+interface TimeMapRequest extends MementoRequest {
+  readonly format: TimeMapFormat;
+  readonly isWaybackJson?: boolean;
+}
+
 async function sendTimeMap(
   request: FastifyRequest,
   reply: FastifyReply,
-  { view, slashes, format }: MementoRequest & { readonly format: TimeMapFormat },
+  { view, slashes, format, isWaybackJson = false }: TimeMapRequest,
   options: ViewOptions,
 ): Promise<FastifyReply> {
-  const rest = request.originalUrl.split("/").slice(slashes).join("/");
-  const from = FROM.exec(rest)?.[1];
-  const url = archivedUrl(request.originalUrl, from === undefined ? slashes : slashes + 1);
+  const { from, url } = listedPage(request.originalUrl, slashes);
   const signal = deadlineSignal(request, options.deadlineMs);
   const found = await view.listAll(url, { from, limit: LIST_ROWS }, signal);
   const isIncomplete = reportHolders(reply, view);
-  if (found.captures.length === 0) throw notHeld(view, isIncomplete);
+  const isComplete = found.archives.every(({ hasAnswered }) => hasAnswered);
+  // The Wayback Machine's empty list means that there is no capture.
+  if (found.captures.length === 0 && !(isWaybackJson && isComplete)) throw notHeld(view, isIncomplete);
   // Captures without a valid date cannot be listed in a TimeMap.
   const dated = found.captures.filter(({ timestamp }) => isDated(timestamp));
-  const parts = { origin: originOf(request), view: view.name, url, captures: dated, next: found.next };
+  const parts = {
+    origin: originOf(request),
+    view: isWaybackJson ? WAYBACK : view.name,
+    url,
+    captures: dated,
+    next: found.next,
+  };
   reply.type(TIME_MAP_TYPES[format]).header("X-Memento-Count", dated.length);
   if (found.next !== undefined) reply.header("Link", `<${timeMapPath(parts, format, found.next)}>; rel="next"`);
   const { spansArchives } = view;
   if (spansArchives) reply.header(ARCHIVES_HEADER, coverageText(found.archives));
-  if (found.archives.every(({ hasAnswered }) => hasAnswered) && !view.hasNewRestriction()) {
+  if (isComplete && dated.length > 0 && !view.hasNewRestriction()) {
     // Without a public address, the links in the list are built from the headers of the request.
     const isForBrowserOnly = request.publicUrl === undefined;
     allowCaching(reply, { view, status: 200, vary: [], isForBrowserOnly }, options);
   }
-  if (format !== "cdxj" || spansArchives) return reply.send(writeTimeMap(format, parts));
+  if (isWaybackJson) return reply.send(waybackRows(dated));
+  if (format === "link" || spansArchives) return reply.send(writeTimeMap(format, parts));
   // For a single collection, pywb returns index lines, so this does too.
-  const lines = new URLSearchParams({ url, matchType: "exact", limit: String(found.captures.length) });
-  if (from !== undefined) lines.set("from", from);
-  const result = await view.cdx(lines, signal, request.pathPrefix);
-  return sendText(reply, result.lines);
+  const lines = {
+    url,
+    matchType: "exact",
+    from: dated[0]?.timestamp ?? "",
+    limit: String(dated.length),
+    output: format,
+  };
+  const result = await view.cdx(new URLSearchParams(lines), signal, request.pathPrefix);
+  return sendText(reply.type(result.contentType), result.lines);
 }
 
 function notHeld({ name }: ViewReader, isIncomplete: boolean): HttpProblem {

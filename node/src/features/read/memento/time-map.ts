@@ -1,7 +1,8 @@
 /**
  * Writes the list of a URL's captures (Memento TimeMap) as links (RFC 7089, 5), as JSON, or as lines, in the forms of
- * MemGator. Pure.
+ * MemGator, or as the JSON of the Wayback Machine. Pure.
  */
+import { surt } from "../../../archive/captures/surt.ts";
 import type { ListedCapture } from "../../../archive/services/raw-capture-service.ts";
 import { replayPath } from "../../../contract/collections/replay-path.ts";
 import { mementoDate } from "../../../web/responses/capture-headers.ts";
@@ -36,6 +37,18 @@ export function writeTimeMap(format: TimeMapFormat, parts: TimeMapParts): string
     case "cdxj":
       return lines(parts);
   }
+}
+
+const WAYBACK_COLUMNS = ["urlkey", "timestamp", "original", "mimetype", "statuscode", "digest", "length"];
+
+/** A list of rows, of which the first names the columns. `-` stands for an unknown value: peers do not list lengths. */
+export function waybackRows(captures: readonly ListedCapture[]): string {
+  const rows = captures.map(({ url, timestamp, mime, status, digest }) =>
+    [surt(url), timestamp, url, mime, status, digest.replace(/^sha1:/i, ""), undefined].map((value) =>
+      String(value || "-"),
+    ),
+  );
+  return `${JSON.stringify(rows.length === 0 ? [] : [WAYBACK_COLUMNS, ...rows])}\n`;
 }
 
 /** The URL of the TimeMap, optionally starting at `from`. */

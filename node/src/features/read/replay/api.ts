@@ -59,7 +59,6 @@ import { replayTexts } from "../../../web/ui/replay-texts.ts";
 import type { Lookup } from "../../collect/checks/failed-requests.ts";
 import { redirectToNearest } from "../memento/api.ts";
 import { memoryDatabaseRoutes } from "./memory-database.ts";
-import { isWaybackClient } from "./wayback-client.ts";
 
 export interface CaptureRoutesOptions extends ViewOptions {
   readonly pages: Pick<PageService, "browsable" | "build" | "requestUrl">;
@@ -118,7 +117,7 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
     if (purpose === "mp" && request.body === undefined && options.sites?.areFor(request) === true) {
       return sendRedirect(reply, pagePath(collection, timestamp, archivedUrl(request.originalUrl, slashes + 2)));
     }
-    const waybackForm = collection === WAYBACK ? { collection, modifier: `${purpose}_` } : undefined;
+    const waybackForm = app.prefix === "" ? waybackFormOf(request, view, purpose) : undefined;
     return sendCapture(
       request,
       reply,
@@ -158,6 +157,7 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
           "rewritten for replay in a browser, and its resources use `cs_`, `js_`, `im_`, `if_`, `oe_` or `wkr_`. " +
           "Requests of its scripts use `xhr_`. With `mp_`, `if_` and `xhr_`, a request with another method gets the " +
           "response that was recorded for the same method and body. " +
+          "Below `/web/`, another time than that of the capture redirects to it. " +
           "A URL without a stamp redirects to the capture nearest to `Accept-Datetime`, and a browser to its replay.",
         params: Type.Object({ collection: CollectionName, stamp: Type.String(), "*": Type.String() }),
         response: { "2xx": textReply("As recorded", "*/*"), "3xx": textReply("As recorded", "*/*"), ...ProblemReplies },
@@ -197,6 +197,18 @@ function acceptBodies(app: FastifyInstance): void {
 }
 
 type RequestWith<Name extends string> = FastifyRequest<{ Params: Record<Name | "stamp", string> }>;
+
+/** A collection may be named `web`. Read replicas, and its pages for their resources, then ask it as any other. */
+function waybackFormOf(
+  request: RequestWith<"collection">,
+  view: ViewReader,
+  purpose: Purpose | "id",
+): PathForm | undefined {
+  const isWayback = view.spansArchives || (purpose === "id" && request.headers[CAPTURE_USE_HEADER] === undefined);
+  return request.params.collection === WAYBACK && isWayback
+    ? { collection: WAYBACK, modifier: `${purpose}_` }
+    : undefined;
+}
 
 const TicketParams = Type.Object({ ticket: Type.String(), stamp: Type.String(), "*": Type.String() });
 
@@ -241,7 +253,7 @@ interface CaptureRequest {
   readonly purpose: Purpose | "id";
   /** Number of slashes in the path before the URL. */
   readonly slashes: number;
-  /** Set for a path below `/web/`. Redirects stay there, as at the Wayback Machine. */
+  /** Set below `/web/`. Clients of the Wayback Machine read the time of a capture from its address, so they are redirected to it. */
   readonly waybackForm?: PathForm | undefined;
 }
 
@@ -287,12 +299,9 @@ export async function sendCapture(
     return reply.header("cache-control", "no-store").redirect(path, SAME_REQUEST);
   }
   const isExact = found.timestamp === timestamp;
-  // Only here does the response depend on the client.
-  const inexactForm = isExact ? undefined : waybackForm;
-  if (inexactForm !== undefined && isWaybackClient(request, inexactForm.collection)) {
+  if (waybackForm !== undefined && !isExact) {
     await found[Symbol.asyncDispose]();
-    reply.headers({ "cache-control": "no-store", vary: "User-Agent" });
-    return reply.redirect(archivedPath(inexactForm.collection, found.timestamp + inexactForm.modifier, url));
+    return redirectUncached(reply, archivedPath(waybackForm.collection, found.timestamp + waybackForm.modifier, url));
   }
   countPageView(request, { collection, status: found.status, isPage: purpose === "mp" }, options);
   whileCaptureAllowed(request, found, open);
@@ -302,10 +311,9 @@ export async function sendCapture(
     pathPrefix,
     isConfined: isConfined(view),
     redirectsBelow: waybackForm,
-    mementoUrl: waybackLink(request, found, waybackForm),
+    mementoUrl: waybackForm && waybackLink(request, found, waybackForm),
   };
-  describeChoice(reply, found, { view, isPage: use === "page", isExact, ...variation(purpose, inexactForm) }, options);
-  keepOwnLinkPrivate(reply, shownAs);
+  describeChoice(reply, found, { view, isPage: use === "page", isExact, ...variation(request, shownAs) }, options);
   const coding = chooseCoding(found, purpose, request);
   if (coding !== undefined) varyByCoding(reply);
   if (validate(reply, found, [pages.build, texts.digest, shownAs, replayPolicy(shownAs), coding]))
@@ -314,20 +322,20 @@ export async function sendCapture(
 }
 
 /** The client `wayback` expects the link to a capture to be absolute, and below `/web/`. */
-function waybackLink(request: FastifyRequest, { url, timestamp }: RawCapture, form?: PathForm): string | undefined {
-  if (form === undefined || !isWaybackClient(request, form.collection)) return undefined;
-  return originOf(request) + archivedPath(form.collection, timestamp, URL.parse(url)?.href ?? url);
+function waybackLink(request: FastifyRequest, { url, timestamp }: RawCapture, form: PathForm): string {
+  return originOf(request) + archivedPath(form.collection, timestamp + form.modifier, URL.parse(url)?.href ?? url);
 }
 
-function keepOwnLinkPrivate(reply: FastifyReply, { mementoUrl }: ShownAs): void {
-  if (mementoUrl !== undefined) reply.header("cache-control", PRIVATE);
-}
-
-/** What caches must know of the request. @param inexactForm - set if the client `wayback` would have been redirected */
-function variation(purpose: Purpose | "id", inexactForm: PathForm | undefined) {
+/** What caches must know. Without a public address, an absolute link is built from the headers of the request. */
+function variation({ publicUrl }: FastifyRequest, { purpose, mementoUrl }: ShownAs) {
   const vary = purpose === "mp" ? ["Sec-Fetch-Dest"] : [];
-  // A collection may be named `web`, and the resources of its pages must stay in shared caches.
-  return inexactForm === undefined ? { vary } : { vary: [...vary, "User-Agent"], isForBrowserOnly: purpose === "id" };
+  return { vary, isForBrowserOnly: mementoUrl !== undefined && publicUrl === undefined };
+}
+
+function redirectUncached(reply: FastifyReply, path: string): FastifyReply {
+  return reply
+    .header("cache-control", "no-store")
+    .redirect(path, reply.request.body === undefined ? 302 : SAME_REQUEST);
 }
 
 /** The only headers of an image or a script that its page can read (`in-page-requests.js`). That page has an opaque origin. */

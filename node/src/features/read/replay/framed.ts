@@ -27,9 +27,14 @@ import { type Frame, type ReplayPage, replayPage, type SiteHost } from "./pages.
 
 const DOCUMENT_TYPES: ReadonlySet<string> = new Set(DOCUMENT_SUFFIXES.values());
 
+interface FramedRequest extends CalendarRequest {
+  /** The name of the view as the request spelled it. */
+  readonly inPath: string;
+}
+
 export async function sendFramed(
   reply: FastifyReply,
-  { view: requested, url, asked }: CalendarRequest,
+  { view: requested, url, asked, inPath }: FramedRequest,
   options: ConsoleRoutesOptions,
   signal: AbortSignal,
 ): Promise<FastifyReply> {
@@ -43,7 +48,8 @@ export async function sendFramed(
   // Redirect, so that the browser's URL always identifies the capture shown, for example when it is bookmarked.
   // A substitute keeps the time of the capture that it stands in for, so that the toolbar can say so.
   const askedAt = capture.insteadOf?.timestamp ?? timestamp;
-  if (askedAt !== asked) return sendRedirect(reply, pagePath(collection, askedAt, address));
+  if (askedAt !== asked)
+    return sendRedirect(reply, pagePath(view === requested ? inPath : collection, askedAt, address));
   const neighbours = await neighboursOf(view, capture, signal);
   const working = await lastWorking(view, capture, signal);
   const holder = heldBy === undefined ? undefined : options.peerName(heldBy);

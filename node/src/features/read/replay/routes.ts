@@ -45,7 +45,7 @@ export const capturePageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions &
       const signal = deadlineSignal(request, options.deadlineMs);
       return isList(request.params)
         ? sendCaptures(reply, requested, calendarOptions, signal)
-        : sendFramed(reply, requested, options, signal);
+        : sendFramed(reply, { ...requested, inPath: collection }, options, signal);
     },
   );
 };

@@ -1,7 +1,6 @@
 /**
- * Recognises the Python client `wayback`, which needs `/web/` to behave as the Wayback Machine does: it reads the time of
- * a capture from its address, and expects the capture itself at an address without a modifier. Other programs rely on
- * getting the nearest capture without a redirect. Pure.
+ * Recognises the Python client `wayback`. At an address without a modifier it expects the capture itself, where readers get
+ * a toolbar and a frame. Pure.
  */
 import type { FastifyRequest } from "fastify";
 import { WAYBACK } from "../../../contract/collections/replay-path.ts";
