@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { open, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { messageOf } from "../../node/src/contract/coded-error.ts";
 import type { OperationInput, OperationName, OperationResult } from "../../node/src/features/operations.ts";
 import { callRunningNode } from "../../node/src/start/control/control-client.ts";
 import { END_WITH_PARENT, startChild } from "../../tools/scripts/children.mjs";
@@ -52,13 +53,17 @@ export async function startArchive(
     const tail = (await readFile(logFile, "utf8").catch(String)).trimEnd().split("\n").slice(-QUOTED_LINES).join("\n");
     return new PlainError(`${plan.title} has exited (${code ?? signal}). The end of ${logFile}:\n${tail}`);
   });
-  using _deadline = setTimeout(() => child.kill("SIGKILL"), READY_MS);
+  let isLate = false;
+  using _deadline = setTimeout(() => {
+    isLate = child.kill("SIGKILL");
+  }, READY_MS);
   let loginLink = "";
   for await (const line of createInterface(child.stdout)) {
     loginLink ||= /http\S+\/login\?code=\S+/.exec(line)?.[0] ?? "";
     const [, peerUrl, nodeId, webUrl] = /^archive-node ready url=(\S+) node=(\S+) .* web=(\S+)$/.exec(line) ?? [];
     if (peerUrl && nodeId && webUrl) return { ...plan, dataDir, nodeId, peerUrl, webUrl, loginLink, ended };
   }
+  if (isLate) throw new PlainError(`Waited ${READY_MS / 1_000} s for ${plan.title} to start. Its log is ${logFile}.`);
   const error = await ended;
   // Another program can take a port after it was found to be free.
   if (error.message.includes("EADDRINUSE") && attempt < ATTEMPTS)
@@ -72,7 +77,9 @@ export async function command<C extends OperationName>(
   name: C,
   params: OperationInput<C>,
 ): Promise<OperationResult<C>> {
-  const response = await callRunningNode(archive.dataDir, name, params);
+  const response = await callRunningNode(archive.dataDir, name, params).catch((error: unknown) => {
+    throw new PlainError(`The command ${name} failed at ${archive.title}: ${messageOf(error)}`);
+  });
   if (response === undefined) throw new PlainError(`${archive.title} is not running.`);
   return response.result;
 }
@@ -82,16 +89,21 @@ export async function accessToken({ dataDir }: Archive): Promise<string> {
 }
 
 /** Sends a file or a form with the archive's access token. */
-export async function post(archive: Archive, path: string, body: Buffer | URLSearchParams): Promise<string> {
+export async function post(
+  archive: Archive,
+  path: string,
+  body: Buffer | URLSearchParams,
+  deadlineMs = REQUEST_MS,
+): Promise<string> {
   const { title, webUrl } = archive;
   const headers = { authorization: `Bearer ${await accessToken(archive)}`, origin: webUrl };
-  const response = await fetch(webUrl + path, {
-    method: "POST",
-    headers,
-    body,
-    signal: AbortSignal.timeout(REQUEST_MS),
-  });
-  const text = await response.text();
+  const signal = AbortSignal.timeout(deadlineMs);
+  const fail = (error: unknown): never => {
+    const late = `Waited ${deadlineMs / 1_000} s for ${title} to answer ${path}.`;
+    throw new PlainError(signal.aborted ? late : `${title} did not answer ${path}: ${messageOf(error)}`);
+  };
+  const response = await fetch(webUrl + path, { method: "POST", headers, body, signal }).catch(fail);
+  const text = await response.text().catch(fail);
   if (!response.ok) throw new PlainError(`${title} refused ${path} with status ${response.status}: ${text}`);
   return text;
 }

@@ -6,10 +6,10 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf } from "../../node/src/contract/coded-error.ts";
 import { areChildrenEnding, endChildren } from "../../tools/scripts/children.mjs";
-import { step } from "../../tools/scripts/steps.mjs";
 import { type Archive, startArchive } from "./archive-process.ts";
 import { GROUP, LIBRARY, MUSEUM, QUERY, UNIVERSITY } from "./archives.ts";
 import { poll } from "./poll.ts";
+import { repeatableStep as step } from "./repeatable-step.ts";
 import {
   collectionsIn,
   exportKey,
