@@ -179,9 +179,15 @@ async function hasBoth(folder: TempDir): Promise<void> {
   await makesArchives(folder, "archive-operator/pulumi");
 }
 
-test("the package of the whole repository has both", { tags: "full" }, async () => {
+test("npm pack in a fresh clone makes the package of the whole repository, which has both", {
+  timeout: PACK_MS,
+}, async () => {
+  await using clone = await tempDir("fresh-clone");
+  await run(clone.path, "git", "clone", "--quiet", repository.path, ".");
+  await copyLibraries(repository.path, clone.path);
+  const name = await run(clone.path, "npm", "pack", "--silent");
   await using folder = await tempDir("whole-package");
-  await install(folder, await pack("."));
+  await install(folder, join(clone.path, name.trim()));
   await hasBoth(folder);
 });
 
