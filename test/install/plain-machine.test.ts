@@ -6,8 +6,8 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
+import { onPlainMachine, preparePlainMachine } from "../run/plain-machine.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
-import { onPlainMachine, preparePlainMachine } from "./plain-machine.ts";
 
 const LONG_MS = 45 * 60_000;
 

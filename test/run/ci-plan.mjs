@@ -1,5 +1,6 @@
 /** Which suites continuous integration runs after the gate, and what it reports in the end. Pure. */
 import { formatDuration } from "../../tools/scripts/steps.mjs";
+import { LEVELS, projectsOf } from "./levels.mjs";
 import { counts, countsLine, failedLines, totalOf } from "./summary.mjs";
 
 /** A run is stopped after 90 minutes. The rest is a reserve for retries and wrong estimates. */
@@ -46,6 +47,27 @@ export function judgedParts(reported, { code, isStopped, durationMs }) {
   if (failed > 0 || (code === 0 && passed > 0)) return reported;
   const cause = code === 0 ? "no passed test was reported" : `exit code ${code}`;
   return [...reported, { name: isStopped ? "stopped at the deadline" : cause, ...counts({ failed: 1 }), durationMs }];
+}
+
+/**
+ * What must run again after `npm test` on a machine without optional tools: each project that lacked one, and each other file with a
+ * skipped test.
+ *
+ * @param {Run["parts"]} parts
+ * @returns {{names: string[], counted: Run["parts"]}} the arguments of `npm test`, and the parts without the tests that it will count.
+ *   Failures stay.
+ */
+export function leftForTools(parts) {
+  const lacksTool = (project) => parts.some(({ name, missing }) => name.endsWith(project) && missing.length > 0);
+  const projects = projectsOf(LEVELS.standard).filter(lacksTool);
+  const skips = ({ skippedNames }, path) => skippedNames.some((name) => name.startsWith(`${path}: `));
+  const repeatedOf = (part) => part.files.filter(({ path }) => projects.includes(part.name) || skips(part, path));
+  const files = parts.filter(({ name }) => !projects.includes(name)).flatMap(repeatedOf);
+  const counted = parts.map((part) => {
+    const passed = repeatedOf(part).reduce((left, file) => left - file.passed, part.passed);
+    return { ...part, passed, skipped: 0, skippedNames: [], missing: [] };
+  });
+  return { names: [...projects, ...files.map(({ path }) => path)], counted };
 }
 
 /**

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { anotherSuiteFits, inTurn, judgedParts, lastLines } from "./ci-plan.mjs";
-import { counts } from "./summary.mjs";
+import { anotherSuiteFits, inTurn, judgedParts, lastLines, leftForTools } from "./ci-plan.mjs";
+import { counts, totalOf } from "./summary.mjs";
 
 const MINUTE = 60_000;
 
@@ -32,6 +32,33 @@ test.each([
   const reported = found.map((one) => ({ name: "node", ...counts(one), durationMs: MINUTE }));
   const parts = judgedParts(reported, { code, isStopped, durationMs: MINUTE });
   expect(parts.filter(({ failed }) => failed > 0).map(({ name }) => name)).toEqual(expected);
+});
+
+test("what a newcomer's run skipped runs again and counts once, and its failures stay", () => {
+  const missing = [{ skipped: "some tests", remedy: "Install it." }];
+  const file = (path: string, passed: number) => ({ path, passed, durationMs: 1, processorMs: 1 });
+  const parts = Object.entries({
+    Chromium: { missing },
+    "ready for integration": { missing },
+    node: {
+      passed: 4,
+      failed: 1,
+      skipped: 1,
+      skippedNames: ["n.test.ts: one"],
+      missing,
+      files: [file("n.test.ts", 4)],
+    },
+    unit: {
+      passed: 5,
+      skipped: 1,
+      skippedNames: ["b.test.ts: two"],
+      files: [file("a.test.ts", 2), file("b.test.ts", 3)],
+    },
+    simulation: { passed: 7, files: [file("s.sim.test.ts", 7)] },
+  }).map(([name, found]) => ({ name, ...counts(found), durationMs: MINUTE }));
+  const { names, counted } = leftForTools(parts);
+  expect(names).toEqual(["node", "integration", "b.test.ts"]);
+  expect(totalOf(counted, 0)).toMatchObject({ passed: 9, failed: 1, skipped: 0 });
 });
 
 test("the last lines repeat failures, name what ran and what did not, and count all tests", () => {

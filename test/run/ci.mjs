@@ -5,13 +5,22 @@
  *   ci.mjs NAME...   these of the gate and the suites, however long they take
  *   ci.mjs --list    prints their names as JSON
  */
-import { existsSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { output, shown } from "../../tools/scripts/command.mjs";
 import { installDependencies, ROOT } from "../../tools/scripts/dependencies.mjs";
 import { alone } from "../../tools/scripts/lock.mjs";
 import { runScript } from "../../tools/scripts/script.mjs";
-import { anotherSuiteFits, DEADLINE_MS, inTurn, judgedParts, lastLines, totalOfRuns } from "./ci-plan.mjs";
+import {
+  anotherSuiteFits,
+  DEADLINE_MS,
+  inTurn,
+  judgedParts,
+  lastLines,
+  leftForTools,
+  totalOfRuns,
+} from "./ci-plan.mjs";
+import { onPlainMachine, PLAIN_REPORTS, preparePlainMachine } from "./plain-machine.ts";
 import { readLines, reportsOf } from "./reports.mjs";
 import { checkSuiteNames, GATE, SUITE_NAMES } from "./suites.mjs";
 import { installSystemPackages } from "./system-packages.mjs";
@@ -21,16 +30,16 @@ import { installSystemPackages } from "./system-packages.mjs";
 /**
  * @param {string} name
  * @param {string} reports the folder that the command writes
- * @param {string[]} args of npm
+ * @param {string[]} command
  * @param {AbortSignal | undefined} signal
  * @returns {Promise<Run>}
  */
-async function runNpm(name, reports, args, signal) {
+async function runTests(name, reports, [program, ...args], signal) {
   process.stdout.write(`\n=== ${name}\n`);
   const start = performance.now();
   // A command that fails early must not be judged by an earlier report.
   rmSync(reports, { recursive: true, force: true });
-  const code = await shown("npm", args, { cwd: ROOT, signal });
+  const code = await shown(program, args, { cwd: ROOT, signal });
   const path = join(reports, "total.json");
   const reported = existsSync(path) ? JSON.parse(readFileSync(path, "utf8")).parts : [];
   const durationMs = performance.now() - start;
@@ -39,14 +48,35 @@ async function runNpm(name, reports, args, signal) {
 }
 
 /**
+ * Runs `npm test` as a newcomer does, and then what that skipped, with the tools of this machine.
+ *
+ * @param {AbortSignal | undefined} signal
+ * @returns {Promise<Run[]>}
+ */
+async function runNpmTest(signal) {
+  await preparePlainMachine();
+  const plain = await runTests(
+    "npm test",
+    PLAIN_REPORTS,
+    ["env", ...onPlainMachine("npm", "test", "--silent")],
+    signal,
+  );
+  rmSync(reportsOf("newcomer"), { recursive: true, force: true });
+  if (existsSync(PLAIN_REPORTS)) cpSync(PLAIN_REPORTS, reportsOf("newcomer"), { recursive: true });
+  const { names, counted } = leftForTools(plain.parts);
+  const rest = await runTests("with tools", reportsOf("standard"), ["npm", "test", "--silent", "--", ...names], signal);
+  return [{ ...plain, parts: counted }, rest];
+}
+
+/**
  * @param {string} name
  * @param {AbortSignal} [signal]
  * @returns {Promise<Run[]>}
  */
 async function runSuite(name, signal) {
-  const before = name === GATE ? [await runNpm("npm test", reportsOf("standard"), ["test", "--silent"], signal)] : [];
-  const args = ["run", "test:system", "--silent", "--", "--suite", name];
-  return [...before, await runNpm(name, reportsOf(name), args, signal)];
+  const before = name === GATE ? await runNpmTest(signal) : [];
+  const command = ["npm", "run", "test:system", "--silent", "--", "--suite", name];
+  return [...before, await runTests(name, reportsOf(name), command, signal)];
 }
 
 /**
@@ -67,9 +97,10 @@ async function runWhatFits() {
   // A suite that does not run must not keep the report of another commit.
   for (const name of suites) rmSync(reportsOf(name), { recursive: true, force: true });
   const runs = await runSuite(GATE, signal);
-  const [npmTest] = runs;
+  const [npmTest, withTools] = runs;
   for (const name of inTurn(suites, commitCount)) {
-    if (anotherSuiteFits(performance.now(), npmTest.durationMs)) runs.push(...(await runSuite(name, signal)));
+    if (anotherSuiteFits(performance.now(), npmTest.durationMs + withTools.durationMs))
+      runs.push(...(await runSuite(name, signal)));
   }
   return runs;
 }
@@ -79,7 +110,7 @@ async function runWhatFits() {
  * @returns {Promise<number>} the exit code
  */
 async function runAndReport(names) {
-  // `npm test` uses Chromium, but does not install it.
+  // The tests that `npm test` skips need Chromium, and do not install it.
   await installSystemPackages();
   await installDependencies();
   const runs = names.length === 0 ? await runWhatFits() : await runNamed(names);

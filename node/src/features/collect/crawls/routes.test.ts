@@ -1,7 +1,7 @@
 /** Who may see and change which crawls, and what their pages say. No crawl thread runs here, so no URL is fetched. */
 
 import fastify from "fastify";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { crawlLifecycle } from "../../../../../test/testkit/components/crawl-lifecycle.ts";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import { AccessPolicy } from "../../../archive/access.ts";
@@ -288,6 +288,9 @@ test("the form sets and removes what controls may do", async () => {
 });
 
 test("only an administrator of the whole archive sets steps, or runs a crawl that has some", async () => {
+  // A crawl with a browser is accepted only if that program exists. None starts here.
+  vi.stubEnv("ARCHIVE_NODE_CHROMIUM", process.execPath);
+  onTestFinished(() => void vi.unstubAllEnvs());
   await using pages = await setUp();
   const { app, crawls, person, post } = pages;
   const plain = { seeds: "https://a.example", scope: "Host", collection: "books", browser: "on" };

@@ -1,21 +1,22 @@
 /** A minimal Debian 13 file tree with only Node 26 and git, in which an ordinary user runs commands. Making and entering it needs root. */
 import { appendFile, copyFile, mkdir, rm, symlink } from "node:fs/promises";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { CACHE } from "../../tools/cluster/cache-folder.mjs";
 import { installPackages } from "../../tools/cluster/host.mjs";
 import { keyOf, once } from "../../tools/cluster/once.mjs";
 import { logged, output } from "../../tools/scripts/command.mjs";
-import { ROOT } from "../../tools/scripts/dependencies.mjs";
+import { commitCopy } from "../testkit/copied-repository.ts";
 
 const TREE = join(CACHE, "plain-machine");
 const USER_ID = 4321;
 const HOME = "/home/reader";
 const CLONE = `${HOME}/my projects/archive operator`;
+/** Where `npm test` leaves its reports, as seen from outside. */
+export const PLAIN_REPORTS = join(TREE, HOME, ".cache/archive-operator/test-reports/standard");
 const AUTHORITIES = "/etc/authorities.pem";
 /** The mounts and all processes end with the command. */
 const ISOLATED = ["unshare", "--mount", "--pid", "--fork", "--kill-child"];
-const ENTER = `mount -t proc proc "$0/proc" && mount --rbind /dev "$0/dev" && chroot --userspec=${USER_ID}:${USER_ID} "$0" "$@"; exit`;
+const ENTER = `mount -t proc proc "$0/proc" && mount --rbind /dev "$0/dev" && mount --rbind /sys "$0/sys" && chroot --userspec=${USER_ID}:${USER_ID} "$0" "$@"; exit`;
 
 async function makeTree(): Promise<void> {
   await installPackages(["mmdebstrap"]);
@@ -31,7 +32,7 @@ async function makeTree(): Promise<void> {
   await appendFile(join(TREE, "etc/passwd"), `reader:x:${USER_ID}:${USER_ID}::${HOME}:/bin/sh\n`);
 }
 
-/** Gives the user a new home with a shallow clone of the last commit, whose path contains spaces. */
+/** Gives the user a new home with a clone, whose path contains spaces. Its one commit also has the uncommitted changes. */
 export async function preparePlainMachine(): Promise<void> {
   await once("plain-machine", keyOf([import.meta.filename]), makeTree);
   // The tree reaches the registry as this machine does.
@@ -39,7 +40,7 @@ export async function preparePlainMachine(): Promise<void> {
   await copyFile(process.env["NODE_EXTRA_CA_CERTS"] ?? "/etc/ssl/certs/ca-certificates.crt", join(TREE, AUTHORITIES));
   await rm(join(TREE, HOME), { recursive: true, force: true });
   await mkdir(join(TREE, HOME));
-  await output("git", ["clone", "--quiet", "--depth=1", pathToFileURL(ROOT).href, join(TREE, CLONE)]);
+  await commitCopy(join(TREE, CLONE));
   await output("chown", ["-R", `${USER_ID}:${USER_ID}`, join(TREE, HOME)]);
 }
 
