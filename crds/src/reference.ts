@@ -57,11 +57,11 @@ ${Object.values(KINDS).map(kindRow).join("\n")}
 
 ## What is stable
 
-**A manifest that a release accepted keeps working with later releases**, although the version is named \`v1alpha1\`.
+**A manifest that the last release accepted keeps working**, although the version is named \`v1alpha1\`.
 
 - Kinds, fields and the values of enumerations are not removed or renamed. No field becomes required, and validation does not become stricter for existing fields.
 - Releases add optional fields, values, conditions and reasons. Programs should tolerate those that they do not know, and should not parse messages.
-- A change of behaviour for which you may have to act is in the [upgrade guide](../operate/upgrade.md#changes-to-check). An earlier release does not know newer fields: see [Before you go back](../operate/upgrade.md#before-you-go-back).
+- A change of behaviour for which you may have to act is in the [changelog](../../CHANGELOG.md).
 
 Tests compare the CRDs with released ones, and apply the sample manifests of each release. There is one API version, so stored objects need no conversion.
 
