@@ -2,8 +2,8 @@ apiVersion: v2
 name: archive-operator
 description: Runs web archives as Kubernetes objects and joins them into a federation
 type: application
-version: 0.2.0
-appVersion: 0.2.0
+version: 0.3.0
+appVersion: 0.3.0
 kubeVersion: ">=1.32.0-0"
 keywords: [web-archive, warc, federation, operator]
 annotations:
