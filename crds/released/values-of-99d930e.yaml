@@ -5,7 +5,7 @@ metadata:
   name: several-pods
   annotations:
     accepted: >-
-      NotImplementedFields: spec.updateStrategy.maxUnavailable; spec.index.openSearch is not used;
+      OpenSearchNotEnabled: spec.index.openSearch is not used; spec.updateStrategy.maxUnavailable has no effect;
       spec.search.timeout is 30s, which counts as 10s; spec.resources.requests.memory is 1500m, which is 2 bytes
 spec:
   replicas: 3

@@ -16,7 +16,6 @@ export * from "./crawl.ts";
 export * from "./errors.ts";
 export * from "./federation-group.ts";
 export * from "./federation-peer.ts";
-export * from "./implemented.ts";
 export * from "./kind.ts";
 export * from "./kinds.ts";
 export * from "./labels.ts";

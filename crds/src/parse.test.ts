@@ -4,7 +4,6 @@ import { describe, expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { CEL_CASES } from "../test/cel-cases.ts";
 import { ContractError } from "./errors.ts";
-import { notImplementedFields } from "./implemented.ts";
 import type { KindName } from "./kinds.ts";
 import {
   parseArchiveCollection,
@@ -98,12 +97,5 @@ describe.each(readdirSync(samples))("sample %s", (file) => {
 
   it("explains itself", () => {
     expect(text.split("\n").filter((line) => line.includes("# ")).length).toBeGreaterThan(2);
-  });
-
-  it("sets nothing that an ArchiveNode cannot do yet, unless it says so", () => {
-    const later = objects
-      .filter(({ kind }) => kind === "ArchiveNode")
-      .flatMap(({ spec }) => notImplementedFields("ArchiveNode", spec));
-    expect(later.filter((path) => !text.includes(`later release: ${path}`))).toEqual([]);
   });
 });

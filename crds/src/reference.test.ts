@@ -1,8 +1,7 @@
-/** The reference pages hide nothing: samples, fields without effect, field names. `npm run check` follows their links. */
+/** The reference pages hide nothing: samples, field names. `npm run check` follows their links. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { NOT_IMPLEMENTED } from "./implemented.ts";
 import { KINDS, type KindName } from "./kinds.ts";
 import { referencePages } from "./reference.ts";
 import { SELECTIONS } from "./reference-selection.ts";
@@ -19,11 +18,6 @@ it("links every sample", () => {
 
 describe.each(Object.keys(KINDS) as KindName[])("%s", (kind) => {
   const section = pages[`${kind.toLowerCase()}.md`] ?? "";
-
-  it("says of every field without effect that it is deprecated", () => {
-    const marked = section.split("\n").filter((line) => line.includes("Deprecated, and has no effect"));
-    expect(marked).toHaveLength(NOT_IMPLEMENTED[kind].length);
-  });
 
   it("begins with at most a dozen fields, which include the required ones, and with Ready", () => {
     const [, first = ""] = section.split("\n## ");

@@ -71,7 +71,6 @@ Tests compare the CRDs with released ones, and apply the sample manifests of eac
 - An **older spelling** still works, and its row says what to prefer in new manifests.
 - A field of \`spec\` is required only where the page says so. The operator never changes a \`spec\` that you wrote: an absent field other than \`replicas\` stays absent, and the column
   *when absent* says what applies then.
-- A deprecated field is accepted, but has no effect. An object that sets one has the reason \`NotImplementedFields\` in its condition \`Accepted\`.
 - The API server refuses objects that violate a type, a bound or a rule; the message names the field.
 - The Helm chart adds [admission policies](../operate/install.md#admission-policies).
 

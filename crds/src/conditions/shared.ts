@@ -16,8 +16,6 @@ export const READY_PENDING = "The operator has not finished reconciling the obje
 
 export const accepted = {
   Accepted: "The spec is valid, and all fields take effect. Nothing to do.",
-  NotImplementedFields:
-    "The object is accepted, but the fields named in the message are deprecated and have no effect. Remove them.",
   ValuesAdjusted:
     "The spec is valid, but some values were adjusted or do not have their apparent effect. The message says which, and what to use instead.",
   NotImplementedValue:

@@ -51,7 +51,7 @@ const LENGTHY = wordsOf(`Resizing CopyingFiles Copying Verifying Loading Restori
 const WARNINGS = wordsOf(`IdentityNotExported ConsentPending DecisionPending DiscoveryLimited DeclaredTwice Inherited
   AdmissionPending NotApproved OnlyWarnings ExpiringSoon Unverified Slow Away SomeUnreachable NoneReachable
   LowerPrecedence HeldBack FieldContested Failover Failed/Stopped StorageReady/LimitReached
-  Accepted/GatewayIncomplete Accepted/PeerNotFound Accepted/CrawlsOff Accepted/NotImplementedFields
+  Accepted/GatewayIncomplete Accepted/PeerNotFound Accepted/CrawlsOff
   Accepted/ValuesAdjusted ReplicaUnreachable`);
 /** These are steps of every planned promotion, and a problem once they last for `HANDOVER_MS`. */
 const HANDOVER = wordsOf("Promoted/WaitingForPrimary Promoted/WaitingForReplica");

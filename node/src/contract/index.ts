@@ -39,7 +39,6 @@ export * from "./cryptography/canonical-json.ts";
 export * from "./cryptography/domains.ts";
 export * from "./cryptography/sealing-keys.ts";
 export * from "./cryptography/signature.ts";
-export * from "./deprecated.ts";
 export * from "./documents/documents.ts";
 export { searchPeersMembers } from "./documents/search-peers.ts";
 export * from "./documents/sequenced-documents.ts";

@@ -135,9 +135,8 @@ export async function adminListener(
     metrics,
     identity,
     state,
-    work,
-  }: Pick<ListenerParts, "loaded" | "logger" | "metrics" | "identity" | "state"> & { readonly work: RunningWork },
-  admin: Omit<AdminRoutesOptions, "offer" | "drain" | "awaitStop">,
+  }: Pick<ListenerParts, "loaded" | "logger" | "metrics" | "identity" | "state">,
+  admin: Omit<AdminRoutesOptions, "offer" | "awaitStop">,
 ): Promise<Listener | undefined> {
   const address = loaded.config.listen.admin;
   const tls = identity.adminTls();
@@ -152,10 +151,6 @@ export async function adminListener(
       ...admin,
       offer: (name, document) => identity[name].offer(document),
       awaitStop: stop && ((question) => stop.answer(question, state.draining)),
-      drain: (signal) => {
-        state.setPhase("Draining");
-        return work.finished(signal);
-      },
     },
   });
   return new Listener("admin", app, parseHostPort(address, "listen.admin"));

@@ -169,19 +169,6 @@ test("a restart keeps the highest sequence, though the mounted file is older", a
   expect((await status()).trust.sequence).toBe(before);
 });
 
-test("a drained node reports Draining until its restart", async () => {
-  const request = {
-    method: "POST",
-    headers: { "content-type": "application/json" },
-    body: '{"deadlineMs":1000}',
-  } as const;
-  expect((await operator.call(ADMIN_PATHS.drain, request)).json).toEqual({ finished: true });
-  expect((await status()).phase).toBe("Draining");
-  await node.stop();
-  node = await start();
-  expect((await status()).phase).not.toBe("Draining");
-});
-
 test("a swapped folder symlink loads a newer document; an invalid one is logged and ignored", async () => {
   const publish = async (version: string, text: string) => {
     const folder = join(cluster.folder.path, version);

@@ -113,7 +113,6 @@ export function statusOf({ observed, input, ...parts }: StatusParts = {}): Archi
   const object = archiveNode(parts);
   return archiveNodeStatus(object, {
     node: effectiveNode(object, SETTINGS),
-    notImplemented: [],
     observed: { ...RUNNING, ...observed },
     documents: {
       trust: { ...DOCUMENT, entries: 0, members: new Map(), revoked: new Map() },

@@ -58,7 +58,7 @@ function family(index: number): ReadonlyMap<string, readonly string[]> {
     now: NOW,
   });
   const { apply, pods, growth } = plan({ node, observed: NEW_NODE_FACTS, documents, settings: SETTINGS });
-  const input = { node, notImplemented: [], observed: NEW_NODE_FACTS, documents, growth, blocked: undefined, now: NOW };
+  const input = { node, observed: NEW_NODE_FACTS, documents, growth, blocked: undefined, now: NOW };
   const texts = new Map<string, string[]>();
   const add = (kind: string, text: string) => texts.set(kind, [...(texts.get(kind) ?? []), text]);
   add("ArchiveNode", stored(object, { status: archiveNodeStatus(object, input) }));

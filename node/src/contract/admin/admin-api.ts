@@ -40,16 +40,11 @@ export const ADMIN_PATHS = {
    * 404.
    */
   departure: "/admin/v1/departure",
-  /** POST: the node accepts no more writes until its restart. Responds when running work has ended, or after `deadlineMs`. */
-  drain: "/admin/v1/drain",
   /** POST: confirms the primary. Defined in fencing.ts. Read replicas and older nodes return 404. */
   confirmation: "/admin/v1/confirmation",
   /** POST: responds when the process is told to stop. Defined in stop-notice.ts. Older nodes return 404. */
   stopNotice: "/admin/v1/stop-notice",
 } as const;
-
-export const DrainRequestSchema = Type.Object({ deadlineMs: Type.Integer({ minimum: 0, maximum: 600_000 }) });
-export type DrainRequest = Static<typeof DrainRequestSchema>;
 
 /** Response to POST departure. */
 export const AdminDepartureSchema = Type.Object({

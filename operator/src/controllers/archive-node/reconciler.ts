@@ -5,7 +5,7 @@
  * `volumes/volume-growth.ts`, `status/conditions.ts` and `requeue.ts` (pure); this file only moves data between the cluster
  * and the plan. If the plan cannot be applied, `restrictions` and promotions still are.
  */
-import { ANNOTATIONS, type ArchiveNode, type ArchiveNodeStatus, notImplementedFields } from "@archivestream/crds";
+import { ANNOTATIONS, type ArchiveNode, type ArchiveNodeStatus } from "@archivestream/crds";
 import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
 import { documentDigest } from "@archivestream/kube-runtime/client/digest.ts";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
@@ -218,7 +218,6 @@ async function converge(deps: Deps, archive: PeeredArchive, signal: AbortSignal)
     ...outcome,
     fromDefaults: object.fromDefaults,
     ...combinedArchive(work),
-    notImplemented: notImplementedFields("ArchiveNode", object.spec),
     peering: peeringOf(work.peering),
     copies: copiesOf(work),
     crawls: crawlResultsOf(work),

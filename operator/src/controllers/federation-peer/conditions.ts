@@ -51,7 +51,6 @@ export interface PeerView {
   readonly invitation?: ReadInvitation | undefined;
   /** Empty without `spec.invitationRef`. */
   readonly invitees?: readonly Invitee[];
-  readonly notImplemented: readonly string[];
   readonly now: Date;
 }
 
@@ -124,7 +123,7 @@ function isDialled({ peer }: PeerView): boolean {
   return admission === "Approved" && refused === undefined && shadowedBy === undefined && nodeID !== undefined;
 }
 
-function acceptedCondition({ peer, invitation, claims, claimFailure, notImplemented }: PeerView): PeerDecision {
+function acceptedCondition({ peer, invitation, claims, claimFailure }: PeerView): PeerDecision {
   const refused = peer.refused ?? invitation?.problem;
   if (refused !== undefined) return verdict("Accepted", "False", refused.reason, refused.message);
   if ((peer.nodeID ?? peer.nodeRef ?? invitation) === undefined) {
@@ -142,10 +141,7 @@ function acceptedCondition({ peer, invitation, claims, claimFailure, notImplemen
       ? { type: "Accepted", keep: decided }
       : decided;
   }
-  if (notImplemented.length === 0)
-    return verdict("Accepted", "True", "Accepted", "the spec is valid, and all fields take effect");
-  const message = `deprecated fields have no effect; remove ${notImplemented.join(", ")}`;
-  return verdict("Accepted", "True", "NotImplementedFields", message);
+  return verdict("Accepted", "True", "Accepted", "the spec is valid, and all fields take effect");
 }
 
 function blockedCondition({ peer, nodes }: PeerView): PeerDecision {

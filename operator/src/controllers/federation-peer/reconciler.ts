@@ -1,5 +1,5 @@
 /** Writes the status of a FederationPeer from its state at the nodes of its namespace. Creates no objects. */
-import { type FederationPeer, type FederationPeerStatus, notImplementedFields } from "@archivestream/crds";
+import type { FederationPeer, FederationPeerStatus } from "@archivestream/crds";
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { DONE, type Reconciler, requeueAfter } from "@archivestream/kube-runtime/runtime/reconciler.ts";
 import type { GroupReports } from "../../model/group-reports.ts";
@@ -13,7 +13,7 @@ import { peerStatus } from "./status.ts";
 export interface FederationPeerReconcilerDeps {
   readonly peers: { get(key: ObjectKey): FederationPeer | undefined };
   /** Undefined when the peer is gone or being deleted, or when another operator reports on it. */
-  readonly view: (peer: FederationPeer) => Omit<PeerView, "notImplemented" | "now"> | undefined;
+  readonly view: (peer: FederationPeer) => Omit<PeerView, "now"> | undefined;
   /** The same for a peer with the protocol `memento` or `cdx`. */
   readonly otherArchiveView: (peer: OtherArchivePeer) => OtherArchiveView | undefined;
   /** For a peer with the origin `Group`: what its ArchiveNode reports. Undefined when that is gone, or not ours. */
@@ -42,8 +42,7 @@ export function createFederationPeerReconciler(deps: FederationPeerReconcilerDep
     if (peer !== undefined && isOtherArchive(peer)) return reportOtherArchive(deps, peer, signal);
     if (peer === undefined || view === undefined) return DONE;
     const now = deps.now();
-    const notImplemented = notImplementedFields("FederationPeer", peer.spec);
-    const deferredMs = await deps.writeStatus(peer, peerStatus({ ...view, invitation, notImplemented, now }), signal);
+    const deferredMs = await deps.writeStatus(peer, peerStatus({ ...view, invitation, now }), signal);
     return requeueAfter(deferredMs ?? untilExpiry(peer, now));
   };
 }

@@ -38,7 +38,7 @@ function statusOf(
     ...(before === undefined ? {} : { status: before }),
   } as FederationPeer;
   const peer = resolvePeer(object, () => undefined);
-  const told = { claims: [], claimFailure: undefined, successors, notImplemented: [] };
+  const told = { claims: [], claimFailure: undefined, successors };
   const view = { peer, nodes: found(findings), ...told, now: NOW };
   return peerStatus(view);
 }
@@ -125,7 +125,7 @@ test("a connection is not reported while the only node that had it is down", () 
     status: settled,
   } as FederationPeer;
   const nodes = found([SILENT]).map((one) => ({ ...one, hasOutage: true }));
-  const told = { claims: [], claimFailure: undefined, successors: undefined, notImplemented: [], now: NOW };
+  const told = { claims: [], claimFailure: undefined, successors: undefined, now: NOW };
   const { conditions, nodes: counts } = peerStatus({ peer: resolvePeer(object, () => undefined), nodes, ...told });
   expect(conditions?.find(({ type }) => type === "Reachable")?.status).toBe("Unknown");
   expect(counts).toEqual({ matched: 1, connected: 0 });

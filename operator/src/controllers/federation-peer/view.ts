@@ -27,7 +27,7 @@ export interface PeerViewInput {
   readonly issued: (uid: string) => Documents | undefined;
 }
 
-export function viewOf(input: PeerViewInput): Omit<PeerView, "notImplemented" | "now"> | undefined {
+export function viewOf(input: PeerViewInput): Omit<PeerView, "now"> | undefined {
   const { peer: own } = input;
   if (own === undefined) return undefined;
   const selected = input.nodes.filter((node) => peersWith(node, own));

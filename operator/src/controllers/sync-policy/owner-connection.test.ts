@@ -30,7 +30,7 @@ function readyOf(selection: object, specs: readonly FederationPeer["spec"][], st
     reports: () => [],
     issued: () => undefined,
   });
-  const status = view && policyStatus({ ...view, notImplemented: [], now: new Date(0) });
+  const status = view && policyStatus({ ...view, now: new Date(0) });
   return status?.conditions?.find(({ type }) => type === "Ready");
 }
 

@@ -2,7 +2,7 @@
  * Writes the status of a SyncPolicy from its state at the nodes of its namespace. The nodes execute it from their
  * documents.
  */
-import { notImplementedFields, type SyncPolicy, type SyncPolicyStatus } from "@archivestream/crds";
+import type { SyncPolicy, SyncPolicyStatus } from "@archivestream/crds";
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { DONE, type Reconciler, requeueAfter } from "@archivestream/kube-runtime/runtime/reconciler.ts";
 import { policyStatus } from "./status.ts";
@@ -26,8 +26,7 @@ export function createSyncPolicyReconciler(deps: SyncPolicyReconcilerDeps): Reco
     const policy = deps.policies.get(key);
     const view = policy === undefined ? undefined : deps.view(policy);
     if (policy === undefined || view === undefined) return DONE;
-    const notImplemented = notImplementedFields("SyncPolicy", policy.spec);
-    const status = policyStatus({ ...view, notImplemented, now: deps.now() });
+    const status = policyStatus({ ...view, now: deps.now() });
     return requeueAfter(await deps.writeStatus(policy, status, signal));
   };
 }

@@ -47,7 +47,6 @@ function statusAfter(
     matchedPeers: 1,
     unknownCollections: [],
     conflicts: { pairs: 0, winners, losers: [] },
-    notImplemented: [],
     now: new Date("2026-11-24T00:00:00Z"),
   });
 }

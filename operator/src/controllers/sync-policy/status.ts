@@ -29,7 +29,6 @@ import {
 import type { PolicyAtNode, PolicyView } from "./view.ts";
 
 export interface PolicyStatusInput extends PolicyView {
-  readonly notImplemented: readonly string[];
   readonly now: Date;
 }
 
@@ -123,15 +122,11 @@ function listNames(names: readonly string[]): string {
   return `${names.slice(0, NAMES_SHOWN).join(", ")}${more}`;
 }
 
-function acceptedCondition({ policy, notImplemented }: PolicyStatusInput): PolicyVerdict {
+function acceptedCondition({ policy }: PolicyStatusInput): PolicyVerdict {
   if (policy.refused !== undefined) return verdict("Accepted", "False", policy.refused.reason, policy.refused.message);
   const adjusted = adjustedValues(policy.object.spec);
-  if (notImplemented.length === 0 && adjusted.length > 0)
-    return verdict("Accepted", "True", "ValuesAdjusted", adjusted.join("; "));
-  if (notImplemented.length === 0)
-    return verdict("Accepted", "True", "Accepted", "the spec is valid, and all fields take effect");
-  const message = `deprecated fields have no effect; remove ${notImplemented.join(", ")}`;
-  return verdict("Accepted", "True", "NotImplementedFields", message);
+  if (adjusted.length > 0) return verdict("Accepted", "True", "ValuesAdjusted", adjusted.join("; "));
+  return verdict("Accepted", "True", "Accepted", "the spec is valid, and all fields take effect");
 }
 
 /** Reports values of a SyncPolicy whose effect differs from what they specify. */

@@ -9,7 +9,6 @@ import {
   AdminDepartureSchema,
   type AdminStatus,
   AdminStatusSchema,
-  DrainRequestSchema,
   SeedListSchema,
 } from "../../../contract/admin/admin-api.ts";
 import {
@@ -71,8 +70,6 @@ export interface AdminRoutesOptions {
   readonly awaitStop?: ((question: StopQuestion) => Promise<StopResponse>) | undefined;
   /** Notifies peers that the node is leaving. */
   readonly depart: () => Promise<AdminDeparture>;
-  /** Stops accepting writes. @returns whether running work ended before the signal aborted */
-  readonly drain: (signal: AbortSignal) => Promise<boolean>;
 }
 
 const REPORT_SCHEMAS: Readonly<Record<keyof AdminReports, TSchema>> = {
@@ -114,10 +111,6 @@ export const adminRoutes: FastifyPluginAsyncTypebox<AdminRoutesOptions> = async 
   app.post(ADMIN_PATHS.departure, { config: OPERATOR, schema: { response: { 200: AdminDepartureSchema } } }, () =>
     options.depart(),
   );
-
-  app.post(ADMIN_PATHS.drain, { config: OPERATOR, schema: { body: DrainRequestSchema } }, async (request) => ({
-    finished: await options.drain(AbortSignal.timeout(request.body.deadlineMs)),
-  }));
 
   const { confirm } = options;
   if (confirm !== undefined) {

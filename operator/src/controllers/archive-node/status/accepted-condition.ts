@@ -23,7 +23,6 @@ import { verdict } from "./verdict.ts";
 
 interface AcceptedInput {
   readonly node: EffectiveNode;
-  readonly notImplemented: readonly string[];
   readonly observed: ObservedState;
   readonly growth: VolumeGrowth;
   readonly blocked: Blocked | undefined;
@@ -54,12 +53,8 @@ function acceptedWithNotes(input: AcceptedInput): Verdict<ArchiveNodeConditionTy
   return verdict("Accepted", "True", reason, notes.map(([, message]) => message).join("; "));
 }
 
-function notesOn({ node, notImplemented, observed }: AcceptedInput): readonly Note[] {
+function notesOn({ node, observed }: AcceptedInput): readonly Note[] {
   const notes: Note[] = [];
-  if (notImplemented.length > 0) {
-    const message = `deprecated fields have no effect; remove ${notImplemented.join(", ")}`;
-    notes.push(["NotImplementedFields", message]);
-  }
   if (node.spec.crawl?.length && !node.capabilities.includes("crawl")) {
     const message = `the crawls in spec.crawl do not run, because spec.capabilities does not include crawl; add it there, or remove the crawls`;
     notes.push(["CrawlsOff", message]);
@@ -130,6 +125,7 @@ export function adjustedValues({ spec }: Pick<EffectiveNode, "spec">): readonly 
     ),
     ...ignoredRotation(spec),
     ...ignoredBackup(spec),
+    ...ignoredMaxUnavailable(spec),
     ...reservedMetadata(spec),
   ];
 }
@@ -143,6 +139,11 @@ function ignoredBackup(spec: EffectiveNode["spec"]): readonly string[] {
   const { schedule, request, restore } = spec.backup ?? {};
   if (hasBackups(spec) || (schedule ?? request ?? restore) === undefined) return [];
   return ["spec.backup has no effect without a destination; set spec.backup.destinationRef"];
+}
+
+function ignoredMaxUnavailable({ updateStrategy }: EffectiveNode["spec"]): readonly string[] {
+  if (updateStrategy?.maxUnavailable === undefined) return [];
+  return ["spec.updateStrategy.maxUnavailable has no effect, because pods are replaced one at a time; remove it"];
 }
 
 function reservedMetadata({ podTemplate }: EffectiveNode["spec"]): readonly string[] {

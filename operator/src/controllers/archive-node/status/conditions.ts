@@ -35,7 +35,6 @@ import { configCondition, restrictionsWarning, type SyncInput, trustCondition } 
 import { type Decision, storedOrPending, verdict } from "./verdict.ts";
 
 export interface ConditionInput extends SyncInput {
-  readonly notImplemented: readonly string[];
   /** The fields of `node.spec` that come from the chart. */
   readonly fromDefaults?: readonly DefaultName[];
   readonly growth: VolumeGrowth;

@@ -215,9 +215,9 @@ test("a hibernated node is ready", () => {
 });
 
 test("fields without effect are named", () => {
-  const status = statusOf({ input: { notImplemented: ["spec.crawl"] } });
-  expect(condition(status, "Accepted")).toMatchObject({ status: "True", reason: "NotImplementedFields" });
-  expect(condition(status, "Accepted")?.message).toBe("deprecated fields have no effect; remove spec.crawl");
+  const status = statusOf({ spec: { updateStrategy: { maxUnavailable: 2 } } });
+  expect(condition(status, "Accepted")).toMatchObject({ status: "True", reason: "ValuesAdjusted" });
+  expect(condition(status, "Accepted")?.message).toContain("spec.updateStrategy.maxUnavailable has no effect");
 });
 
 test("a missing user Secret is awaited, and is reported before the pods that wait for it", () => {
