@@ -41,7 +41,7 @@ const SECRETS = `
 ## Kinds of secrets
 
 The later version of each [secret](backups.md#secrets) applies. The node also reads the separate file of each kind
-if there is one, and deletes it when a secret of that kind is removed.`;
+if there is one, and deletes it at the next change of any secret.`;
 
 const REQUIREMENTS = `
 ## Requirements of the volume

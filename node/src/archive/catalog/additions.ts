@@ -1,6 +1,6 @@
 /**
- * Tables and indexes that spare frequent queries a pass over all files. They are not a migration, which would prevent a
- * rollback: triggers keep them correct while an earlier program writes the catalog.
+ * Tables and indexes that spare frequent queries a pass over all files. A catalog of format 11 may have any of them, and triggers
+ * keep them correct if an earlier program has written it since. Add none here: a new one is a migration in `schema.ts`.
  *
  * None is created with an entry for each capture, because SQLite would sort all of those in memory.
  */

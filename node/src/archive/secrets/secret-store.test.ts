@@ -1,4 +1,5 @@
-import { readFile, rm, writeFile } from "node:fs/promises";
+import { readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
@@ -21,4 +22,17 @@ test.each([
   expect(restarted.damage).toContain(`${file}.damaged`);
   await rm(`${file}.damaged`);
   expect(restarted.damage).toBeUndefined();
+});
+
+test("the separate files of earlier releases are read, and merged at the first change", async () => {
+  await using dir = await tempDir("secrets");
+  await writeFile(join(dir.path, "saved-sessions.json"), JSON.stringify([["club", { sealed: "a", savedMs: 1 }]]));
+  await writeFile(join(dir.path, "proxy-passwords.json"), JSON.stringify([["walls", "b"]]));
+  await new SecretStore(dir.path, () => []).put("source", "new", { sealed: "c" });
+  expect(await readdir(dir.path)).toEqual(["secrets.json"]);
+  expect(await new SecretStore(dir.path, () => []).all()).toMatchObject([
+    { kind: "login", id: "club", sealed: "a" },
+    { kind: "crawl", id: "walls", sealed: "b" },
+    { kind: "source", id: "new", sealed: "c" },
+  ]);
 });

@@ -142,17 +142,11 @@ export class SecretStore {
       const secrets = byKey([...held, ...changes]);
       await writeDurably(dataFiles(this.#dataDir).secrets, JSON.stringify([...secrets.values()]));
       this.#secrets = secrets;
-      await this.#removeFormerFiles(changes);
+      // The new file has their secrets, and they must not keep one that was removed.
+      for (const { formerFile } of SECRET_STATES)
+        if (formerFile !== undefined) await rm(join(this.#dataDir, formerFile), { force: true });
     }
     await this.#changed?.();
-  }
-
-  /** The file of an earlier release stays, for a return to that release, until it may hold a secret that was removed. */
-  async #removeFormerFiles(changes: readonly SealedSecret[]): Promise<void> {
-    for (const { secret, formerFile } of SECRET_STATES) {
-      const hasRemoval = changes.some(({ kind, sealed }) => kind === secret && sealed === undefined);
-      if (hasRemoval && formerFile !== undefined) await rm(join(this.#dataDir, formerFile), { force: true });
-    }
   }
 }
 
