@@ -85,13 +85,18 @@ test("a primary, its replica and a restored volume get back their captures and t
   await expectRepair(await start(running, 0, { dataDir: restoredDir }));
 });
 
-test("an index-only mirror gets the lost captures and texts when the owner is upgraded", {
+test("an index-only mirror gets the lost captures and texts when it and its owner are upgraded", {
   timeout: 600_000,
 }, async () => {
   await using cleanUp = new AsyncDisposableStack();
-  const released = killable("owner", await releasedProgram("9619e632"));
+  const program = await releasedProgram("9619e632");
+  const { owner, index } = await MirrorArchive.startAll(
+    cleanUp,
+    killable("owner", program),
+    killable("index", program),
+  );
   vi.stubEnv("NODE_OPTIONS", `--import=${PRELOAD}`);
-  const { owner, index } = await MirrorArchive.startAll(cleanUp, released, "index").finally(() => vi.unstubAllEnvs());
+  await owner.restart().finally(() => vi.unstubAllEnvs());
   for (const file of [PAGES.bytes, REPORT]) await owner.api.upload(file);
   await expectLosses(owner.api);
   await index.addMirror("news", owner, { collection: "default", indexOnly: true });
@@ -102,7 +107,7 @@ test("an index-only mirror gets the lost captures and texts when the owner is up
 
   // An index that is fetched during the repair is partial, and would be renewed only after a day.
   await index.restart(async () => {
-    owner.place.program = undefined;
+    for (const { place } of [owner, index]) place.program = undefined;
     await owner.restart();
     await expectRepair(owner.api);
   });

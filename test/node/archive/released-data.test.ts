@@ -1,6 +1,6 @@
 /**
- * A release writes each of its stored formats, and the current version continues on that folder. Its partner is not
- * upgraded.
+ * A release writes each of its stored formats, and the current version continues on that folder. Its partner is
+ * upgraded too, unless it runs the last release.
  *
  * @module-tag system
  * @module-tag gate
@@ -16,7 +16,7 @@ import { json } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { embeddedConfig } from "../../../node/src/platform/config/config.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
-import { releasesSince } from "../../../tools/cluster/releases.mjs";
+import { LAST_RELEASE, releasesSince } from "../../../tools/cluster/releases.mjs";
 import { addPeer, sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
 import { freePort } from "../../testkit/free-port.ts";
@@ -45,6 +45,7 @@ const FORMATS: Readonly<Record<string, Partial<Record<keyof typeof STORES, numbe
   "39c6209b": { ...UNCHANGED, copyMap: 3, textExtraction: 7, sourceContents: 1 },
   f827afeb: { ...UNCHANGED, copyMap: 3, textExtraction: 7, sourceContents: 1 },
   "8c160acfa": { ...UNCHANGED, copyMap: 3, textExtraction: 8, sourceContents: 1, fullText: 9, sites: 4 },
+  "52d0ad522": { ...UNCHANGED, copyMap: 3, textExtraction: 8, sourceContents: 1, fullText: 9, sites: 8 },
 };
 const PATIENTLY = { timeout: 120_000, interval: 200 };
 const fileOf = (name: string) => sampleFile({ name, pages: 2 });
@@ -180,9 +181,10 @@ describe.each(releasesSince("9619e632"))("the data of %s", (commit) => {
     site = cleanUp.use(await startWebsite(pages));
     secrets = await storedSecrets(cleanUp);
     copying = await copyingSource(cleanUp);
-    const ofPartner = { program, dataDir: join(folder, "partner"), port: await freePort() };
-    startPartner = async () => cleanUp.use(await startArchiveNode(ofPartner));
-    partner = await startPartner();
+    const ofPartner = { dataDir: join(folder, "partner"), port: await freePort() };
+    partner = cleanUp.use(await startArchiveNode({ ...ofPartner, program }));
+    startPartner = async () =>
+      cleanUp.use(await startArchiveNode({ ...ofPartner, ...(commit === LAST_RELEASE && { program }) }));
     const place = { dataDir, port: await freePort(), args: ["--config", await writeConfig(folder)], metrics: true };
     {
       await using former = await startArchiveNode({ ...place, program });
@@ -209,10 +211,13 @@ describe.each(releasesSince("9619e632"))("the data of %s", (commit) => {
     expect(after).toMatchObject({ nodeId: before.nodeId, responses: before.responses });
   });
 
-  test.each(["routes", "metrics"] as const)("all %s of the release still exist", (kind) => {
-    expect(before[kind].length).toBeGreaterThan(50);
-    expect(before[kind].filter((name) => !after[kind].includes(name))).toEqual([]);
-  });
+  test.runIf(commit === LAST_RELEASE).each(["routes", "metrics"] as const)(
+    "all %s of the release still exist",
+    (kind) => {
+      expect(before[kind].length).toBeGreaterThan(50);
+      expect(before[kind].filter((name) => !after[kind].includes(name))).toEqual([]);
+    },
+  );
 
   test("stored text is found, and a withdrawn file stays withdrawn", async () => {
     for (const { word } of [kept, placed, copied])

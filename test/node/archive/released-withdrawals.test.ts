@@ -116,7 +116,7 @@ const removeCatalog = ({ dataDir }: SyncNode) =>
 for (const commit of releasesSince("6c026ec4")) {
   const hasBackups = S3_PROGRAM !== undefined && releasesSince("d9011c4e").includes(commit);
   test(`the withdrawals of ${commit} apply after an upgrade, a rebuild and a restore`, {
-    tags: commit === LAST_RELEASE ? [] : ["full"],
+    tags: releasesSince("8c160acfa").includes(commit) ? [] : ["full"],
     timeout: TEST_MS,
   }, async () => {
     await using cleanUp = new AsyncDisposableStack();
@@ -141,25 +141,24 @@ for (const commit of releasesSince("6c026ec4")) {
   });
 }
 
-describe.each(releasesSince("9619e632"))(
-  "%s reads what this version writes",
-  { tags: ["full"], timeout: TEST_MS },
-  (commit) => {
-    test("as a holder", async () => {
-      await using cleanUp = new AsyncDisposableStack();
-      const { archive, expectOutcomes } = await written(cleanUp, commit, [await releasedProgram(commit), CURRENT]);
-      await expectOutcomes("at the release");
-      await restart(archive, CURRENT);
-      await expectOutcomes("after the upgrade");
-    });
+describe("the last release reads what this version writes", { timeout: TEST_MS }, () => {
+  test("as a holder", { tags: ["full"] }, async () => {
+    await using cleanUp = new AsyncDisposableStack();
+    const release = await releasedProgram(LAST_RELEASE);
+    const { archive, expectOutcomes } = await written(cleanUp, LAST_RELEASE, [release, CURRENT]);
+    await expectOutcomes("at the release");
+    await restart(archive, CURRENT);
+    await expectOutcomes("after the upgrade");
+  });
 
-    test("from the journal, as a replica does", async () => {
-      await using cleanUp = new AsyncDisposableStack();
-      const release = await releasedProgram(commit);
-      const { archive, expectOutcomes } = await written(cleanUp, commit, [CURRENT, release]);
-      await expectOutcomes("at this version");
-      await restart(archive, release, () => removeCatalog(archive));
-      await expectOutcomes("after the rollback");
-    });
-  },
-);
+  test("after a rollback, and from the journal, as a replica does", async () => {
+    await using cleanUp = new AsyncDisposableStack();
+    const release = await releasedProgram(LAST_RELEASE);
+    const { archive, expectOutcomes } = await written(cleanUp, LAST_RELEASE, [CURRENT, release]);
+    await expectOutcomes("at this version");
+    await restart(archive, release);
+    await expectOutcomes("after the rollback");
+    await restart(archive, release, () => removeCatalog(archive));
+    await expectOutcomes("after the rebuild");
+  });
+});

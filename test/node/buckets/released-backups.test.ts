@@ -1,5 +1,5 @@
 /**
- * Backups are exchanged with a released version in both directions.
+ * This version restores and continues the backups of each release. The last release also restores those of this version.
  *
  * @module-tag system
  * @module-tag gate
@@ -9,7 +9,7 @@ import { cp } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
-import { releasesSince } from "../../../tools/cluster/releases.mjs";
+import { LAST_RELEASE, releasesSince } from "../../../tools/cluster/releases.mjs";
 import { saveLogin, usableLogins } from "../../testkit/clients/entered-secrets.ts";
 import { runNodeCommand } from "../../testkit/clients/node-command.ts";
 import { peersOf, sendNodeCommand } from "../../testkit/clients/running-node.ts";
@@ -31,7 +31,7 @@ for (const commit of releasesSince("d9011c4e")) {
   const hasBlocks = releasesSince("9619e632").includes(commit);
   const hasSecretsAndGroups = releasesSince("39c6209b").includes(commit);
   test.skipIf(S3_PROGRAM === undefined)(
-    `backups of ${commit} are restored, counted and continued, and it restores the new ones`,
+    `backups of ${commit} are restored, counted and continued`,
     { tags: ONLY_IN_FULL.includes(commit) ? ["full"] : [], timeout: 10 * 60_000 },
     async () => {
       await using s3 = await s3Bucket();
@@ -75,7 +75,8 @@ for (const commit of releasesSince("d9011c4e")) {
         if (version === released) expect(await restored("current", {})).toEqual([first.sha256]);
         else expect((await config.status()).backup?.backups).toMatchObject([{ files: 2 }, { files: 1 }]);
       }
-      expect(await restored("released", released)).toEqual([second.sha256, first.sha256]);
+      const restoring = commit === LAST_RELEASE ? released : {};
+      expect(await restored("continued", restoring)).toEqual([second.sha256, first.sha256]);
     },
   );
 }

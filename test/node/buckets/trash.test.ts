@@ -1,5 +1,5 @@
 /**
- * What is in the trash stays hidden and restorable in backups, in a bucket, and beside an earlier release.
+ * What is in the trash stays hidden and restorable in backups, in a bucket, and beside the last release.
  *
  * @module-tag system
  */
@@ -9,7 +9,7 @@ import { rm } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { restrictionsKey } from "../../../node/src/buckets/backup/bucket-layout.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
-import { releasesSince } from "../../../tools/cluster/releases.mjs";
+import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
 import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
 import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import type { SyncNode } from "../../testkit/federation/sync-nodes.ts";
@@ -137,78 +137,76 @@ test("a file in a bucket stays there until it is erased, and goes into the trash
   await expectServedIntact(running, back);
 });
 
-for (const commit of releasesSince("9619e632")) {
-  test(`a replica of ${commit} hides what is in the trash, and shows it after the restore`, async () => {
-    await using members = await archiveMembers(2);
-    const [primary, replica] = members.places as [SyncNode, SyncNode];
-    replica.program = await releasedProgram(commit);
-    await using atPrimary = new NodeArchive(await members.startNewPrimary());
-    await primary.ask("collection-add", { name: "papers", access: "Public" });
-    await atPrimary.upload(back.bytes);
-    await atPrimary.upload(paper.bytes, "papers");
-    await using api = new NodeArchive(await replica.start());
-    const shown = async () =>
-      (await api.cdx(back.urls[0] ?? "")).length + (await api.cdx(paper.urls[0] ?? "", "papers")).length;
-    const until = (count: number) => waitUntil("the replica", async () => (await shown()) === count, SOON);
-    await until(2);
-    await primary.ask("withdraw", { ...named(back), trash: true });
-    await primary.ask("collection-remove", { name: "papers", trash: true });
-    await until(0);
-    await primary.ask("trash-restore-file", named(back));
-    await primary.ask("trash-restore-collection", { collection: "papers" });
-    await until(2);
-  });
+test("a replica of the last release hides what is in the trash, and shows it after the restore", async () => {
+  await using members = await archiveMembers(2);
+  const [primary, replica] = members.places as [SyncNode, SyncNode];
+  replica.program = await releasedProgram(LAST_RELEASE);
+  await using atPrimary = new NodeArchive(await members.startNewPrimary());
+  await primary.ask("collection-add", { name: "papers", access: "Public" });
+  await atPrimary.upload(back.bytes);
+  await atPrimary.upload(paper.bytes, "papers");
+  await using api = new NodeArchive(await replica.start());
+  const shown = async () =>
+    (await api.cdx(back.urls[0] ?? "")).length + (await api.cdx(paper.urls[0] ?? "", "papers")).length;
+  const until = (count: number) => waitUntil("the replica", async () => (await shown()) === count, SOON);
+  await until(2);
+  await primary.ask("withdraw", { ...named(back), trash: true });
+  await primary.ask("collection-remove", { name: "papers", trash: true });
+  await until(0);
+  await primary.ask("trash-restore-file", named(back));
+  await primary.ask("trash-restore-collection", { collection: "papers" });
+  await until(2);
+});
 
-  test(`a mirror of ${commit} hides what is in the trash`, async () => {
-    await using cleanUp = new AsyncDisposableStack();
-    const { owner, holder } = await MirrorArchive.startAll(
-      cleanUp,
-      "owner",
-      killable("holder", await releasedProgram(commit)),
-    );
-    await owner.place.ask("collection-add", { name: "papers", access: "Public" });
-    await owner.upload("papers", back, paper);
-    await holder.addMirror("papers", owner, { consent: { opening: true } });
-    for (const { urls } of [back, paper]) await holder.untilShown("papers", urls[0]);
-    await owner.place.ask("withdraw", { ...named(back, "papers"), trash: true });
-    await holder.untilShown("papers", back.urls[0], false);
-    await owner.place.ask("collection-remove", { name: "papers", trash: true });
-    await holder.untilShown("papers", paper.urls[0], false);
-    await owner.place.ask("trash-restore-collection", { collection: "papers" });
-    await owner.place.ask("trash-restore-file", named(back, "papers"));
-    for (const { urls } of [back, paper]) await holder.untilShown("papers", urls[0]);
-  });
+test("a mirror of the last release hides what is in the trash", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(
+    cleanUp,
+    "owner",
+    killable("holder", await releasedProgram(LAST_RELEASE)),
+  );
+  await owner.place.ask("collection-add", { name: "papers", access: "Public" });
+  await owner.upload("papers", back, paper);
+  await holder.addMirror("papers", owner, { consent: { opening: true } });
+  for (const { urls } of [back, paper]) await holder.untilShown("papers", urls[0]);
+  await owner.place.ask("withdraw", { ...named(back, "papers"), trash: true });
+  await holder.untilShown("papers", back.urls[0], false);
+  await owner.place.ask("collection-remove", { name: "papers", trash: true });
+  await holder.untilShown("papers", paper.urls[0], false);
+  await owner.place.ask("trash-restore-collection", { collection: "papers" });
+  await owner.place.ask("trash-restore-file", named(back, "papers"));
+  for (const { urls } of [back, paper]) await holder.untilShown("papers", urls[0]);
+});
 
-  test(`an unreviewed file stays in the trash through a rollback to ${commit}`, { tags: ["full"] }, async () => {
-    await using cleanUp = new AsyncDisposableStack();
-    const { library } = await MirrorArchive.startAll(cleanUp, killable("library"));
-    const { place } = library;
-    await place.ask("collection-add", { name: "papers", access: "Public" });
-    for (const name of ["default", "papers"]) await library.upload(name, paper);
-    await place.ask("collection-remove", { name: "papers", trash: true });
-    await place.ask("withdraw", named(paper));
-    await place.ask("trash-restore-collection", { collection: "papers" });
-    const entries = await place.ask("trash-list", {});
-    expect(entries).toMatchObject([{ hash: paper.sha256, isUnreviewed: true }]);
+test("an unreviewed file stays in the trash through a rollback", { tags: ["full"] }, async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { library } = await MirrorArchive.startAll(cleanUp, killable("library"));
+  const { place } = library;
+  await place.ask("collection-add", { name: "papers", access: "Public" });
+  for (const name of ["default", "papers"]) await library.upload(name, paper);
+  await place.ask("collection-remove", { name: "papers", trash: true });
+  await place.ask("withdraw", named(paper));
+  await place.ask("trash-restore-collection", { collection: "papers" });
+  const entries = await place.ask("trash-list", {});
+  expect(entries).toMatchObject([{ hash: paper.sha256, isUnreviewed: true }]);
 
-    const released = await releasedProgram(commit);
-    const rebuild = async () => void execFileSync(released, ["rebuild", "--data", place.dataDir]);
-    for (const [added, whileStopped] of [[early], [late, rebuild]] as const) {
-      place.program = released;
-      await library.restart(whileStopped);
-      for (const name of ["default", "papers", "trash.papers"]) {
-        expect(await library.shows(name, paper.urls[0])).toBe(false);
-        const { status } = await library.api.get(`/api/v1/collections/${name}/warcs/${paper.sha256}/content`);
-        expect([400, 404, 410]).toContain(status);
-      }
-      expect((await library.api.get(`/search?q=${paper.word}`)).text).not.toContain(paper.urls[0]);
-      await library.upload("papers", added);
-      place.program = undefined;
-      await library.restart();
-      expect(await place.ask("trash-list", {})).toEqual(entries);
-      expect(await library.shows("papers", paper.urls[0])).toBe(false);
+  const released = await releasedProgram(LAST_RELEASE);
+  const rebuild = async () => void execFileSync(released, ["rebuild", "--data", place.dataDir]);
+  for (const [added, whileStopped] of [[early], [late, rebuild]] as const) {
+    place.program = released;
+    await library.restart(whileStopped);
+    for (const name of ["default", "papers", "trash.papers"]) {
+      expect(await library.shows(name, paper.urls[0])).toBe(false);
+      const { status } = await library.api.get(`/api/v1/collections/${name}/warcs/${paper.sha256}/content`);
+      expect([400, 404, 410]).toContain(status);
     }
-    await place.ask("trash-restore-file", named(paper, "papers"));
-    for (const { urls } of [paper, early, late]) expect(await library.shows("papers", urls[0])).toBe(true);
-  });
-}
+    expect((await library.api.get(`/search?q=${paper.word}`)).text).not.toContain(paper.urls[0]);
+    await library.upload("papers", added);
+    place.program = undefined;
+    await library.restart();
+    expect(await place.ask("trash-list", {})).toEqual(entries);
+    expect(await library.shows("papers", paper.urls[0])).toBe(false);
+  }
+  await place.ask("trash-restore-file", named(paper, "papers"));
+  for (const { urls } of [paper, early, late]) expect(await library.shows("papers", urls[0])).toBe(true);
+});

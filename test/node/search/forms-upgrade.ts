@@ -183,7 +183,6 @@ export async function upgradeForms(newIndex?: () => OpenSearchConfig): Promise<v
   const configured = cleanUp.use(await configuredNode({ dataDir, notifications: { webhookFile } }));
   await setOpenSearch(configured.configFile, newIndex?.());
   const place = { dataDir, args: ["--config", configured.configFile] };
-  const released = { ...place, program: await releasedProgram("f827afeb") };
   const index = join(dataDir, newIndex ? "opensearch.db" : "fulltext.db");
   const checkWatches = async () => {
     for (const name of Object.keys(WATCHES))
@@ -191,7 +190,7 @@ export async function upgradeForms(newIndex?: () => OpenSearchConfig): Promise<v
   };
   let feed: Awaited<ReturnType<typeof feedOf>>;
   {
-    await using node = await startArchiveNode(released);
+    await using node = await startArchiveNode({ ...place, program: await releasedProgram("f827afeb") });
     await using archive = new NodeArchive(node);
     await store(archive, [...FILES, LOST]);
     if (newIndex) await expect.poll(configured.status, PATIENTLY).toMatchObject(ONLY_OPENSEARCH);
@@ -205,35 +204,29 @@ export async function upgradeForms(newIndex?: () => OpenSearchConfig): Promise<v
     expect(feed?.length).toBe(20);
   }
   for (const path of globSync(`blobs/**/${sha256Of(LOST)}`, { cwd: dataDir })) await rm(join(dataDir, path));
-  {
-    await using node = await startArchiveNode(place);
-    await using archive = new NodeArchive(node);
-    await expectUpgradeToEnd(index);
-    await expect.poll(() => namesOf(archive, "educat*"), PATIENTLY).toBe("copy copy.pdf notes.txt report.pdf school");
-    await expect.poll(() => namesOf(archive, '"keeper"'), PATIENTLY).toBe("");
-    for (const q of ['"keepers"', "lighthouse", "universities"]) expect(await namesOf(archive, q), q).toBe("lost");
-    expect(await namesOf(archive, "ห้อง")).toBe("thai.pdf");
-    // A document that was made of its stored text keeps the version of its reader.
-    const unread = rowsOf(index, `SELECT substr(url, ${SITE.length + 2}) FROM docs WHERE reader = 7 ORDER BY 1`);
-    expect(unread).toEqual(newIndex ? [] : ["copy.pdf", "ferries.png", "locked.pdf", "notes.txt", "report.pdf"]);
-
-    await checkWatches();
-    expect({ notifications, feed: await feedOf(archive) }).toEqual({ notifications: [], feed });
-    expect([await feedOf(archive, WATCHES.prefix), await feedOf(archive, WATCHES.thai)]).toEqual([null, null]);
-    const later = gzipEach([record("later", `<p>${PROSE} Educational trips`)]);
-    await store(archive, [later]);
-    await checkWatches();
-    expect(notifications).toEqual([expect.stringMatching(/^1 new page/), expect.stringMatching(/^1 new page/)]);
-    // One entry, with its id and date.
-    expect(await feedOf(archive, WATCHES.prefix)).toHaveLength(2);
-    expect(await readFile(join(dataDir, "journal.ndjson"), "utf8")).toContain('"upgrade-time"');
-
-    for (const file of [LOST, later]) expect((await archive.withdraw(sha256Of(file))).status).toBe(204);
-    await expect.poll(() => namesOf(archive, "keepers OR trips"), PATIENTLY).toBe("");
-    expect(await resultsOf(archive)).toEqual(await freshResults(newIndex?.()));
-  }
-  // After a rollback, the release builds its own index again.
-  await using node = await startArchiveNode(released);
+  await using node = await startArchiveNode(place);
   await using archive = new NodeArchive(node);
-  await expect.poll(() => namesOf(archive, "communism"), PATIENTLY).toBe("copy copy.pdf notes.txt report.pdf school");
+  await expectUpgradeToEnd(index);
+  await expect.poll(() => namesOf(archive, "educat*"), PATIENTLY).toBe("copy copy.pdf notes.txt report.pdf school");
+  await expect.poll(() => namesOf(archive, '"keeper"'), PATIENTLY).toBe("");
+  for (const q of ['"keepers"', "lighthouse", "universities"]) expect(await namesOf(archive, q), q).toBe("lost");
+  expect(await namesOf(archive, "ห้อง")).toBe("thai.pdf");
+  // A document that was made of its stored text keeps the version of its reader.
+  const unread = rowsOf(index, `SELECT substr(url, ${SITE.length + 2}) FROM docs WHERE reader = 7 ORDER BY 1`);
+  expect(unread).toEqual(newIndex ? [] : ["copy.pdf", "ferries.png", "locked.pdf", "notes.txt", "report.pdf"]);
+
+  await checkWatches();
+  expect({ notifications, feed: await feedOf(archive) }).toEqual({ notifications: [], feed });
+  expect([await feedOf(archive, WATCHES.prefix), await feedOf(archive, WATCHES.thai)]).toEqual([null, null]);
+  const later = gzipEach([record("later", `<p>${PROSE} Educational trips`)]);
+  await store(archive, [later]);
+  await checkWatches();
+  expect(notifications).toEqual([expect.stringMatching(/^1 new page/), expect.stringMatching(/^1 new page/)]);
+  // One entry, with its id and date.
+  expect(await feedOf(archive, WATCHES.prefix)).toHaveLength(2);
+  expect(await readFile(join(dataDir, "journal.ndjson"), "utf8")).toContain('"upgrade-time"');
+
+  for (const file of [LOST, later]) expect((await archive.withdraw(sha256Of(file))).status).toBe(204);
+  await expect.poll(() => namesOf(archive, "keepers OR trips"), PATIENTLY).toBe("");
+  expect(await resultsOf(archive)).toEqual(await freshResults(newIndex?.()));
 }

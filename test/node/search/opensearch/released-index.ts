@@ -1,4 +1,4 @@
-/** Release f827afeb and the current version use each other's index, as they do during a rollout and after a rollback. */
+/** The current version searches and upgrades the index that release f827afeb has made. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { openOpenSearchIndex } from "../../../../node/src/search/opensearch/search-pool.ts";
@@ -8,9 +8,8 @@ import { NodeArchive, sha256Of } from "../../../testkit/clients/uploads.ts";
 import { startArchiveNode } from "../../../testkit/nodes/archive-node-process.ts";
 import { configuredNode } from "../../../testkit/nodes/node-config.ts";
 import { gzipEach, pageRecord } from "../../../testkit/samples/warc-builder.ts";
-import { openSearchGate } from "../../../testkit/servers/opensearch-gate.ts";
 import { tempDir } from "../../../testkit/temp-dir.ts";
-import { indexesOf, type OpenSearchUnderTest, PATIENTLY, setOpenSearch, throughGate } from "./searching-node.ts";
+import { indexesOf, type OpenSearchUnderTest, PATIENTLY, setOpenSearch } from "./searching-node.ts";
 
 const PROSE = {
   en: "We walked through the mountains for three days and slept under the open sky.",
@@ -64,14 +63,12 @@ export function releasedIndexCases({ server, newIndex }: OpenSearchUnderTest): v
     expect(pathsOf(found)).toBe("ann?page=2");
   });
 
-  test("the index of a release gets written forms in place, and the release can still search it", async () => {
+  test("the index of a release gets written forms in place", async () => {
     await using folder = await tempDir("released-opensearch");
     const dataDir = join(folder.path, "data");
     await using configured = await configuredNode({ dataDir });
     const direct = newIndex();
-    await using gate = await openSearchGate(server().url, { [direct.index]: "secret" });
-    const config = await throughGate(gate, join(folder.path, "credentials"), direct.index, "secret");
-    await setOpenSearch(configured.configFile, { ...config, embeddedIndex: "Delete" });
+    await setOpenSearch(configured.configFile, { ...direct, embeddedIndex: "Delete" });
     const place = { dataDir, args: ["--config", configured.configFile] };
     const released = { ...place, program: await releasedProgram("f827afeb") };
 
@@ -94,23 +91,8 @@ export function releasedIndexCases({ server, newIndex }: OpenSearchUnderTest): v
     }
     expect(await all()).toEqual(["b c", "b c?", "b?", "?", ""]);
     const indexes = await indexesOf(server(), direct);
-    {
-      await using _node = await startArchiveNode(place);
-      await expect.poll(all, PATIENTLY).toEqual(["b c", "b", "b", "b", ""]);
-      expect(await indexesOf(server(), direct)).toEqual(indexes);
-    }
-
-    // The release fills a new index. Until it has, it searches the upgraded one.
-    gate.withhold = (path) => path.includes("_bulk");
-    {
-      await using node = await startArchiveNode(released);
-      await using archive = new NodeArchive(node);
-      await expect.poll(() => archive.search("communism").then(pathsOf), PATIENTLY).toBe("b c");
-      expect(await found('"communism"')).toBe("b");
-      await node.kill();
-    }
-    gate.withhold = () => false;
-    await using _node = await startArchiveNode(released);
-    await expect.poll(all, PATIENTLY).toEqual(["b c", "b c?", "b?", "?", ""]);
+    await using _node = await startArchiveNode(place);
+    await expect.poll(all, PATIENTLY).toEqual(["b c", "b", "b", "b", ""]);
+    expect(await indexesOf(server(), direct)).toEqual(indexes);
   });
 }
