@@ -198,9 +198,12 @@ describe.skipIf(peer === undefined)("an imported pywb installation (needs PyPI)"
         .split("\n")
         .map((line) => JSON.parse(line) as Record<string, string>);
       const fields = ["urlkey", "timestamp", "url", "mime", "status", "digest", "length", "offset"];
-      return [response.headers.get("content-type"), rows.map((row) => fields.map((name) => row[name]))];
+      // Only some of the indexers for pywb name the algorithm of a digest.
+      const values = rows.map((row) => fields.map((name) => row[name]?.replace(/^sha1:/, "")));
+      return [response.headers.get("content-type"), values];
     };
-    expect(await differences(theirs, ["/news/timemap/json/http://example.org/"], rowsAt)).toEqual([]);
+    const asJson = ["/news/timemap/json/http://example.org/", "/Town_Hall/timemap/json/http://town.example.com/"];
+    expect(await differences(theirs, asJson, rowsAt)).toEqual([]);
   });
 
   test.each([
