@@ -196,7 +196,10 @@ export class AccessPolicy {
   isUnrestricted(caller: Caller, name: string): boolean {
     const collection = this.#collections.get(name);
     if (collection === undefined) return this.quarantinesOf(caller).includes(name);
-    return isContributor(caller, collection) || isCustodian(caller, collection, this.#presentId);
+    return (
+      isContributor(caller, collection) ||
+      isCustodian(asCopier(caller, collection, this.#presentId), collection, this.#presentId)
+    );
   }
 
   /** Whether the caller may follow the collection with a mirror. */
@@ -535,7 +538,14 @@ function isEnforcer(caller: Caller, collection: CollectionConfig, presentId: Pre
   return isListed && isTrustedIn(caller, collection.mirror, presentId);
 }
 
-function mayCopy(caller: Caller, collection: CollectionConfig, presentId: PresentId): boolean {
+/** A plain peer gets only the files that its policies could copy, even if the settings name it. An owner can always take its files back. */
+function asCopier(caller: Caller, { mirror }: CollectionConfig, presentId: PresentId): Caller {
+  if (caller.kind !== "peer" || caller.isPlain !== true) return caller;
+  return isAmong(caller, mirror && [mirror.owner], presentId) ? caller : { policyCopy: "restricted", ...caller };
+}
+
+function mayCopy(peer: Caller, collection: CollectionConfig, presentId: PresentId): boolean {
+  const caller = asCopier(peer, collection, presentId);
   const getsSome = collection.access !== "Private" && isEnforcer(caller, collection, presentId);
   return hasFiles(collection) && (getsSome || mayHoldAll(caller, collection, presentId));
 }

@@ -52,13 +52,12 @@ export interface PeerCaller {
   readonly shares?: (collection: string) => boolean;
   /** The request is for a policy, which applies no rules of this archive: who can read the copy. */
   readonly policyCopy?: "public" | "restricted";
-  /** Its release hides a page's attached records with the page. */
-  readonly hidesAttachments?: true;
+  /** Whether it is a plain peer (`protocol/peer-floor.ts`); absent while its features are not known. */
+  readonly isPlain?: boolean;
 }
 
-/** Whether the caller is an archive that would show the attached records of a hidden page. It gets no file with these. */
-export const missesAttachments = (caller: Caller): boolean =>
-  caller.kind === "peer" && caller.hidesAttachments !== true;
+/** Whether the caller is an archive that may show the attached records of a hidden page. It gets no file with these. */
+export const missesAttachments = (caller: Caller): boolean => caller.kind === "peer" && caller.isPlain !== false;
 
 export const ANONYMOUS: Caller = { kind: "anonymous" };
 

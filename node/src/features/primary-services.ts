@@ -104,6 +104,8 @@ export interface PrimaryServices {
   >;
   readonly collectionHolders: Pick<
     Holders,
+    | "plain"
+    | "isPlain"
     | "report"
     | "list"
     | "keepsNoWithdrawn"

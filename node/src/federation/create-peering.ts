@@ -14,7 +14,8 @@ import type { Component } from "../platform/lifecycle/component.ts";
 import type { WriteFence } from "../platform/lifecycle/write-fence.ts";
 import type { Logger } from "../platform/observability/logging.ts";
 import { certificateKey } from "../platform/outgoing/spki.ts";
-import { ASFP_FEATURES, ATTACHMENTS_FEATURE } from "../protocol/limits.ts";
+import { ASFP_FEATURES } from "../protocol/limits.ts";
+import { meetsFloor } from "../protocol/peer-floor.ts";
 import type { SignedPeerRecord } from "../protocol/peer-record.ts";
 import { REVERSE } from "../protocol/reverse.ts";
 import { tunnelEndpointOf } from "../protocol/tunnel.ts";
@@ -104,7 +105,10 @@ export function createPeering(parts: PeeringParts): Peering {
   const trust = new Trust(trusted, nodeId, nowMs);
   const authored = (id: string) => document()?.peers.find((peer) => peer.nodeID === id);
   const table = new PeerTable((id) => trust.isNamed(id) || (authored(id) ?? trust.memberOf(id)) !== undefined);
-  trust.hidesAttachments = (id) => table.get(id)?.signed?.record.features.includes(ATTACHMENTS_FEATURE) === true;
+  trust.meetsFloor = (id) => {
+    const record = table.get(id)?.signed?.record;
+    return record && meetsFloor(record);
+  };
   const persistent = persistentPeerState(parts, {
     table,
     isTrusted: (id) => trust.isNamed(id),

@@ -13,7 +13,6 @@ import type { CollectionRecords } from "../federation/mirrors/records/interfaces
 import type { FederationSettings } from "../federation/settings/federation-settings.ts";
 import { matches, planTargets, suspendedTargets } from "../federation/sync/policies/plan.ts";
 import { dataFiles } from "../platform/config/data-files.ts";
-import { COPY_LISTS } from "../protocol/copy-lists.ts";
 
 interface Parts
   extends Pick<CopyMapParts, "loop" | "nodeId" | "indexOf" | "history" | "audit" | "onDropped" | "logger"> {
@@ -85,12 +84,11 @@ export function connectCopyMap({
     peerOf: (nodeId) => {
       const { isTrusted, answers } = sites.of(nodeId);
       const isSuspended = planned().suspended.get(nodeId);
-      const hasLists = peers.table.get(nodeId)?.signed?.record.features.includes(COPY_LISTS.feature);
       return {
         isConfigured: isTrusted || isSuspended !== undefined,
         isTrusted,
         answers: answers && !isSuspended,
-        hasLists,
+        isPlain: peers.table.isPlain(nodeId),
       };
     },
     isInDoubt: (nodeId) => {

@@ -126,7 +126,8 @@ export function createPublishing(parts: PublishingParts) {
     confirmations,
     refresh,
     isTrusted,
-    hidesAttachments: (id) => peers.trust.hidesAttachments(id),
+    hidesAttachments: (id) => peers.trust.meetsFloor(id) === true,
+    isPlain: peers.table.isPlain,
     canEnforce,
     nameOf: peers.names.of,
   });

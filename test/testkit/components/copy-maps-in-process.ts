@@ -34,7 +34,7 @@ export class MappedArchive {
   readonly refused = new Set<string>();
   /** Files with captures that it hides. */
   readonly hidden = new Set<string>();
-  isReleased = false;
+  isPlain = false;
   /** It claims to verify, and finds nothing. */
   isCareless = false;
   /** Its checks say nothing about the files. */
@@ -110,26 +110,12 @@ export class MappedArchive {
 
   async respond(caller: string, { path, body }: PeerCall): Promise<{ status: number; body: unknown }> {
     if (this.#running === undefined) throw new PeerError("UNREACHABLE", { endpoint: path, reason: "it is stopped" });
-    if (this.isReleased) return this.#releasedList(path);
     const { responder } = this.#running;
     const from = { nodeId: caller, isTrusted: true, mayCopy: () => !this.refused.has(caller) };
     if (path === COPY_LISTS.verifyPath)
       return { status: 202, body: await responder.verify(from, body as CollectionRef, NEVER) };
     const { collections } = body as { collections: readonly ListQuery[] };
     return { status: 200, body: { collections: await responder.lists(from, collections, NEVER) } };
-  }
-
-  #releasedList(path: string): { status: number; body: unknown } {
-    if (!path.startsWith("/sync/changes")) return { status: 404, body: undefined };
-    const items = this.journal.map((file, at) => ({
-      seq: at + 1,
-      op: "have",
-      hash: hashOf(file),
-      size: FILE_BYTES,
-      t: 0,
-      media: "",
-    }));
-    return { status: 200, body: { epoch: "e", items, next: `e:${items.length}`, more: false } };
   }
 
   #changes({ after, limit, epoch = this.epoch }: { after: number; limit: number; epoch?: string | undefined }) {
@@ -168,7 +154,7 @@ export class MappedArchive {
         isConfigured: true,
         isTrusted: true,
         answers: network.answers(peer),
-        hasLists: !network.get(peer).isReleased,
+        isPlain: network.get(peer).isPlain,
       }),
       calls: { json: (peer, call) => network.call(this.nodeId, peer, call) },
       audit: async (peer, file) => {

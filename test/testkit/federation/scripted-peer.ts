@@ -31,6 +31,7 @@ import {
   initiatorTranscript,
   signInitiatorProof,
 } from "../../../node/src/protocol/handshake.ts";
+import { ATTACHMENTS_FEATURE } from "../../../node/src/protocol/limits.ts";
 import type { PeerRecord, SignedPeerRecord } from "../../../node/src/protocol/peer-record.ts";
 import { signPeerRecord } from "../../../node/src/protocol/peer-record.ts";
 import { tempDir } from "../temp-dir.ts";
@@ -101,7 +102,7 @@ export interface ScriptedPeerOptions {
   readonly clockAheadMs?: number;
   /** Its certificate and the key, PEM, instead of self-signed ones. */
   readonly tls?: Pick<NodeKeys["tls"], "key" | "cert">;
-  /** In its record, besides `token`. */
+  /** In its record, besides `token` and the feature without which it would be a plain peer. */
   readonly features?: readonly string[];
   /** How long it keeps an idle connection open; absent: the default of Node. */
   readonly keepAliveMs?: number;
@@ -128,7 +129,7 @@ export async function scriptedPeer(options: ScriptedPeerOptions = {}): Promise<S
     nowMs,
     capabilities: ["store", "search", "index"],
     program: "engineered",
-    features: ["token", ...(options.features ?? [])],
+    features: ["token", ATTACHMENTS_FEATURE, ...(options.features ?? [])],
   });
   const requests: string[] = [];
   const server = answering(keys, own, options, nowMs, requests);

@@ -171,6 +171,11 @@ export const PROBLEM_KINDS = {
     "Ask its staff, or remove it if it is gone for good.",
   ),
   "holder-full": warning("federation", "a holder has no room for further files", "Ask it for more space."),
+  "holder-too-old": warning(
+    "federation",
+    "a holder runs a release that is too old, so its copy is closed and does not count",
+    "Ask it to upgrade.",
+  ),
   "mirror-at-risk": error("federation", "a mirrored collection has too few copies", "Tell its owner."),
   "mirror-not-following": error("federation", "a mirror does not follow its owner", SEE_PAGE),
   "consent-needed": warning("federation", "a mirror needs consent to a change", "Review the change."),

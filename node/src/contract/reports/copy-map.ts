@@ -15,6 +15,7 @@ export const COPY_STATES = {
   Unknown: "the copies have not been counted yet",
   NoMinimum: "no number of copies is set",
   Enough: "every file has the minimum number of verified copies",
+  /** Only from pods of 52d0ad522. */
   Unverified: "some files have enough copies only with those of older releases, which report no verification",
   TooFew: "some files have fewer verified copies than the minimum",
   Unattainable: "there are fewer known holders than the minimum number of copies",
@@ -71,7 +72,7 @@ export type CopyLevel = ValueOf<typeof Level>;
 export const HOLDER_STATES = {
   current: "its list is up to date, and its verified copies count",
   reading: "its list is being read; its copies count when that is done",
-  unverified: "it runs an older release, which lists files but reports no verification",
+  "too-old": "its release is too old to hold a collection, so its copies do not count",
   unproven: "it fails or avoids audits, so its copies do not count",
   unreachable: "it does not respond, so its copies do not count",
   refused: "it no longer has the collection, or does not show its list to this archive",

@@ -65,6 +65,6 @@ export interface CopyMapService {
 export interface VerifyReceipt {
   /** Includes this archive. */
   readonly accepted: readonly string[];
-  /** Holders that did not respond, refused, or run an older release. */
+  /** Holders that did not respond, refused, or are plain peers. */
   readonly skipped: readonly string[];
 }

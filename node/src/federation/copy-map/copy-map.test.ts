@@ -152,19 +152,19 @@ test("a holder that denies or avoids audits stops counting until it passes, also
   }
 });
 
-test("policies count collections of the same name; those of released peers are only claimed", SLOW, async () => {
+test("policies count collections of the same name; except those of plain peers", SLOW, async () => {
   const network = await archives();
   const [a, b, old] = [
     network.create("a").add([1, 2]),
     network.create("b").add([1, 2]),
     network.create("old").add([1, 2]),
   ];
-  old.isReleased = true;
+  old.isPlain = true;
   a.policies = [{ peers: [b.nodeId, old.nodeId], replication: { minCopies: 3, targetCopies: 3 } }];
   await network.start();
-  await expectLevels(a, { state: "Unverified", 2: 2 });
-  expect((await a.map()).claimed).toEqual([{ copies: 3, files: 2, bytes: 2_000 }]);
-  await expectHolder(a, old, { state: "unverified", claimed: { files: 2 }, verified: { files: 0 } });
+  await expectLevels(a, { state: "Unattainable", 2: 2 });
+  expect((await a.map()).claimed).toEqual([{ copies: 2, files: 2, bytes: 2_000 }]);
+  await expectHolder(a, old, { state: "too-old", claimed: { files: 0 }, verified: { files: 0 } });
   // The source has no policy, and knows only the archive that copies from it.
   await expectLevels(b, { state: "Unattainable", 2: 2 });
 

@@ -5,13 +5,13 @@ import { type CountingRule, copiesOf, copyStateOf, countCopies, withMark } from 
 import { planOf, resolve } from "./plan.ts";
 import { pauseAfterMs } from "./verifier.ts";
 
-/** This archive, the owner, a released peer, and a peer that is down. */
-const RULE: CountingRule = { standings: ["counted", "counted", "released", "ignored"], ownerSlot: 1, minCopies: 2 };
+/** This archive, the owner, a plain peer, and a peer that is down. */
+const RULE: CountingRule = { standings: ["counted", "counted", "ignored", "ignored"], ownerSlot: 1, minCopies: 2 };
 
 test.for([
   ["vv", 2, 2],
   ["vc", 1, 2],
-  ["v-v", 1, 2],
+  ["v-v", 1, 1],
   ["v--v", 1, 1],
   ["dx", 0, 0],
   ["l", 0, 0],
@@ -39,7 +39,7 @@ test.for([
   ["Enough", "vv", 3, true],
   ["Unknown", "v", 2, true],
   ["TooFew", "vc", 2, false],
-  ["Unverified", "v-c", 2, false],
+  ["TooFew", "v-v", 2, false],
   ["Unattainable", "v", 1, false],
 ] as const)("the state is %s for %s with %i holders (reading: %s)", ([state, pattern, holders, isReading]) => {
   const counts = countCopies([{ pattern, files: 1, bytes: 1 }], RULE);

@@ -33,8 +33,8 @@ export function withMark(pattern: string, slot: number, mark: Mark): string {
   return marks.slice(0, end);
 }
 
-/** `counted`: its verified copies count. `released`: it responds, but cannot report verification. */
-export type Standing = "counted" | "released" | "ignored";
+/** Whether a holder's copies count. */
+export type Standing = "counted" | "ignored";
 
 export interface CountingRule {
   /** By slot. */
@@ -54,7 +54,6 @@ export interface PatternCopies {
   readonly verified: number;
   /** Includes the verified ones. */
   readonly claimed: number;
-  readonly released: number;
 }
 
 /** A file that no holder has any more stays in the collection, with no copies, unless some holder withdrew it. */
@@ -67,14 +66,13 @@ function belongs(pattern: string, { ownerSlot, countsOwnFiles = false }: Countin
 /** @returns `undefined` if the file does not belong to the collection */
 export function copiesOf(pattern: string, rule: CountingRule): PatternCopies | undefined {
   if (!belongs(pattern, rule)) return undefined;
-  const copies = { verified: 0, claimed: 0, released: 0 };
+  const copies = { verified: 0, claimed: 0 };
   for (let slot = 0; slot < pattern.length; slot += 1) {
     const standing = rule.standings[slot] ?? "ignored";
     const mark = markAt(pattern, slot);
     if (standing === "ignored" || !isClaim(mark)) continue;
     copies.claimed += 1;
-    if (standing === "released") copies.released += 1;
-    else if (mark === MARKS.verified) copies.verified += 1;
+    if (mark === MARKS.verified) copies.verified += 1;
   }
   return copies;
 }
@@ -107,8 +105,6 @@ export interface HolderCounts {
 export interface Counts {
   readonly all: FileCount;
   readonly atRisk: FileCount;
-  /** Files that have too few copies even with those of released nodes. */
-  readonly shortFiles: number;
   /** Files that no holder claims, not even one that does not respond. */
   readonly damagedFiles: number;
   readonly verified: readonly CopyLevel[];
@@ -147,7 +143,7 @@ class Sums {
 }
 
 export function countCopies(groups: Iterable<PatternGroup>, rule: CountingRule): Counts {
-  const [all, atRisk, short, damaged] = [new Sum(), new Sum(), new Sum(), new Sum()];
+  const [all, atRisk, damaged] = [new Sum(), new Sum(), new Sum()];
   const [verified, claimed] = [new Sums(), new Sums()];
   const bySlot: Readonly<Partial<Record<Mark, Sums>>> = { v: new Sums(), c: new Sums(), d: new Sums(), x: new Sums() };
   for (const group of groups) {
@@ -158,7 +154,6 @@ export function countCopies(groups: Iterable<PatternGroup>, rule: CountingRule):
     claimed.at(copies.claimed).add(group);
     if (!/[vc]/.test(group.pattern)) damaged.add(group);
     if (isAtRisk(copies, rule)) atRisk.add(group);
-    if (copies.verified + copies.released < (rule.minCopies ?? 1)) short.add(group);
     for (let slot = 0; slot < group.pattern.length; slot += 1) bySlot[markAt(group.pattern, slot)]?.at(slot).add(group);
   }
   const marked = (slot: number, ...marks: readonly Mark[]): FileCount => {
@@ -169,7 +164,6 @@ export function countCopies(groups: Iterable<PatternGroup>, rule: CountingRule):
   return {
     all: all.count,
     atRisk: atRisk.count,
-    shortFiles: short.files,
     damagedFiles: damaged.files,
     verified: verified.levels,
     claimed: claimed.levels,
@@ -184,7 +178,7 @@ export function countCopies(groups: Iterable<PatternGroup>, rule: CountingRule):
 }
 
 export interface StateInput {
-  readonly counts: Pick<Counts, "atRisk" | "shortFiles">;
+  readonly counts: Pick<Counts, "atRisk">;
   readonly minCopies: number | undefined;
   /** The trusted holders, including this archive. */
   readonly holders: number;
@@ -196,6 +190,5 @@ export function copyStateOf({ counts, minCopies, holders, isReading }: StateInpu
   if (isReading && counts.atRisk.files > 0) return "Unknown";
   if (minCopies === undefined) return "NoMinimum";
   if (holders < minCopies) return "Unattainable";
-  if (counts.shortFiles > 0) return "TooFew";
-  return counts.atRisk.files > 0 ? "Unverified" : "Enough";
+  return counts.atRisk.files > 0 ? "TooFew" : "Enough";
 }

@@ -117,13 +117,12 @@ function slotsOf(states: readonly HolderWithState[], self: string): ReadonlyMap<
 }
 
 async function verify(parts: CopyMapParts, { mapping, collection }: Opened): Promise<VerifyReceipt> {
-  const { nodeId, peerOf, monotonicMs } = parts;
+  const { nodeId, monotonicMs } = parts;
   mapping.verifier.request(collection, "user");
   const receipt = { accepted: [nodeId()], skipped: [] as string[] };
   const asking = collection.states().map(async ({ holder }) => {
     const { peer } = holder;
-    const isAsked = collection.mayAsk(holder) && peerOf(peer).hasLists !== false;
-    const run = isAsked
+    const run = collection.mayAsk(holder)
       ? await mapping.client.verify(peer, collection.refFor(holder)).catch(() => undefined)
       : undefined;
     receipt[run === undefined ? "skipped" : "accepted"].push(peer);

@@ -9,7 +9,7 @@ import type { CopyMapParts } from "./parts.ts";
 import { VALID_MS } from "./plan.ts";
 import type { AuditResult, SizedFile } from "./store/calls.ts";
 
-const AUDITED: readonly HolderState[] = ["current", "unverified", "unproven"];
+const AUDITED: readonly HolderState[] = ["current", "unproven"];
 const UNANSWERED: readonly AuditOutcome[] = ["late", "offline", "unclear"];
 /** Half of what a peer allows, because freeing a copy needs audits too. */
 const RATE = { perSecond: 0.5, burst: 5 };
@@ -63,11 +63,9 @@ export class HolderAudits {
     hash: string,
     outcome: AuditOutcome,
   ): Promise<AuditResult | undefined> {
-    const { nodeId, isWithheld, monotonicMs, signal } = this.#parts;
+    const { nodeId, isWithheld, signal } = this.#parts;
     if (outcome === "passed") return "passed";
     if (outcome === "wrong") return "failed";
-    // Software without copy lists need not answer audits.
-    if (holder.stateAt(monotonicMs()) === "unverified") return undefined;
     if (outcome === "absent") return "absent";
     if (outcome !== "refused") return undefined;
     // A mirror serves every file to its owner.

@@ -20,7 +20,7 @@ export interface Holding {
 }
 
 export interface ExchangeParts extends Pick<CopyMapParts, "peerOf" | "monotonicMs" | "nowMs"> {
-  readonly client: Pick<HolderClient, "lists" | "releasedList">;
+  readonly client: Pick<HolderClient, "lists">;
 }
 
 export class HolderExchange {
@@ -47,10 +47,9 @@ export class HolderExchange {
 
   /** The holdings to ask about now. Confirmations that are due soon are sent along, so that they share a request. */
   due(holdings: readonly Holding[], nowMs: number): readonly Holding[] {
-    const { answers, hasLists } = this.#parts.peerOf(this.#peer);
-    if (!answers) return [];
+    if (!this.#parts.peerOf(this.#peer).answers) return [];
     const isDue = ({ collection, holder }: Holding, byMs: number): boolean =>
-      holder.dueMs <= byMs || (hasLists !== false && !holder.isAbsent && holder.toldHead !== collection.head);
+      holder.dueMs <= byMs || (!holder.isAbsent && holder.toldHead !== collection.head);
     if (!holdings.some((one) => isDue(one, nowMs))) return [];
     const soonMs = nowMs + COPY_LISTS.confirmationMs / 2;
     return holdings.filter((one) => isDue(one, one.holder.isSettled ? soonMs : nowMs));
@@ -75,10 +74,13 @@ export class HolderExchange {
   async #read(holdings: readonly Holding[]): Promise<void> {
     let open = holdings;
     for (let pages = 0; pages < PAGES_PER_EXCHANGE && open.length > 0; pages += 1) {
-      const { results, isReleased } = await this.#request(open.map((one) => this.#queryOf(one)));
+      const results = await this.#parts.client.lists(
+        this.#peer,
+        open.map((one) => this.#queryOf(one)),
+      );
       for (const [at, holding] of open.entries()) {
         const result = results[at];
-        if (result !== undefined && !holding.collection.isRemoved) await this.#apply(holding, result, isReleased);
+        if (result !== undefined && !holding.collection.isRemoved) await this.#apply(holding, result);
       }
       open = open.filter((_holding, at) => results[at]?.status === "held" && results[at].more);
     }
@@ -89,16 +91,7 @@ export class HolderExchange {
     return { ...collection.refFor(holder), ...(holder.cursor && { since: holder.cursor }), head: collection.head };
   }
 
-  async #request(queries: readonly ListQuery[]): Promise<{ results: readonly ListResult[]; isReleased: boolean }> {
-    const { client, peerOf } = this.#parts;
-    const lists = peerOf(this.#peer).hasLists === false ? undefined : await client.lists(this.#peer, queries);
-    if (lists !== undefined) return { results: lists, isReleased: false };
-    const results: ListResult[] = [];
-    for (const query of queries) results.push(await client.releasedList(this.#peer, query));
-    return { results, isReleased: true };
-  }
-
-  async #apply({ collection, holder }: Holding, result: ListResult, isReleased: boolean): Promise<void> {
+  async #apply({ collection, holder }: Holding, result: ListResult): Promise<void> {
     const { monotonicMs } = this.#parts;
     // It may still have the files, so it stays in the map.
     holder.isClosed = result.status === "absent" && !collection.isAdmitted(holder);
@@ -112,7 +105,7 @@ export class HolderExchange {
     }
     await this.#store({ collection, holder }, result);
     if (result.more) holder.dueMs = 0;
-    else holder.confirm(isReleased ? "unverified" : "current", result, monotonicMs());
+    else holder.confirm(result, monotonicMs());
   }
 
   async #store({ collection, holder }: Holding, result: ListPage): Promise<void> {

@@ -40,7 +40,7 @@ export class Holder {
   isClosed = false;
   /** It said that it has an index-only mirror instead. */
   index: ListedIndex | undefined;
-  #state: Exclude<HolderState, "untrusted" | "unadmitted" | "unproven"> = "reading";
+  #state: Exclude<HolderState, "untrusted" | "unadmitted" | "unproven" | "too-old"> = "reading";
   /** When it entered the state `reading`, or else when it last responded. */
   #sinceMs: number;
   #responsesWithoutList = 0;
@@ -110,15 +110,15 @@ export class Holder {
 
   /** Its list does not count until it responds again. */
   doubt(nowMs: number): void {
-    if (this.#state === "current" || this.#state === "unverified") this.beginReading(nowMs);
+    if (this.#state === "current") this.beginReading(nowMs);
   }
 
   /** Its list has been read to the end. */
-  confirm(state: "current" | "unverified", { head, verification }: ListPage, nowMs: number): void {
+  confirm({ head, verification }: ListPage, nowMs: number): void {
     this.head = head;
     // A holder reports no verification after a restart.
     if (!this.#isVerificationNewer) this.verification = verification ?? interrupted(this.verification);
-    this.#state = state;
+    this.#state = "current";
     this.#sinceMs = nowMs;
     this.#responsesWithoutList = 0;
   }

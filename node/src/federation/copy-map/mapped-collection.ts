@@ -22,7 +22,6 @@ import type { StoreCall } from "./store/store.ts";
 export const BATCH_MS = 250;
 /** Bounds the length of patterns. Further holders are not counted. */
 const MAX_HOLDERS = 100;
-const STANDINGS: Readonly<Partial<Record<HolderState, Standing>>> = { current: "counted", unverified: "released" };
 
 export interface HolderWithState {
   readonly holder: Holder;
@@ -259,6 +258,7 @@ export class MappedCollection {
 
   /** A request names the collection, so only those are asked that may know it, or that have mirrored it. */
   mayAsk(holder: Holder): boolean {
+    if (this.#parts.peerOf(holder.peer).isPlain) return false;
     const hasMirror = holder.slot !== undefined && !holder.isSameName && !holder.isClosed;
     return this.isAdmitted(holder) || (hasMirror && this.#parts.peerOf(holder.peer).isTrusted);
   }
@@ -306,7 +306,7 @@ export class MappedCollection {
   /** @param among - the only archives whose copies count */
   ruleOf(states: readonly HolderWithState[], among?: readonly string[]): CountingRule {
     const standingOf = (nodeId: string, state: HolderState): Standing =>
-      among?.includes(nodeId) === false ? "ignored" : (STANDINGS[state] ?? "ignored");
+      state === "current" && among?.includes(nodeId) !== false ? "counted" : "ignored";
     const standings = [standingOf(this.#parts.nodeId(), "current")];
     for (const { holder, state } of states)
       if (holder.slot !== undefined) standings[holder.slot] = standingOf(holder.peer, state);
@@ -358,7 +358,9 @@ export class MappedCollection {
 
   #stateOf(holder: Holder): HolderState {
     const { peerOf, monotonicMs } = this.#parts;
-    if (!this.mayAsk(holder)) return peerOf(holder.peer).isTrusted ? "unadmitted" : "untrusted";
-    return peerOf(holder.peer).answers ? holder.stateAt(monotonicMs()) : "unreachable";
+    const { isTrusted, isPlain, answers } = peerOf(holder.peer);
+    if (isPlain) return "too-old";
+    if (!this.mayAsk(holder)) return isTrusted ? "unadmitted" : "untrusted";
+    return answers ? holder.stateAt(monotonicMs()) : "unreachable";
   }
 }

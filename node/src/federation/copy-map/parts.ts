@@ -19,8 +19,8 @@ export interface PeerFacts {
   readonly isTrusted: boolean;
   /** False once it is known to be down. */
   readonly answers: boolean;
-  /** Whether it announces the feature `copies`; `undefined` while it has no record. */
-  readonly hasLists: boolean | undefined;
+  /** A plain peer is not asked, and its copies do not count. */
+  readonly isPlain: boolean;
 }
 
 export interface CopyPolicy {

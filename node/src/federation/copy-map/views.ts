@@ -30,7 +30,7 @@ export interface Names {
   readonly nameOf: (nodeId: string) => string;
 }
 
-const FORMER: readonly HolderState[] = ["untrusted", "unadmitted", "refused"];
+const FORMER: readonly HolderState[] = ["untrusted", "unadmitted", "refused", "too-old"];
 const NONE = { files: 0, bytes: 0 } as const;
 const timeOf = (ms: number | undefined): string | undefined =>
   ms === undefined ? undefined : new Date(ms).toISOString();

@@ -13,7 +13,7 @@ export type Pulled = (
   { readonly state: "stored" | "current" | "behind"; readonly local: string; readonly cursor: Cursor }
   /** Its owner has signed that this archive may no longer have it. */
   | { readonly state: "revoked" }
-  /** The peer does not have it, or does not offer it to this archive. `unsupported`: it has none of this kind. */
+  /** The peer does not have it, or does not offer it to this archive. `unsupported`: its owner is a plain peer. */
   | { readonly state: "not-offered" | "unsupported" }
 ) & {
   /** Whether something has changed here, so that the peer must be asked again. See `recheck`. */

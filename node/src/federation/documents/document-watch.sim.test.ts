@@ -49,7 +49,7 @@ function following(hasTags: boolean) {
   const all = NAMES.map(
     (name) =>
       new DocumentWatch({
-        ...{ watches, owner: () => "owner", candidates: () => ["holder", "other"], isSupportedBy: async () => true },
+        ...{ watches, owner: () => "owner", candidates: () => ["holder", "other"] },
         changed: () => void counts.calls++,
         pull: async (id) => {
           counts.pulls += 1;

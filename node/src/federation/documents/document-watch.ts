@@ -1,11 +1,9 @@
 /** Follows a signed document at its owner, and at other holders for as long as the owner gives none. */
 import { addAbortListener } from "node:events";
 import type { MirrorHolder } from "../../contract/reports/mirror-status.ts";
-import { type Contact, DocumentFollower, type FollowerParts, type Pulled } from "./document-follower.ts";
+import { type Contact, DocumentFollower, type FollowerParts } from "./document-follower.ts";
 
 export interface DocumentWatchParts extends Pick<FollowerParts, "watches" | "pull"> {
-  /** Asked when the owner offers nothing. */
-  readonly isSupportedBy: (peer: string, signal: AbortSignal) => Promise<boolean>;
   /** The owner's present node id. */
   readonly owner: () => string;
   /** The archives to ask instead of the owner, the most promising first. */
@@ -33,7 +31,7 @@ export class DocumentWatch {
 
   constructor(parts: DocumentWatchParts) {
     this.#parts = parts;
-    this.#owner = this.#source({ peer: parts.owner, pull: (peer, signal) => this.#pullFromOwner(peer, signal) });
+    this.#owner = this.#source({ peer: parts.owner, pull: parts.pull });
   }
 
   /** `undefined` before the first request has ended. */
@@ -104,13 +102,6 @@ export class DocumentWatch {
       const running = holder.follower.run(holder.stop.signal).finally(() => this.#running.delete(running));
       this.#running.add(running);
     }
-  }
-
-  async #pullFromOwner(peer: string, signal: AbortSignal): Promise<Pulled> {
-    const { pull, isSupportedBy } = this.#parts;
-    const result = await pull(peer, signal);
-    if (result.state !== "not-offered" || this.owner?.state === "not-offered") return result;
-    return (await isSupportedBy(peer, signal)) ? result : { state: "unsupported" };
   }
 }
 

@@ -81,6 +81,7 @@ export function createGroups(parts: GroupsParts) {
     statuses,
     holders,
     copyMap: parts.copyMap.service,
+    isPlain: parts.peers.table.isPlain,
   });
   placements.onChange(exchange.statusChanged);
   const ownership = {

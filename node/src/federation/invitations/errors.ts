@@ -30,7 +30,7 @@ export const InvitationError = errorKind("InvitationError", {
   REMOVED: () =>
     "this archive has already used the invitation, and the inviter has removed it since; ask for a new one",
   REFUSED: () => "the inviter refuses this archive, for example because it is blocked there; ask its administrators",
-  UNSUPPORTED: () => "the inviter runs a version without invitations, or another protocol; upgrade the older archive",
+  UNSUPPORTED: () => "one of the two archives runs a release that is too old for this invitation; upgrade it",
   OTHER_NODE: ({ reason }: { reason: string }) =>
     `the archive at this address is not the inviter, so the secret was not sent: ${reason}`,
   UNREACHABLE: ({ reason }: { reason: string }) => `the inviter cannot be reached (${reason}); try again, ${OTHER_WAY}`,

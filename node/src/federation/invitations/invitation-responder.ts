@@ -8,6 +8,8 @@ import {
   InvitationRequestSchema,
   type InvitationResponse,
 } from "../../protocol/invitation-messages.ts";
+import { ASFP_VERSIONS } from "../../protocol/limits.ts";
+import { meetsFloor } from "../../protocol/peer-floor.ts";
 import type { SignedPeerRecord } from "../../protocol/peer-record.ts";
 import type { HandshakeCall, HandshakeService } from "../peers/handshake-service.ts";
 import type { PeerTable } from "../peers/peer-table.ts";
@@ -56,6 +58,7 @@ export class InvitationResponder {
     if (retryAfterMs > 0) throw new HandshakeError("RATE_LIMITED", { retryAfterMs });
     if (admission.kind === "refused") return { status: "refused", trusted: false };
     if (body.group !== undefined) {
+      if (!meetsFloor(signed.record)) throw new HandshakeError("VERSION_UNSUPPORTED", { versions: [...ASFP_VERSIONS] });
       const invitee = { signed, secret: body.secret, group: body.group, isInspecting: body.inspect === true };
       return { ...(await this.forGroups(invitee)), trusted: trust.isNamed(nodeId) };
     }

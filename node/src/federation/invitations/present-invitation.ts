@@ -11,6 +11,7 @@ import {
   type InvitationResponse,
   InvitationResponseSchema,
 } from "../../protocol/invitation-messages.ts";
+import { meetsFloor } from "../../protocol/peer-floor.ts";
 import { post, proveServer } from "../peers/handshake-client.ts";
 import type { PeerLinkParts } from "../peers/peer-link.ts";
 import { reportedError } from "../peers/route-failures.ts";
@@ -59,7 +60,9 @@ async function exchange(
   const channel = new Channel(target);
   try {
     const { features, second, signed } = await proveServer(parts, { channel, target }, nodeId, signal);
-    if (!features.includes(INVITATION_PROTOCOL.feature)) throw new PeerError("VERSION_UNSUPPORTED", { versions: [] });
+    const isSupported =
+      presented.group === undefined ? features.includes(INVITATION_PROTOCOL.feature) : meetsFloor(signed.record);
+    if (!isSupported) throw new PeerError("VERSION_UNSUPPORTED", { versions: [] });
     // The proof holds for this connection only. Another one might lead to someone else.
     channel.accept(() => new PeerError("UNREACHABLE", { endpoint: target.endpoint, reason: "the connection broke" }));
     const request: InvitationRequest = { round: second, ...presented };

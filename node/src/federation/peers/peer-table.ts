@@ -5,6 +5,7 @@
 
 import type { PeerFailure, PeerRoute, TrustLevel } from "../../contract/reports/federation-reports.ts";
 import { endpointGroup } from "../../protocol/address-group.ts";
+import { meetsFloor } from "../../protocol/peer-floor.ts";
 import type { SignedPeerRecord } from "../../protocol/peer-record.ts";
 
 export type PeerSource = "handshake" | "gossip";
@@ -41,6 +42,8 @@ export class PeerTable {
   readonly #listeners = new Set<(change: PeerChange) => void>();
   /** Restored entries that this process has not reached yet. */
   readonly #unreached = new Set<string>();
+  /** The peers with which this process has made a handshake. */
+  readonly #met = new Set<string>();
   readonly #isKept: (nodeId: string) => boolean;
   readonly #maxEntries: number;
   #version = 0;
@@ -59,6 +62,15 @@ export class PeerTable {
   get(nodeId: string): PeerEntry | undefined {
     return this.#entries.get(nodeId);
   }
+
+  /**
+   * Whether the peer is known to be below the floor (`protocol/peer-floor.ts`). A saved or relayed record does not show that,
+   * because the peer may have been upgraded since.
+   */
+  readonly isPlain = (nodeId: string): boolean => {
+    const record = this.#met.has(nodeId) ? this.#entries.get(nodeId)?.signed?.record : undefined;
+    return record !== undefined && !meetsFloor(record);
+  };
 
   /** All peers, least recently updated first. */
   all(): readonly PeerEntry[] {
@@ -89,6 +101,7 @@ export class PeerTable {
     const held = this.#entries.get(nodeId);
     const seq = held?.signed?.record.seq ?? -1;
     if (signed.record.seq < seq) return false;
+    if (source === "handshake") this.#met.add(nodeId);
     const raised = higher(held?.level ?? "unknown", level);
     if (signed.record.seq === seq && raised === held?.level) return true;
     const entry = { ...(held ?? emptyEntry(nodeId, source)), signed, level: raised };
@@ -120,6 +133,7 @@ export class PeerTable {
     const entry = this.#entries.get(nodeId);
     if (entry === undefined) return;
     this.#entries.delete(nodeId);
+    this.#met.delete(nodeId);
     this.#notify({ kind: "forgotten", entry });
   }
 

@@ -184,8 +184,8 @@ export class Trust {
   guests: ReadonlyMap<string, readonly string[]> = new Map();
   /** Whether a collection is in a group that both the node and this archive are in. */
   isShared: (nodeId: string, collection: string) => boolean = () => false;
-  /** Whether the node announces that it hides the attached records of hidden pages. */
-  hidesAttachments: (nodeId: string) => boolean = () => false;
+  /** By the node's last record; `undefined` without one. A caller that was upgraded has sent its new record. */
+  meetsFloor: (nodeId: string) => boolean | undefined = () => undefined;
 
   constructor(document: () => TrustDocument | undefined, ownNodeId: () => string, nowMs: () => number) {
     this.#document = document;
@@ -265,16 +265,16 @@ export class Trust {
   callerOf(nodeId: string, shown?: Pick<Presented, "spkis">): PeerCaller | undefined {
     const { kind } = this.admits(nodeId, shown);
     if (kind === "refused" || kind === "pending") return undefined;
-    if (kind === "trusted")
-      return {
-        kind: "peer",
-        nodeId,
-        isTrusted: true,
-        ...(this.hidesAttachments(nodeId) && { hidesAttachments: true }),
-      };
+    const meetsFloor = this.meetsFloor(nodeId);
+    const caller: PeerCaller = {
+      kind: "peer",
+      nodeId,
+      isTrusted: kind === "trusted",
+      ...(meetsFloor !== undefined && { isPlain: !meetsFloor }),
+    };
+    if (caller.isTrusted) return caller;
     return {
-      ...{ kind: "peer", nodeId, isTrusted: false },
-      ...(this.hidesAttachments(nodeId) && { hidesAttachments: true }),
+      ...caller,
       ...(kind !== "open" && this.guests.has(nodeId) && { isGuest: true }),
       ...(kind !== "guest" && this.memberOf(nodeId) !== undefined && { isMember: true }),
       ...(kind === "member" && { shares: (collection: string) => this.isShared(nodeId, collection) }),

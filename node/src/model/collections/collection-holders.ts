@@ -45,7 +45,7 @@ export type CollectionHolders = Static<typeof CollectionHoldersSchema>;
 
 export const ADMISSION_PROBLEMS = {
   untrusted: "a holder of a restricted collection must be a trusted peer",
-  unsupported: "this peer has not announced that it can enforce rules; ask for an upgrade, or name it as a custodian",
+  unsupported: "this peer has not announced that it can enforce all rules; ask its administrator to upgrade",
   "not-listed": "the collection limits its holders, or has too many; change its list of holders first",
   restoring: "the collection is being restored from its mirrors; try again afterwards",
 } as const;

@@ -101,7 +101,13 @@ export function addCopies(node: WithGroups) {
   });
 
   const records = new RecordStore(services.edits);
-  const recordClient = new RecordClient({ calls: peers.links, store: records, current: presentId, ownIds });
+  const recordClient = new RecordClient({
+    calls: peers.links,
+    store: records,
+    current: presentId,
+    ownIds,
+    isPlain: peers.table.isPlain,
+  });
   const mirrors = createMirrors({
     ...{ services, records, loop, directory, withdraw, presentId, nodeId, changes, logger },
     adoptInGroup,

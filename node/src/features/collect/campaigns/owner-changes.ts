@@ -49,6 +49,8 @@ export function withInvited(crawl: CrawlConfig, ids: readonly string[], peers: C
   const added = ids.map(peers.current);
   const stranger = added.find((id) => !peers.isTrusted(id));
   if (stranger !== undefined) throw invalid(`${peers.nameOf(stranger)} is not a trusted peer: add it first`);
+  const plain = added.find(peers.isPlain);
+  if (plain !== undefined) throw invalid(`${peers.nameOf(plain)} runs a release that is too old: ask it to upgrade`);
   return withCampaign(crawl, {
     invite: [...new Set([...(crawl.campaign?.invite ?? []).map(peers.current), ...added])],
   });

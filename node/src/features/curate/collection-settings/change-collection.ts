@@ -32,7 +32,7 @@ import { catalog } from "../../../web/ui/catalog.ts";
 import { changeEffects, creationEffects } from "./effects.ts";
 import type { FeatureNeeds } from "./needs.ts";
 import type { CollectionChange, DescriptionChange } from "./schemas.ts";
-import { trustedPeers } from "./trusted-peers.ts";
+import { custodianTest } from "./trusted-peers.ts";
 
 type Rules = CollectionRules & CollectionCosts;
 
@@ -41,7 +41,7 @@ export const OPEN: CollectionRules = { access: "Public", embargoSeconds: 0, excl
 const PROBLEMS: Readonly<Record<CustodyProblem | NameConflict | PublicNameRefusal, string>> = {
   ...PUBLIC_NAME_REFUSALS,
   "unknown-group": "this archive is in no group of this name; see archive-node group list",
-  untrusted: "a custodian must be a trusted peer; see archive-node peer list",
+  untrusted: "a custodian must be a trusted peer whose release is not too old; see archive-node peer list",
   "too-many": `name at most ${MAX_HOLDERS} custodians and as many holders`,
   "not-a-number": "a number of copies is a whole number from 1 to 100",
   decreasing: "the minimum, target and maximum number of copies must not decrease",
@@ -210,8 +210,8 @@ function checkedCustody(
 ): Custody | undefined {
   if (Object.keys(fields).length === 0) return undefined;
   // The browser does not offer the peers that are trusted only through a CA.
-  const isTrusted = isLocal ? needs.isTrusted : (nodeId: string) => trustedPeers(needs).includes(nodeId);
-  const custody = withCustodyFields(before[0] ?? {}, fields, isTrusted, needs.settings.list("groups"));
+  const mayKeep = custodianTest(needs, isLocal ? needs.isTrusted : undefined);
+  const custody = withCustodyFields(before[0] ?? {}, fields, mayKeep, needs.settings.list("groups"));
   if (typeof custody === "string") throw refusedChange(PROBLEMS[custody]);
   return before.every((one = {}) => custodyText(one) === custodyText(custody)) ? undefined : custody;
 }

@@ -16,7 +16,7 @@ import type { FeatureNeeds } from "./needs.ts";
 import { COLLECTION_OPERATIONS } from "./operations.ts";
 import { collectionSettingsPath } from "./pages.ts";
 import { savedPath, sendSettings } from "./routes.ts";
-import { trustedPeers } from "./trusted-peers.ts";
+import { custodianTest } from "./trusted-peers.ts";
 
 const { call, previewCall } = callsOf(COLLECTION_OPERATIONS);
 
@@ -48,8 +48,7 @@ async function submit(
     return sendSettings(reply.code(409), options, { name, error: { kind: "custody-changed" } });
   }
   const typedCustody = custodyFieldsIn(form, entry);
-  const isTrusted = (nodeId: string) => trustedPeers(options).includes(nodeId);
-  const custody = withCustodyFields(entry, typedCustody, isTrusted, options.settings.list("groups"));
+  const custody = withCustodyFields(entry, typedCustody, custodianTest(options), options.settings.list("groups"));
   if (typeof custody === "string") {
     return sendSettings(reply.code(400), options, { name, typedCustody, error: { kind: `custody-${custody}` } });
   }

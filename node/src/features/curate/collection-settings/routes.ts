@@ -44,7 +44,7 @@ import {
   type SettingsError,
 } from "./pages.ts";
 import { type CollectionChange, DescriptionChangeSchema, MAX_EMBARGO_DAYS } from "./schemas.ts";
-import { trustedPeers } from "./trusted-peers.ts";
+import { custodianTest, trustedPeers } from "./trusted-peers.ts";
 
 const { call, previewCall } = callsOf(COLLECTION_OPERATIONS);
 
@@ -229,7 +229,7 @@ async function save(
 function withCustodian(options: FeatureNeeds, entry: CollectionConfig, nodeId: string): Custody | CustodyProblem {
   const before = options.collectionList.namedCustody(entry);
   const custodians = [...(before.custodians ?? []), nodeId];
-  return withCustodyFields(before, { custodians }, (id) => trustedPeers(options).includes(id));
+  return withCustodyFields(before, { custodians }, custodianTest(options));
 }
 
 /** Members that the user has not changed are left out, so that a change which someone else makes meanwhile stays. */

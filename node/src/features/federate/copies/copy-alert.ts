@@ -55,6 +55,5 @@ function countText(summary: CopySummary): string {
   if (lacksCopies(summary))
     return `${name} has too few copies: ${filesAtRisk} of ${filesText(files)} ${filesAtRisk === 1 ? "has" : "have"} fewer than ${minCopies}`;
   if (state === "NoMinimum") return `${name} lacks no copies: it has no minimum number`;
-  const caveat = state === "Unverified" ? ", counting those of older releases, which report no verification" : "";
-  return `${name} has enough copies again: at least ${minCopies} of every file${caveat}`;
+  return `${name} has enough copies again: at least ${minCopies} of every file`;
 }

@@ -138,8 +138,8 @@ function awaitedHolder({ minCopies = 1, holders = 0, fewestCopies, absentHolders
 }
 
 function copiesIn(summary: CopySummary): SafetyFacts["copies"] {
-  const { state, files, holders = 0, fewestCopies = holders } = summary;
+  const { files, holders = 0, fewestCopies = holders } = summary;
   if (lacksCopies(summary)) return "too-few";
-  if (files === undefined || state === "Unverified") return "unknown";
+  if (files === undefined) return "unknown";
   return fewestCopies > 1 ? "enough" : "single";
 }

@@ -36,7 +36,6 @@ export function findingOf(summary: CopySummary, language: Language): string {
   if (isSafeByOwner(summary)) return t.byOwner;
   if (state === "Unattainable" && safety !== "copying") return t.unattainable(minCopies, holders);
   if (state === "Unknown" || files === undefined) return t.unknown;
-  if (state === "Unverified") return t.unverified(minCopies);
   return countFinding(summary, language);
 }
 
@@ -124,7 +123,7 @@ ${onlyClaimed > 0 ? html`<p class="hint">${t.onlyClaimed(onlyClaimed)}</p>` : un
 
 export function holderLevel({ state }: CopyHolder): Level {
   if (state === "current") return "good";
-  return state === "reading" || state === "unverified" ? "waiting" : "attention";
+  return state === "reading" ? "waiting" : "attention";
 }
 
 /** @param identify - what is shown below the name of a holder */

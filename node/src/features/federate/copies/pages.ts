@@ -83,7 +83,6 @@ function adviceOf(summary: CopySummary, language: Language): Part {
   const { state, isMirror, collection } = summary;
   const sentences = [
     safetyAdvice(safetyIn(summary), language),
-    state === "Unverified" ? t.Unverified : undefined,
     state === "Unattainable" && isMirror ? t.ofMirror : undefined,
     state === "NoMinimum" && !isMirror ? t.NoMinimum(collectionSettingsPath(collection)) : undefined,
   ];

@@ -18,7 +18,7 @@ export const FilesSchema = Type.Object({
 
 export const ReceiptSchema = Type.Object({
   accepted: nodeIds("Holders that will verify their copies"),
-  skipped: nodeIds("Holders that did not respond, refused, or run an older release"),
+  skipped: nodeIds("Holders that did not respond, refused, or are too old"),
 });
 
 export const Cursor = Type.String({ maxLength: 256, description: "`next` of the previous page" });

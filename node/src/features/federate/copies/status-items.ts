@@ -48,7 +48,7 @@ export const copyProblems: ProblemSource<CopyNeeds> = async ({ copies, mirrors }
 const awaitsTakedown = ({ safety }: CopySummary): boolean => safety?.cause === "takedown-unconfirmed";
 
 function itemOf(summary: CopySummary, language: Language): StateItem {
-  const { title, advice } = COPY_TEXTS[language];
+  const { title } = COPY_TEXTS[language];
   const { collection, state, isMirror, absentHolders = [] } = summary;
   const [safety, level] = [safetyIn(summary), levelOf(summary)];
   const ofOwner = state === "Unattainable" ? "copies-unattainable" : "copies-too-few";
@@ -61,8 +61,7 @@ function itemOf(summary: CopySummary, language: Language): StateItem {
     path: copiesPath(collection),
     state: safetyLabel(safety, language),
   };
-  if (level !== "attention")
-    return { ...item, level, reason: step ?? finding, nextStep: state === "Unverified" ? advice[state] : undefined };
+  if (level !== "attention") return { ...item, level, reason: step ?? finding };
   return {
     ...{ ...item, reason: finding, nextStep: step },
     level: isMirror ? "mirror-at-risk" : ofOwner,

@@ -16,6 +16,7 @@ import type { CallerOf } from "../../../web/requests/authenticate.ts";
 import { asPeer } from "../../../web/requests/enforce-roles.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { ProblemReplies } from "../../../web/responses/schemas.ts";
+import { refusePlainPeer } from "./plain-peers.ts";
 import { waitRoute } from "./wait-route.ts";
 
 export interface DocumentRoutesOptions {
@@ -46,7 +47,12 @@ export const documentRoutes: FastifyPluginAsyncTypebox<DocumentRoutesOptions> = 
       config,
       schema: { summary: "The signed list of a group; for its members", querystring: ListQuerySchema, response },
     },
-    async (request) => groups()?.list(asPeer(callerOf(request)), request.query) ?? unknown(),
+    async (request) => {
+      const caller = asPeer(callerOf(request));
+      // Only a member has the id. It keeps getting the list, by which it learns of removals.
+      if (request.query.id === undefined) refusePlainPeer(caller);
+      return groups()?.list(caller, request.query) ?? unknown();
+    },
   );
 
   app.get(

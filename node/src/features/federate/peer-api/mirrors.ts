@@ -15,11 +15,13 @@ import {
   RecordQuerySchema,
 } from "../../../protocol/collection-messages.ts";
 import type { SignedNotice } from "../../../protocol/collection-record.ts";
+import { PLAIN_PEER_REFUSAL } from "../../../protocol/peer-floor.ts";
 import type { CallerOf } from "../../../web/requests/authenticate.ts";
 import { asPeer } from "../../../web/requests/enforce-roles.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { Hash, ProblemReplies } from "../../../web/responses/schemas.ts";
+import { refusePlainPeer } from "./plain-peers.ts";
 import { requireStore } from "./sync-options.ts";
 import { waitRoute } from "./wait-route.ts";
 
@@ -55,7 +57,13 @@ export const mirrorRecordRoutes: FastifyPluginAsyncTypebox<MirrorRecordRoutesOpt
         response: { 200: OffersSchema, ...ProblemReplies },
       },
     },
-    async (request) => ({ offers: [...(await server.offers(asPeer(callerOf(request))))] }),
+    async (request) => {
+      const caller = asPeer(callerOf(request));
+      const offers = [...(await server.offers(caller))];
+      // Owners ask every peer for offers before they sign a first record, and only this status means "none, ever" to them.
+      if (caller.isPlain && offers.length === 0) throw new HttpProblem("feature-unsupported", PLAIN_PEER_REFUSAL);
+      return { offers };
+    },
   );
 
   app.get(
@@ -73,10 +81,12 @@ export const mirrorRecordRoutes: FastifyPluginAsyncTypebox<MirrorRecordRoutesOpt
       },
     },
     async (request) => {
-      const response = await server.record(asPeer(callerOf(request)), request.query).catch((error: unknown) => {
+      const caller = asPeer(callerOf(request));
+      const response = await server.record(caller, request.query).catch((error: unknown) => {
         const isNotReady = error instanceof Error && "code" in error && error.code === "RECORD_NOT_READY";
         throw isNotReady ? new HttpProblem("overloaded", error.message) : error;
       });
+      if (response === undefined && request.query.owner !== caller.nodeId) refusePlainPeer(caller);
       return response ?? unknown();
     },
   );

@@ -18,6 +18,7 @@ const DISCLOSED: Readonly<Partial<Record<ProblemCode, "state" | "cause">>> = {
   "copying-failed": "cause",
   "copying-stopped": "cause",
   "holder-full": "cause",
+  "holder-too-old": "cause",
   "consent-needed": "cause",
   "group-not-joined": "cause",
   "group-member-waiting": "cause",

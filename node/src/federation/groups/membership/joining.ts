@@ -27,7 +27,7 @@ interface JoiningParts extends EarlierMembershipParts {
   readonly records: Pick<CollectionRecords, "own">;
   readonly rosters: Rosters;
   readonly groups: Pick<HeldGroups, "report" | "contact">;
-  readonly peers: Pick<Peering, "trust" | "links">;
+  readonly peers: Pick<Peering, "trust" | "links" | "table">;
   readonly invitations: Pick<Invitations, "present">;
   readonly changes: Pick<AuditLogService, "record">;
   readonly receive: ReceiveList;
@@ -182,6 +182,7 @@ export class Joining {
     const isSameEntry = list !== undefined && recordOf(SELF).joins === joinsMark(joins);
     peers.links.resetBackoff(awaited.nodeId);
     const received = await fetchList(awaited.nodeId, isSameEntry ? { id: list.id } : { name: joins.group }, signal);
+    if (!isSameEntry && peers.table.isPlain(awaited.nodeId)) return TOO_OLD;
     if (received === undefined || "notice" in received) return NOT_LISTED;
     const { signed } = received;
     if (!isListed(signed.list, nodeId(), rosters.presentId)) return NOT_LISTED;
@@ -248,6 +249,11 @@ export class Joining {
 
 const NOT_LISTED: Setback = {
   message: "the coordinator does not list this archive; ask it to add this archive's node id to the group's members",
+  isRefused: true,
+};
+
+const TOO_OLD: Setback = {
+  message: "the coordinator runs a release that is too old; ask its administrator to upgrade",
   isRefused: true,
 };
 

@@ -7,7 +7,7 @@ import type { KeptState } from "../../../contract/reports/group-view.ts";
 export interface MemberFacts {
   /**
    * `present`: it can be asked to keep something. `waiting`: it is away, or its removal is not confirmed; it keeps what it
-   * has. `gone`: it is lost, leaving or blocked.
+   * has. `gone`: it is lost, leaving, blocked or a plain peer.
    */
   readonly standing: "present" | "waiting" | "gone";
   readonly isApproved: boolean;

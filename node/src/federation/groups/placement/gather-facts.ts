@@ -18,6 +18,7 @@ export interface FactParts {
   readonly copyMap: Pick<CopyMapService, "verifiedAmong">;
   readonly nodeId: () => PresentNodeId;
   readonly presentId: PresentId;
+  readonly isPlain: (nodeId: string) => boolean;
 }
 
 export function isRestrictedNow({ services }: Pick<FactParts, "services">, entry: CollectionConfig): boolean {
@@ -128,10 +129,10 @@ export class GroupSnapshot {
   }
 
   #factsOf({ nodeId, isApproved, isBlocked, isRemoved }: Member): MemberFacts {
-    const { statuses, presentId } = this.#parts;
+    const { statuses, presentId, isPlain } = this.#parts;
     const { health } = statuses.presenceOf(this.#group.setting.name, nodeId);
     const { available = 0, approved = [], site, departure } = this.#statuses.get(nodeId) ?? {};
-    const isGone = isBlocked || health === "lost" || departure !== undefined;
+    const isGone = isBlocked || health === "lost" || departure !== undefined || isPlain(nodeId);
     const isPresent = health === "connected" && !isRemoved;
     return {
       standing: isGone ? "gone" : isPresent ? "present" : "waiting",

@@ -80,7 +80,6 @@ export class RecordWatches {
     const { client, presentId, watches, loop } = this.#parts;
     const watch = new DocumentWatch({
       watches,
-      isSupportedBy: async (from, signal) => (await client.offers(from, signal)) !== undefined,
       owner: () => presentId(ref.owner),
       candidates: () => this.#candidates(ref),
       pull: async (from, signal) => {

@@ -30,6 +30,7 @@ export interface HoldersParts {
   readonly canEnforce: (nodeId: string) => boolean;
   /** Whether the peer announces the feature `attached-records`. */
   readonly hidesAttachments: (nodeId: string) => boolean;
+  readonly isPlain: (nodeId: string) => boolean;
   readonly nameOf: (nodeId: string) => string;
   /** Whether the collection's holders may no longer follow this archive, after a removal from its group or an adoption. */
   readonly isCutOff: (collection: string) => boolean;
@@ -51,6 +52,10 @@ export class Holders {
 
   isCutOff(collection: string): boolean {
     return this.#parts.isCutOff(collection);
+  }
+
+  isPlain(nodeId: string): boolean {
+    return this.#parts.isPlain(nodeId);
   }
 
   /** Whether the holder finds the attached records of a page by itself. An index does not say to which page they belong. */
@@ -79,7 +84,7 @@ export class Holders {
 
   /**
    * The archives that have not confirmed the latest rules and takedowns, the longest overdue first.
-   * Substitutes and closed mirrors show nothing, and older releases never confirm.
+   * Substitutes and closed mirrors show nothing, and plain peers are closed.
    */
   behind(collection: string): readonly { readonly nodeId: string; readonly sinceMs: number }[] {
     const { store, confirmations, ofOwner } = this.#parts;
@@ -109,6 +114,16 @@ export class Holders {
   full(collection: string): readonly CollectionHolder[] {
     const isReported = [...this.#parts.confirmations.of(collection).values()].some(({ shortage }) => shortage);
     return isReported ? this.known(collection).filter(({ shortage }) => shortage) : [];
+  }
+
+  /** The plain peers that the record admits. Their mirrors are closed. It is cheap while there are none. */
+  plain(collection: string): readonly CollectionHolder[] {
+    const { store, isPlain } = this.#parts;
+    const record = store.own(collection);
+    if (record === undefined || !admittedIn(record).some(isPlain)) return [];
+    return this.known(collection).filter(
+      ({ nodeId, role }) => isPlain(nodeId) && role !== "removed" && role !== "not-admitted",
+    );
   }
 
   /** Whether the record that was signed last withdraws files or pages. A holder that loses access must then close. */
@@ -164,7 +179,7 @@ export class Holders {
   async admit({ name }: CollectionConfig, nodeId: string, author: string): Promise<AdmissionProblem | undefined> {
     const { isTrusted, canEnforce, refresh, store, changes, nameOf } = this.#parts;
     if (!isTrusted(nodeId)) return "untrusted";
-    if (!canEnforce(nodeId)) return "unsupported";
+    if (!canEnforce(nodeId) || this.isPlain(nodeId)) return "unsupported";
     if (!(await refresh(name, { admitted: nodeId }))) return "restoring";
     if (store.own(name)?.enforcers?.includes(nodeId) !== true) return "not-listed";
     const subject = `${name}: ${nameOf(nodeId)} (${nodeId}) admitted as a holder`;

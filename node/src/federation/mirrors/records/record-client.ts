@@ -36,6 +36,7 @@ export interface RecordClientParts {
   readonly current: (nodeId: string) => string;
   /** This node's id, and its former ones. */
   readonly ownIds: () => readonly string[];
+  readonly isPlain: (nodeId: string) => boolean;
 }
 
 export class RecordClient implements CollectionClient {
@@ -48,10 +49,13 @@ export class RecordClient implements CollectionClient {
     this.#calls = new RecordCalls(parts.calls, parts.store);
   }
 
-  readonly offers: CollectionClient["offers"] = (peer, signal) => this.#calls.offers(peer, signal);
+  readonly offers: CollectionClient["offers"] = async (peer, signal) => {
+    const offers = await this.#calls.offers(peer, signal);
+    return this.#parts.isPlain(peer) ? undefined : offers;
+  };
 
   readonly pull = async (peer: string, ref: CollectionRef, options: PullOptions): Promise<Pulled> => {
-    const { store, current } = this.#parts;
+    const { store, current, isPlain } = this.#parts;
     const { local, signal } = options;
     const owner = current(ref.owner);
     const reportNow = () => (peer === owner ? options.report?.() : undefined);
@@ -59,6 +63,8 @@ export class RecordClient implements CollectionClient {
       const report = reportNow();
       const query = { owner, collection: ref.collection, ...heldFor(owner, store.get(ref)), local, ...report };
       const response = await this.#calls.record(peer, query, signal);
+      // No mirror of a plain peer begins. An existing one goes on, because it would otherwise miss the owner's takedowns.
+      if (isPlain(owner) && store.get(ref) === undefined) return { state: "unsupported" };
       if (response === undefined) return { state: "not-offered" };
       const result = await this.#take(peer, ref, response, signal);
       const isSettled =

@@ -18,9 +18,11 @@ import {
   admittedBy,
   type CollectionRecord,
   type CollectionRef,
+  isDeletion,
   knownHolders,
   needsCustody,
   recordRules,
+  rulesVersionOf,
   type SignedCollectionRecord,
   type SignedNotice,
 } from "../../../protocol/collection-record.ts";
@@ -94,12 +96,15 @@ export class RecordServer {
     });
     // Those that the caller owns come first, because it may need them all to be rebuilt.
     const [owned, others] = [true, false].map((is) => mirrored.filter(({ owner }) => (owner === caller.nodeId) === is));
+    if (caller.isPlain) return owned ?? [];
     const offers = [...(owned ?? []), ...own.map((entry) => this.#offerOfOwn(entry, totals)), ...(others ?? [])];
     return offers.slice(0, COLLECTION_RECORDS.maxOffers);
   };
 
   /** @returns `undefined` if there is no such collection, or the caller must not know of it */
   readonly record = async (caller: PeerCaller, query: RecordQuery): Promise<RecordResponse | undefined> => {
+    // A plain peer only gets the records of collections that it owns, or already holds.
+    if (caller.isPlain && query.id === undefined && !this.#isAmong(caller, [query.owner])) return undefined;
     if (query.owner === this.#parts.nodeId()) await this.#prepare(caller, query);
     else await this.#parts.noteOther(caller, query);
     const [response, handover] = [await this.#recordFor(caller, query), this.#handoverBy(caller, query)];
@@ -132,7 +137,9 @@ export class RecordServer {
     const served = this.#find(caller, query);
     if (served === undefined) return undefined;
     const { held, local, isAdmitted } = served;
-    const closure = this.#closureForDeletion(caller, query, held);
+    const wasHolder = held.record.id === query.id || this.#isAmong(caller, [query.owner, ...knownHolders(held.record)]);
+    if (caller.isPlain && !wasHolder) return undefined;
+    const closure = this.#closureForDeletion(caller, query, held) ?? this.#closureForPlainPeer(caller, query, served);
     if (closure !== undefined) return this.#noticeResponse(caller, held, closure);
     const { version } = held.record;
     const signed = version > (query.after ?? -1) && { signed: this.#signedFor(caller, served) };
@@ -177,6 +184,17 @@ export class RecordServer {
     if (!isOwn(held) || held.record.deleted !== true || held.record.id !== id) return undefined;
     const { deleted: _deleted, trashed: _trashed, ...record } = held.record;
     return literalId(record.owner) === nodeId() ? undefined : closureFor(record, caller.nodeId);
+  }
+
+  /**
+   * A holder stores either a closure or a record. So a plain peer that has closed its copy gets the record once for each change
+   * of the rules and withdrawals, and then the closure again. Its copy stays closed meanwhile, because opening needs consent.
+   */
+  #closureForPlainPeer(caller: PeerCaller, query: RecordQuery, { held, isAdmitted }: Served): SignedNotice | undefined {
+    const { record } = held;
+    if (!caller.isPlain || !isOwn(held) || !isAdmitted || isDeletion(record)) return undefined;
+    const lacksTakedowns = query.closed !== undefined && (query.after ?? 0) < rulesVersionOf(record);
+    return lacksTakedowns ? undefined : this.#parts.closureFor(record, caller.nodeId);
   }
 
   /** The lost owner's notice does not admit an adopter with a new identity. */
@@ -266,7 +284,7 @@ export class RecordServer {
 
   /** Unless it is admitted. Only the owner gives excerpts. */
   #getsExcerpt(caller: PeerCaller, held: HeldRecord): boolean {
-    return isOwn(held) && caller.isTrusted && this.#isAmong(caller, held.record.contributors);
+    return isOwn(held) && caller.isTrusted && !caller.isPlain && this.#isAmong(caller, held.record.contributors);
   }
 
   #find(caller: PeerCaller, { owner, collection }: CollectionRef): Served | undefined {

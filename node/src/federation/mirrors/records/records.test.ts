@@ -73,7 +73,7 @@ class Archive {
     };
     const stubs = {
       holdings: { inventory },
-      withdrawnPages: Object.assign(this.pages, { variantsOf: async () => [], attachedRanges: async () => [] }),
+      withdrawnPages: Object.assign(this.pages, { attachedRanges: async () => [] }),
       erasureStore: new ErasureStore(edits),
       mirrorStates: { all: new Map() },
       history: { states: async () => new Map() },
@@ -108,7 +108,13 @@ class Archive {
       },
     });
     const json: PeerCalls["json"] = (peer, { path }) => (Archive.all.get(peer) as Archive).#respond(nodeId, path);
-    this.client = new RecordClient({ calls: { json } as PeerLinks, store, current, ownIds: () => [nodeId] });
+    this.client = new RecordClient({
+      calls: { json } as PeerLinks,
+      store,
+      current,
+      ownIds: () => [nodeId],
+      isPlain: () => false,
+    });
     Archive.all.set(nodeId, this);
     onTestFinished(() => void Archive.all.delete(nodeId));
   }

@@ -373,7 +373,8 @@ export class Recovery implements Component {
     return performance.now() < untilMs;
   }
 
-  #optionsFor({ nodeId }: PeerCaller, { local, follows }: RecordQuery): PublishOptions {
+  #optionsFor({ nodeId, isPlain }: PeerCaller, { local, follows }: RecordQuery): PublishOptions {
+    if (isPlain) return {};
     // A holder also asks without a report, for example before an adoption.
     if ((follows ?? local) === undefined && this.#parts.canEnforce(nodeId)) return {};
     const mirror = local === undefined ? undefined : { node_id: literalId(nodeId), collection: local };
@@ -464,7 +465,7 @@ export class Recovery implements Component {
     this.#absent.delete(caller.nodeId);
     const lostUpTo = this.#lostUpTo(collection, caller.nodeId);
     await rollback.noteReport(caller, query, lostUpTo, this.#lost.lacks(collection, query));
-    // Earlier releases do not say whether they are closed. A notice is signed and only closes, so it needs no trust.
+    // Without a report, a holder may be closed too. A notice is signed and only closes, so it needs no trust.
     const mayHaveNotice = closed !== undefined || (follows === undefined && caller.isTrusted);
     // A holder does not report the version of a former key's record.
     const mayHaveLost =

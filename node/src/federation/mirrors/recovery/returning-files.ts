@@ -369,8 +369,7 @@ export class ReturningFiles implements MirrorSource {
       if (kind === "later") problems.set(hash, undefined);
     }
     const [first] = [...problems.values()].filter((problem) => problem !== undefined);
-    const advice = "a holder of an earlier release sends it only after its administrator has accepted the opening";
-    progress.fetchProblem = first && `files that are not back: ${problems.size}; ${first}; ${advice}`;
+    progress.fetchProblem = first && `files that are not back: ${problems.size}; ${first}`;
     progress.nextFetchMs = performance.now() + STALLED_MS;
     return [...problems.keys()];
   }

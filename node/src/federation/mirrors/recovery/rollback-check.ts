@@ -171,7 +171,7 @@ export class RollbackCheck implements Component {
     const unknown = versions.filter((_version, at) => areKnown[at] !== true);
     const { marks } = services.collectionList.overrides;
     const isCurrent = unknown.length === 0 && !hasLostMark;
-    // Earlier releases do not say whether a later notice has closed them.
+    // Only a report says whether a later notice has closed the holder.
     if (isCurrent && follows !== undefined) this.#noteResponse(collection, nodeId);
     const lost = unknown.filter((version) => version <= lostUpTo);
     if (lost.length > 0 && (await this.#mayHaveLostVersions(collection)))

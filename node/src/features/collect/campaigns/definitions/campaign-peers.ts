@@ -10,11 +10,12 @@ export interface CampaignPeers extends GroupMembers {
   readonly isTrusted: (nodeId: string) => boolean;
   /** After a start, also a peer that a CA vouches for and that has not shown its certificate again. */
   readonly mayBeTrusted: (nodeId: string) => boolean;
+  readonly isPlain: (nodeId: string) => boolean;
   readonly isBlocked: (nodeId: string) => boolean;
   readonly addressesOf: (nodeId: string) => readonly string[];
   readonly nameOf: (nodeId: string) => string;
   /** See `OutgoingPeers`. */
   readonly latestTimeMs: (nodeIds: readonly string[]) => number | undefined;
-  /** The trusted peers, except those that are known not to support campaigns. */
+  /** The trusted peers, except plain peers. */
   readonly possibleOwners: () => readonly string[];
 }

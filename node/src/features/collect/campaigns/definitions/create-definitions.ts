@@ -1,7 +1,6 @@
 /** Connects the definitions of campaigns to the archive and its peers. */
 
 import { ownerPeers } from "../../../../federation/mirrors/owner/owner-peers.ts";
-import { CAMPAIGNS_FEATURE } from "../../../../protocol/limits.ts";
 import type { Core } from "../../../feature.ts";
 import { type CampaignsParts, connectCampaigns } from "../campaigns.ts";
 import type { CampaignPeers } from "./campaign-peers.ts";
@@ -30,7 +29,7 @@ export function createDefinitions(needs: DefinitionNeeds, given: Pick<CampaignsP
   documents.serve(campaigns.server.tags);
   peers.onTrustChange(peersChanged);
   peers.table.onChange(({ kind, entry }) => {
-    if (kind === "record" && peers.trust.isNamed(entry.nodeId)) peersChanged();
+    if ((kind === "record" || members.isPlain(entry.nodeId)) && peers.trust.isNamed(entry.nodeId)) peersChanged();
   });
   return { ...campaigns, peers: members };
 }
@@ -46,18 +45,17 @@ function campaignPeers(parts: DefinitionNeeds): CampaignPeers {
     isTrusted,
     approvedIn: ofOwner.approvedIn,
     mayBeTrusted: ofOwner.isTrusted,
+    isPlain: peers.table.isPlain,
     isBlocked: (id) => id !== nodeId() && !isTrusted(id) && peers.trust.admits(id).kind === "refused",
     addressesOf: ofOwner.addressesOf,
     nameOf: peers.names.forReaders,
     latestTimeMs: (ids) => peers.links.latestTimeMs(ids),
     possibleOwners: () => {
       const known = gossip.directory.known();
-      const features = new Map(known.map((peer) => [peer.nodeId, peer.features ?? []]));
       // A peer that was just added is not in the directory yet.
       const added = parts.services.settings.entries("peers").map(({ key }) => ofOwner.current(key));
       const trusted = [...known.flatMap((peer) => (peer.isTrusted ? peer.nodeId : [])), ...added.filter(isTrusted)];
-      const mayOwn = (listed: readonly string[] = []) => listed.length === 0 || listed.includes(CAMPAIGNS_FEATURE);
-      return [...new Set(trusted)].filter((id) => id !== nodeId() && mayOwn(features.get(id)));
+      return [...new Set(trusted)].filter((id) => id !== nodeId() && !peers.table.isPlain(id));
     },
   };
 }

@@ -78,7 +78,7 @@ export class DefinitionServer {
   #admits({ ref, definition, local }: StoredCampaign, caller: PeerCaller): boolean {
     const { current } = this.#parts.peers;
     if (!isOwn(ref) && current(ref.owner) === caller.nodeId) return true;
-    if (local.revokedBy !== undefined || (isOwn(ref) && !caller.isTrusted)) return false;
+    if (caller.isPlain || local.revokedBy !== undefined || (isOwn(ref) && !caller.isTrusted)) return false;
     return definition.invited.some(({ node_id }) => current(node_id) === caller.nodeId);
   }
 }

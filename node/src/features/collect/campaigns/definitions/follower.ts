@@ -69,7 +69,7 @@ export class Follower {
   problemOf(name: string): string {
     const contact = this.#watches.get(name)?.owner;
     if (contact?.state === "unreachable") return `its owner does not respond: ${contact.reason}`;
-    if (contact?.state === "unsupported") return "its owner runs a release without campaigns";
+    if (contact?.state === "unsupported") return "its owner runs a release that is too old";
     return contact?.state === "not-offered" ? "its owner has not invited this archive" : "it has not arrived yet";
   }
 
@@ -106,7 +106,6 @@ export class Follower {
     const watch = new DocumentWatch({
       watches,
       pull: (peer, until) => this.#pull(entry, peer, until),
-      isSupportedBy: async (peer, until) => (await calls.offers(peer, until)) !== undefined,
       owner: () => peers.current(ref.owner),
       candidates: () =>
         (store.get(ref)?.definition.invited ?? [])
@@ -127,6 +126,7 @@ export class Follower {
     const held = store.get(ref)?.definition;
     const query = { owner, campaign: ref.campaign, ...(held && { after: held.version, id: held.id }) };
     const response = await calls.definition(peer, query, signal);
+    if (held === undefined && peers.isPlain(owner)) return { state: "unsupported" };
     if (response === undefined) return { state: "not-offered" };
     if (response.notice !== undefined) return this.#revoke(ref, response.notice, signal);
     const isTaken = response.signed === undefined || (await this.#take(entry, peer, response.signed, signal));

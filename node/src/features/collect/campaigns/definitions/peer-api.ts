@@ -16,6 +16,7 @@ import { asPeer } from "../../../../web/requests/enforce-roles.ts";
 import { requestSignal } from "../../../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../../../web/responses/problem.ts";
 import { ProblemReplies } from "../../../../web/responses/schemas.ts";
+import { refusePlainPeer } from "../../../federate/peer-api/plain-peers.ts";
 import { waitRoute } from "../../../federate/peer-api/wait-route.ts";
 import type { DefinitionServer } from "./definition-server.ts";
 
@@ -66,7 +67,12 @@ export const campaignDefinitionRoutes: FastifyPluginAsyncTypebox<CampaignDefinit
         },
       },
     },
-    async (request) => (await server.definition(asPeer(callerOf(request)), request.query)) ?? unknown(),
+    async (request) => {
+      const caller = asPeer(callerOf(request));
+      const response = await server.definition(caller, request.query);
+      if (response === undefined && request.query.owner !== caller.nodeId) refusePlainPeer(caller);
+      return response ?? unknown();
+    },
   );
 
   app.get(

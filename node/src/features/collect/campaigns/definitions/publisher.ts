@@ -262,10 +262,11 @@ export class Publisher {
   }
 
   #invited({ campaign }: CrawlConfig, before: CampaignDefinition | undefined): InvitedArchive[] {
-    const { current, isTrusted, mayBeTrusted, addressesOf, nameOf, nodeId } = this.#parts.peers;
+    const { current, isTrusted, mayBeTrusted, isPlain, addressesOf, nameOf, nodeId } = this.#parts.peers;
     const invited = [...new Set(invitedBy(campaign, this.#parts.peers).map(current))].flatMap((node_id) => {
       const known = before?.invited.find((one) => current(one.node_id) === node_id);
-      if (node_id === nodeId() || !(known === undefined ? isTrusted : mayBeTrusted)(node_id)) return [];
+      if (node_id === nodeId() || isPlain(node_id) || !(known === undefined ? isTrusted : mayBeTrusted)(node_id))
+        return [];
       const addresses = addressesOf(node_id).filter(({ length }) => length <= ASFP_LIMITS.urlChars);
       const name = nameOf(node_id).slice(0, ASFP_LIMITS.peerTextChars).toWellFormed();
       return { node_id, name, addresses: addresses.length > 0 ? addresses.slice(0, 8) : (known?.addresses ?? []) };
