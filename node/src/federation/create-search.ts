@@ -195,7 +195,6 @@ function createCaptureSearch(
     captures: services.captures,
     lists: services.captureLists,
     peers: new PeerCaptureQueries({
-      calls: peers.calls,
       reads,
       directory: peers.directory,
       withheld,

@@ -288,7 +288,7 @@ export const SearchResponseSchema = Type.Object({
   total: Type.Optional(Total),
   /** The order of the hits. A node that sends this also supports `depth` and `show`, and counts a page in all its years. */
   sort: Type.Optional(Sort),
-  /** Confirms that the request's `condition` was applied. Earlier versions ignore it. */
+  /** Confirms that the request's `condition` was applied. Peers without the feature ignore it. */
   condition: Flag,
   /** Confirms that the query's quoted words and prefixes were matched as written, in all searched documents. */
   as_written: Flag,

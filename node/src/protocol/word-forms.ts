@@ -1,19 +1,10 @@
 /**
  * The protocol feature `word-forms`: a search can match a word exactly as it is written, and so tell "ferns" from "fern".
- * Nodes without the feature compare only word stems, both when they search and when they verify the hits of a peer. Pure.
+ * Nodes without the feature compare only word stems. Pure.
  */
 import type { SearchRequestMessage } from "./search-messages.ts";
 
 export const WORD_FORMS_FEATURE = "word-forms";
-
-/**
- * Whether the peer that sent this search verifies our hits by word stems alone. Such a peer would take a hit that matches
- * only by the exact spelling for a false claim. Only peers that set `features`, and so ask for details of each hit, verify
- * hits.
- */
-export function expectsStems({ features, word_forms: hasWordForms }: SearchRequestMessage): boolean {
-  return features === true && hasWordForms !== true;
-}
 
 /**
  * Rewrites a search for a node that lacks the feature `word-forms`. It removes the `=` with which a phrase asks for its

@@ -6,9 +6,7 @@
 import { afterEach, expect, test } from "vitest";
 import { federationUrl } from "../../../node/src/contract/identity/federation-url.ts";
 import type { PolicyRow } from "../../../node/src/features/federate/sync-policies/policy-rows.ts";
-import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
-import { addPeer } from "../../testkit/clients/running-node.ts";
 import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
 import {
   SYNC_TIMEOUT_MS,
@@ -17,7 +15,6 @@ import {
   stopNodes,
   upload,
 } from "../../testkit/federation/sync-nodes.ts";
-import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const FILES = 8;
@@ -148,22 +145,4 @@ test("a copy is freed once enough peers promise to keep theirs, and comes back w
     deadlineMs: SYNC_TIMEOUT_MS,
   });
   expect([await holding(), await told()]).toEqual([2, []]);
-});
-
-test("the copies of a released node are claimed, and never verified", async () => {
-  await using old = await startArchiveNode({ program: await releasedProgram("d9011c4e") });
-  await using archive = new NodeArchive(old);
-  await archive.upload(sampleFile({ name: "released", pages: 1 }).bytes);
-  const current = await startSyncProcess();
-  await Promise.all([addPeer(current, old), addPeer(old, current.node)]);
-  await current.ask("policy-add", { name: "two", intervalSeconds: 1, replication: { minCopies: 2 } });
-  await mapIs(current, {
-    summary: { state: "Unverified", fewestCopies: 1 },
-    claimed: [{ copies: 2, files: 1 }],
-    holders: [{ state: "current" }, { state: "unverified", claimed: { files: 1 }, verified: { files: 0 } }],
-  });
-  expect((await current.ask("copies-verify", { collection: "default" })).skipped).toEqual([old.nodeId]);
-  await mapIs(current, { holders: [{}, { audits: { confirmed: { files: 1 } } }] });
-  await current.ask("policy-add", { name: "three", intervalSeconds: 1, replication: { minCopies: 3 } });
-  await mapIs(current, { summary: { state: "Unattainable", holders: 2 } });
 });

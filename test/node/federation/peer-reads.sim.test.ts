@@ -148,7 +148,7 @@ async function reader({ features = ["read"], limit = {}, holders = [PEER] }: Rea
     signedOf: async () => new Set(),
   });
   const directory = { known: () => known };
-  const peers = new PeerCaptureQueries({ calls, reads, directory, withheld, monotonicMs, hasPagesOf: () => true });
+  const peers = new PeerCaptureQueries({ reads, directory, withheld, monotonicMs, hasPagesOf: () => true });
   const { captures, captureLists: lists } = services;
   const remote = new PeerCaptures(calls);
   const app = await localWebApp(own.archive, own.config, undefined, () => ({
@@ -189,27 +189,24 @@ test("each resource takes one request, and none the second time", async () => {
   expect((await at.get(large)).rawPayload.equals(LARGE)).toBe(true);
 });
 
-test.each([[["read"]], [[]]])(
-  "what either archive has withdrawn gets no substitute, with the features %j",
-  async (features) => {
-    const link = (source: string) => `http://town.example/a.png?utm_source=${source}${features.length}`;
-    for (const [source, { archive }] of Object.entries({ own, peer }))
-      await archive.services.withdrawnPages.withdraw(
-        "town",
-        { address: link(source), reason: "a test", tellReaders: false },
-        "",
-      );
-    await using at = await reader({ features });
-    for (const view of ["memento", "town"]) {
-      const statusOf = async (source: string) => (await at.get(`/${view}/2010im_/${link(source)}`)).statusCode;
-      expect([await statusOf("feed"), await statusOf("own"), await statusOf("peer")]).toEqual([200, 404, 404]);
-    }
-  },
-);
+test("what either archive has withdrawn gets no substitute", async () => {
+  const link = (source: string) => `http://town.example/a.png?utm_source=${source}`;
+  for (const [source, { archive }] of Object.entries({ own, peer }))
+    await archive.services.withdrawnPages.withdraw(
+      "town",
+      { address: link(source), reason: "a test", tellReaders: false },
+      "",
+    );
+  await using at = await reader();
+  for (const view of ["memento", "town"]) {
+    const statusOf = async (source: string) => (await at.get(`/${view}/2010im_/${link(source)}`)).statusCode;
+    expect([await statusOf("feed"), await statusOf("own"), await statusOf("peer")]).toEqual([200, 404, 404]);
+  }
+});
 
-test("nothing is cached from a peer of an earlier version, which cannot report withdrawals", async () => {
+test("a peer without the feature `read` is not asked", async () => {
   await using at = await reader({ features: [] });
-  for (const _visit of [1, 2]) expect(await at.requestsFor(atPeer(IMAGES[0] ?? ""))).toBe(2);
+  expect((await at.get(atPeer(IMAGES[0] ?? ""))).statusCode).toBe(404);
 });
 
 test("what was cached for members is not shown to the public", async () => {
@@ -259,21 +256,18 @@ test("the cache obeys withdrawals at the peer and here, new files, and the remov
   expect(await status(other)).toBe(404);
 });
 
-test.each([[["read"]], [[]]])(
-  "a policy's holders with features %j supply resources under local rules",
-  async (features) => {
-    await using at = await reader({ features });
-    const status = async (path: string, caller?: "trusted") => (await at.get(path, caller)).statusCode;
-    const names = ["a", "excluded", "embargoed", "withdrawn", "page", "unrelated"];
-    const statuses = await Promise.all(names.map((name) => status(`/town/2010im_/http://town.example/${name}.png`)));
-    expect(statuses).toEqual([200, 404, 404, 404, 404, 404]);
-    expect(await status("/town/2010if_/http://town.example/a.png")).toBe(200);
-    // Lists and recorded captures stay local, and peers get nothing from third archives.
-    expect(await status("/town/2010id_/http://town.example/a.png")).toBe(404);
-    expect((await at.get("/town/cdx?url=town.example/*")).body).toBe("");
-    expect(await status("/town/2010im_/http://town.example/a.png", "trusted")).toBe(404);
-  },
-);
+test("a policy's holders supply resources under local rules", async () => {
+  await using at = await reader();
+  const status = async (path: string, caller?: "trusted") => (await at.get(path, caller)).statusCode;
+  const names = ["a", "excluded", "embargoed", "withdrawn", "page", "unrelated"];
+  const statuses = await Promise.all(names.map((name) => status(`/town/2010im_/http://town.example/${name}.png`)));
+  expect(statuses).toEqual([200, 404, 404, 404, 404, 404]);
+  expect(await status("/town/2010if_/http://town.example/a.png")).toBe(200);
+  // Lists and recorded captures stay local, and peers get nothing from third archives.
+  expect(await status("/town/2010id_/http://town.example/a.png")).toBe(404);
+  expect((await at.get("/town/cdx?url=town.example/*")).body).toBe("");
+  expect(await status("/town/2010im_/http://town.example/a.png", "trusted")).toBe(404);
+});
 
 const rowsOf = ({ body }: { readonly body: string }) => body.split("\n").filter((line) => line !== "");
 const CDX = "/news/cdx?output=text&fl=url,timestamp&url=";

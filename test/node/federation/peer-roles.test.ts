@@ -60,17 +60,13 @@ test("commands add the role to the default ones, keep it through other changes, 
   expect(await rolesAt(node)).toBeUndefined();
 });
 
-test("a released node's ignoring of the option is reported, and its stored roles stay after the upgrade", {
+test("the roles that a release has stored stay after the upgrade", {
   tags: "system",
 }, async () => {
   await using folder = await tempDir("roles");
   const dataDir = folder.path;
   const program = await releasedProgram("d9011c4e");
-  await using former = await startArchiveNode({ dataDir, program });
-  const ignored = await peer(former, "add", ADDRESS, "--node-id", PEER, "--index", "true");
-  expect([ignored.exitCode, ignored.stdout]).toEqual([1, ""]);
-  expect(ignored.stderr).toContain("earlier release");
-  await former.stop();
+  await (await startArchiveNode({ dataDir, program })).stop();
   await editFederationDocument(dataDir, { peers: [{ nodeID: PEER, endpoints: [BASE], roles: ["store"] }] });
 
   await using node = await startTestNode({ dataDir });

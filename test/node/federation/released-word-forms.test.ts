@@ -1,6 +1,5 @@
 /**
- * A release that indexes only stems and the current version search each other for quoted words and prefixes. Both have the
- * same texts under different hosts, so what the release finds in its own index shows what it can verify of a peer.
+ * Searches of a plain peer that indexes only stems, which an old release stands for. Both have the same texts under different hosts.
  *
  * @module-tag system
  */
@@ -80,27 +79,8 @@ async function firstSpotCheck(member: Member, q: string): Promise<string> {
   return waitUntil("a hit to be checked", checked, WAIT);
 }
 
-test("the release verifies a hit of the current version", { timeout: 300_000 }, async () => {
-  // No stem begins with the second prefix, so the release would take its impact for a false claim.
-  expect(await firstSpotCheck(released, "adul* OR educat*")).toBe("true");
-});
-
 test("the current version verifies a hit that the release found by its stem", { timeout: 300_000 }, async () => {
   expect(await firstSpotCheck(current, '"communism" whole -history')).toBe("true");
-});
-
-test.each([
-  "communism",
-  '"communism"',
-  "centre AND communities",
-  "educat*",
-  "commun*",
-  "educacion OR old",
-  "בית OR old",
-])("the release gets the same hits for %s from the current version as from its own index", async (q) => {
-  const found = await search(released, q);
-  expect(found.peers).toMatchObject([{ status: "ok" }]);
-  expect(scoresOf(found, "current")).toEqual(scoresOf(found, "released"));
 });
 
 test.each([

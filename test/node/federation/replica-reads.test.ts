@@ -12,6 +12,7 @@ import { documentDigest } from "../../../node/src/contract/documents/sequenced-d
 import { FEDERATION_PATH } from "../../../node/src/contract/identity/federation-url.ts";
 import { MEMBER_PATHS } from "../../../node/src/model/replicas/member-api.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
 import { nodeClient } from "../../testkit/clients/node-client.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { addPeer } from "../../testkit/clients/running-node.ts";
@@ -161,8 +162,8 @@ async function expectAnswersUntilBlocked(node: ArchiveNodeProcess, url: string):
   expect(await search()).not.toContain(forPartners.urls[0]);
 }
 
-test("the replica answers a peer of an earlier release until it is blocked", { tags: "system" }, async () => {
-  await using released = await startArchiveNode({ program: await releasedProgram("d9011c4e") });
+test("the replica answers a peer of the last release until it is blocked", { tags: "system" }, async () => {
+  await using released = await startArchiveNode({ program: await releasedProgram(LAST_RELEASE) });
   await trust(peer, released);
   const isTrusted = async () =>
     (await runCommandInProcess("peer", "list", "--json", "--data", primary.dataDir)).stdout.includes(released.nodeId);

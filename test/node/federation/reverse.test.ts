@@ -9,7 +9,6 @@ import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import { NO_ADDRESS } from "../../../node/src/contract/identity/federation-url.ts";
-import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { REVERSE_RULES } from "../../conformance/reverse-rules.ts";
 import { Visit } from "../../conformance/rule.ts";
 import { type LoggedIn, logIn } from "../../testkit/clients/logged-in.ts";
@@ -27,7 +26,6 @@ import {
   upload,
 } from "../../testkit/federation/sync-nodes.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import { hasNginx, nginx } from "../../testkit/servers/nginx.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
@@ -236,14 +234,4 @@ test("the configuration file owns the setting, and a change applies while the no
   const { text } = await (await logIn(node)).get("/relay");
   expect(text).toContain("<code>relay</code>");
   expect(text).not.toContain('name="enabled"');
-});
-
-test("a node without an incoming port still calls a released node", { tags: "full" }, async () => {
-  const released = { program: await releasedProgram("d9011c4e") };
-  await using old = await startArchiveNode(released);
-  await using _stop = { [Symbol.asyncDispose]: stopNodes };
-  const current = await startSyncNode(NO_PORT);
-  await Promise.all([addPeer(current, old), trust(old, current.node)]);
-  await uses(current, { node: old }, "direct");
-  expect(await current.metric(controls("out"))).toBe(0);
 });

@@ -7,9 +7,8 @@ import { afterEach, describe, expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import type { NodeConfig } from "../../../node/src/contract/config/config-schema.ts";
 import { embeddedConfig } from "../../../node/src/platform/config/config.ts";
-import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { nodeClient } from "../../testkit/clients/node-client.ts";
-import { addPeer, peersOf } from "../../testkit/clients/running-node.ts";
+import { peersOf } from "../../testkit/clients/running-node.ts";
 import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
 import { scriptedPeer } from "../../testkit/federation/scripted-peer.ts";
 import { scriptedTunnel } from "../../testkit/federation/scripted-tunnel.ts";
@@ -17,7 +16,6 @@ import { type SyncNode, startSyncNode, stopNodes, untilCopied, upload } from "..
 import { freePort } from "../../testkit/free-port.ts";
 import { throttlingProxy } from "../../testkit/networks/throttling-proxy.ts";
 import { archiveMembers } from "../../testkit/nodes/archive-members.ts";
-import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import { hasNginx, nginx } from "../../testkit/servers/nginx.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
@@ -243,14 +241,4 @@ test("a tunnel serves only peers' routes, is no reading room, and counts against
 
   expect(await firstRounds(web, "198.51.100.7", 40, { "x-forwarded-for": "203.0.113.7" })).toBe(429);
   expect(await firstRounds(web, "203.0.113.7", 1, { "x-forwarded-for": "198.51.100.7" })).toBe(200);
-});
-
-test("a released node and one with a web address connect directly", { tags: "full" }, async () => {
-  const released = { program: await releasedProgram("d9011c4e") };
-  await using old = await startArchiveNode(released);
-  const current = await startSyncNode(["--public-url", `https://127.0.0.1:${await freePort()}`]);
-  const file = sampleFile({ name: "current", pages: 1 });
-  await upload(current, file, "a.warc.gz");
-  await Promise.all([addPeer(current, old), addPeer(old, current.node)]);
-  await Promise.all([uses(current, old.nodeId, "direct"), finds({ node: old }, file.word)]);
 });

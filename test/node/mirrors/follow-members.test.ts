@@ -4,12 +4,11 @@
  * @module-tag system
  */
 import { expect, test } from "vitest";
-import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { addPeer } from "../../testkit/clients/running-node.ts";
 import { NodeArchive, sampleFile } from "../../testkit/clients/uploads.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { plainPeer } from "../../testkit/federation/plain-peer.ts";
 import { archiveMembers } from "../../testkit/nodes/archive-members.ts";
-import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 
 test("a read replica shows a mirror under the rules in force", { tags: "full" }, async () => {
   await using cleanUp = new AsyncDisposableStack();
@@ -38,13 +37,12 @@ test("a read replica shows a mirror under the rules in force", { tags: "full" },
   expect(await second.storedFile(withdrawn.sha256)).toEqual(withdrawn.bytes);
 });
 
-test("a peer of an earlier release cannot be mirrored, and the message says so", { tags: "full" }, async () => {
+test("a plain peer cannot be mirrored, and the message says so", async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { holder } = await MirrorArchive.startAll(cleanUp, "holder");
-  const released = cleanUp.use(await startArchiveNode({ program: await releasedProgram("d9011c4e") }));
-  await addPeer(released, holder.node);
-  await addPeer(holder.place, released);
-  const entry = { name: "old", peer: released.nodeId, collection: "default" };
+  const plain = cleanUp.use(await plainPeer());
+  await addPeer(holder.place, { url: plain.endpoint, nodeId: plain.nodeId });
+  const entry = { name: "old", peer: plain.nodeId, collection: "default" };
   const message = "runs a release that cannot be mirrored";
   await expect(holder.place.ask("mirror-add", entry)).rejects.toThrow(message);
 

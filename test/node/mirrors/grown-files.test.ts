@@ -1,16 +1,9 @@
-/**
- * A source replaces a file that has grown. No mirror is left with neither version, and a takedown reaches both.
- *
- * @module-tag system
- */
-import { execFileSync } from "node:child_process";
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { exportedPackage } from "../../testkit/clients/exported-package.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
-import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { grown, sourceFolder } from "../../testkit/samples/source-folder.ts";
 
 const short = sampleFile({ name: "short", pages: 1 });
@@ -100,47 +93,4 @@ test("in an adopted mirror, the withdrawal of a replaced file is refused too", a
   await holder.place.ask("peer-block", { nodeId: owner.id });
   await holder.place.ask("mirror-adopt", { name: "city" });
   expect((await holder.api.withdraw(short.sha256, "city")).status).toBe(409);
-});
-
-test("a released mirror keeps both files, and hides both after a takedown", { timeout: 600_000 }, async () => {
-  await using cleanUp = new AsyncDisposableStack();
-  const released = killable("holder", await releasedProgram("9619e632"));
-  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", released);
-  await (await mirrored(cleanUp, owner, holder)).grow();
-  await holder.untilShown("city", long.urls.at(-1));
-  expect(await holder.stores(short)).toBe(true);
-  await owner.api.withdraw(long.sha256, "city");
-  await holder.untilShown("city", short.urls[0], false);
-});
-
-test("a rollback to 9619e632 keeps what is known about versions", {
-  tags: ["full"],
-  timeout: 600_000,
-}, async () => {
-  await using cleanUp = new AsyncDisposableStack();
-  const { owner } = await MirrorArchive.startAll(cleanUp, killable("owner"));
-  const [uploaded, uploadedLong] = [marker, grown(marker, "more")];
-  const folder = cleanUp.use(await sourceFolder(short, uploaded));
-  await owner.upload("default", uploaded);
-  await owner.configure({ sources: [{ ...folder.source, inPlace: false }] });
-  await owner.untilShown("default", short.urls[0]);
-  for (const one of [long, uploadedLong]) await folder.put(one);
-  const all = [long, uploaded, uploadedLong].map(({ sha256 }) => sha256).sort();
-  const held = async () => (await owner.api.hashes()).toSorted();
-  await owner.until("the longer files", async () => {
-    await owner.place.ask("source-check", { name: "old" });
-    return String(await held()) === String(all);
-  });
-
-  const program = await releasedProgram("9619e632");
-  owner.place.program = program;
-  await owner.restart();
-  expect(await held()).toEqual(all);
-  await owner.restart(async () => void execFileSync(program, ["rebuild", "--data", owner.place.dataDir]));
-  expect(await held()).toEqual(all);
-  expect((await owner.api.withdraw(uploaded.sha256)).status).toBe(204);
-
-  owner.place.program = undefined;
-  await owner.restart();
-  for (const { sha256 } of [short, uploaded]) expect((await owner.api.withdraw(sha256)).status).toBe(409);
 });

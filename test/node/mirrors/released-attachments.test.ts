@@ -1,5 +1,5 @@
 /**
- * The records of a page under other addresses, at a holder that does not know them and after an upgrade.
+ * The records of a page under other addresses, after an upgrade from a release that did not hide them.
  *
  * @module-tag system
  */
@@ -7,14 +7,13 @@
 import { expect, test } from "vitest";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
-import { sha256Of } from "../../testkit/clients/uploads.ts";
 import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { attachedRecords, SCREENSHOT, snapshotOf, videoOf } from "../../testkit/samples/attached-records.ts";
 import { gzipEach, pageRecord } from "../../testkit/samples/warc-builder.ts";
 import { filesWithWord } from "../../testkit/volumes/word-scan.ts";
 import { erase, untilErasure } from "../archive/erasure-steps.ts";
 
-const [ANN, BOB, NEWS] = ["https://town.example/ann", "https://town.example/bob", "https://town.example/news"];
+const [ANN, BOB] = ["https://town.example/ann", "https://town.example/bob"];
 const [collection, SECRET] = ["town", "zqxjkvw"];
 const both = gzipEach([
   ...[pageRecord(ANN), ...attachedRecords(ANN, SECRET)],
@@ -26,35 +25,6 @@ function listedAt({ api }: MirrorArchive): Promise<readonly number[]> {
     (await api.get(`/town/cdx?output=json&url=${encodeURIComponent(url)}`)).text.match(/"digest"/g)?.length ?? 0;
   return Promise.all([SCREENSHOT, videoOf(ANN), snapshotOf(ANN), videoOf(BOB)].map(listed));
 }
-
-test("a released custodian hides those that it has, and gets no others", { timeout: 600_000 }, async () => {
-  await using cleanUp = new AsyncDisposableStack();
-  const released = killable("holder", await releasedProgram("8c160acfa"));
-  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", released);
-  await owner.place.ask("collection-add", { name: collection, access: "Public" });
-  await owner.saveCollection(collection, { custodian: holder.id });
-  await owner.api.upload(both, collection);
-  await holder.addMirror(collection, owner);
-  await holder.untilShown(collection, ANN);
-
-  const page = await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
-  await owner.untilHolder(collection, holder, { state: "confirmed" });
-  expect(await listedAt(holder)).toEqual([1, 0, 0, 1]);
-  // No withdrawal can name the record without an address.
-  const record = await owner.place.ask("takedown-record", { collection, id: page?.id ?? "" });
-  expect(record.holders).toMatchObject([{ state: "unknown" }]);
-
-  const later = gzipEach(attachedRecords(ANN, "later", "2026-02-02T00:00:00Z"));
-  await owner.api.upload(later, collection);
-  await owner.api.upload(gzipEach([pageRecord(NEWS)]), collection);
-  await holder.untilShown(collection, NEWS);
-  expect(await holder.api.hashes(collection)).not.toContain(sha256Of(later));
-
-  holder.place.program = undefined;
-  await holder.restart();
-  await holder.until("the withheld file", async () => (await holder.api.hashes(collection)).includes(sha256Of(later)));
-  await holder.until("the other page's records", async () => (await listedAt(holder)).join() === "1,0,0,1");
-});
 
 test("a release's erasure hides them after the upgrade, and erases them when asked", { timeout: 600_000 }, async () => {
   await using cleanUp = new AsyncDisposableStack();
@@ -83,21 +53,14 @@ test("a release's erasure hides them after the upgrade, and erases them when ask
   expect(filesWithWord([owner.place.dataDir], SECRET)).toEqual([]);
 });
 
-test("they stay hidden after a rollback, also in the files that arrived meanwhile", { timeout: 600_000 }, async () => {
+test("a release's takedown hides them after the upgrade, also in later files", { timeout: 600_000 }, async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { owner } = await MirrorArchive.startAll(cleanUp, killable("owner", await releasedProgram("8c160acfa")));
-  const released = owner.place.program;
-  const run = (program: typeof released) => {
-    owner.place.program = program;
-    return owner.restart();
-  };
-  await run(undefined);
   await owner.place.ask("collection-add", { name: collection, access: "Public" });
   await owner.api.upload(both, collection);
   await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
 
-  await run(released);
   await owner.api.upload(gzipEach(attachedRecords(ANN, "later", "2026-02-02T00:00:00Z")), collection);
-  await run(undefined);
+  await owner.upgrade();
   expect(await listedAt(owner)).toEqual([1, 0, 0, 1]);
 });

@@ -1,5 +1,5 @@
 /**
- * A released holder cannot attest, and attests its earlier dates after an upgrade. The evidence is checked with the
+ * A holder attests the dates from before its upgrade. The evidence is checked with the
  * manual's standard tools.
  *
  * @module-tag system
@@ -18,10 +18,14 @@ import { tempDir } from "../../testkit/temp-dir.ts";
 
 const MANUAL = join(import.meta.dirname, "../../../docs/reference/attestations.md");
 
-test("a released holder is shown as unable, and attests after its upgrade", { timeout: 600_000 }, async () => {
+test("a holder attests what it received with an earlier release", { timeout: 600_000 }, async () => {
   await using cleanUp = new AsyncDisposableStack();
   const program = await releasedProgram("f827afeb");
-  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", killable("holder", program));
+  const { owner, holder } = await MirrorArchive.startAll(
+    cleanUp,
+    killable("owner", program),
+    killable("holder", program),
+  );
   const file = sampleFile({ name: "fern", pages: 1 });
   const asked = { collection: "news", url: file.urls[0] ?? "", time: "20260102030405" };
   const untilPage = (part: string) =>
@@ -30,11 +34,10 @@ test("a released holder is shown as unable, and attests after its upgrade", { ti
   await owner.upload("news", file);
   await holder.addMirror("news", owner);
   await holder.untilShown("news", asked.url);
-  await untilPage("cannot attest, because it runs an earlier version");
 
   const upgradeMs = Date.now();
-  holder.place.program = undefined;
-  await holder.restart();
+  await holder.upgrade();
+  await owner.upgrade();
   await untilPage("has held this same content");
   const { holders } = await owner.place.ask("evidence-show", { url: asked.url });
   expect(Date.parse(holders[0]?.since ?? "")).toBeLessThanOrEqual(upgradeMs);

@@ -1,5 +1,5 @@
 /**
- * Audit results and promises that a release has stored, through an upgrade and a rollback.
+ * Audit results and promises that a release has stored, after an upgrade.
  *
  * @module-tag system
  */
@@ -25,7 +25,7 @@ async function restart(node: SyncNode, program: string | undefined, whileStopped
   await node.start();
 }
 
-test("an upgrade keeps audits and promises, and a rollback rebuilds the copy map", { timeout: 600_000 }, async () => {
+test("an upgrade keeps audits and promises", { timeout: 600_000 }, async () => {
   await using cleanUp = new AsyncDisposableStack();
   const folder = cleanUp.use(await tempDir("released-copies")).path;
   const release = await releasedProgram("9619e632");
@@ -60,14 +60,12 @@ test("an upgrade keeps audits and promises, and a rollback rebuilds the copy map
   const audited = { verified: { files: 1 }, audits: { confirmed: { files: 1 }, failedFiles: 1 } };
   await expectPartner(audited);
 
+  await restart(partner, undefined);
   await restart(archive, undefined);
   await expectPartner(audited);
-  await restart(partner, release, () => writeFile(path, rotten.bytes));
+  await restart(partner, undefined, () => writeFile(path, rotten.bytes));
   await archive.ask("copies-verify", { collection });
   await expectPartner({ verified: { files: 2 }, audits: { confirmed: { files: 2 }, failedFiles: 0 } });
-
-  await restart(archive, release);
-  await expectPartner({ verified: { files: 2 }, audits: { confirmed: { files: 0 } } });
   await expect(free(archive)).rejects.toThrow("promised");
 
   await restart(archive, undefined, () => rm(dataFiles(archive.dataDir).wanted));

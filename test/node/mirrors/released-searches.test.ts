@@ -1,17 +1,18 @@
 /**
- * A release whose mirrors always have full text searches a collection whose holder has switched it off.
+ * The last release searches a collection whose holder has switched off its full text.
  *
  * @module-tag system
  */
 import { expect, test } from "vitest";
 import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 
 test("a released caller asks the owner instead of a holder without full text", { timeout: 600_000 }, async () => {
   await using cleanUp = new AsyncDisposableStack();
-  const released = killable("reader", await releasedProgram("f827afeb"));
+  const released = killable("reader", await releasedProgram(LAST_RELEASE));
   const { owner, holder, reader } = await MirrorArchive.startAll(cleanUp, "owner", "holder", released);
   const file = sampleFile({ name: "news", pages: 2 });
   await owner.upload("default", file);

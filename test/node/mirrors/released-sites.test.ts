@@ -6,15 +6,17 @@
 import { test } from "vitest";
 import type { SiteListing } from "../../../node/src/archive/services/site-list.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
 import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 
-test("a released mirror never takes a prefix for its host, and lists it after an upgrade", {
+test("a mirror lists the prefixes of a record that it applied before its upgrade", {
   timeout: 600_000,
 }, async () => {
   await using cleanUp = new AsyncDisposableStack();
   const program = await releasedProgram("f827afeb");
-  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", killable("holder", program));
+  const last = killable("owner", await releasedProgram(LAST_RELEASE));
+  const { owner, holder } = await MirrorArchive.startAll(cleanUp, last, killable("holder", program));
   const untilListed = (expected: string) =>
     holder.until(`the sites ${expected}`, async () => {
       const { sites } = (await holder.api.get("/api/v1/collections/town/sites")).json as Partial<SiteListing>;
@@ -36,11 +38,6 @@ test("a released mirror never takes a prefix for its host, and lists it after an
   await holder.addMirror("town", owner);
   await untilListed("Town hall");
 
-  holder.place.program = undefined;
-  await holder.restart();
+  await holder.upgrade();
   await untilListed("Choir,Town hall");
-
-  holder.place.program = program;
-  await holder.restart();
-  await untilListed("Town hall");
 });

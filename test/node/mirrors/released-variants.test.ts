@@ -1,19 +1,26 @@
 /**
- * A holder that does not know about tracking parameters hides them all the same.
+ * The last release publishes a withdrawal for each variant of a hidden page. This version only keeps those.
  *
  * @module-tag system
  */
 import { expect, test } from "vitest";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
+import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
 import { killable, MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 
 const at = (path: string) => `https://town.example/${path}`;
 
-test("a released holder gets the stored variants of withdrawn and excluded pages", { timeout: 600_000 }, async () => {
+test("a holder of the last release hides variants, before and after the upgrade of the owner", {
+  timeout: 600_000,
+}, async () => {
   await using cleanUp = new AsyncDisposableStack();
-  const released = killable("holder", await releasedProgram("f827afeb"));
-  const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", released);
+  const program = await releasedProgram(LAST_RELEASE);
+  const { owner, holder } = await MirrorArchive.startAll(
+    cleanUp,
+    killable("owner", program),
+    killable("holder", program),
+  );
   const upload = (...paths: string[]) =>
     owner.api.upload(
       gzipEach(paths.map((path) => warcRecord({ uri: at(path), block: httpResponse({ body: path }) }))),
@@ -40,11 +47,19 @@ test("a released holder gets the stored variants of withdrawn and excluded pages
   expect(await shown("ann?fbclid=Abc", "p?id=7&fbclid=x", "ann?page=2")).toEqual([false, false, true]);
   expect(await shotsShown()).toEqual([false, true]);
 
-  await owner.restart();
+  await owner.upgrade();
   await upload("ann?utm_source=later", "news");
   await holder.untilShown("town", at("news"));
   expect(await shown("ann?utm_source=later")).toEqual([false]);
+  await owner.place.ask("withdraw-page", { collection: "town", address: at("bob"), reason: "asked" });
+  await owner.untilHolder("town", holder, { state: "confirmed" });
+  expect(await shotsShown()).toEqual([false, false]);
   expect((await holder.mirror("town")).pending).toEqual([]);
+
+  await holder.place.ask("collection-add", { name: "theirs", access: "Public" });
+  await holder.api.upload(gzipEach([warcRecord({ uri: at("theirs"), block: httpResponse({ body: "a" }) })]), "theirs");
+  await owner.addMirror("theirs", holder);
+  await owner.untilShown("theirs", at("theirs"));
 
   await owner.place.ask("withdrawn-page-restore", { collection: "town", id: page?.id ?? "" });
   await holder.consent("town", await holder.untilPending("town", { kind: "opening" }));

@@ -26,7 +26,6 @@ export function mementosOf(
     remote: new PeerCaptures(calls),
     mayAskAnonymously: () => true,
     peers: new PeerCaptureQueries({
-      calls,
       reads: new PeerReads(calls, () => performance.now()),
       directory: { known: () => known },
       hasPagesOf: () => true,

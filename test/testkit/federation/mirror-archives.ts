@@ -133,6 +133,12 @@ export class MirrorArchive implements AsyncDisposable {
     await this.start();
   }
 
+  /** Restarts it with the program under test. */
+  upgrade(): Promise<void> {
+    this.place.program = undefined;
+    return this.restart();
+  }
+
   /** Waits until the owner of a collection lists a holder with these members. */
   async untilHolder(name: string, { id }: MirrorArchive, members: Partial<CollectionHolder>): Promise<void> {
     await this.until(`a holder of ${name}`, async () => {

@@ -19,7 +19,6 @@ import { INVENTORY, type InventoryMessage } from "../../../node/src/protocol/inv
 import { ASFP_FEATURES } from "../../../node/src/protocol/limits.ts";
 import { PROFILE, type ProfileMessage } from "../../../node/src/protocol/profile.ts";
 import { dateOrderOf, type SearchRequestMessage } from "../../../node/src/protocol/search-messages.ts";
-import { expectsStems } from "../../../node/src/protocol/word-forms.ts";
 import { scorePage } from "../../../node/src/search/query/score-page.ts";
 import { matchedByStems } from "../../../node/src/search/syntax/query-clauses.ts";
 
@@ -170,13 +169,13 @@ export function leafProfile(leaf: ArchiveServices["leaf"], collections: readonly
     JSON.parse((await leaf.profile(collections, new AbortController().signal)).text) as ProfileMessage;
 }
 
-/** A peer that responds with the results of its leaf. */
+/** A peer that responds with the results of its leaf. Without `word_forms`, it matches by stems like a peer that lacks that feature. */
 export function leafPeer(leaf: ArchiveServices["leaf"], collections: readonly string[] = ["web"]): PeerHandler {
   return async (message, signal) => {
     const { query, size = 20, features = false, stats = false, timeout_ms: budgetMs = 2_000 } = message;
     const parsed = { ...leaf.parse(query, message.filters ?? {}, message.condition), order: dateOrderOf(message.sort) };
     const { depth, show } = message;
-    const matched = expectsStems(message) ? matchedByStems(parsed) : parsed;
+    const matched = features && message.word_forms !== true ? matchedByStems(parsed) : parsed;
     const asked = { query: matched, collections, size, depth, show, budgetMs, features, stats };
     const question = { ...asked, languages: message.languages ?? [], pageHashes: message.page_hashes };
     return { status: 200, body: await leaf.ask(question, signal) };

@@ -7,7 +7,6 @@ import type { DatabaseSync } from "node:sqlite";
 import { TRACKING_STARTS, withoutTracking } from "../captures/tracking-parameters.ts";
 import { prepared } from "../storage/database.ts";
 import { type HiddenCaptures, rangeFinder } from "../withdrawals/hidden-captures.ts";
-import { derivedKeys, derivedRanges } from "./derived-keys.ts";
 import { type KeyRange, onlyKey } from "./key-ranges.ts";
 
 /** Returns the first key (normalised URL) in an index that is equal to `from` or sorts after it. */
@@ -73,8 +72,6 @@ export interface VariantsInput {
   readonly ranges: readonly HiddenCaptures[];
   /** Also search the captures of files that were withdrawn from the collection, because holders may still have these files. */
   readonly withFormer?: boolean;
-  /** Also covers the records that Brozzler has derived from the hidden pages. */
-  readonly withDerived?: boolean;
 }
 
 const OF_COLLECTION = "collection = (SELECT id FROM collections WHERE name = ?)";
@@ -98,6 +95,5 @@ export function storedVariants(database: DatabaseSync, input: VariantsInput): re
     return prepared(database, NEXT_FORMER_KEY).get(collection, from, afterQueries)?.["urlkey"] as string | undefined;
   };
   const held = trackedKeys(ranges, nextKeyBy(database, NEXT_KEY, collection));
-  const variants = variantRanges(ranges, [...held, ...(withFormer ? trackedKeys(ranges, nextFormer) : [])]);
-  return input.withDerived ? [...variants, ...derivedRanges(ranges, derivedKeys(database, collection))] : variants;
+  return variantRanges(ranges, [...held, ...(withFormer ? trackedKeys(ranges, nextFormer) : [])]);
 }

@@ -6,7 +6,6 @@ import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import type { HiddenPreview, RelatedAddresses, RelatedSearch } from "../../model/takedowns/page-withdrawal.ts";
 import type { AttachedInput } from "../catalog/attachments.ts";
 import type { WithdrawnFile } from "../catalog/calls.ts";
-import type { VariantsInput } from "../catalog/tracked-keys.ts";
 import type { Decision } from "../history/file-history.ts";
 import type { FileCopy } from "../ingest/new-file.ts";
 import type { FileReasons } from "../withdrawals/file-reasons.ts";
@@ -45,8 +44,6 @@ export interface PageWithdrawalService
   preview(collection: string, withdrawn: AddressInTime, signal: AbortSignal): Promise<HiddenPreview>;
   /** The captures of this archive that a withdrawal covers, even if other withdrawals hide them too. */
   covered(collection: string, withdrawn: AddressInTime, signal: AbortSignal): Promise<HiddenPreview>;
-  /** The stored captures with tracking parameters that are hidden with some ranges. */
-  variantsOf(input: VariantsInput, signal: AbortSignal): Promise<readonly HiddenCaptures[]>;
   /** The attached records that are hidden with some ranges, for holders that can only hide addresses. */
   attachedRanges(input: AttachedInput, signal: AbortSignal): Promise<readonly HiddenCaptures[]>;
   /** Those of the files that have attached records of hidden captures. */

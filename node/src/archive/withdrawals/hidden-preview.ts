@@ -33,8 +33,7 @@ export async function variantsOf(
   input: VariantsInput,
   signal: AbortSignal,
 ): Promise<readonly HiddenCaptures[]> {
-  const mayHaveAny = input.withDerived ? input.ranges.length > 0 : trackingPositions(input.ranges).size > 0;
-  return mayHaveAny ? catalog.read("storedVariants", input, signal) : [];
+  return trackingPositions(input.ranges).size > 0 ? catalog.read("storedVariants", input, signal) : [];
 }
 
 export function previewHidden(captures: Catalog, hidden: HiddenRanges, signal: AbortSignal): Promise<HiddenPreview> {

@@ -6,7 +6,6 @@ import { ReplayError } from "../../replay/errors.ts";
 import type { KnownPeer } from "../peers/peer-calls.ts";
 import { createFederatedCaptures } from "./federated-captures.ts";
 import { PeerCaptures } from "./peer-capture.ts";
-import { PeerReads } from "./peer-reads.ts";
 import { PeerCaptureQueries } from "./query-peers.ts";
 
 const URL = "http://example.org/";
@@ -40,13 +39,15 @@ function setUp(
 ) {
   const asked: string[] = [];
   let nowMs = 0;
-  const calls = {
-    json: async (nodeId: string) => {
+  const reads = {
+    lookUp: async (nodeId: string) => {
       asked.push(nodeId);
       if (peers[nodeId]?.isSilent === true) throw new Error("unreachable");
       const { has } = peers[nodeId] ?? {};
-      return { status: 200, headers: {}, body: { captures: has === undefined ? [] : [has] } };
+      return { captures: has === undefined ? [] : [has] };
     },
+  };
+  const calls = {
     stream: async (nodeId: string) => ({
       status: peers[nodeId]?.refusal ?? 200,
       headers: peers[nodeId]?.refusal
@@ -66,6 +67,7 @@ function setUp(
           trust: "verified",
           isTrusted: true,
           capabilities: ["search"],
+          features: ["read"],
           isConnected: true,
           rttMs: 1,
           weight: 100,
@@ -81,8 +83,7 @@ function setUp(
     lists,
     captures: { nearest: async () => own && openHere(own) },
     peers: new PeerCaptureQueries({
-      calls,
-      reads: new PeerReads(calls, () => nowMs),
+      reads,
       directory,
       hasPagesOf: () => true,
       withheld,

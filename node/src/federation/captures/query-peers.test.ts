@@ -8,17 +8,17 @@ const QUERY = { audience: "member", url: "https://example.org/", asked: {}, limi
 
 function queriesOf(count: number, respond: (signal: AbortSignal) => Promise<unknown>) {
   const calls = { all: 0, running: 0, mostAtOnce: 0 };
-  const peer = { state: "alive", isConnected: true, capabilities: [], weight: 100 };
+  const peer = { state: "alive", isConnected: true, capabilities: [], features: ["read"], weight: 100 };
   const known = Array.from({ length: count }, (_, at) => ({ ...peer, nodeId: String(at), isTrusted: at % 2 === 0 }));
-  const json = async (_peer: string, _call: unknown, { signal }: { readonly signal: AbortSignal }) => {
+  const lookUp = async (_peer: string, _query: string, _limits: unknown, signal: AbortSignal) => {
     calls.all += 1;
     calls.mostAtOnce = Math.max(calls.mostAtOnce, ++calls.running);
     await respond(signal).finally(() => (calls.running -= 1));
     signal.throwIfAborted();
-    return { status: 200, body: { captures: [] } };
+    return { captures: [] };
   };
   const deps = {
-    calls: { json },
+    reads: { lookUp },
     directory: { known: () => known },
     hasPagesOf: () => false,
     withheld: async () => new Set(),

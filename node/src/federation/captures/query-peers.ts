@@ -2,7 +2,6 @@
  * Queries peers, or the holders of a divided collection, for their captures of a URL. A peer that times out is skipped
  * for a while, so that a page with a hundred images does not wait for it a hundred times.
  */
-import Value from "typebox/value";
 import type { Audience, CaptureQueryOutcome, ListedCapture, View } from "../../archive/archive.ts";
 import { withoutSession } from "../../archive/captures/session-ids.ts";
 import { surt } from "../../archive/captures/surt.ts";
@@ -11,9 +10,9 @@ import type { DividedCollection, Holder } from "../../archive/services/divided-c
 import type { Withheld } from "../../archive/withdrawals/withheld.ts";
 import { MAX_SEARCH_PEERS } from "../../contract/documents/search-peers.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
-import { CAPTURE_LIST, CaptureListSchema } from "../../protocol/capture-messages.ts";
+import { CAPTURE_LIST } from "../../protocol/capture-messages.ts";
 import { READ } from "../../protocol/read-messages.ts";
-import { type KnownPeer, maySearch, type PeerCalls, type PeerDirectory } from "../peers/peer-calls.ts";
+import { type KnownPeer, maySearch, type PeerDirectory } from "../peers/peer-calls.ts";
 import type { Lookup, PeerReads } from "./peer-reads.ts";
 
 /** Requests for one URL that run at a time. The most likely peers are asked first. */
@@ -50,7 +49,6 @@ export interface PeerCaptureList extends CaptureQueryOutcome, Lookup {
 }
 
 export interface PeerCaptureQueriesDeps {
-  readonly calls: Pick<PeerCalls, "json">;
   readonly reads: Pick<PeerReads, "lookUp">;
   readonly directory: PeerDirectory;
   /** Whether a peer's profile lists pages of a host. It may also have images from other hosts. */
@@ -113,7 +111,7 @@ export class PeerCaptureQueries {
 
   /** The holders whose index can be read now. */
   readableHolders(divided: DividedCollection): readonly Holder[] {
-    const readable = this.#holders(divided).filter(({ peer }) => hasRead(peer));
+    const readable = this.#holders(divided);
     return readable.slice(0, MAX_SEARCH_PEERS).map(({ peer: { nodeId }, collection }) => ({ nodeId, collection }));
   }
 
@@ -183,7 +181,7 @@ export class PeerCaptureQueries {
     });
   }
 
-  #isAvailable({ nodeId, isConnected, state }: KnownPeer, collection: string | undefined): boolean {
+  #isAvailable({ nodeId, isConnected, state, features = [] }: KnownPeer, collection: string | undefined): boolean {
     const nowMs = this.#deps.monotonicMs();
     // Entries are few, and mostly in the order in which they expire.
     for (const [key, untilMs] of this.#skipUntilMs) {
@@ -191,7 +189,7 @@ export class PeerCaptureQueries {
       this.#skipUntilMs.delete(key);
     }
     const isSkipped = (this.#skipUntilMs.get(skipKey({ nodeId, collection })) ?? nowMs) > nowMs;
-    return isConnected && state !== "dead" && !isSkipped;
+    return features.includes(READ.feature) && isConnected && state !== "dead" && !isSkipped;
   }
 
   async #queryOne(
@@ -207,7 +205,7 @@ export class PeerCaptureQueries {
       const found = await this.#lookUp(target, query, allowance, signal);
       if (found !== undefined) {
         const listed = matchingUrl(found.captures.slice(0, query.limit), query.url);
-        // Earlier versions list the captures of all their collections.
+        // Only the rules of that collection are applied here.
         const wanted = listed.filter((capture) => capture.collection === (collection ?? capture.collection));
         const captures = await this.shown(wanted, query, signal);
         const isHidden = near !== undefined && listed.length > 0 && captures.length === 0;
@@ -228,24 +226,15 @@ export class PeerCaptureQueries {
     return { peer, nodeId, hasAnswered: false, captures: [] };
   }
 
-  async #lookUp(
+  #lookUp(
     { peer, collection }: Target,
     { url, audience, asked, limit }: PeerQuery,
     { listBytes, contentBytes }: Allowance,
     signal: AbortSignal,
   ): Promise<Lookup | undefined> {
-    const { calls, reads } = this.#deps;
-    const query = new URLSearchParams({ url, audience, ...asked });
-    const maxBytes = Math.min(listBytes, limit * CAPTURE_BYTES);
-    if (hasRead(peer)) {
-      if (collection !== undefined) query.set("collection", collection);
-      const limits = { maxBytes: maxBytes + 3 * READ.headerChars, contentBytes };
-      return reads.lookUp(peer.nodeId, query.toString(), limits, signal);
-    }
-    const path = `${CAPTURE_LIST.path}?${query.toString()}`;
-    const { status, body } = await calls.json(peer.nodeId, { method: "GET", path }, { maxBytes, signal });
-    if (status !== 200 || !Value.Check(CaptureListSchema, body)) return undefined;
-    return { captures: body.captures.map((one) => ({ ...one, status: one.status })) };
+    const query = new URLSearchParams({ url, audience, ...asked, ...(collection !== undefined && { collection }) });
+    const maxBytes = Math.min(listBytes, limit * CAPTURE_BYTES) + 3 * READ.headerChars;
+    return this.#deps.reads.lookUp(peer.nodeId, query.toString(), { maxBytes, contentBytes }, signal);
   }
 }
 
@@ -260,10 +249,6 @@ function isChosen({ nodeId, isTrusted, isMember }: KnownPeer, choice: View["peer
   if (choice === undefined) return true;
   const isOfKind = choice.kind === "trusted" ? isTrusted : !isTrusted && isMember === true;
   return isOfKind && (choice.nodeId ?? nodeId) === nodeId;
-}
-
-function hasRead({ features = [] }: KnownPeer): boolean {
-  return features.includes(READ.feature);
 }
 
 function skipKey({ nodeId, collection = "" }: Skipped): string {

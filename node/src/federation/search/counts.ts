@@ -48,7 +48,7 @@ interface Share {
   readonly stats: StatsMessage | undefined;
   /** Whether it sent all matches that it found. */
   readonly isAllSent: boolean;
-  /** Whether it counts a page in all its years. Earlier versions count it in the last one. */
+  /** Whether it counts a page in all its years. A plain peer may name only the last one. */
   readonly hasAllYears: boolean;
   /** Whether it found all its matches. */
   readonly isAllFound: boolean;
@@ -180,13 +180,13 @@ function shareOf(leaf: Leaf, { level, isUsed, untrusted }: MergedHits, tried: Re
   const { value, relation } = totalOf(leaf, level);
   const matches = matchesOf(leaf, level);
   const hasNothing = rest === 0 && stats?.docs === 0;
-  // Earlier versions stop when enough texts match, even if these are of few pages.
+  // A plain peer may stop when enough texts match, even if these are of few pages.
   const hasStoppedEarly =
     entry !== undefined &&
     entry.level < level &&
     (value >= MIN_MATCHES || [...tried].some((one) => one > entry.level && one <= level));
   const isTrusted = stats !== undefined && !untrusted.has(nodeId) && !leaf.mayCountWithheld;
-  // Earlier versions do not say how many different URLs they have counted.
+  // A plain peer need not say how many different URLs they have counted.
   const minimum = isTrusted ? Math.min(value, entry?.urls ?? 0) : 0;
   const pageHashes = isTrusted ? pageHashesOf(entry) : undefined;
   const hits = usedHits(leaf, matches, isUsed);
@@ -273,7 +273,7 @@ function countedFacet(
   );
 }
 
-/** Earlier versions name only the year of the last capture. */
+/** A plain peer may name only the year of the last capture. */
 function mayHaveOtherYears({ years, shown }: LeafHit): boolean {
   return (
     years === undefined && (shown === undefined || shown.captures.first.slice(0, 4) !== shown.captures.last.slice(0, 4))

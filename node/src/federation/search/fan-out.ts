@@ -370,11 +370,10 @@ function merge(search: Search, outcomes: Outcomes, merging: Merging): Results {
 
 /** A search of mirrors has already given the hits of their holders the local names. */
 function foundCollections(search: Search, leaves: readonly Leaf[], untrusted: ReadonlySet<string>) {
-  const { self, request, asked, skipped, mirrors, originsOf } = search;
+  const { self, request, mirrors, originsOf } = search;
   if (originsOf === undefined || mirrors !== undefined) return undefined;
-  const nodeIds = [self, ...asked.map(({ nodeId }) => nodeId), ...skipped.map(({ node_id }) => node_id)];
   const { collections, named = [] } = request;
-  return new FoundCollections({ self, local: originsOf(collections), named, leaves, nodeIds, untrusted });
+  return new FoundCollections({ self, local: originsOf(collections), named, leaves, untrusted });
 }
 
 /** Their documents are already in the statistics of those that answered for them. */

@@ -35,7 +35,7 @@ export interface Archives {
 
 const LIMITATIONS = {
   unsorted: "it cannot sort by date, so at most its 100 most relevant hits are included, each by its last capture",
-  shallow: "it runs an earlier version, which sends only its first 100 hits",
+  shallow: "it sends only its first 100 hits",
   stems: "it compares only the stems of words, so it may miss hits of prefixes and exclude too many pages",
 } as const;
 

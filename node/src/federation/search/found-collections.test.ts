@@ -22,7 +22,6 @@ function found(
     local: [origin("town", SELF, "town", "Ours")],
     named: [],
     leaves: Object.entries(sent).map(([nodeId, origins]) => ({ ...empty, nodeId, origins })),
-    nodeIds: [SELF, OWNER, HOLDER, STRANGER],
     untrusted: new Set([STRANGER]),
   });
 }
@@ -41,9 +40,9 @@ test("a holder that still follows the former owner has a copy of the new owner's
   expect(all.of(HOLDER, "copy")).toMatchObject({ local: "town", title: "Ours" });
 });
 
-test("the copy at an earlier version is recognised by its name", () => {
+test("the collections of a peer that sends no origins are its own", () => {
   const all = found({ [HOLDER]: undefined });
-  expect(all.of(HOLDER, "town-aaaaaaaa")).toBe(all.of(SELF, "town"));
+  expect(all.of(HOLDER, "town-aaaaaaaa")).toMatchObject({ owner: HOLDER });
   expect(all.of(HOLDER, "web")).toEqual({ value: "web", title: "web", owner: HOLDER });
 });
 

@@ -15,8 +15,6 @@ export interface SearchedArchives {
   /** The filter of the search. */
   readonly named: readonly string[];
   readonly leaves: readonly Leaf[];
-  /** Also those that were not asked. */
-  readonly nodeIds: readonly string[];
   /** Their word does not make a collection a copy of another one. */
   readonly untrusted: ReadonlySet<string>;
 }
@@ -104,18 +102,9 @@ export class FoundCollections {
   #copiedFrom(copy: CollectionOrigin): CollectionOrigin {
     const { self, untrusted } = this.#archives;
     if (untrusted.has(copy.owner)) return copy;
-    const origin = this.#claims.get(keyOf(copy)) ?? this.#byCopyName(copy);
+    const origin = this.#claims.get(keyOf(copy)) ?? copy;
     // Nothing is attributed to this archive unless the user can see it here.
     return origin.owner === self && !this.#claims.has(keyOf(origin)) ? copy : origin;
-  }
-
-  /** Earlier versions send no origins. */
-  #byCopyName(copy: CollectionOrigin): CollectionOrigin {
-    const collection = withoutOwner(copy.collection);
-    const { leaves, nodeIds } = this.#archives;
-    if (collection === copy.collection || !leaves.some(({ nodeId, origins }) => nodeId === copy.owner && !origins))
-      return copy;
-    return nodeIds.map((owner) => ({ owner, collection })).find((one) => copyNameOf(one) === copy.collection) ?? copy;
   }
 
   #describe(origin: CollectionOrigin, nodeId: string, name: string): FoundCollection {

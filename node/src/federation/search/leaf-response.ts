@@ -63,7 +63,7 @@ export interface LeafHit {
   readonly facets?: OtherHitMessage["facets"] | undefined;
   /** The time of its capture; absent for hits that were only sent to be ranked by relevance. */
   readonly timestamp?: string | undefined;
-  /** The time of its capture, for such hits; absent for earlier versions. */
+  /** The time of its capture, for such hits; a plain peer may omit it. */
   readonly newest?: string | undefined;
   /** The years in which its page is counted; absent when its node does not report them. */
   readonly years?: readonly number[] | undefined;
@@ -93,9 +93,9 @@ export interface Leaf {
    * Absent when not known.
    */
   readonly rest?: number | undefined;
-  /** The order of its hits. Absent for earlier versions, which know neither dates, `depth` nor `show`. */
+  /** The order of its hits. Absent if it knows neither dates, `depth` nor `show`. */
   readonly sort?: string | undefined;
-  /** False when it does not serve its captures to other archives, as with earlier versions. */
+  /** False when it does not serve its captures to other archives. */
   readonly showsCaptures: boolean;
   /** Parts of the query that it did not search for. */
   readonly leftOut?: readonly string[] | undefined;
@@ -107,9 +107,9 @@ export interface Leaf {
   readonly isByStems?: boolean;
   /** Those of the named collections that it has; absent when not known. */
   readonly collections?: readonly string[] | undefined;
-  /** Absent for earlier versions. */
+  /** Absent if it sends none. */
   readonly origins?: SearchResponseMessage["origins"];
-  /** The collections for which it has no complete index. Absent: none, or an earlier version. */
+  /** The collections for which it has no complete index. Absent: it names none. */
   readonly unindexed?: SearchResponseMessage["unindexed"];
   /** True if its counts may include pages that this archive does not show. */
   readonly mayCountWithheld?: boolean;
@@ -163,7 +163,7 @@ export function validateResponse(body: unknown, expected: Expected): ValidatedRe
       leftOut: response.left_out,
       isPrefixCut: response.prefix_cut,
       isAsWritten: response.as_written,
-      collections: response.collections ?? (hasSearchedNothing(response) ? [] : undefined),
+      collections: response.collections,
       origins: response.origins,
       ...(response.unindexed && { unindexed: response.unindexed }),
       // Hits that were left out could have had any rank, so the order is not known to be exact.
@@ -177,11 +177,6 @@ export function validateResponse(body: unknown, expected: Expected): ValidatedRe
 /** @param collection - as that archive stores it */
 export const isUnindexedAt = (leaf: Leaf | undefined, collection: string): boolean =>
   leaf?.unindexed?.some(({ name }) => name === collection) === true;
-
-/** This is how earlier versions respond if they have none of the named collections. */
-function hasSearchedNothing({ stats, levels, timed_out: timedOut }: SearchResponseMessage): boolean {
-  return stats?.docs === 0 && levels?.length === 0 && timedOut !== true;
-}
 
 /** Archives that serve captures to others list all capture times of a page, unless there are too many. */
 function showsCaptures({ results }: SearchResponseMessage): boolean {

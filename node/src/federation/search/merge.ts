@@ -256,7 +256,7 @@ function joined(a: Copy, b: Copy, untrusted: ReadonlySet<string>): Copy {
 }
 
 function joinFeatures(first: FeaturesMessage, b: FeaturesMessage): FeaturesMessage {
-  // Earlier versions send no class.
+  // A plain peer may send no class.
   const a = first.class === undefined && b.class !== undefined ? { ...first, class: b.class } : first;
   const { proximity = b.proximity, title = b.title } = a;
   const level = Math.min(a.level, b.level) as Level;

@@ -240,7 +240,7 @@ export function hasWordForms({ features }: KnownPeer): boolean {
   return features?.includes(WORD_FORMS_FEATURE) === true;
 }
 
-/** Earlier versions ignore a condition. They find too many pages, or refuse what remains of the query. */
+/** Peers without the feature ignore a condition. They find too many pages, or refuse what remains of the query. */
 function lacksCondition(
   { features }: KnownPeer,
   { condition }: SearchRequestMessage,

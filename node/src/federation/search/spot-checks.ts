@@ -103,7 +103,7 @@ export class SpotChecks {
     const result = await this.#resultOf(queries, nodeId, hit).catch((): CheckResult => "failed");
     metrics.checked(result);
     const isUntrusted = !this.#deps.directory.known().some((peer) => peer.nodeId === nodeId && peer.isTrusted);
-    // Older versions serve no captures to peers. An untrusted peer that serves none is demoted anyway.
+    // A plain peer may serve no captures. An untrusted peer that serves none is demoted anyway.
     if (result !== "false" && !(result === "withheld" && isUntrusted)) return;
     this.#falseClaims.set(nodeId, [...this.#falseClaimsOf(nodeId), clock.monotonicMs() + TTL_MS]);
     logger.warn(

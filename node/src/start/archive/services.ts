@@ -52,7 +52,7 @@ import {
   versionsOf,
 } from "../../archive/withdrawals/file-versions.ts";
 import { type Hiding, hiddenCaptures, hidingOf } from "../../archive/withdrawals/hidden-captures.ts";
-import { previewHidden, variantsOf } from "../../archive/withdrawals/hidden-preview.ts";
+import { previewHidden } from "../../archive/withdrawals/hidden-preview.ts";
 import { type OtherCollections, otherCollections } from "../../archive/withdrawals/other-collections.ts";
 import { reportOtherFiles } from "../../archive/withdrawals/other-files.ts";
 import type { RecordIds } from "../../archive/withdrawals/record-ids.ts";
@@ -367,7 +367,6 @@ function pageWithdrawalService(
     },
     covered: (collection, withdrawn, signal) =>
       previewHidden(index, { collection, ranges: hiddenCaptures(withdrawn), before: [] }, signal),
-    variantsOf: (input, signal) => variantsOf(index, input, signal),
     relatedTo: async (...page) => {
       // Loaded on demand, with the parsers that it needs.
       const { relatedAddresses } = await import("../../collect/related-addresses.ts");

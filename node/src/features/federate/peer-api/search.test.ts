@@ -69,17 +69,6 @@ test("the filters of a request become part of the query, and an invalid query do
   ]);
 });
 
-test("a caller that verifies hits and does not know word forms is answered by stems", async () => {
-  const { search, ask } = await privateNode();
-  for (const more of [{ features: true }, { features: true, word_forms: true }, {}]) {
-    await search("trusted", { query: "educat*", condition: ['-"=aids"'], ...more });
-  }
-  const [stems, written] = [{ byStems: true, asWritten: false }, { asWritten: true }];
-  expect(ask.mock.calls.map(([{ query }]) => query)).toMatchObject(
-    [stems, written, written].map((clause) => ({ groups: [[clause]], condition: { clause } })),
-  );
-});
-
 test("the index lists hashes of its matches only for a request that asks for them", async () => {
   const { search, ask } = await privateNode();
   for (const more of [{}, { page_hashes: true }]) await search("trusted", { query: "word", features: true, ...more });

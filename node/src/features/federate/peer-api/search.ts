@@ -22,8 +22,6 @@ import {
   type SearchResponseMessage,
   SearchResponseSchema,
 } from "../../../protocol/search-messages.ts";
-import { expectsStems } from "../../../protocol/word-forms.ts";
-import { matchedByStems } from "../../../search/syntax/query-clauses.ts";
 import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
 import type { CallerOf } from "../../../web/requests/authenticate.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
@@ -198,8 +196,8 @@ interface AdmittedSearch {
   readonly opening?: readonly string[];
   /** Those of `readable` that the facets leave out, because the caller shows the facets to its readers. */
   readonly unlisted?: readonly string[];
-  /** The id of this archive. A primary of an earlier version does not send it. */
-  readonly self?: string;
+  /** The id of this archive. */
+  readonly self: string;
 }
 
 type SearchServices = Pick<LeafSearchRoutesOptions, "leaf"> & TitleSources;
@@ -241,7 +239,7 @@ async function runSearch(
   const parsed = leaf.parse(query, filters, message.condition);
   const found = await leaf.ask(
     {
-      query: { ...(expectsStems(message) ? matchedByStems(parsed) : parsed), order: dateOrderOf(message.sort) },
+      query: { ...parsed, order: dateOrderOf(message.sort) },
       depth: message.depth,
       show: message.show,
       pageHashes: message.page_hashes,
@@ -256,9 +254,9 @@ async function runSearch(
   );
   return {
     ...(message.query_id === undefined ? {} : { query_id: message.query_id }),
-    ...forCallerVersion(message, withoutInFacets(found, named === undefined ? unlisted : [], message)),
+    ...withoutInFacets(found, named === undefined ? unlisted : [], message),
     ...(named === undefined ? {} : { collections: [...new Set([...named, ...(opening.named ?? [])])] }),
-    // Peers of all releases show such a response as partial, and do not cache it.
+    // Peers show such a response as partial, and do not cache it.
     ...(opening.collections.length > 0 && { timed_out: true }),
     ...originsFor(services, admitted, found, named === undefined ? [] : collections),
     ...unindexedFor(services, admitted, unindexed),
@@ -268,7 +266,7 @@ async function runSearch(
 /** The collections to search, and those names of the filter that select any. */
 function selected(
   { collectionList }: TitleSources,
-  { message, readable, self = "" }: AdmittedSearch,
+  { message, readable, self }: AdmittedSearch,
 ): { readonly collections: readonly string[]; readonly named?: string[] } {
   const wanted = message.filters?.collections;
   if (wanted === undefined) return { collections: readable };
@@ -284,7 +282,7 @@ function unindexedFor(
   { message, self }: AdmittedSearch,
   names: readonly string[],
 ): Pick<SearchResponseMessage, "unindexed"> {
-  if (message.origins !== true || self === undefined || names.length === 0) return {};
+  if (message.origins !== true || names.length === 0) return {};
   return { unindexed: originsOf(services, self, names).slice(0, MAX_ORIGINS) };
 }
 
@@ -295,7 +293,7 @@ function originsFor(
   { results, levels = [] }: SearchResponseMessage,
   named: readonly string[],
 ): Pick<SearchResponseMessage, "origins"> {
-  if (message.origins !== true || self === undefined) return {};
+  if (message.origins !== true) return {};
   const counted = levels.flatMap(({ facets }) => facets.collection ?? []).map(({ value }) => value);
   const names = [...named, ...results.flatMap(({ collection }) => collection ?? []), ...counted];
   return { origins: originsOf(services, self, names).slice(0, MAX_ORIGINS) };
@@ -313,20 +311,6 @@ function withoutInFacets<T extends Pick<SearchResponseMessage, "levels">>(
     return { ...level, facets: { ...facets, ...(collection && { collection }), ...(unlisted && { unlisted }) } };
   });
   return { ...found, ...(levels && { levels }) };
-}
-
-/**
- * The analyzer and scorer names of earlier versions, which rank by the same features with slightly different weights.
- */
-const FORMER_RULES = { analyzer: "archivestream-1", scorer: "archivestream-1" } as const;
-
-/**
- * Earlier versions send no `languages`. They treat a response with other rule names as a failure, and soon stop
- * querying.
- */
-function forCallerVersion({ languages }: SearchRequestMessage, response: SearchResponseMessage): SearchResponseMessage {
-  if (languages !== undefined || response.stats === undefined) return response;
-  return { ...response, stats: { ...response.stats, ...FORMER_RULES } };
 }
 
 function budgetOf({ timeout_ms: requestedMs = SEARCH_LIMITS.defaultTimeoutMs }: SearchRequestMessage): number {

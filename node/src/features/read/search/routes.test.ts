@@ -93,5 +93,5 @@ test("a page of an archive that does not show its pages to others has no dead li
     body: { ...answer, results: results.map((result) => ({ ...result, captures: undefined })) },
   });
   const page = await ask("/search?q=word", { peers: { former } });
-  expect(page).toMatch(/<h2>former<\/h2>[\s\S]*runs an earlier version/);
+  expect(page).toMatch(/<h2>former<\/h2>[\s\S]*does not serve its captures/);
 });

@@ -120,7 +120,7 @@ export class Reopenings {
     this.#changed.delete(name);
   }
 
-  /** A page counts once, although the owner has also withdrawn its screenshot or its variants for holders of earlier releases. */
+  /** A page counts once, although the owner has also withdrawn its screenshot or its variants. */
   async #countPages(name: string, waiting: readonly WaitingPage[], tally: Tally, signal: AbortSignal): Promise<void> {
     if (waiting.length === 0) return;
     const { withdrawnPages } = this.#parts.services;

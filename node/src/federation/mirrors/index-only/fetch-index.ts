@@ -22,10 +22,8 @@ export interface FetchIndexParts {
   readonly maxBytes: number;
 }
 
-export type IndexSource = MirrorHolder & { readonly indexVersion: FetchedIndex["version"] };
-
 interface WantedIndex {
-  readonly source: IndexSource;
+  readonly source: MirrorHolder;
   readonly original: string;
   /** Another holder may hide more than the owner does, so only the owner's index may be partial. */
   readonly isOwner: boolean;
@@ -51,7 +49,7 @@ export async function fetchIndex(
   signal: AbortSignal,
 ): Promise<FetchedIndex | "unusable" | undefined> {
   const { source, original, isOwner, path } = wanted;
-  const version = source.indexVersion;
+  const version = 2;
   await using file = await open(path, "w", 0o600);
   const digest = createHash("sha256");
   const total = { size: 0, received: 0, captures: 0, isPartial: false };

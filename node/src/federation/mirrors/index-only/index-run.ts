@@ -5,6 +5,7 @@ import { join } from "node:path";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { IndexProgress } from "../../../contract/reports/copy-map.ts";
 import { type MissingReason, shortageIn } from "../../../contract/reports/federation-reports.ts";
+import type { MirrorHolder } from "../../../contract/reports/mirror-status.ts";
 import { DAY_MS } from "../../../contract/time-units.ts";
 import { Throttle } from "../../../platform/limits/throttle.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
@@ -17,7 +18,7 @@ import type { ExposedFiles } from "../../sync/policies/exposed-files.ts";
 import type { FollowedMirror, FollowedMirrors } from "../follow/mirrors.ts";
 import type { CollectionLoop } from "../loop/collection-loop.ts";
 import type { CollectionRecords } from "../records/interfaces.ts";
-import { fetchIndex, type IndexSource } from "./fetch-index.ts";
+import { fetchIndex } from "./fetch-index.ts";
 import type { IndexFiles } from "./index-files.ts";
 
 export interface IndexRunParts {
@@ -156,10 +157,10 @@ export class IndexRun {
     for (const [file, { hash }] of this.#stored) if (damaged.has(hash)) this.#wanted.add(file);
   }
 
-  /** Replaces the indexes of version 1 when a source has been upgraded. */
+  /** Replaces the stored indexes of version 1. */
   #addOutdated(): void {
     const mirror = this.#current;
-    if (!this.#isUpgradeDue || mirror === undefined || this.#sourcesOf(mirror)[0]?.indexVersion !== 2) return;
+    if (!this.#isUpgradeDue || mirror === undefined || this.#sourcesOf(mirror).length === 0) return;
     this.#isUpgradeDue = false;
     for (const [file, { version }] of this.#stored) if (version === 1) this.#wanted.add(file);
   }
@@ -177,20 +178,18 @@ export class IndexRun {
   }
 
   /** An index cannot be checked against the signed hash, so holders other than the owner must be trusted. */
-  #sourcesOf({ holders, owner }: FollowedMirror): readonly IndexSource[] {
+  #sourcesOf({ holders, owner }: FollowedMirror): readonly MirrorHolder[] {
     const known = new Map(this.#parts.directory.known().map((peer) => [peer.nodeId, peer]));
-    const sources = holders.flatMap((holder): IndexSource[] => {
-      const { features = [], isTrusted = false } = known.get(holder.nodeID) ?? {};
-      if (!features.includes(FILE_INDEX.feature) || !(isTrusted || holder.nodeID === owner)) return [];
-      return [{ ...holder, indexVersion: features.includes(FILE_INDEX.version2Feature) ? 2 : 1 }];
+    return holders.filter(({ nodeID }) => {
+      const { features = [], isTrusted = false } = known.get(nodeID) ?? {};
+      return features.includes(FILE_INDEX.version2Feature) && (isTrusted || nodeID === owner);
     });
-    return sources.sort((one, other) => other.indexVersion - one.indexVersion);
   }
 
   /** @param from.failed - gets the sources that are not asked again in this pass */
   async #fetch(
     original: string,
-    from: { readonly owner: string; readonly sources: readonly IndexSource[]; readonly failed: Set<string> },
+    from: { readonly owner: string; readonly sources: readonly MirrorHolder[]; readonly failed: Set<string> },
     signal: AbortSignal,
   ): Promise<void> {
     const { services, loop, indexFiles, spoolFolder, logger } = this.#parts;

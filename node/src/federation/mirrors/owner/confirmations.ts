@@ -18,7 +18,7 @@ const ConfirmationSchema = Type.Object({
   isClosed: Type.Boolean(),
   pending: Kinds,
   declined: Kinds,
-  /** The two lists reflect the confirmed rules. Earlier releases do not say so, and send empty lists after a start. */
+  /** The two lists reflect the confirmed rules. Absent in the stored reports of earlier releases. */
   isCounted: Type.Optional(Type.Boolean()),
   shortage: Type.Optional(Type.Enum(SHORTAGES)),
 });

@@ -46,7 +46,7 @@ export class FeedTracker {
   /** By the kind and key of the edit. */
   readonly #published = new Map<string, CollectionChange>();
   readonly #changed = new Map<string, { readonly kind: string; readonly key: string }>();
-  /** The withdrawals of addresses with tracking parameters, which have no edit. The keys are as in `#published`. */
+  /** The withdrawals that only accompany another one, and have no edit. The keys are as in `#published`. */
   readonly #variants = new Map<
     string,
     { readonly kind: string; readonly key: string; readonly change: CollectionChange }

@@ -1,9 +1,11 @@
 /**
- * Makes holders also hide the variants of a hidden page whose URL differs only by a tracking parameter, such as `/ann?fbclid=1`
- * for `/ann`. Holders that run earlier releases hide only the exact address that they are given, and would confirm a takedown
- * while they still show such a variant. So the collection's feed (the list of changes that holders follow) gets a withdrawal
- * for each captured variant, for as long as its page is withdrawn or excluded. The same goes for the page's attached records,
- * such as a screenshot under another address.
+ * The withdrawals in a collection's feed that only accompany that of a page, or an exclusion.
+ *
+ * An index does not name the page of an attached record, such as a screenshot under another address. So index-only mirrors
+ * need a withdrawal for each such record.
+ *
+ * Releases up to 52d0ad522 also published one for each URL with tracking parameters, and for Brozzler's records. Holders hide
+ * those by themselves. A published entry stays while its page is hidden, because holders would take its end for a lifted takedown.
  */
 
 import type { ArchiveServices } from "../../../archive/archive.ts";
@@ -34,11 +36,7 @@ const ADDRESS_CHARS = 2_048;
 const MONTH_DIGITS = 6;
 
 /**
- * Returns a withdrawal for the collection's feed for each captured URL that is a hidden page's URL plus tracking parameters,
- * and for each record of a hidden page under another address.
- *
- * @param published - the entries that the feed has now. Their URLs are considered too, because after a restore from a backup
- *   the catalog may lack captures that holders still have
+ * @param published - the entries that the feed has now
  */
 export async function variantEntries(
   { collectionList, withdrawnPages }: VariantServices,
@@ -81,7 +79,7 @@ function mayAccompany({ address, from, to }: AddressInTime): boolean {
   return (from?.length === 14 && from === to) || isDerivedKey(address) || withoutTracking(key) !== key;
 }
 
-/** @param told - addresses to consider besides those in the catalog */
+/** @param told - the addresses of the published withdrawals */
 function entryFinder(
   withdrawnPages: VariantServices["withdrawnPages"],
   collection: string,
@@ -91,9 +89,8 @@ function entryFinder(
   const known = told.filter((address) => /\?.*[^*]$/.test(address)).map((address) => surt(address));
   const derived = told.filter(isDerivedKey);
   return async (ranges: readonly HiddenCaptures[], digits: number) => {
-    const stored = await withdrawnPages.variantsOf({ collection, ranges, withFormer: true, withDerived: true }, signal);
     const attached = await withdrawnPages.attachedRanges({ collection, ranges }, signal);
-    const all = [...stored, ...variantRanges(ranges, known), ...derivedRanges(ranges, derived)];
+    const all = [...variantRanges(ranges, known), ...derivedRanges(ranges, derived)];
     const entryFor = (range: HiddenCaptures, digits: number): CollectionChange | [] => {
       const address = addressOfKey(range.keyFrom);
       if (address === undefined) return [];

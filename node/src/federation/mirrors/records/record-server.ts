@@ -135,11 +135,9 @@ export class RecordServer {
 
   async #recordFor(caller: PeerCaller, query: RecordQuery): Promise<RecordResponse | undefined> {
     const served = this.#find(caller, query);
-    if (served === undefined) return undefined;
+    if (served === undefined || this.#isPlainStranger(caller, query, served.held)) return undefined;
     const { held, local, isAdmitted } = served;
-    const wasHolder = held.record.id === query.id || this.#isAmong(caller, [query.owner, ...knownHolders(held.record)]);
-    if (caller.isPlain && !wasHolder) return undefined;
-    const closure = this.#closureForDeletion(caller, query, held) ?? this.#closureForPlainPeer(caller, query, served);
+    const closure = this.#closureFor(caller, query, served);
     if (closure !== undefined) return this.#noticeResponse(caller, held, closure);
     const { version } = held.record;
     const signed = version > (query.after ?? -1) && { signed: this.#signedFor(caller, served) };
@@ -170,6 +168,10 @@ export class RecordServer {
     return applied > held.record.version ? { applied } : {};
   }
 
+  #closureFor(caller: PeerCaller, query: RecordQuery, served: Served): SignedNotice | undefined {
+    return this.#closureForDeletion(caller, query, served.held) ?? this.#closureForPlainPeer(caller, query, served);
+  }
+
   #noticeResponse(caller: PeerCaller, held: HeldRecord, notice: SignedNotice): RecordResponse {
     if (caller.isTrusted && isOwn(held)) this.#noteNotified(caller, held.record);
     return { state: this.tags.tagsFor(caller).state, version: notice.notice.version, notice };
@@ -184,6 +186,10 @@ export class RecordServer {
     if (!isOwn(held) || held.record.deleted !== true || held.record.id !== id) return undefined;
     const { deleted: _deleted, trashed: _trashed, ...record } = held.record;
     return literalId(record.owner) === nodeId() ? undefined : closureFor(record, caller.nodeId);
+  }
+
+  #isPlainStranger(caller: PeerCaller, { id, owner }: RecordQuery, { record }: HeldRecord): boolean {
+    return caller.isPlain === true && record.id !== id && !this.#isAmong(caller, [owner, ...knownHolders(record)]);
   }
 
   /**

@@ -105,17 +105,9 @@ export class PeerLists {
     const have = body.items.filter(({ op }) => op === "have");
     const bad = have.find((item) => !Value.Check(ChangeSchema, item));
     if (bad !== undefined) throw badList(ChangeSchema, bad);
-    const { epoch, next, more, detects_rollback = false, partial = false } = body;
+    const { epoch, next, more, partial = false } = body;
     const withdrawn = body.items.filter((item) => Value.Check(WithdrawnChangeSchema, item)).map(({ hash }) => hash);
-    return {
-      epoch,
-      next,
-      more,
-      detects_rollback,
-      partial,
-      withdrawn,
-      items: have as readonly object[] as readonly Change[],
-    };
+    return { epoch, next, more, partial, withdrawn, items: have as readonly object[] as readonly Change[] };
   }
 
   /**

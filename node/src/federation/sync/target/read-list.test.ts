@@ -4,7 +4,7 @@ import { type ListReading, readList } from "./read-list.ts";
 
 /** A reading that needs a comparison, which the peer answers with a status. */
 function reading(status: number, { acceptsCursor }: { readonly acceptsCursor: boolean }): ListReading {
-  const page = { epoch: "e", items: [], withdrawn: [], next: "e:1", more: false, detects_rollback: true };
+  const page = { epoch: "e", items: [], withdrawn: [], next: "e:1", more: false };
   return {
     files: { cursor: "e:1" },
     lists: {
@@ -21,7 +21,7 @@ const signal = new AbortController().signal;
 
 test("a peer that is too busy for a precautionary comparison is followed by its changes meanwhile", async () => {
   const result = await readList(reading(429, { acceptsCursor: true }), signal);
-  expect(result).toEqual({ isComplete: false, detectsRollback: true });
+  expect(result).toBe(false);
 });
 
 test.each([

@@ -43,38 +43,34 @@ export interface ListReading extends LocalCollection {
   readonly compareAgain: () => void;
 }
 
-export interface ListResult {
-  /** True if the collections were compared, or the whole list was read. */
-  readonly isComplete: boolean;
-  /** See `ChangesResponse`; `undefined` if no page was read. */
-  readonly detectsRollback: boolean | undefined;
+/**
+ * @returns whether the collections were compared, or the whole list was read
+ * @throws {SyncError} those of `PeerLists`; {@link StorageError}; what the calls throw; the signal's reason
+ */
+export async function readList(reading: ListReading, signal: AbortSignal): Promise<boolean> {
+  const isComplete = reading.files.cursor === undefined ? undefined : await readFromCursor(reading, signal);
+  if (isComplete !== undefined) return isComplete;
+  await reading.files.startOver();
+  if ((await readPages(reading, "whole-list", signal)) !== undefined) return true;
+  throw new SyncError("BAD_LIST", { reason: "the peer returned 410 when the list was read from the start" });
 }
 
-/** @throws {SyncError} those of `PeerLists`; {@link StorageError}; what the calls throw; the signal's reason */
-export async function readList(reading: ListReading, signal: AbortSignal): Promise<ListResult> {
-  const { files, needsComparison } = reading;
-  if (files.cursor !== undefined) {
-    // The changes come first, because a comparison yields neither sizes nor names.
-    const last = await readPages(reading, "changes", signal);
-    const detectsRollback = last?.detects_rollback;
-    if (last !== undefined && !needsComparison) return { isComplete: false, detectsRollback };
-    const isCompared = await compare(reading, signal).catch((error: unknown) => {
-      // After a start, all targets compare at once. The cursor is valid, so the peer's limit must not stop the copying.
-      if (last !== undefined && error instanceof SyncError && error.code === "PEER_BUSY") return undefined;
-      throw error;
-    });
-    if (isCompared === undefined) return { isComplete: false, detectsRollback };
-    if (isCompared) {
-      const after = last ?? (await readPages(reading, "changes", signal));
-      return { isComplete: true, detectsRollback: after?.detects_rollback };
-    }
-    // The peer cannot compare. Its cursor is kept, because reading the list again would forget all failures.
-    if (last !== undefined) return { isComplete: true, detectsRollback };
-  }
-  await files.startOver();
-  const last = await readPages(reading, "whole-list", signal);
-  if (last !== undefined) return { isComplete: true, detectsRollback: last.detects_rollback };
-  throw new SyncError("BAD_LIST", { reason: "the peer returned 410 when the list was read from the start" });
+/** @returns as `readList`; `undefined` if the whole list must be read */
+async function readFromCursor(reading: ListReading, signal: AbortSignal): Promise<boolean | undefined> {
+  // The changes come first, because a comparison yields neither sizes nor names.
+  const last = await readPages(reading, "changes", signal);
+  if (last !== undefined && !reading.needsComparison) return false;
+  const isCompared = await compare(reading, signal).catch((error: unknown) => {
+    // After a start, all targets compare at once. The cursor is valid, so the peer's limit must not stop the copying.
+    if (last !== undefined && error instanceof SyncError && error.code === "PEER_BUSY") return undefined;
+    throw error;
+  });
+  if (isCompared === undefined) return false;
+  // Even if the peer cannot compare, its cursor is kept, because reading the list again would forget all failures.
+  if (last !== undefined) return true;
+  if (!isCompared) return undefined;
+  await readPages(reading, "changes", signal);
+  return true;
 }
 
 /** @returns the last page; `undefined` if the peer no longer accepts the cursor */

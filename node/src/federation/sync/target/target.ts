@@ -541,7 +541,7 @@ export class Target implements ReportedTarget {
     const sawPartial = (isPartial: boolean): void => {
       this.#isPartial = isPartial;
     };
-    await comparisons.run({ files: files.held + files.missing, nowMs }, (needsComparison) =>
+    await comparisons.run(nowMs, (needsComparison) =>
       readList({ ...reading, sawPartial, needsComparison, compareAgain: () => this.compareSoon() }, signal),
     );
     if (policy.replication !== undefined && files.cursor !== cursor) listChanged(collection);
@@ -653,7 +653,6 @@ export class Target implements ReportedTarget {
   #peerFailed(error: unknown): void {
     const reason = missingReasonOf(error);
     this.#failures += 1;
-    this.#deps.comparisons.peerFailed();
     // A busy peer is treated as offline.
     this.#blocked = reason === "queued" ? "holder-offline" : reason;
     const { backoff } = this.planned.policy;

@@ -98,7 +98,7 @@ export class Follower {
   }
 
   async #follow(entry: Entry<Participation>, signal: AbortSignal): Promise<void> {
-    const { calls, peers, store, watches, failed } = this.#parts;
+    const { peers, store, watches, failed } = this.#parts;
     const ref = refOf(entry.value);
     const stored = store.get(ref);
     if (stored && isApprovedInAdvance(entry.value, stored))

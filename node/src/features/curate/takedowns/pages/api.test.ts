@@ -44,7 +44,6 @@ test("only an administrator of the whole archive asks its peers to withdraw a pa
       preview: unasked,
       covered: async () => ({ captures: 0, isCut: false, addresses: [], first: undefined, last: undefined }),
       stillShownIn: async () => [],
-      variantsOf: unasked,
       relatedTo: unasked,
       filesEverWith: unasked,
       previewLoss: unasked,
