@@ -1,7 +1,7 @@
 /**
  * Writes and reads the public notes on sites (title, description and so on) in a collection record, by which mirrors get them.
- * The record has two lists, `sites` and `more_sites`, because mirrors that run earlier releases read only `sites`, and know
- * only sites that are a whole host. Pure.
+ * The record has two lists, `sites` and `more_sites`, because the first signed records had only `sites`, for
+ * sites that are a whole host. Pure.
  */
 import Type, { type Static } from "typebox";
 import { addressOfSite, SITE_HOST, SITE_PATH } from "../contract/collections/site-address.ts";

@@ -27,6 +27,7 @@ export function campaignWriter(services: ArchiveServices, keys: NodeKeys, change
         isTrusted: () => false,
         mayBeTrusted: () => false,
         isBlocked: () => false,
+        isPlain: () => false,
         latestTimeMs: () => undefined,
         possibleOwners: () => [],
       },

@@ -54,6 +54,7 @@ const known = (nodeId: string): KnownPeer => ({
   trust: "verified",
   isTrusted: true,
   capabilities: ["search"],
+  features: ["read"],
   isConnected: true,
   rttMs: 1,
   weight: 100,

@@ -25,8 +25,8 @@ const untilCopies = (at: MirrorArchive, collection: string, members: object) =>
     return true;
   });
 
-const hasProblem = async ({ api }: MirrorArchive): Promise<boolean> =>
-  (await api.get("/api/v1/problems")).text.includes("holder-too-old");
+const hasProblem = async ({ place }: MirrorArchive): Promise<boolean> =>
+  (await place.ask("status", {})).problems.some(({ code }) => code === "holder-too-old");
 
 test("a holder is closed, still gets takedowns, and counts again after its upgrade", SLOW, async () => {
   await using cleanUp = new AsyncDisposableStack();

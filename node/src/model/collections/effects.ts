@@ -82,7 +82,6 @@ const NoteSchema = Type.Object({
     "site-care-ends",
     "site-stopped",
     "site-descriptions-lost",
-    "site-descriptions-need-release",
     "settings-apply",
     "restore-ended",
     "withdrawn-at-mirrors",

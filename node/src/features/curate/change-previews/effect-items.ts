@@ -118,7 +118,6 @@ const ABOUT_COLLECTION: ReadonlySet<Note["code"]> = new Set([
   "handed-over",
   "site-care-ends",
   "site-descriptions-lost",
-  "site-descriptions-need-release",
   "settings-apply",
   "restore-ended",
 ]);

@@ -1197,7 +1197,6 @@ export interface Texts {
     readonly descriptions: {
       readonly omitted: (count: number) => string;
       readonly notHere: (count: number) => string;
-      readonly notInEarlier: (count: number) => string;
     };
     readonly mirrorAt: (owner: string) => string;
     readonly mirrorOf: (collection: string, owner: string) => string;
@@ -1244,11 +1243,9 @@ export interface Texts {
       readonly enough: (fewest: number) => string;
       readonly tooFew: (atRisk: number, all: number, min: number) => string;
       readonly unattainable: (min: number, holders: number) => string;
-      readonly unverified: (min: number) => string;
     };
     readonly advice: {
       readonly NoMinimum: (settings: string) => Html;
-      readonly Unverified: string;
       readonly lowered: (mirror: string) => string;
       readonly ofMirror: string;
     };
@@ -1286,6 +1283,9 @@ export interface Texts {
         readonly "collection-quota": string;
         readonly "disk-reserve": string;
       };
+      readonly closed: (holder: string) => string;
+      readonly tooOld: string;
+      readonly askForUpgrade: string;
       readonly askForRoom: string;
       readonly columns: readonly [string, string, string, string];
       readonly hint: (days: number) => string;
@@ -1294,7 +1294,7 @@ export interface Texts {
       readonly states: {
         readonly current: string;
         readonly reading: string;
-        readonly unverified: string;
+        readonly "too-old": string;
         readonly unproven: string;
         readonly unreachable: string;
         readonly refused: string;
@@ -3409,7 +3409,6 @@ export interface Texts {
       readonly "site-care-ends": (name: string) => string;
       readonly "site-stopped": (name: string) => string;
       readonly "site-descriptions-lost": (name: string) => string;
-      readonly "site-descriptions-need-release": (name: string) => string;
       readonly "handed-over": (name: string) => string;
       readonly "settings-apply": (name: string) => string;
       readonly "restore-ended": (name: string) => string;

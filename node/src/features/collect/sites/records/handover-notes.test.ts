@@ -7,8 +7,7 @@ const HOST = { collection: "web", host: "town.example" };
 test.each([
   [{ title: "Town" }, {}, []],
   [{ title: "Town" }, { frequency: "weekly" }, ["site-care-ends"]],
-  [{ creator: "Council" }, {}, ["site-descriptions-need-release"]],
-  [{ path: "/choir/", title: "Choir" }, {}, ["site-descriptions-need-release"]],
+  [{ path: "/choir/", title: "Choir" }, {}, []],
 ])("the handover of a site with %j and %j warns of %j", (note, care, codes) => {
   const list = (kind: string) => [{ ...HOST, ...(kind === "sites" ? note : care) }];
   const notes = siteHandoverNotes({ list } as unknown as SettingsView, "web");

@@ -12,12 +12,7 @@ export function siteHandoverNotes(settings: Pick<SettingsView, "list">, collecti
   const cared = settings.list("siteCare").filter((site) => site.collection === collection);
   if (cared.some((site) => site.draft !== undefined || PRIVATE_SITE_FIELDS.some((field) => field in site)))
     notes.push({ code: "site-care-ends", subject: collection });
-  const { sites = [], more_sites: more, omitted_sites: omitted } = wireSites(settings.list("sites"), collection);
+  const { omitted_sites: omitted } = wireSites(settings.list("sites"), collection);
   if (omitted !== undefined) notes.push({ code: "site-descriptions-lost", subject: collection });
-  // Earlier releases know neither `more_sites` nor a site's creator, subjects, language and rights. A new owner with such a
-  // release signs the collection record without them. This archive then mirrors that record, and loses them too.
-  const needsRelease =
-    more !== undefined || sites.some((one) => one.creator ?? one.subjects ?? one.language ?? one.rights);
-  if (needsRelease) notes.push({ code: "site-descriptions-need-release", subject: collection });
   return notes;
 }

@@ -1,6 +1,6 @@
 /**
  * Tells the staff how many descriptions of sites do not reach the mirrors of a collection. The descriptions travel in the
- * collection record, which has limited room, and mirrors with an earlier release read only a part of them.
+ * collection record, which has limited room.
  */
 import { wireSites } from "../../../../protocol/record-sites.ts";
 import { html, type Part } from "../../../../web/ui/html.ts";
@@ -22,7 +22,6 @@ export function lackingDescriptions(
     const omitted = mirrors.followed.get(collection)?.omittedSites;
     return omitted === undefined ? undefined : html`<p class="notice">${t.notHere(omitted)}</p>`;
   }
-  const { omitted_sites: omitted, more_sites: more } = wireSites(settings.list("sites"), collection);
-  if (omitted !== undefined) return html`<p class="notice">${t.omitted(omitted)}</p>`;
-  return more && html`<p class="hint">${t.notInEarlier(more.length)}</p>`;
+  const { omitted_sites: omitted } = wireSites(settings.list("sites"), collection);
+  return omitted === undefined ? undefined : html`<p class="notice">${t.omitted(omitted)}</p>`;
 }
