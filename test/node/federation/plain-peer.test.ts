@@ -71,3 +71,12 @@ test("the node learns of a peer from the plain peer's list, and passes both on",
     .poll(async () => (await client.peers()).map(({ node_id }) => node_id), SOON)
     .toEqual(expect.arrayContaining(ids));
 });
+
+test("it gets neither the record nor the files of a collection that names it as a custodian", async () => {
+  const secret = sampleFile({ name: "secret", pages: 1 });
+  await archive.declare({ name: "dark", access: "Private", custodians: [peer.nodeId] });
+  await archive.upload("dark", secret);
+  expect((await client.send(`/blob/${secret.sha256}`)).status).toBe(404);
+  const { status, bytes } = await client.send(`/mirrors/record?owner=${archive.id}&collection=dark`);
+  expect([status, JSON.parse(bytes.toString())]).toMatchObject([426, { code: "version-unsupported" }]);
+});

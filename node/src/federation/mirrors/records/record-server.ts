@@ -194,7 +194,7 @@ export class RecordServer {
 
   /**
    * A holder stores either a closure or a record. So a plain peer that has closed its copy gets the record once for each change
-   * of the rules and withdrawals, and then the closure again. Its copy stays closed meanwhile, because opening needs consent.
+   * of the rules and withdrawals, and then the closure again. Its copy stays closed meanwhile, unless it has consented to openings in advance.
    */
   #closureForPlainPeer(caller: PeerCaller, query: RecordQuery, { held, isAdmitted }: Served): SignedNotice | undefined {
     const { record } = held;
