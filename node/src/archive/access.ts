@@ -189,7 +189,9 @@ export class AccessPolicy {
   /** Whether the caller may hold a copy of the collection, even if it gets no files from this archive. */
   isPossibleHolder(caller: Caller, name: string): boolean {
     const collection = this.#collections.get(name);
-    return collection !== undefined && mayHold(caller, collection, this.#presentId);
+    return (
+      collection !== undefined && mayHold(asCopier(caller, collection, this.#presentId), collection, this.#presentId)
+    );
   }
 
   /** Whether the caller may also have the files that contain hidden captures. */

@@ -93,7 +93,7 @@ class Archive {
     const campaigns = connectCampaigns({
       ...{ settings, edits, keys: () => this.#keys, ownIds: () => [this.id], hasAllEntries: () => true },
       peers: {
-        ...{ nodeId: () => this.id, isTrusted, mayBeTrusted: isTrusted, isBlocked: () => false },
+        ...{ nodeId: () => this.id, isTrusted, isPlain: () => false, mayBeTrusted: isTrusted, isBlocked: () => false },
         current: (id) => this.moves.get(id) ?? id,
         approvedIn: () => [],
         ...{
