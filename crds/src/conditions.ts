@@ -49,7 +49,6 @@ export const FEDERATION_PEER_CONDITIONS = {
       InvitationUnknown: "The inviter does not know the invitation. Ask for a new one, and put it into the Secret.",
       InvitationRefused: "The inviter refuses this archive. Ask its administrator.",
       SeveralNodes: "An invitation is valid for one archive, but several match. Set `spec.nodeName`.",
-      ReleaseTooOld: "The pods run a release without invitations. Upgrade the ArchiveNode.",
     },
   },
   Ready: {
@@ -117,7 +116,6 @@ export const FEDERATION_PEER_CONDITIONS = {
         "A Memento or CDX archive does not respond correctly; the message says how. Check `spec.url` and `spec.protocol`.",
       Throttled: "A Memento or CDX archive has asked for a pause. Wait, or lower `spec.requestsPerMinute`.",
       NoRoom: "An ArchiveNode uses at most 32 Memento and CDX archives. Delete or suspend another one.",
-      ReleaseTooOld: "The pods run a release without Memento and CDX peers. Upgrade the ArchiveNode.",
       AddressForbidden: "Nodes are not allowed to connect to this address. Set another one in `spec.endpoints`.",
       NotAdmitted: "The peer does not trust this node yet. Give its administrator this node's id, `status.nodeID`.",
       ProtocolTooOld: "See the Compatible condition.",
@@ -188,8 +186,6 @@ export const SYNC_POLICY_CONDITIONS = {
       NoPairs:
         "No matched node trusts a matched peer, or one has no active FederationPeer for the mirror's owner. Correct the FederationPeers, or select other nodes.",
       NameTaken: "Another mirror with the same `spec.mirror.name` has precedence. See the Conflicted condition.",
-      ReleaseTooOld:
-        "Pods of a matched node run a release that copies nothing for mirrors, or ignores their quota. Upgrade the ArchiveNode.",
       Suspended: "`spec.suspend` is true: this SyncPolicy copies no files. Set it to false to resume.",
       DryRun:
         "`spec.mode` is DryRun: nothing is copied, and the message says what would be. Set it to Enforce to start copying.",

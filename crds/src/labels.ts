@@ -65,10 +65,8 @@ export const ANNOTATIONS = {
   podsHash: `${GROUP}/pods-hash`,
   /** On a StatefulSet: digest of the operator's images and defaults from which it was rendered. */
   valuesHash: `${GROUP}/values-hash`,
-  /** On a StatefulSet: digest of the restrictions in the configuration that its pod template names. */
-  restrictionsHash: `${GROUP}/restrictions-hash`,
-  /** On a StatefulSet of several pods: digest of the restrictions that its pods read at their start, or `changed`. */
-  podRestrictions: `${GROUP}/pod-restrictions`,
+  /** On a StatefulSet: an image whose pods were too old for the operator. No pod is started with it. */
+  refusedImage: `${GROUP}/refused-image`,
   /** On a StatefulSet whose pod exceeds a quota: when the operator last made Kubernetes try again. */
   retriedAt: `${GROUP}/retried-at`,
   /** On an ArchiveNode and its claims after a promotion, by the operator: which pod is the primary, as JSON. */

@@ -1,10 +1,3 @@
-/**
- * The life of an archive with a bucket and a replica that can be promoted, against a real API server. The tests build on
- * each other.
- *
- * @module-tag system
- */
-import { ANNOTATIONS } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import type { FederationDocument } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -15,8 +8,6 @@ import type { RunningOperator } from "../testkit/operator/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const WAIT = { deadlineMs: 90_000 };
-/** Pods in which nothing seems to change are polled about once a minute. */
-const POD_LOOK_MS = 75_000;
 const NAMESPACE = freshName("bucket-failover");
 const NAME = "alpha";
 const objectStore = { endpoint: "https://s3.example.org", bucket: "library", credentialsRef: { name: "rook" } };
@@ -38,8 +29,6 @@ afterAll(() => cleanUp.disposeAsync());
 const edit = (spec: object) => world.edit("ArchiveNode", NAME, { spec });
 const primary = async () => (await world.node(NAME))?.status?.primary;
 const uidOf = async (pod: string) => (await world.get("Pod", pod))?.metadata.uid;
-const promote = (request: string | null) =>
-  world.edit("ArchiveNode", NAME, { metadata: { annotations: { [ANNOTATIONS.promote]: request } } });
 
 function putSecret(name: string, stringData: object) {
   const secret = { apiVersion: "v1", kind: "Secret", metadata: { name, namespace: NAMESPACE }, stringData };
@@ -81,14 +70,7 @@ test("the second pod takes the place of a reader once it is ready, and the other
   expect(await uidOf("alpha-reader-0")).toBe(kept[1]);
 });
 
-test("pods of an earlier version get no successor and no promotion, until they are upgraded", async () => {
-  await world.reason(NAME, "Accepted", "PromotionNotSupported");
-  await promote("alpha-1@0");
-  await world.reason(NAME, "Promoted", "NotSupported");
-  expect(await primary()).toEqual({ pod: "alpha-0", term: 0 });
-  await promote(null);
-  operator.standIn.supportsBucketFailover = true;
-  operator.skip(POD_LOOK_MS);
+test("the second pod becomes the successor", async () => {
   await waitUntil("a successor", async () => (await primary())?.successor === "alpha-1", WAIT);
   await world.reason(NAME, "Accepted", "Accepted");
   const writes = await world.quiet();

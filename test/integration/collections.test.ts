@@ -244,14 +244,7 @@ test("a restriction applies although the plan is blocked, and waits visibly whil
   expect((await world.get("Pod", "library-0"))?.metadata.uid).toBe(firstPod);
 });
 
-test("pods of a released image get the restrictions in their file, and no source", async () => {
-  await edit("news", { sources: [{ name: "files", http: { urls: ["https://files.example/a.warc.gz"] } }] });
-  await editNode({ version: "0.0.1" });
-  await until("news", "Ready", { reason: "ReleaseTooOld", message: containing("spec.sources") });
-  const { data } =
-    (await world.get<KubeObject & { data: Record<string, string> }>("ConfigMap", "library-config")) ?? {};
-  const config = JSON.parse(data?.["config.json"] ?? "") as { collections: unknown; sources?: unknown };
-  expect([config.collections, config.sources]).toMatchObject([[{ name: "news", access: "Private" }, {}], undefined]);
+test("a hibernated archive is ready for each generation", async () => {
   await editNode({ replicas: 0 });
   await until("news", "Ready", { status: "True", reason: "Hibernated" });
   expect(await statusOf("news")).toMatchObject({ files: 2 });

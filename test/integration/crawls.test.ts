@@ -128,8 +128,7 @@ test("a Crawl gets the proxy that it names with its credentials, and its time zo
   const proxy = { url, credentials: containing("/proxy-login") };
   await untilEntries("alpha", { crawls: [{ ...when, proxy, limits: { seconds: 604_800 } }] });
   expect(documentOf("alpha")?.credentials).toHaveProperty("proxy-login");
-  // The stand-in does not report that it knows time zones.
-  await untilCondition("abroad", "Accepted", { reason: "ReleaseTooOld", message: containing("in UTC") });
+  await untilCondition("abroad", "Accepted", { status: "True" });
   await world.remove("Crawl", "abroad");
   await untilEntries("alpha", { crawls: [] });
 });

@@ -249,15 +249,6 @@ test("a local name wins over the announced one, and both ends get their names", 
   await poll(federation).toMatch(/"displayName":"State library"/);
 });
 
-test("pods of a released image get no invitation, and the peer says so", async () => {
-  await world.edit("ArchiveNode", "beta", { spec: { version: "0.0.1" } });
-  await write("city-for-beta", { invitationRef: { name: "city" }, nodeName: "beta" });
-  expect((await reason("city-for-beta", "InvitationAccepted", "ReleaseTooOld")).message).toContain("upgrade it");
-  await poll(() => trustedBy("beta")).toContain(INVITER);
-  expect(JSON.stringify(await federationObjects(world).federation("beta"))).not.toContain("invitationFile");
-  await world.ready("beta");
-});
-
 test("a restart with all these peers present writes nothing", async () => {
   const writes = await world.quiet();
   const asked = () => operator.standIn.calls.get(`GET ${ADMIN_PATHS.peers}`) ?? 0;
@@ -278,7 +269,7 @@ test("a Memento archive reaches the pods as a setting, is never trusted, and is 
   await expect.poll(delivered, { timeout: DEADLINE.deadlineMs }).toEqual([entry]);
   const policy = async () => JSON.stringify(await world.get("NetworkPolicy", "alpha"));
   await expect.poll(policy, { timeout: DEADLINE.deadlineMs }).toContain('"port":8081');
-  await reason("pywb", "Reachable", "ReleaseTooOld");
+  await reason("pywb", "Reachable", "Pending");
   report({ ...applied, state: "failing", problem: "status 500" });
   expect((await reason("pywb", "Reachable", "RequestFailed")).message).toBe("ArchiveNode alpha: status 500");
   report({ ...applied, state: "reachable" });

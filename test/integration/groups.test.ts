@@ -313,14 +313,3 @@ test("the members go on without the founder's archive and object, whose deletion
     approve: expect.arrayContaining([OUTSIDE]) as unknown,
   });
 });
-
-test("pods of a release without groups are reported", async () => {
-  operator.standIn.overrides.set("records-0", () => ({ hasGroups: undefined }) as object);
-  await city.edit("ArchiveNode", "records", { spec: { collections: [{ name: "a", access: "Public", quota: "1Gi" }] } });
-  await untilCondition(() => groupIn(city), "Accepted", { status: "False", reason: "ReleaseTooOld" });
-  const synced = async () =>
-    (await city.node("records"))?.status?.conditions?.find(({ type }) => type === "ConfigSynced");
-  await expect
-    .poll(synced, POLL)
-    .toMatchObject({ reason: "ReleaseTooOld", message: containing("quota has no effect") });
-});

@@ -1,5 +1,5 @@
 /**
- * Entries of an ArchiveNode reach its pods without a restart, unless these run a released image. The tests build on each other.
+ * Entries of an ArchiveNode reach its pods without a restart. The tests build on each other.
  *
  * @module-tag system
  */
@@ -8,7 +8,6 @@ import { join } from "node:path";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import type { SettingsDocument } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { StatefulSetObject } from "../../operator/src/cluster/workload-objects.ts";
 import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
 import { put } from "../testkit/operator/operator-installation.ts";
 import type { RunningOperator } from "../testkit/operator/running-operator.ts";
@@ -43,10 +42,6 @@ const storeKeys = (secret: string) =>
   store("Secret", "keys", { stringData: { "access-key-id": "id", "secret-access-key": secret, other: "unrelated" } });
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 const heldBy = (pod: string) => operator.standIn.settingsOf(`${NAMESPACE}/${pod}`);
-const mountsDocument = async (name: string) =>
-  (await world.get<StatefulSetObject>("StatefulSet", name))?.spec.template?.spec?.volumes?.some(
-    (volume) => volume.name === "settings",
-  );
 
 async function untilHeld(expected: Partial<Record<keyof SettingsDocument, unknown>>): Promise<void> {
   for (const pod of ["alpha-0", "alpha-1"])
@@ -124,27 +119,6 @@ test("a restriction takes effect although the StatefulSet is rejected, and no po
   expect(await pods()).toEqual(firstPods);
 });
 
-test("pods of a released image restart with a complete file, and the condition names what they cannot do", async () => {
-  await edit({ version: "0.0.1", replicas: 1 });
-  await world.reason("alpha", "ConfigSynced", "ReleaseTooOld");
-  expect(await mountsDocument("alpha")).toBe(false);
-  const [pod] = await pods();
-  await edit({ crawl: null, collections: [NEWS] });
-  await waitUntil("another pod", async () => ![undefined, pod].includes((await pods())[0]), WAIT);
-  await world.ready("alpha");
-});
-
-test("what the pods report counts, not the name of their image", async () => {
-  const own = (await world.node("alpha"))?.status?.effective?.image?.replace(":0.0.1", "") ?? "";
-  operator.standIn.takesSettings.set(`${own}:mirrored`, true).set(`${own}:old`, false);
-  await operator.restart({ nodeVersion: "old" });
-  await world.create("beta", { image: { tag: "mirrored" } });
-  await world.create("gamma");
-  await waitUntil("beta to get the document", async () => heldBy("beta-0") !== undefined, WAIT);
-  await waitUntil("gamma to get the file", async () => (await mountsDocument("gamma")) === false, WAIT);
-  await world.ready("beta", "gamma");
-});
-
 test("the chart's proxy credentials and CAs reach the archives that have none of their own", async () => {
   const folder = await tempDir("chart-files");
   cleanUp.defer(() => folder.remove());
@@ -152,6 +126,7 @@ test("the chart's proxy credentials and CAs reach the archives that have none of
   await Promise.all([mount("username", "all"), mount("ca.crt", "CA of all")]);
   const files = { credentialsFolder: folder.path, caFolder: folder.path };
   await operator.restart({ outgoing: { proxyUrl: "http://proxy.example:3128", noProxy: [], ...files } });
+  await world.create("beta");
   const untilCredentials = (expected: SettingsDocument["credentials"]) =>
     expect.poll(() => heldBy("beta-0")?.credentials, { timeout: WAIT.deadlineMs }).toEqual(expected);
   const says = async () => JSON.stringify((await world.node("beta"))?.status).includes("credentialsSecret");

@@ -6,16 +6,12 @@
  * @module-tag full
  */
 import { randomInt } from "node:crypto";
-import { mkdir, readFile, writeFile } from "node:fs/promises";
-import { join } from "node:path";
-import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
-import type { NodeConfig } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
 import { nodeClient } from "../testkit/clients/node-client.ts";
 import { NodeArchive, sampleFile } from "../testkit/clients/uploads.ts";
-import { type ArchiveNodeProcess, startArchiveNode } from "../testkit/nodes/archive-node-process.ts";
+import type { ArchiveNodeProcess } from "../testkit/nodes/archive-node-process.ts";
 import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
+import { setPodStatus, startRealPod } from "../testkit/operator/real-pod.ts";
 import type { RunningOperator } from "../testkit/operator/running-operator.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
@@ -32,54 +28,17 @@ let world: OperatorEnv;
 let operator: RunningOperator;
 let folder: string;
 
-type Stored = KubeObject & { readonly data?: Record<string, string> };
-
 const addressOf = (pod: string): string => `${NETWORK}.${PODS.indexOf(pod) + 1}`;
 const primary = async () => (await world.node(NAME))?.status?.primary;
 const untilSuccessor = (pod: string) =>
   waitUntil(`the successor ${pod}`, async () => (await primary())?.successor === pod, WAIT);
 
-async function setStatus(name: string, phase: string, ready: "True" | "False"): Promise<void> {
-  const conditions = ["Ready", "ContainersReady"].map((type) => ({ type, status: ready }));
-  const status = { phase, conditions, podIP: addressOf(name), podIPs: [{ ip: addressOf(name) }] };
-  const options = { subresource: "status", contentType: "application/merge-patch+json", fieldManager: "test" } as const;
-  const target = { resource: RESOURCES.Pod, key: { namespace: NAMESPACE, name } };
-  await world.admin.patch(target, { status }, options, world.signal);
-}
-
-/** @returns the folder with the present content of a Secret or ConfigMap */
-async function mount(pod: string, kind: "Secret" | "ConfigMap", suffix: string): Promise<string> {
-  const data = await waitUntil(suffix, async () => (await world.get<Stored>(kind, `${NAME}-${suffix}`))?.data, WAIT);
-  const path = join(folder, pod, suffix);
-  await mkdir(path, { recursive: true });
-  for (const [file, value] of Object.entries(data))
-    await writeFile(join(path, file), Buffer.from(value, kind === "Secret" ? "base64" : "utf8"));
-  return path;
-}
+const setStatus = (name: string, phase: string, ready: "True" | "False") =>
+  setPodStatus(world, { name, address: addressOf(name) }, phase, ready);
 
 async function startPod(pod: string): Promise<void> {
-  const address = addressOf(pod);
-  const file = join(await mount(pod, "ConfigMap", "config"), "config.json");
-  const files = {
-    keys: await mount(pod, "Secret", "keys"),
-    access: await mount(pod, "Secret", "access"),
-    trust: await mount(pod, "Secret", "trust"),
-    federation: await mount(pod, "ConfigMap", "federation"),
-    adminTls: await mount(pod, "Secret", "admin-tls"),
-  };
-  const config = JSON.parse(await readFile(file, "utf8")) as NodeConfig;
-  const { port } = new URL(config.primary?.url ?? "");
-  const listen = { federation: `${address}:${port}`, admin: `${address}:${operator.adminPort}` };
-  const dataDir = join(folder, pod, "data");
-  await writeFile(file, JSON.stringify({ ...config, dataDir, files, listen }));
-  const hosts = PODS.map((one) => [`${one}.${NAME}-headless.${NAMESPACE}.svc`, addressOf(one)]);
-  const env = {
-    ARCHIVE_MEMBER: pod,
-    POD_HOSTS: JSON.stringify(Object.fromEntries(hosts)),
-    NODE_OPTIONS: `--import ${new URL("../testkit/operator/pod-hosts.mjs", import.meta.url).href}`,
-  };
-  await setStatus(pod, "Running", "False");
-  const process = await startArchiveNode({ dataDir, env, host: address, port: Number(port), args: ["--config", file] });
+  const addresses = Object.fromEntries(PODS.map((one) => [one, addressOf(one)]));
+  const process = await startRealPod(world, { archive: NAME, pod, addresses, folder, adminPort: operator.adminPort });
   cleanUp.defer(() => process.kill());
   const client = nodeClient(process.url, { ca: process.caPem, servername: NAME });
   running.set(pod, { process, at: cleanUp.use(new NodeArchive({ token: process.token, client })) });

@@ -163,13 +163,3 @@ test("a mirror outlives the FederationPeer of its owner", async () => {
   await expect.poll(() => conditionOf("ResolvedRefs"), POLL).toMatchObject({ reason: "NoMatchingPeer" });
   await addOwner();
 });
-
-test("both kinds say why pods of a released image do nothing", async () => {
-  operator.standIn.overrides.delete("alpha-0");
-  await world.edit("ArchiveNode", "alpha", { spec: { version: "0.0.1" } });
-  await expect.poll(() => conditionOf("Programmed"), POLL).toMatchObject({ reason: "ReleaseTooOld" });
-  await world.reason("alpha", "ConfigSynced", "ReleaseTooOld");
-  // The image could also be of this release, whose pods start from the file.
-  expect(JSON.stringify(await world.get("ConfigMap", "alpha-config"))).toContain("custodians");
-  await expect.poll(() => world.condition("alpha", "CopiesSufficient"), POLL).toBeUndefined();
-});

@@ -206,20 +206,3 @@ test("with the user's OnDelete, the status names the pod to delete", async () =>
   });
   expect(deleted).toEqual([]);
 });
-
-test.each([
-  ["applied", {}],
-  ["stalled", { endpoint: { publicURL: "https://archive.example.org:99999" } }],
-])("a restriction restarts a released pod beside one that fails, when the spec is %s", async (name, mistake) => {
-  await world.create(name, { version: "0.0.1", replicas: 2, collections: [{ name: "news", access: "Public" }] });
-  await world.ready(name);
-  await atRest(name);
-  const before = await uidOf(`${name}-0`);
-  operator.standIn.unschedulable.add(`${NAMESPACE}/${name}-1`);
-  await edit(change("harmless"), name);
-  const hasStopped = async () => (await world.condition(name, "Reconciling"))?.message.includes("rollout has stopped");
-  await waitUntil("the rollout to stop", hasStopped, WAIT);
-  expect(await uidOf(`${name}-0`)).toBe(before);
-  await edit({ ...mistake, collections: [{ name: "news", access: "Private" }] }, name);
-  await another(`${name}-0`, before);
-});

@@ -6,7 +6,6 @@
  */
 import type { FederationPeer } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
-import type { NodeConfig } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type FederationObjects, federationObjects } from "../testkit/operator/federation-objects.ts";
 import { reportHealthy } from "../testkit/operator/healthy-federation.ts";
@@ -32,13 +31,13 @@ beforeAll(async () => {
   reportHealthy(operator.standIn);
   for (const digit of "abcd") await objects.peer(digit, { nodeID: idOf(digit), endpoints: ENDPOINTS });
   await objects.policy("copy", { nodeSelector: {}, peerSelector: {}, direction: "Pull", interval: "1h" });
-  // Its pods take their entries from the configuration file.
-  await world.create("alpha", { version: "0.0.1", collections: [{ name: "news", access: "Public" }] });
+  await world.create("alpha", { collections: [{ name: "news", access: "Public" }] });
   await world.ready("alpha");
 });
 afterAll(() => cleanUp.disposeAsync());
 
 const edit = (spec: object) => world.edit("ArchiveNode", "alpha", { spec });
+const collectionsAtPod = () => operator.standIn.settingsOf(`${NAMESPACE}/alpha-0`)?.entries.collections;
 const block = (name: string) => world.edit("FederationPeer", name, { spec: { admission: "Blocked" } });
 
 function peerSays(name: string, reason: string): Promise<unknown> {
@@ -84,15 +83,13 @@ test("a block and the removal of a policy reach the pods despite an invalid spec
   await waitUntil("no policy", async () => (await objects.federation("alpha")).policies.length === 0, WAIT);
 });
 
-test("restrictions of collections take effect despite an invalid spec, and nothing else does", async () => {
+test("restrictions of collections take effect despite an invalid spec without a restart", async () => {
   const pod = (await world.get("Pod", "alpha-0"))?.metadata.uid;
-  await edit({ logLevel: "debug", collections: [{ name: "news", access: "Private", exclude: ["example.net"] }] });
+  await edit({ collections: [{ name: "news", access: "Private", exclude: ["example.net"] }] });
   await says("ConfigSynced", "with the restrictions of spec.collections");
-  expect((await world.get("Pod", "alpha-0"))?.metadata.uid).not.toBe(pod);
-  const map = await world.get<KubeObject & { readonly data: Record<string, string> }>("ConfigMap", "alpha-config");
-  const config = JSON.parse(map?.data["config.json"] ?? "") as NodeConfig;
-  expect(config).toMatchObject({ logLevel: "info", collections: [{ access: "Private", exclude: ["example.net"] }] });
-  expect(config.publicUrl).toBeUndefined();
+  expect(collectionsAtPod()).toMatchObject([{ access: "Private", exclude: ["example.net"] }]);
+  expect((await world.get("Pod", "alpha-0"))?.metadata.uid).toBe(pod);
+  expect(JSON.stringify(await world.get("ConfigMap", "alpha-config"))).not.toContain("publicUrl");
   const writes = await world.quiet();
   await world.nudge("alpha");
   expect(await world.quiet()).toBe(writes);
@@ -100,20 +97,21 @@ test("restrictions of collections take effect despite an invalid spec, and nothi
 
 test("so they do if the API server rejects the StatefulSet, as does a block", async () => {
   const resources = { requests: { memory: "2Gi" }, limits: { memory: "1Gi" } };
-  const pod = (await world.get("Pod", "alpha-0"))?.metadata.uid;
   await edit({ endpoint: null, resources, collections: [{ name: "news", access: "Private", embargo: "1h" }] });
   await says("Ready", "resources.requests");
   await block("b");
   await expectEnforcedBlock("b");
-  const isReplaced = async () => ![undefined, pod].includes((await world.get("Pod", "alpha-0"))?.metadata.uid);
-  await waitUntil("the pod to be replaced", isReplaced, WAIT);
+  await expect.poll(collectionsAtPod, { timeout: WAIT.deadlineMs }).toMatchObject([{ embargoSeconds: 3_600 }]);
   await edit({ resources: null });
   await world.ready("alpha");
 });
 
 test("a rejected change that restricts nothing restarts no pod, and changes nothing when it is retried", async () => {
   const pod = (await world.get("Pod", "alpha-0"))?.metadata.uid;
-  await edit({ logLevel: "warn", resources: { requests: { memory: "2Gi" }, limits: { memory: "1Gi" } } });
+  await edit({
+    endpoint: { trustedProxies: ["192.0.2.0/24"] },
+    resources: { requests: { memory: "2Gi" }, limits: { memory: "1Gi" } },
+  });
   await world.reason("alpha", "ConfigSynced", "SpecNotApplied");
   // Each reconcile tries the rejected StatefulSet again, so requests cannot be counted.
   const versions = async () => {

@@ -257,7 +257,7 @@ export const search = object(
       maxPeers: integer(
         {
           description:
-            "Maximum number of peers per query, among those that may have results. The holders of mirrors that the query names do not count. Pods of earlier releases query at most 64.",
+            "Maximum number of peers per query, among those that may have results. The holders of mirrors that the query names do not count.",
           absent: "16, plus further trusted peers that respond, up to 256.",
         },
         { minimum: 1, maximum: 256 },

@@ -32,7 +32,6 @@ export const ARCHIVE_COLLECTION_CONDITIONS = {
       RestoreNeeded: "The rules are enforced, but the archive lacks files of its backups. See the ArchiveNode.",
       Hibernated: "The ArchiveNode has no pods. They get this generation before they serve again. Nothing to do.",
       Suspended: "The ArchiveNode is suspended, and applies no changes. Set its `spec.suspend` to false.",
-      ReleaseTooOld: "The pods run a release that ignores what the message names. Upgrade the ArchiveNode.",
     },
   },
   Restricted: {
@@ -58,7 +57,6 @@ export const ARCHIVE_COLLECTION_CONDITIONS = {
     meaning: "Present and True only when the spec cannot take full effect without intervention.",
     reasons: {
       NotAccepted: "See the Accepted condition.",
-      ReleaseTooOld: "See the Ready condition.",
     },
   },
 } as const satisfies Readonly<Record<string, ConditionDefinition>>;

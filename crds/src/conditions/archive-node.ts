@@ -26,7 +26,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
       CrawlsOff:
         "The spec is valid, but the crawls in `spec.crawl` do not run, because `spec.capabilities` is set and does not include `crawl`. Add it there, or remove the crawls.",
       PromotionNotSupported:
-        "The spec is valid, but a pod runs a version that cannot promote a replica while the files are in a bucket or on a share. So `spec.failover.promotableReplica` only adds a cache. Set `spec.version` to the operator's release.",
+        "The spec is valid, but a pod does not use the bucket or share yet, so `spec.failover.promotableReplica` has no effect. Wait until that pod is replaced.",
       VolumesKept:
         "The spec is valid, but existing volumes keep their class and access mode. No action is required; to change them, create a new ArchiveNode and copy the files.",
     },
@@ -89,6 +89,8 @@ export const ARCHIVE_NODE_CONDITIONS = {
         "`spec.storage.size` is smaller than the volume. Volumes only grow: set the old size again.",
       StorageNotExpandable:
         "The StorageClass does not allow expansion. Set `allowVolumeExpansion: true` on it, or set the old size again.",
+      ReleaseTooOld:
+        "The image is of a release that is too old for this operator, so its pods could miss restrictions. They are stopped, and the files are kept. Remove `spec.version` and `spec.image`, or set a newer release.",
       ChildNotOwned:
         "An object with a child's name exists and has another owner. Delete or rename it, or rename the ArchiveNode.",
     },
@@ -124,8 +126,6 @@ export const ARCHIVE_NODE_CONDITIONS = {
         "The primary does not serve, so the replicas may lack its last changes, and serve withdrawn pages. See the Available condition.",
       ReplicaUnreachable:
         "A read replica does not respond, and may still serve withdrawn pages. Check the pod and the machine that the message names.",
-      NotSupported:
-        "The pods run a release without read replicas, so each pod is a separate archive. Set `spec.version` to the operator's release, or `spec.replicas` to 1.",
     },
   },
   Promoted: {
@@ -153,8 +153,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
         "The pod to be promoted is not ready or lacks files, or no replica is current enough for an automatic failover. Wait, or promote a replica.",
       Refused:
         "The annotation `archivestream.io/promote` names no pod of the archive that can be promoted. Correct or remove it.",
-      NotSupported:
-        "A pod runs a version without promotions, or without those for files in a bucket. Set `spec.version` to the operator's release.",
+      NotSupported: "A pod does not use the bucket or share yet. Wait until it is replaced.",
     },
   },
   CertificateValid: {
@@ -204,8 +203,6 @@ export const ARCHIVE_NODE_CONDITIONS = {
         "A Secret or ConfigMap that the spec names lacks a key or is invalid. Correct what the message names.",
       EntriesInvalid:
         "A collection, crawl, source, notification or role is invalid, or names a collection that does not exist. The others are in effect. Correct what the message names.",
-      ReleaseTooOld:
-        "The pods run an earlier release, which does not support some entries, or ignores the outgoing proxy. Such entries are left out, and unsupported access rules are replaced by stricter ones. Run the operator's release.",
       SpecNotApplied:
         "The spec cannot be applied, so the pods run an earlier configuration, with the restrictions of `spec.collections` and `spec.login`. See the Stalled condition.",
       RestrictionsPending:
@@ -406,7 +403,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
   },
   ProblemFree: {
     meaning:
-      "No pod reports a problem with the severity `error`. The message has the code of each problem, and usually its subject and cause. It can name private collections, but no withdrawn URL. Absent while the primary runs an older release, and during hibernation. Does not gate Ready.",
+      "No pod reports a problem with the severity `error`. The message has the code of each problem, and usually its subject and cause. It can name private collections, but no withdrawn URL. Absent during hibernation. Does not gate Ready.",
     reasons: {
       NoProblems: "Nothing to do.",
       OnlyWarnings: "Nothing has failed. The message names what needs attention.",

@@ -12,8 +12,6 @@ const refusals = {
   InvalidSpec: "The spec passes the schema but is invalid; the message names the field. Change that field.",
   SeedsNotFound: "A ConfigMap of `spec.seedsRefs` does not exist, or lacks the key `seeds`. Create it.",
   NoRoom: "The Crawls of the ArchiveNode are too many or too large together. Delete those that have ended.",
-  ReleaseTooOld:
-    "The pods of the ArchiveNode run a release without Crawls, groups, `linkedPages` or time zones. An owner without time zones crawls by UTC. Upgrade it.",
 } as const;
 
 const OWNER_GONE =
@@ -22,7 +20,7 @@ const OWNER_GONE =
 export const CRAWL_CONDITIONS = {
   Accepted: {
     meaning:
-      "The spec is valid, and the ArchiveNode in `status.owner` allows it. While it is False, a Crawl that has started is paused, except with ReleaseTooOld or OwnerGone.",
+      "The spec is valid, and the ArchiveNode in `status.owner` allows it. While it is False, a Crawl that has started is paused, except with OwnerGone.",
     reasons: {
       Accepted: "Nothing to do.",
       Pending: READY_PENDING,

@@ -12,7 +12,6 @@ const refusals = {
   NameTaken: "An older FederationGroup gives the ArchiveNode a group of the same name. Delete one of the two.",
   NoRoom: "An ArchiveNode can be in 16 groups. Leave another one.",
   InvalidSpec: "The spec passes the schema but is invalid; the message names the field. Change that field.",
-  ReleaseTooOld: "The pods of the ArchiveNode run a release without groups. Upgrade it.",
 } as const;
 
 const UNAVAILABLE = "The primary of the ArchiveNode is not running, or does not respond. See the ArchiveNode.";

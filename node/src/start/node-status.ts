@@ -1,7 +1,7 @@
 /** Builds the status that the admin port serves: facts about the node that rarely change. */
 
 import packageJson from "../../package.json" with { type: "json" };
-import type { AdminStatus } from "../contract/admin/admin-api.ts";
+import { ADMIN_CONTRACT, type AdminStatus } from "../contract/admin/admin-api.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import { wholeSeconds } from "../model/whole-seconds.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
@@ -12,12 +12,13 @@ export function nodeStatus(
   { config, digest: configDigest }: Pick<LoadedConfig, "config" | "digest">,
   identity: NodeIdentity,
   state: NodeState,
-  ofParts: Partial<AdminStatus>,
+  ofParts: Partial<AdminStatus> & Pick<AdminStatus, "settings">,
 ): AdminStatus {
   const keys = identity.keys();
   return {
     nodeID: keys.nodeId,
     version: packageJson.version,
+    contract: ADMIN_CONTRACT,
     configDigest,
     phase: state.phase,
     message: state.message,

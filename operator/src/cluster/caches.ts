@@ -28,7 +28,7 @@ import { indexByOrdinal, type Numbered } from "./ordinal-index.ts";
 import { BROWSER_APP } from "./ownership.ts";
 import { type KnownKind, OPTIONAL_KINDS, RESOURCES } from "./resource-types.ts";
 import type { ServiceObject } from "./service-addresses.ts";
-import type { ClaimObject, PodObject, StatefulSetObject } from "./workload-objects.ts";
+import { type ClaimObject, type PodObject, readsEntriesFromFile, type StatefulSetObject } from "./workload-objects.ts";
 
 export interface KindCache<T extends KubeObject> {
   readonly metadataOnly: boolean;
@@ -116,7 +116,7 @@ export function createCaches(options: CacheOptions): Caches {
     archiveCollections: cacheOf("ArchiveCollection", { optional: true }),
     statefulSets: cacheOf("StatefulSet", CHILDREN),
     claims: numberedCacheOf<ClaimObject>("PersistentVolumeClaim", CHILDREN),
-    pods: numberedCacheOf<PodObject>("Pod", { ...PODS, transform: (pod) => transform(withMachineOnly(pod)) }),
+    pods: numberedCacheOf<PodObject>("Pod", { ...PODS, transform: (pod) => transform(withReducedSpec(pod)) }),
     services: cacheOf("Service", CHILDREN),
     secrets: cacheOf("Secret", METADATA),
     configMaps: cacheOf("ConfigMap", METADATA),
@@ -134,9 +134,10 @@ export function hasReadAll(caches: Pick<Caches, "reflectorsOf">, kind: KnownKind
 }
 
 /** The rest of a pod's spec is in the StatefulSet. */
-function withMachineOnly<T extends KubeObject>(pod: T): T {
-  const nodeName = (pod as PodObject).spec?.nodeName;
-  return { ...pod, spec: nodeName === undefined ? {} : { nodeName } };
+function withReducedSpec<T extends KubeObject>(pod: T): T {
+  const { nodeName, ...spec } = (pod as PodObject).spec ?? {};
+  const fromFile = readsEntriesFromFile(spec) && { readsEntriesFromFile: true };
+  return { ...pod, spec: { ...(nodeName !== undefined && { nodeName }), ...fromFile } };
 }
 
 function unite<T extends KubeObject>(resource: ResourceType, parts: readonly Reflector<T>[]): KindCache<T> {

@@ -51,6 +51,9 @@ export function childNames(node: string): ChildNames {
 
 /** Name of the volume claim template; its claims are called `data-<pod>`. */
 export const DATA_VOLUME = "data";
+/** Names of the volumes with the configuration file and the settings document. */
+export const CONFIG_VOLUME = "config";
+export const SETTINGS_VOLUME = "settings";
 
 export function podName(node: string, ordinal: number): string {
   return `${node}-${ordinal}`;

@@ -1,5 +1,6 @@
 /** The fields of StatefulSets, claims and pods that the operator reads. */
 import type { KubeObject, ObjectMeta } from "@archivestream/kube-runtime/client/objects.ts";
+import { CONFIG_VOLUME, SETTINGS_VOLUME } from "./names.ts";
 
 export interface StatefulSetObject extends KubeObject {
   readonly spec: {
@@ -29,13 +30,24 @@ interface PodVolumeObject {
   readonly secret?: { readonly secretName: string; readonly items?: readonly { readonly key: string }[] };
 }
 
+/** Whether it is the spec of an archive's pod that gets no settings document. Only earlier operators wrote those. */
+export function readsEntriesFromFile({ volumes = [] }: { readonly volumes?: readonly PodVolumeObject[] }): boolean {
+  const has = (name: string) => volumes.some((volume) => volume.name === name);
+  return has(CONFIG_VOLUME) && !has(SETTINGS_VOLUME);
+}
+
 export interface ClaimObject extends KubeObject {
   readonly spec: ClaimSpec & { readonly volumeName?: string };
   readonly status?: { readonly phase?: string; readonly capacity?: { readonly storage?: string } };
 }
 
 export interface PodObject extends KubeObject {
-  readonly spec?: { readonly nodeName?: string };
+  /** The cache keeps no volumes, and sets `readsEntriesFromFile` in their place. */
+  readonly spec?: {
+    readonly nodeName?: string;
+    readonly volumes?: readonly PodVolumeObject[];
+    readonly readsEntriesFromFile?: true;
+  };
   readonly status?: PodStatus & { readonly podIP?: string; readonly phase?: string };
 }
 

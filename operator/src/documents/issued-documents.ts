@@ -11,25 +11,20 @@ export interface Document {
   readonly annotation: string;
 }
 
-/** What a pod with the current configuration file reports. */
-export interface ConfigDigests {
-  readonly configDigest: string;
-  /** If it has a settings document. */
-  readonly digestWithoutEntries: string;
-}
-
 export interface IssuedSettings extends Document {
   readonly hasCredentials: boolean;
   /** Base64, by SHA-256. */
   readonly seedLists: ReadonlyMap<string, string>;
 }
 
-export interface Documents extends ConfigDigests {
+export interface Documents {
   /** Members by node id. */
   readonly trust: Document & { readonly entries: number; readonly members: Members; readonly revoked: Revocations };
   /** Members by UID of the SyncPolicy. */
   readonly federation: Document & { readonly members: Members };
   readonly configText: string;
+  /** What a pod with this configuration file reports. */
+  readonly configDigest: string;
   /** The first invalid value. The two documents are valid without it, but the configuration must not be applied. */
   readonly problem?: DocumentProblem | undefined;
 }

@@ -32,10 +32,6 @@ export interface CollectionDelivery extends CollectionDecision {
    * - `unpolled`: as after a restart of the operator, which says nothing against a stored status.
    */
   readonly pods: "current" | "behind" | "unpolled" | "unavailable" | "hibernating" | "hibernated" | "suspended";
-  /** The fields that a pod of an earlier release ignores. */
-  readonly ignored: readonly string[];
-  /** The primary runs a release that reports on collections. */
-  readonly expectsReport: boolean;
   /** From the status of the ArchiveNode. */
   readonly loss?: ArchiveLoss | undefined;
   readonly report?: CollectionReport | undefined;

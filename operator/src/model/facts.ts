@@ -58,8 +58,14 @@ export type PodReport =
       /** Documents that it lacks and refuses; absent: none. */
       readonly refused?: readonly ("trust" | "federation" | "settings")[];
     }
-  /** `message` goes after "the admin port of pod x" and says what to do. */
-  | { readonly state: "unreachable"; readonly podUid: string; readonly message: string };
+  | {
+      readonly state: "unreachable";
+      readonly podUid: string;
+      /** It goes after "the admin port of pod x" and says what to do. */
+      readonly message: string;
+      /** The pod has responded, but with a contract that is too low. */
+      readonly isTooOld?: true;
+    };
 
 /** What this leader has learnt by confirming the primary of one term. */
 export interface PrimaryContact {

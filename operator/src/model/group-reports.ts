@@ -1,12 +1,12 @@
 /** What the primary of an ArchiveNode says about its groups. Pure. */
 import type { ArchiveNode } from "@archivestream/crds";
 import { keyText } from "@archivestream/kube-runtime/client/objects.ts";
-import type { AdminGroup, AdminStatus } from "@archivestream/node/contract";
+import type { AdminGroup } from "@archivestream/node/contract";
 import type { FactBoard, FactChange } from "./facts.ts";
 import { primaryPod, primaryRecord } from "./primary-record.ts";
 
 /** `unpolled`: as after a restart of the operator, which says nothing against a stored status. */
-export type GroupReports = readonly AdminGroup[] | "unpolled" | "unavailable" | "tooOld";
+export type GroupReports = readonly AdminGroup[] | "unpolled" | "unavailable";
 
 export function groupReportsOf(facts: FactBoard, { metadata, status }: ArchiveNode): GroupReports {
   const primary = primaryPod({ name: metadata.name, primary: primaryRecord(metadata.annotations) });
@@ -15,16 +15,10 @@ export function groupReportsOf(facts: FactBoard, { metadata, status }: ArchiveNo
   if (!status?.readyReplicas || pod?.state === "unreachable") return "unavailable";
   // If every ready pod has responded, the primary is not among them.
   if (pod === undefined) return pods.size < status.readyReplicas ? "unpolled" : "unavailable";
-  if (predatesGroups(pod.status)) return "tooOld";
   const { hasGroups, phase } = pod.status;
   if (hasGroups === undefined || phase === "Starting" || phase === "Draining") return "unavailable";
   if (!hasGroups) return [];
   return facts.of("federation", keyText(metadata)).get(primary)?.groups?.groups ?? "unpolled";
-}
-
-/** Whether it is the primary of a release without groups and quotas. */
-export function predatesGroups({ hasGroups, member }: AdminStatus): boolean {
-  return hasGroups === undefined && member !== "replica";
 }
 
 export function isAboutGroups({ kind, now, before }: FactChange): boolean {

@@ -207,11 +207,11 @@ function render(objects: readonly StoredObject[]) {
   if (pods === undefined) throw new Error("the original has no pods");
   const valuesHash = find<KubeObject>(objects, "StatefulSet").metadata.annotations?.[ANNOTATIONS.valuesHash] ?? "";
   const annotations = { ...pods.metadata.annotations, [ANNOTATIONS.valuesHash]: valuesHash };
-  const { digestWithoutEntries, configDigest, trust } = documents;
+  const { configDigest, trust } = documents;
   return {
     children: [...apply, { ...pods, metadata: { ...pods.metadata, annotations } } as Child],
     derived: [
-      ...[digestWithoutEntries, configDigest, trust.digest, documents.federation.digest, settingsDocument.digest],
+      ...[configDigest, trust.digest, documents.federation.digest, settingsDocument.digest],
       ...[crawl.name, versionOf(crawl), ...groups.map(settingDigest)],
     ],
   };

@@ -96,7 +96,6 @@ test("a pushed exclusion is in effect when it is acknowledged, and mistakes in o
     document: { sequence: 2, digest: document.digest, missingSeedLists: [] },
     problems: [expect.stringMatching(/^broken in sources is invalid/), expect.stringMatching(/^scans .* books/)],
     hasTimeZones: true,
-    hasLinkedPages: true,
     captureOptions: expect.arrayContaining(["depth", "linkedPages"]) as unknown,
     hasSiteRecords: true,
   });

@@ -29,6 +29,7 @@ export const HEALTHY: DescribedArchive = {
     nodeID: "cd".repeat(32),
     version: "1.0.0",
     phase: "Serving",
+    replayMode: "SiteHosts",
     certificate: { notAfter: inDays(60), serial: "1" },
     delegationNotAfter: inDays(60),
   },

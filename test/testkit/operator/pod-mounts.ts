@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import { createSecureContext, type SecureContext } from "node:tls";
 import type { KubeObject, ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import {
+  ADMIN_CONTRACT,
   type AdminStatus,
   type Delegation,
   DOCUMENT_FILES,
@@ -90,6 +91,9 @@ export function mounted({ keys, adminTls, trust, config, federation, settings }:
         .digest("hex")}`,
       phase: "Serving",
       message: "",
+      contract: ADMIN_CONTRACT,
+      replayMode: "SiteHosts",
+      settings: { problems: [] },
       trust: { sequence: trustDocument.sequence, digest: trustDocument.digest },
       federation: { sequence: federationDocument.sequence, digest: federationDocument.digest },
       certificate: { notAfter: "2030-01-01T00:00:00Z", serial: "01" },

@@ -103,12 +103,10 @@ export class PodSimulator {
   heldStatus: 409 | 422 = 422;
   /** Images that cannot be pulled. */
   readonly missingImages = new Set<string>();
-  /**
-   * Whether an image can take a settings document. Without an entry, it is of the release that the operator expects.
-   */
-  readonly takesSettings = new Map<string, boolean>();
-  /** Server names of the pods that can. */
-  readonly #ofThisRelease = new Set<string>();
+  /** Images of a release that is too old for the operator. */
+  readonly oldImages = new Set<string>();
+  /** Server names of the pods that run one. */
+  readonly #tooOld = new Set<string>();
   /** The seed lists that were sent to any pod, by SHA-256. */
   readonly seedLists = new Map<string, string>();
   /** What every pod reports as wrong with its entries. */
@@ -148,8 +146,6 @@ export class PodSimulator {
   readonly silent = new Set<string>();
   /** Whether the pods report the successor in their documents. */
   supportsFencing = false;
-  /** Whether the pods other than readers report that they can be promoted with files in a bucket. */
-  supportsBucketFailover = false;
   /** Tickets that the operator has returned. */
   confirmations = 0;
   /** Every pod's progress in announcing its departure to its peers. */
@@ -281,9 +277,8 @@ export class PodSimulator {
 
   #mountsOf({ metadata, spec }: PodObject, node: string, server: string): Mounts | undefined {
     const hasVolume = spec.volumes?.some(({ name }) => name === "settings") ?? false;
-    const isOfThisRelease = this.takesSettings.get(spec.containers[0]?.image ?? "") ?? hasVolume;
-    this.#ofThisRelease[isOfThisRelease ? "add" : "delete"](server);
-    return mountsOf(this.#reader, metadata.namespace ?? "", node, hasVolume && isOfThisRelease);
+    this.#tooOld[this.oldImages.has(spec.containers[0]?.image ?? "") ? "add" : "delete"](server);
+    return mountsOf(this.#reader, metadata.namespace ?? "", node, hasVolume);
   }
 
   /** The settings document that a pod uses. @param pod - `namespace/name` */
@@ -384,12 +379,12 @@ export class PodSimulator {
       term,
       state,
       ...(state === "Active" ? {} : { journalBytes: 0 }),
-      hasSwitchover: true,
-      ...(this.supportsBucketFailover && !pod.includes("-reader-") && { hasBucketFailover: true }),
+      ...(objectStore && !pod.includes("-reader-") && { hasBucketFailover: true }),
       ...this.#fencingReport(server, federation),
     };
     const member = pod === name && state !== "Released" ? { member: "primary" } : { member: "replica", behind };
-    const ofSettings = this.#ofThisRelease.has(server) && {
+    const ofSettings = {
+      ...(this.#tooOld.has(server) && { contract: undefined }),
       settings: this.#settingsReport(settings),
       ...(member.member === "primary" && { hasGroups: settings?.entries.groups !== undefined }),
       ...(settings && { browsers: browserDemand(settings) }),

@@ -2000,7 +2000,7 @@ spec:
                       type: array
                       maxItems: 64
                       x-kubernetes-list-type: set
-                      description: "Networks of all proxies between readers and the pods, including the pods of the Gateway or Ingress controller. Only these may forward a client's address in `X-Forwarded-For`. Pods of earlier releases ignore it. A change restarts the pods. Absent: The nearest proxy with a Service of type ClusterIP, otherwise only one in the same pod."
+                      description: "Networks of all proxies between readers and the pods, including the pods of the Gateway or Ingress controller. Only these may forward a client's address in `X-Forwarded-For`. A change restarts the pods. Absent: The nearest proxy with a Service of type ClusterIP, otherwise only one in the same pod."
                       items:
                         type: string
                         maxLength: 64
@@ -3145,7 +3145,7 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 256
-                      description: "Maximum number of peers per query, among those that may have results. The holders of mirrors that the query names do not count. Pods of earlier releases query at most 64. Absent: 16, plus further trusted peers that respond, up to 256."
+                      description: "Maximum number of peers per query, among those that may have results. The holders of mirrors that the query names do not count. Absent: 16, plus further trusted peers that respond, up to 256."
                     maxConcurrent:
                       type: integer
                       format: int32

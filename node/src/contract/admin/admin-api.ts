@@ -14,6 +14,12 @@ import { RoleReportSchema } from "./primary-assignment.ts";
 
 export const ADMIN_CLIENT_NAME = "archive-operator";
 
+/**
+ * The version of what a pod and the operator rely on in each other. The operator stops pods with a lower one.
+ * docs/internals/add-a-field.md says when to raise it.
+ */
+export const ADMIN_CONTRACT = 1;
+
 export const ADMIN_PATHS = {
   /** GET, with ETag and If-None-Match. */
   status: "/admin/v1/status",
@@ -35,14 +41,11 @@ export const ADMIN_PATHS = {
   crawls: "/admin/v1/crawls",
   /** GET, with ETag. Defined in groups-report.ts. */
   groups: "/admin/v1/groups",
-  /**
-   * POST: the node is about to be deleted and notifies its peers. Repeat until all are notified. Older nodes return
-   * 404.
-   */
+  /** POST: the node is about to be deleted and notifies its peers. Repeat until all are notified. */
   departure: "/admin/v1/departure",
-  /** POST: confirms the primary. Defined in fencing.ts. Read replicas and older nodes return 404. */
+  /** POST: confirms the primary. Defined in fencing.ts. Read replicas return 404. */
   confirmation: "/admin/v1/confirmation",
-  /** POST: responds when the process is told to stop. Defined in stop-notice.ts. Older nodes return 404. */
+  /** POST: responds when the process is told to stop. Defined in stop-notice.ts. */
   stopNotice: "/admin/v1/stop-notice",
 } as const;
 
@@ -71,13 +74,9 @@ const AdminSettingsSchema = Type.Object({
   ),
   /** Why entries of the operator have no effect; the first few. */
   problems: Type.Array(Type.String()),
-  /** Absent on older nodes, which read the schedules of crawls, sources and backups in UTC. */
+  /** The next three are constant. The operator of the last release needs them, as during a rollback. */
   hasTimeZones: Type.Optional(Type.Boolean()),
-  /** Absent in releases that ignore `linkedPages` of a crawl. */
-  hasLinkedPages: Type.Optional(Type.Boolean()),
-  /** The capture options that it knows. Earlier releases know `depth`, and say whether they know `linkedPages`. */
   captureOptions: Type.Optional(Type.Array(Type.String({ maxLength: 64 }))),
-  /** Absent in releases that ignore `sitePrefixes` and `siteCare`. */
   hasSiteRecords: Type.Optional(Type.Boolean()),
 });
 export type AdminSettings = Static<typeof AdminSettingsSchema>;
@@ -129,6 +128,8 @@ export type AdminOtherArchive = Static<typeof AdminOtherArchiveSchema>;
 export const AdminStatusSchema = Type.Object({
   nodeID: NodeIdSchema,
   version: Type.String({ maxLength: 64 }),
+  /** {@link ADMIN_CONTRACT} of the node. If it is absent, it is 1 with `settings.captureOptions`, and else 0. */
+  contract: Type.Optional(Type.Integer({ minimum: 1 })),
   /** Hash of the configuration the process started with (`configDigest` of its file). Used to detect a stale pod. */
   configDigest: Type.String({ maxLength: 71 }),
   phase: Type.Union([
@@ -140,14 +141,13 @@ export const AdminStatusSchema = Type.Object({
   ]),
   /** The reason for `Degraded`, or a warning in any other phase, with how to fix it. Empty if there is none. */
   message: Type.String({ maxLength: 1024 }),
-  /** One for each code, errors first. Absent while the node starts or stops, and on older nodes, which have only `message`. */
+  /** One for each code, errors first. Absent while the node starts or stops. */
   problems: Type.Optional(Type.Array(ProblemSummarySchema, { maxItems: SUMMARY_LIMITS.codes })),
-  /** One of `REPLAY_MODES`: how readers on other machines see public collections. Absent on older nodes. */
-  replayMode: Type.Optional(Type.String({ maxLength: 32 })),
+  /** One of `REPLAY_MODES`: how readers on other machines see public collections. */
+  replayMode: Type.String({ maxLength: 32 }),
   trust: ObservedDocumentSchema,
   federation: ObservedDocumentSchema,
-  /** Absent on older nodes, which cannot take a settings document. */
-  settings: Type.Optional(AdminSettingsSchema),
+  settings: AdminSettingsSchema,
   /** The `federation` port's certificate as served now. Times: RFC 3339, whole seconds. */
   certificate: Type.Object({
     notAfter: Type.String({ maxLength: 32 }),
@@ -155,11 +155,11 @@ export const AdminStatusSchema = Type.Object({
   }),
   /** End of the service key's delegation. */
   delegationNotAfter: Type.String({ maxLength: 32 }),
-  /** Absent if backups are not configured, and on older nodes. */
+  /** Absent if backups are not configured. */
   backup: Type.Optional(AdminBackupSchema),
   /** Absent as for backups. */
   objectStore: Type.Optional(AdminObjectStoreSchema),
-  /** Absent without Redis, and on older nodes. `state`: `Connected`, `Unavailable` or `DataLost`. */
+  /** Absent without Redis. `state`: `Connected`, `Unavailable` or `DataLost`. */
   redis: Type.Optional(
     Type.Object({ state: Type.String({ maxLength: 32 }), message: Type.Optional(Type.String({ maxLength: 1024 })) }),
   ),
@@ -173,11 +173,11 @@ export const AdminStatusSchema = Type.Object({
       example: Type.String({ maxLength: 64 }),
     }),
   ),
-  /** Absent while it is unknown, on read replicas, and on older nodes. */
+  /** Absent while it is unknown, and on read replicas. */
   failedCrawls: Type.Optional(AdminFailedCrawlsSchema),
   /** Sources whose files stay in place; absent if there are none. Their numbers change at most twice a minute. */
   sources: Type.Optional(Type.Array(SourceReportSchema, { maxItems: MAX_REPORTED_SOURCES })),
-  /** Role of the process in its archive; absent without `primary` in the configuration, and on older nodes. */
+  /** Role of the process in its archive; absent without `primary` in the configuration. */
   member: Type.Optional(Type.Union([Type.Literal("primary"), Type.Literal("replica")])),
   /**
    * Files that the primary has and this replica has not copied yet; an estimate above a few hundred. Absent: the
@@ -193,13 +193,13 @@ export const AdminStatusSchema = Type.Object({
   invitations: Type.Optional(Type.Object({ waiting: Type.Boolean() })),
   /** Approved peers of an earlier ArchiveNode that the federation document lacks, until it lists them in `takenOver`. */
   lostPeers: Type.Optional(Type.Array(PeerObjectSchema, { maxItems: PEER_OBJECT_LIMITS.reported })),
-  /** Absent on read replicas, which never ask them, and on older nodes. */
+  /** Absent on read replicas, which never ask them. */
   otherArchives: Type.Optional(Type.Array(AdminOtherArchiveSchema)),
-  /** A collection has a number of copies, or is a mirror. Absent on read replicas and on older nodes. */
+  /** A collection has a number of copies, or is a mirror. Absent on read replicas. */
   keepsCopies: Type.Optional(Type.Boolean()),
   /** Other archives mirror a collection of this one. Absent as for `keepsCopies`. */
   isMirrored: Type.Optional(Type.Boolean()),
-  /** It has an entry of the kind `groups`. Absent on read replicas, and on releases without groups and quotas. */
+  /** It has an entry of the kind `groups`. Absent on read replicas. */
   hasGroups: Type.Optional(Type.Boolean()),
   restore: Type.Optional(RestoreReportSchema),
   restoredFrom: Type.Optional(RestoredBackupSchema),
@@ -208,7 +208,7 @@ export const AdminStatusSchema = Type.Object({
   browsers: Type.Optional(BrowserDemandSchema),
   /**
    * The sum over all collections, with hidden ones and the trash. It is up to a minute old, and constant while no file is
-   * added or removed. Absent until the first count has ended, on read replicas, and on older nodes.
+   * added or removed. Absent until the first count has ended, and on read replicas.
    */
   stored: Type.Optional(Type.Object({ files: Type.Integer({ minimum: 0 }), bytes: Type.Integer({ minimum: 0 }) })),
   /** Size of the file system with the data folder. Present only while it is nearly full. */

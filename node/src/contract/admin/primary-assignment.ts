@@ -42,7 +42,7 @@ export const RoleReportSchema = Type.Object({
   journalBytes: Type.Optional(Type.Integer({ minimum: 0 })),
   /** RFC 3339. A replica that cannot reach the primary has everything that was acknowledged before this time. */
   completeUntil: Type.Optional(Type.String({ maxLength: 32 })),
-  /** The member's version obeys `isSwitchover`. */
+  /** Always true. The operator of the last release needs it, as during a rollback. */
   hasSwitchover: Type.Optional(Type.Boolean()),
   /** The member's process was told to stop. It keeps running while a switchover needs it. */
   isStopping: Type.Optional(Type.Boolean()),

@@ -133,7 +133,7 @@ function withoutCrawls({ crawls: _crawls, siteCare, ...others }: Members): Membe
   return { ...others, siteCare: Array.isArray(siteCare) ? siteCare.map(stopped) : siteCare };
 }
 
-/** Where the operator sends a settings document, the entries in its file are for pods of earlier releases. */
+/** Where the operator sends a settings document, the entries in its file have no effect. */
 async function readBytes(file: string): Promise<Buffer> {
   const bytes = await readFile(file);
   return settingsFolders() === undefined ? bytes : Buffer.from(withoutEntries(await parseConfigText(bytes)));

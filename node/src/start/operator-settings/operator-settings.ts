@@ -39,7 +39,6 @@ export async function openOperatorSettings(
       .slice(0, REPORTED.problems)
       .map((problem) => problem.slice(0, REPORTED.chars)),
     hasTimeZones: true,
-    hasLinkedPages: true,
     captureOptions: [...CAPTURE_OPTIONS],
     hasSiteRecords: true,
   });

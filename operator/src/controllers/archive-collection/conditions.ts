@@ -75,7 +75,7 @@ function reportedRefusals({ report }: CollectionDelivery): readonly CollectionRe
 }
 
 function readyVerdict({ metadata, spec, status }: ArchiveCollection, delivery: CollectionDelivery): Verdict<Type> {
-  const { pods, ignored, report, expectsReport } = delivery;
+  const { pods, report } = delivery;
   const archive = `ArchiveNode ${spec.nodeRef.name}`;
   const stored = status?.conditions?.find(
     (one) => one.type === "Ready" && one.observedGeneration === metadata.generation,
@@ -84,15 +84,9 @@ function readyVerdict({ metadata, spec, status }: ArchiveCollection, delivery: C
     return verdict("Ready", "True", "Hibernated", `${archive} has no pods, and shows nothing`);
   if (pods === "unavailable")
     return verdict("Ready", "False", "Unavailable", `the pods of ${archive} are not running, or do not respond`);
-  if (ignored.length > 0) {
-    const fields = ignored.map((field) => `spec.${field}`).join(", ");
-    const message = `${archive} runs an earlier release, which does not support ${fields}; it hides at least what the spec does`;
-    return verdict("Ready", "False", "ReleaseTooOld", message);
-  }
-  if (pods === "unpolled" && stored?.reason === "ReleaseTooOld") return { ...stored, type: "Ready" };
   // Every later document has this generation too, so an edit of another collection changes no status.
   const wasEnforced = ["Ready", "RestoreNeeded"].some((reason) => reason === stored?.reason);
-  if (wasEnforced || (pods === "current" && (!expectsReport || report?.owner === "operator")))
+  if (wasEnforced || (pods === "current" && report?.owner === "operator"))
     return verdict("Ready", "True", "Ready", "all pods enforce the rules of this generation");
   if (pods === "suspended" || (pods === "unpolled" && stored?.reason === "Suspended")) {
     const message = `${archive} is suspended, so changes, including restrictions, are not in effect`;
@@ -114,8 +108,7 @@ function isHibernated(pods: CollectionDelivery["pods"], ready: Condition | undef
 /** @param isAwaited - what is not accepted depends on an object that may just come later */
 function progressVerdicts({ status, reason, message }: Verdict, isAwaited: boolean): readonly Decision[] {
   if (status === "True") return [];
-  if (reason === "ReleaseTooOld" || (reason === "NotAccepted" && !isAwaited))
-    return [verdict("Stalled", "True", reason, message)];
+  if (reason === "NotAccepted" && !isAwaited) return [verdict("Stalled", "True", reason, message)];
   return [verdict("Reconciling", "True", "Progressing", message)];
 }
 

@@ -81,7 +81,7 @@ const ANNOUNCED = {
   // The message may quote an excluded address, and more people can read Events than the object.
   unquoted: ["Accepted"],
   isQuiet: (was: Condition | undefined, { type, status, reason }: Condition) => {
-    if (type === "Ready") return reason !== "ReleaseTooOld" && reason !== "Suspended";
+    if (type === "Ready") return reason !== "Suspended";
     // Good news only follows bad news.
     return type !== "Restricted" && status === "True" && was?.status !== "False";
   },

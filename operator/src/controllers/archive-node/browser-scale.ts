@@ -4,9 +4,7 @@ import type { EffectiveNode } from "./effective.ts";
 import { type ObservedState, primaryResponse } from "./observed.ts";
 import { maxBrowserPods } from "./resources/browser.ts";
 
-/** Pods that get no settings document report no demand, and are left without `browserScale`. */
 export function withBrowserScale(node: EffectiveNode, observed: ObservedState): EffectiveNode {
-  if (node.entriesIn === "file") return node;
   if (node.replicas === 0) return { ...node, browserScale: { pods: 0, offered: 0 } };
   const running = observed.browser?.statefulSet?.specReplicas ?? 0;
   // Without a report, as after a restart of the operator, every pod may be in use.

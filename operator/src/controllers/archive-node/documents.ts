@@ -25,7 +25,7 @@ import {
 } from "@archivestream/node/contract";
 import { podName } from "../../cluster/names.ts";
 import type { NodeFederation } from "../../documents/federation-content.ts";
-import type { ConfigDigests, Document, DocumentProblem, Documents } from "../../documents/issued-documents.ts";
+import type { Document, DocumentProblem, Documents } from "../../documents/issued-documents.ts";
 import { membersSince } from "../../documents/issued-documents.ts";
 import { type Issued, parseIssued, sequenced, toDocument } from "../../documents/sequences.ts";
 import type { EffectiveNode } from "./effective.ts";
@@ -93,7 +93,7 @@ export class DocumentIssuer {
     const trust = sequencedAs("trust", validTrust, parsed.trust, context);
     const federation = sequencedAs("federation", validFederation, parsed.federation, context);
     const config = nodeConfig(node);
-    const { configText, configDigest, digestWithoutEntries } = configFile(config);
+    const { configText, configDigest } = configFile(config);
     const isKnownValid = configText === before?.documents.configText && before.documents.problem === undefined;
     const problem = validTrust.problem ?? validFederation.problem ?? (isKnownValid ? undefined : configProblem(config));
     const isSame =
@@ -128,7 +128,6 @@ export class DocumentIssuer {
       },
       configText,
       configDigest,
-      digestWithoutEntries,
       problem,
     };
     if (before === undefined) this.#forgetOthers(node);
@@ -164,17 +163,16 @@ export class DocumentIssuer {
 }
 
 /** The digests that pods would report if they got what the spec asks for. Nothing is issued. */
-export function wantedDigests(context: IssueContext): Readonly<Record<"trust" | "federation", string>> & ConfigDigests {
+export function wantedDigests(context: IssueContext): Readonly<Record<"trust" | "federation" | "config", string>> {
   return {
     trust: documentDigest(trustOf(context)),
     federation: documentDigest(federationOf(context)),
-    ...configFile(nodeConfig(context.node)),
+    config: configFile(nodeConfig(context.node)).configDigest,
   };
 }
 
-export function configFile(config: NodeConfig): Pick<Documents, "configText"> & ConfigDigests {
-  const configText = `${canonicalJson(config)}\n`;
-  return { configText, configDigest: sha256(configText), digestWithoutEntries: sha256(withoutEntries(config)) };
+function configFile(config: NodeConfig): Pick<Documents, "configText" | "configDigest"> {
+  return { configText: `${canonicalJson(config)}\n`, configDigest: sha256(withoutEntries(config)) };
 }
 
 /** @param issued - what this process issued last, which it has already validated */

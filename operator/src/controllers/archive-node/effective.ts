@@ -7,7 +7,7 @@
 
 import { type ArchiveDefaults, type ArchiveNode, promotablePods } from "@archivestream/crds";
 import { quantityBytes } from "@archivestream/kube-runtime/client/quantity.ts";
-import type { CaptureOption, CollectionConfig } from "@archivestream/node/contract";
+import type { CollectionConfig } from "@archivestream/node/contract";
 import type { DocumentProblem } from "../../documents/issued-documents.ts";
 import { collectionsOf } from "../../model/collections.ts";
 import { type PrimaryRecord, podsNeeded, primaryRecord } from "../../model/primary-record.ts";
@@ -78,11 +78,7 @@ export interface EffectiveNode {
   readonly missingClaims?: readonly string[];
   /** Secrets whose keys of a bucket have the names that AWS uses. */
   readonly awsSecrets?: readonly string[];
-  /** Where the pods get collections, crawls, sources, notifications and roles. A change of the file restarts them. */
-  readonly entriesIn: "document" | "file";
-  /** Capture options that some of its pods may not know. Absent: none. */
-  readonly unknownOptions?: readonly CaptureOption[];
-  /** Browser pods to run, and how many of them the archive may use. Absent: its pods report no demand. */
+  /** Browser pods to run, and how many of them the archive may use. Absent: none. */
   readonly browserScale?: { readonly pods: number; readonly offered: number };
   readonly capabilities: readonly ("crawl" | "store" | "search" | "index")[];
   readonly storage: {
@@ -139,8 +135,6 @@ export function effectiveNode(
     collections: collectionsOf(spec).map((collection) => collectionOf(collection, peerIds)),
     unknownPeers: unknownPeersOf(collectionsOf(spec), peerIds),
     invalidEntries: [],
-    // Any other image may be of an earlier release, until its pods report otherwise.
-    entriesIn: image.image === effectiveImage({}, settings).image ? "document" : "file",
     capabilities: spec.capabilities?.length
       ? ALL_CAPABILITIES.filter((one) => spec.capabilities?.includes(one))
       : ALL_CAPABILITIES,

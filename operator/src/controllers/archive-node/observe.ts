@@ -13,7 +13,14 @@ import type { Caches } from "../../cluster/caches.ts";
 import { childNames, DATA_VOLUME } from "../../cluster/names.ts";
 import { OPTIONAL_KINDS } from "../../cluster/resource-types.ts";
 import { balancerHosts } from "../../cluster/service-addresses.ts";
-import type { ClaimObject, ClaimTemplateObject, PodObject, StatefulSetObject } from "../../cluster/workload-objects.ts";
+import {
+  type ClaimObject,
+  type ClaimTemplateObject,
+  type PodObject,
+  type PodStatus,
+  readsEntriesFromFile,
+  type StatefulSetObject,
+} from "../../cluster/workload-objects.ts";
 import { type FactBoard, type NodeFacts, nodeFacts } from "../../model/facts.ts";
 import { primaryRecord } from "../../model/primary-record.ts";
 import type { StoredDocuments } from "./documents.ts";
@@ -28,7 +35,6 @@ import type {
   ObservedStatefulSet,
 } from "./observed.ts";
 import { CACHE_VOLUME, readersName } from "./readers/reader-names.ts";
-import { SETTINGS_VOLUME } from "./resources/mounts.ts";
 import { observedRoute } from "./resources/route-timeouts.ts";
 import { RESTARTED_AT } from "./resources/stateful-set.ts";
 import { DOCUMENT_ANNOTATION } from "./resources/stored-documents.ts";
@@ -116,10 +122,9 @@ export function observedStatefulSet(object: StatefulSetObject): ObservedStateful
     terminating: metadata.deletionTimestamp !== undefined,
     claim: claimTemplate(spec.volumeClaimTemplates?.[0] ?? { spec: {} }),
     image: spec.template?.spec?.containers?.[0]?.image ?? "",
-    mountsSettings: spec.template?.spec?.volumes?.some(({ name }) => name === SETTINGS_VOLUME) ?? false,
+    readsEntriesFromFile: readsEntriesFromFile(spec.template?.spec ?? {}),
     awsSecrets: awsSecretsIn(object),
-    configDigest: spec.template?.metadata?.annotations?.[ANNOTATIONS.configHash],
-    restrictionsDigest: metadata.annotations?.[ANNOTATIONS.restrictionsHash],
+    refusedImage: metadata.annotations?.[ANNOTATIONS.refusedImage],
     podsHash: metadata.annotations?.[ANNOTATIONS.podsHash],
     valuesHash: metadata.annotations?.[ANNOTATIONS.valuesHash],
     retriedAt: metadata.annotations?.[ANNOTATIONS.retriedAt],
@@ -134,7 +139,6 @@ export function observedStatefulSet(object: StatefulSetObject): ObservedStateful
       spec.updateStrategy?.type === "OnDelete"
         ? { type: "OnDelete" }
         : { type: "RollingUpdate", partition: spec.updateStrategy?.rollingUpdate?.partition ?? 0 },
-    podRestrictions: metadata.annotations?.[ANNOTATIONS.podRestrictions],
   };
 }
 
@@ -212,9 +216,22 @@ function observedPod({ metadata, spec, status = {} }: PodObject, program: Progra
       ...(isUnscheduled && { isUnscheduled }),
       ...(status.podIP === undefined && { lacksAddress: true }),
       ...(spec?.nodeName === undefined ? {} : { machine: spec.nodeName }),
-      ...(isMachineDown(status.conditions) && { isMachineDown: true }),
+      ...faultsOf({ spec, status }),
     },
   ];
+}
+
+function faultsOf({
+  spec,
+  status,
+}: {
+  readonly spec: PodObject["spec"];
+  readonly status: PodStatus;
+}): Pick<ObservedPod, "isMachineDown" | "readsEntriesFromFile"> {
+  return {
+    ...(isMachineDown(status.conditions) && { isMachineDown: true }),
+    ...(spec?.readsEntriesFromFile && { readsEntriesFromFile: true }),
+  };
 }
 
 function runningContainer({
@@ -260,7 +277,7 @@ function leavingPod({ metadata, spec, status = {} }: PodObject): LeavingPod[] {
       finalizers,
       revision: metadata.labels?.[REVISION_LABEL],
       machine: spec?.nodeName,
-      ...(isMachineDown(status.conditions) && { isMachineDown: true }),
+      ...faultsOf({ spec, status }),
       ...(isEvicted && { isEvicted }),
     },
   ];

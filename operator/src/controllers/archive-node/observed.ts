@@ -33,14 +33,12 @@ export interface ObservedStatefulSet {
   readonly claim: ClaimTemplate;
   /** Image in the pod template. */
   readonly image: string;
-  /** The pod template mounts the settings document. */
-  readonly mountsSettings?: boolean;
+  /** The pod template does not mount the settings document. */
+  readonly readsEntriesFromFile?: boolean;
   /** Secrets whose keys of a bucket the pod template mounts from the names of AWS. */
   readonly awsSecrets?: readonly string[];
-  /** Digest of the configuration in the pod template. */
-  readonly configDigest?: string | undefined;
-  /** Digest of the restrictions in that configuration; absent where an older release applied it. */
-  readonly restrictionsDigest?: string | undefined;
+  /** Value of the annotation `refusedImage`. */
+  readonly refusedImage?: string | undefined;
   /** Digest of these pods; absent where an older release applied them. */
   readonly podsHash?: string | undefined;
   /** Digest of the operator's images and defaults in them; absent where an older release applied them. */
@@ -59,8 +57,6 @@ export interface ObservedStatefulSet {
   /** The last revision with which all pods were ready. */
   readonly currentRevision?: string | undefined;
   readonly strategy?: UpdateStrategy;
-  /** Value of the annotation `podRestrictions`. */
-  readonly podRestrictions?: string | undefined;
 }
 
 export interface ObservedClaim {
@@ -112,6 +108,8 @@ export interface ObservedPod {
   readonly machine?: string | undefined;
   /** Kubernetes has marked the pod as not ready because of its machine. The pod may still run. */
   readonly isMachineDown?: true;
+  /** It does not mount the settings document. */
+  readonly readsEntriesFromFile?: true;
   /** It has no IP address yet, so it is not polled. */
   readonly lacksAddress?: true;
 }
@@ -127,6 +125,8 @@ export interface LeavingPod {
   /** Absent when it was never scheduled. */
   readonly machine: string | undefined;
   readonly isMachineDown?: true;
+  /** It does not mount the settings document. */
+  readonly readsEntriesFromFile?: true;
   /** The pod was evicted, as by a drain. */
   readonly isEvicted?: true;
 }

@@ -6,8 +6,6 @@ import type { OutgoingDefaults } from "./outgoing.ts";
 import { networkPolicy } from "./resources/network-policy.ts";
 import { podTemplate } from "./resources/pod-template.ts";
 import { entriesOf } from "./settings/entries.ts";
-import { deliveredPaths } from "./settings/entry-paths.ts";
-import { fileEntries } from "./settings/file-entries.ts";
 
 type Spec = EffectiveNode["spec"];
 
@@ -80,20 +78,11 @@ test("the NetworkPolicy allows the proxies in use", () => {
 });
 
 test("relaying and the proxy of a crawl are entries; without spec.relay, administrators decide", () => {
-  const entries = (spec: Spec) => entriesOf(nodeWith(spec), deliveredPaths({ seedLists: {} }));
+  const entries = (spec: Spec) => entriesOf(nodeWith(spec), {});
   expect(entries({ crawl: [ABROAD], relay: { mode: "Enabled", bandwidth: "1Mi" } })).toMatchObject({
     crawls: [{ proxy: { url: ABROAD.proxy.url, credentials: `${FOLDER}/far` } }],
     relay: [{ enabled: true, maxBytesPerSecond: 2 ** 20 }],
   });
   expect(entries({ relay: { mode: "Disabled" } }).relay).toEqual([{ enabled: false }]);
   expect(entries({})).not.toHaveProperty("relay");
-});
-
-test("pods of earlier releases keep their template, and get no crawl that needs a proxy", () => {
-  const node: EffectiveNode = { ...nodeWith({ crawl: [ABROAD] }, CHART), entriesIn: "file" };
-  expect(variablesOf(node)).toEqual({});
-  expect(fileEntries(node)).toMatchObject({
-    crawls: [],
-    unsupported: [expect.stringContaining("connects directly"), expect.stringContaining("spec.crawl[abroad]")],
-  });
 });

@@ -6,6 +6,7 @@ import { DocumentIssuer } from "./documents.ts";
 import { effectiveNode } from "./effective.ts";
 import type { ObservedState } from "./observed.ts";
 import { plan } from "./plan.ts";
+import { entriesOf } from "./settings/entries.ts";
 
 function setUp({ observed = {}, ...parts }: ArchiveNodeParts & { observed?: Partial<ObservedState> } = {}) {
   const object = archiveNode(parts);
@@ -21,6 +22,7 @@ function setUp({ observed = {}, ...parts }: ArchiveNodeParts & { observed?: Part
   return {
     ...planned,
     problem: documents.problem,
+    entries: entriesOf(node, { sites: "ab" }),
     apply: [...planned.apply, ...(planned.pods === undefined ? [] : [planned.pods])],
   };
 }
@@ -204,7 +206,7 @@ test("a node behind a proxy that ends TLS is told so, and no other node is", () 
   ]);
 });
 
-test("crawls go into the configuration with their defaults, and the ports of their seeds may be called", () => {
+test("crawls go into the entries with their defaults, and the ports of their seeds may be called", () => {
   const crawl = [
     {
       name: "manual",
@@ -213,8 +215,8 @@ test("crawls go into the configuration with their defaults, and the ports of the
       schedule: "@daily",
     },
   ];
-  const { apply } = setUp({ spec: { crawl } });
-  expect(configIn(apply)["crawls"]).toEqual([
+  const { apply, entries } = setUp({ spec: { crawl } });
+  expect(entries.crawls).toEqual([
     {
       name: "manual",
       collection: "default",
@@ -230,7 +232,7 @@ test("crawls go into the configuration with their defaults, and the ports of the
   expect(JSON.stringify(policy?.["spec"])).toContain('"port":8081');
 });
 
-test("what a crawl leaves out, and how it introduces itself, go into the configuration", () => {
+test("what a crawl leaves out, and how it introduces itself, go into its entry", () => {
   const settings = {
     exclude: ["[.]zip$"],
     ignoreRobots: ["*.example.org"],
@@ -239,27 +241,14 @@ test("what a crawl leaves out, and how it introduces itself, go into the configu
     contact: "https://example.org/crawler",
   };
   const crawl = [{ name: "manual", seeds: ["https://docs.example/"], ...settings, hostLimits: { bytes: "1Mi" } }];
-  const { apply } = setUp({ spec: { crawl } });
-  expect(configIn(apply)["crawls"]).toMatchObject([{ ...settings, hostLimits: { bytes: 1024 ** 2 } }]);
+  expect(setUp({ spec: { crawl } }).entries.crawls).toMatchObject([{ ...settings, hostLimits: { bytes: 1024 ** 2 } }]);
 });
 
-test("for a released image, a long list of seeds is mounted where the configuration names it", () => {
+test("a long list of seeds is named by its hash", () => {
   const headers = { "Accept-Language": "de" };
   const crawl = [{ name: "deposit", seeds: ["https://docs.example/"], seedsRef: { name: "sites" }, headers }];
-  const { apply, pods } = setUp({ spec: { crawl, version: "0.0.1" } });
-  expect(configIn(apply)["crawls"]).toMatchObject([{ seedsFile: "/etc/archive-node/seeds/deposit/seeds", headers }]);
-  const { spec } = (
-    (pods ?? {}) as { spec: { template: { spec: { volumes: object[]; containers: { volumeMounts: object[] }[] } } } }
-  ).spec.template;
-  expect(spec.containers[0]?.volumeMounts).toContainEqual({
-    name: "seeds-0",
-    mountPath: "/etc/archive-node/seeds/deposit",
-    readOnly: true,
-  });
-  expect(spec.volumes).toContainEqual({
-    name: "seeds-0",
-    configMap: { name: "sites", items: [{ key: "seeds", path: "seeds" }], optional: true },
-  });
+  const seedsFile = expect.stringMatching(/^\/var\/lib\/archive-node\/.*\/ab$/) as unknown;
+  expect(setUp({ spec: { crawl } }).entries.crawls).toMatchObject([{ seedsFile, headers }]);
 });
 
 test("pods of a Service are reached whatever port they listen on", () => {
@@ -270,7 +259,7 @@ test("pods of a Service are reached whatever port they listen on", () => {
   expect(policy.egress).toContainEqual({ to: [{ namespaceSelector }] });
 });
 
-test("for a released image, sources are mounted read-only and named in the configuration", () => {
+test("sources name the folders of their claims and Secrets", () => {
   const ingest = [
     { name: "scans", volume: { claimName: "scans", path: "../Été 2026//./?#%20/x/../" } },
     { name: "institution", wasapi: { url: "https://wasapi.example/webdata", credentialsRef: { name: "login" } } },
@@ -279,49 +268,29 @@ test("for a released image, sources are mounted read-only and named in the confi
       s3: { endpoint: "https://s3.example:9000", bucket: "abc", prefix: "in/", credentialsRef: { name: "keys" } },
     },
   ];
-  const { apply } = setUp({ spec: { ingest, version: "0.0.1" } });
-  const folder = "/etc/archive-node/sources";
-  expect(configIn(apply)["sources"]).toEqual([
-    { name: "scans", collection: "default", from: { folder: `${folder}/0/Été 2026/?#%20` } },
+  const { apply, entries } = setUp({ spec: { ingest } });
+  const folder = "/run/archive-node/credentials";
+  expect(entries.sources).toEqual([
+    { name: "scans", collection: "default", from: { folder: "/etc/archive-node/volumes/scans/Été 2026/?#%20" } },
     {
       name: "institution",
       collection: "default",
-      from: { wasapi: "https://wasapi.example/webdata", credentials: `${folder}/1` },
+      from: { wasapi: "https://wasapi.example/webdata", credentials: `${folder}/login` },
     },
     {
       name: "bucket",
       collection: "default",
-      from: { s3: "https://s3.example:9000", bucket: "abc", prefix: "in/", credentials: `${folder}/2` },
+      from: { s3: "https://s3.example:9000", bucket: "abc", prefix: "in/", credentials: `${folder}/keys` },
     },
   ]);
   expect(JSON.stringify(apply.find(({ kind }) => kind === "NetworkPolicy"))).toContain('"port":9000');
-  const pod = statefulSetOf(apply)?.spec.template.spec;
-  expect(pod?.["volumes"]).toContainEqual({
-    name: "source-0",
-    persistentVolumeClaim: { claimName: "scans", readOnly: true },
-  });
-  expect(JSON.stringify(pod?.["containers"])).toContain(
-    `{"name":"source-1","mountPath":"${folder}/1","readOnly":true}`,
-  );
-  const items = ["access-key-id", "secret-access-key", "session-token", "ca.crt"].map((key) => ({ key, path: key }));
-  expect(pod?.["volumes"]).toContainEqual({
-    name: "source-2",
-    secret: { secretName: "keys", items, defaultMode: 0o440, optional: true },
-  });
 });
 
-test("a crawl into a collection that the spec lacks is not in the file, with which a released node would not start", () => {
-  const crawl = [{ name: "manual", seeds: ["https://docs.example/"], collection: "books" }];
-  const { problem, apply } = setUp({ spec: { crawl } });
-  expect([problem, configIn(apply)["crawls"]]).toEqual([undefined, undefined]);
-});
-
-test("the file has exclusions in place of visibility rules, which a released node would ignore", () => {
-  const visibilityRules = ["exclude example.org to=2015", "allow example.org/open"];
-  const { apply } = setUp({ spec: { collections: [{ name: "news", access: "Public", visibilityRules }] } });
-  expect(configIn(apply)["collections"]).toEqual([
-    { name: "news", access: "Public", embargoSeconds: 0, exclude: ["example.org"] },
-  ]);
+test("the file has one closed collection that is not one of the spec, and no other entries", () => {
+  const crawl = [{ name: "manual", seeds: ["https://docs.example/"] }];
+  const config = configIn(setUp({ spec: { collections: [{ name: "default", access: "Public" }], crawl } }).apply);
+  expect(config["collections"]).toMatchObject([{ name: "settings-document-missing", access: "Private", networks: [] }]);
+  expect(config).toEqual(configIn(setUp().apply));
 });
 
 test("pods get the Secrets of their Redis as files, and start without them", () => {
@@ -405,11 +374,9 @@ test.each<NonNullable<ArchiveNodeParts["spec"]>>([
   { logLevel: "debug" },
   { allowInBrowser: { hosts: ["minio.storage.svc:9000"] } },
   { backup: { destinationRef: { name: "bucket" }, schedule: "0 4 * * *", retention: { copies: 3, age: "24h" } } },
-])("%j changes only pods of a released image", (change) => {
+])("%j restarts no pod", (change) => {
   const before = { login: LOGIN, ingest: [SCANS], backup: { destinationRef: { name: "bucket" } } };
   expect(templateOf({ ...before, ...change })).toEqual(templateOf(before));
-  const released = { ...before, version: "0.0.1" };
-  expect(templateOf({ ...released, ...change })).not.toEqual(templateOf(released));
 });
 
 test("a newly mounted claim changes the pod, a change of trust does not", () => {

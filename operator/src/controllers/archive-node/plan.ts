@@ -23,13 +23,11 @@ import {
 } from "./resources/browser.ts";
 import { certificate } from "./resources/certificate.ts";
 import { networkPolicy } from "./resources/network-policy.ts";
-import { nodeConfig } from "./resources/node-config.ts";
 import { timeoutsRefusal, withTimeouts } from "./resources/route-timeouts.ts";
 import { hasSitesRoute, hasTlsRoute, httpRoute, isRouted, sitesRoute, tlsRoute } from "./resources/routes.ts";
 import { clientService, headlessService, readService, serviceMonitor } from "./resources/services.ts";
 import { podDisruptionBudget, serviceAccount, statefulSet } from "./resources/stateful-set.ts";
 import { configConfigMap, federationConfigMap, settingsSecret, trustSecret } from "./resources/stored-documents.ts";
-import { restrictionsDigest } from "./restrictions/restricted-config.ts";
 import { claimTemplateFor, planGrowth, type VolumeGrowth } from "./volumes/volume-growth.ts";
 
 export interface Plan {
@@ -67,7 +65,6 @@ export function plan({ node, observed, documents, settingsDocument, settings, ca
     configConfigMap(node, documents.configText),
     federationConfigMap(node, documents.federation),
     trustSecret(node, documents.trust),
-    // Also for pods that do not mount it, because it holds the last valid entries.
     ...(settingsDocument === undefined ? [] : [settingsSecret(node, settingsDocument)]),
     headlessService(node),
     clientService(node),
@@ -130,33 +127,22 @@ function mayApplyStatefulSet(growth: VolumeGrowth): boolean {
 function statefulSetOf({ node, observed, documents }: Omit<PlanInput, "settings">, growth: VolumeGrowth): Child {
   const set = statefulSet({
     node,
-    configDigest: node.entriesIn === "document" ? documents.digestWithoutEntries : documents.configDigest,
+    configDigest: documents.configDigest,
     replicas: replicasNow(node, observed),
     claim: claimTemplateFor(node.storage, observed, growth),
   });
-  const annotations = {
-    ...set.metadata.annotations,
-    [ANNOTATIONS.podsHash]: documentDigest(set["spec"]),
-    ...(node.entriesIn === "file" && { [ANNOTATIONS.restrictionsHash]: restrictionsDigest(nodeConfig(node)) }),
-  };
+  const annotations = { ...set.metadata.annotations, [ANNOTATIONS.podsHash]: documentDigest(set["spec"]) };
   return { ...set, metadata: { ...set.metadata, annotations } };
 }
 
 /**
- * How many pods to request now.
- *
- * A read replica is ready when it has copied the files of the first pod, and a StatefulSet replaces that one last. If
- * the first pod runs a release from before read replicas, each would wait for the other. So no pods are added until it
- * has been replaced, or reports that it supports replication. Likewise, a new replica of an archive with a bucket starts
- * from a snapshot, so it waits while the primary still runs without the bucket.
+ * How many pods to request now. A new replica of an archive with a bucket starts from a snapshot, so it waits while the
+ * primary still runs without the bucket.
  */
 export function replicasNow(node: EffectiveNode, observed: ObservedState): number {
   const { statefulSet: set } = observed;
   if (set === undefined || set.specReplicas === 0 || node.replicas <= set.specReplicas) return node.replicas;
   const primary = primaryResponse(node, observed)?.status;
-  if (hasFileStore(node.spec) && primary !== undefined && primary.objectStore === undefined) return set.specReplicas;
-  const isOfThisRelease = set.podsHash !== undefined && set.image === node.image;
-  const isReplaced = isOfThisRelease && set.upToDate && set.updatedReplicas >= set.specReplicas;
-  const canBeCopied = primary?.member !== undefined;
-  return isReplaced || canBeCopied ? node.replicas : set.specReplicas;
+  const awaitsBucket = hasFileStore(node.spec) && primary !== undefined && primary.objectStore === undefined;
+  return awaitsBucket ? set.specReplicas : node.replicas;
 }

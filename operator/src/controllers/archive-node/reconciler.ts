@@ -3,7 +3,7 @@
  *
  * Level-based: the triggering event is not an input, and every step is idempotent. Decisions are made in `plan.ts`,
  * `volumes/volume-growth.ts`, `status/conditions.ts` and `requeue.ts` (pure); this file only moves data between the cluster
- * and the plan. If the plan cannot be applied, `restrictions` and promotions still are.
+ * and the plan. If the plan cannot be applied, the documents and promotions still are.
  */
 import { ANNOTATIONS, type ArchiveNode, type ArchiveNodeStatus } from "@archivestream/crds";
 import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
@@ -22,7 +22,7 @@ import { childNames } from "../../cluster/names.ts";
 import type { Child } from "../../cluster/ownership.ts";
 import { RESOURCES } from "../../cluster/resource-types.ts";
 import { serversOf } from "../../documents/federation-content.ts";
-import type { Documents } from "../../documents/issued-documents.ts";
+import type { Document, Documents } from "../../documents/issued-documents.ts";
 import { parseIssued } from "../../documents/sequences.ts";
 import { nodeFacts } from "../../model/facts.ts";
 import { peersOf, peersWith } from "../../model/resolved-peers.ts";
@@ -61,14 +61,13 @@ import { requeueMs } from "./requeue.ts";
 import { withoutTimeouts } from "./resources/route-timeouts.ts";
 import { withRestart } from "./resources/stateful-set.ts";
 import { DOCUMENT_ANNOTATION, federationConfigMap } from "./resources/stored-documents.ts";
-import { enforceRestrictions } from "./restrictions/enforce-restrictions.ts";
 import { keepsPods } from "./rollout/kept-pods.ts";
 import type { RolloutStep } from "./rollout/pod-order.ts";
 import { advanceRollout, replacePod, replaceUnreadyHelpers, withStrategy } from "./rollout/replace-pods.ts";
 import type { Rollouts, Turn } from "./rollout/rollouts.ts";
+import { mustStop, stopPods } from "./rollout/unfit-pods.ts";
 import { announceChanges } from "./settings/announce-changes.ts";
 import type { PeerIds } from "./settings/collections.ts";
-import { entriesIn, unknownOptionsOf } from "./settings/delivery-mode.ts";
 import { groupServers } from "./settings/groups.ts";
 import { type Entries, lastDocument, readEntries } from "./settings/read-entries.ts";
 import { type SettingsIssuer, settingsDigest } from "./settings/settings-issuer.ts";
@@ -78,6 +77,7 @@ import { crawlResultsOf } from "./status/crawl-results.ts";
 import { type PeeringInput, peeringOf } from "./status/peering.ts";
 import { archiveNodeStatus, interruptedStatus, withRollout } from "./status/status.ts";
 import { type SyncInput, TRUST_UNREADABLE } from "./status/sync-conditions.ts";
+import { storeDocuments } from "./store-documents.ts";
 import { growVolumes, labelClaims, resizeCaches } from "./volumes/volume-effects.ts";
 import { planGrowth, type VolumeGrowth, withGrownVolumes } from "./volumes/volume-growth.ts";
 
@@ -150,7 +150,7 @@ async function reconcile(deps: Deps, stored: ArchiveNode, signal: AbortSignal): 
   const { failure, ...entries } = await readEntries(
     deps,
     object,
-    { ...wanted, entriesIn: entriesIn(wanted, observed), unknownOptions: unknownOptionsOf(wanted, observed) },
+    wanted,
     observeObjects(deps, object, observed, peerIds),
     signal,
   );
@@ -165,7 +165,7 @@ async function reconcile(deps: Deps, stored: ArchiveNode, signal: AbortSignal): 
   };
   let peering: PeeringInput | undefined;
   try {
-    peering = await deps.references.peering(stored, entries.node.entriesIn, observed.facts, signal);
+    peering = await deps.references.peering(stored, observed.facts, signal);
     if (failure !== undefined) throw failure.error;
     return await converge(deps, { ...archive, peering }, signal);
   } catch (error) {
@@ -207,8 +207,7 @@ async function converge(deps: Deps, archive: PeeredArchive, signal: AbortSignal)
   const work = { ...archive, node: { ...node, awsSecrets }, observed, ...secrets };
 
   const done = await (node.spec.suspend === true ? keepAsIs : applyPlan)(deps, work, signal);
-  const { settings = done.settings?.digest, configDigest = done.documents?.configDigest } = done.withheld ?? {};
-  publishDeliveries(deps, work, { settings, configDigest });
+  publishDeliveries(deps, work, done.withheld?.settings ?? done.settings?.digest);
   if (done.promotion?.next !== undefined) return requeueAfter(RECORDED_RECHECK_MS);
   deps.watchBlocker(node, done.blocked);
 
@@ -256,10 +255,13 @@ async function afterFailure(
   if (node.spec.suspend === true || observed.statefulSet === undefined) return;
   const documents = peering && deps.issuer.issue(issueContext(deps, { ...archive, peering }));
   const settings = await issueSettings(deps, archive, signal);
-  publishDeliveries(deps, archive, { settings: settings?.digest, configDigest: documents?.configDigest });
-  const restrictions = await enforceRestrictions(deps, { ...archive, documents, settings }, signal);
+  publishDeliveries(deps, archive, settings?.digest);
+  const restrictions = await storeDocuments(deps.children, { ...archive, documents, settings }, signal);
   // The caller reports the first failure, and retries.
-  await advanceRollout(deps.client, archive, undefined, signal).catch(() => undefined);
+  const step = mustStop(archive)
+    ? stopPods(deps.client, archive, signal)
+    : advanceRollout(deps.client, archive, undefined, signal);
+  await step.catch(() => undefined);
   if (object.status?.conditions === undefined) return;
   const trustProblem = peering === undefined ? TRUST_UNREADABLE : peeringOf(peering).trustProblem;
   const input = { ...combinedArchive(archive), documents, settings, restrictions, peering: { trustProblem }, now };
@@ -297,6 +299,7 @@ async function applyPlan(deps: Deps, work: Work, signal: AbortSignal): Promise<D
   const documents = deps.issuer.issue(issueContext(deps, work));
   const settings = await issueSettings(deps, work, signal);
   let growth = planGrowth(node.storage, observed);
+  if (mustStop(work)) return stop(deps, work, { documents, settings, growth }, signal);
   try {
     await copyPrimaryToClaims(deps.client, node, observed, signal);
     if (documents.problem !== undefined) throw new ArchiveNodeError("CONFIG_INVALID", documents.problem);
@@ -316,8 +319,6 @@ async function applyPlan(deps: Deps, work: Work, signal: AbortSignal): Promise<D
     const refused =
       (await applyChildren(deps, node, { ...allowed, pods }, signal)) ??
       (waits ? undefined : await resizeCaches(deps.client, node, planCacheResize(work), signal));
-    // An edit of an ArchiveCollection does not end the wait, as one of the spec does, and these pods need a new file.
-    if (waits && node.objects !== undefined) await enforceRestrictions(deps, { ...work, documents, settings }, signal);
     if (refused !== undefined) growth = { step: "not-expandable", message: refused };
     await replaceUnreadyHelpers(deps.client, work, waits, signal);
     await retryAfterQuota(deps.client, work, signal);
@@ -327,14 +328,33 @@ async function applyPlan(deps: Deps, work: Work, signal: AbortSignal): Promise<D
   } catch (error) {
     const blocked = blockedBy(error);
     if (blocked === undefined) throw error;
-    const restrictions = await enforceRestrictions(deps, { ...work, documents, settings }, signal);
+    const restrictions = await storeDocuments(deps.children, { ...work, documents, settings }, signal);
     const promotion = await promoteWhileBlocked(deps, work, documents, signal);
     const podRollout = await rollOutWhileBlocked(deps, { ...work, promotion }, signal);
     return { documents, settings, restrictions, growth, blocked, keepsPods: false, promotion, podRollout };
   }
 }
 
-/** The pods still get the template that the StatefulSet has, which may hold a restriction. */
+/** Roles do not move meanwhile, because the operator cannot know the state of a pod that is too old. */
+async function stop(
+  deps: Deps,
+  work: Work,
+  issued: Pick<Done, "growth"> & { readonly documents: Documents; readonly settings: Document | undefined },
+  signal: AbortSignal,
+): Promise<Done> {
+  await storeDocuments(deps.children, { ...work, ...issued }, signal);
+  const done = { ...issued, blocked: undefined, keepsPods: false };
+  try {
+    await stopPods(deps.client, work, signal);
+    return done;
+  } catch (error) {
+    const blocked = blockedBy(error);
+    if (blocked === undefined) throw error;
+    return { ...done, blocked };
+  }
+}
+
+/** The pods still get the template that the StatefulSet has. */
 async function rollOutWhileBlocked(
   deps: Deps,
   work: Work & Pick<Done, "promotion">,
@@ -447,7 +467,7 @@ async function issueSettings(deps: Deps, { object, node, observed, files, now }:
   const { settingsIssuer, caches } = deps;
   const stored = caches.secrets.get({ namespace: node.namespace, name: childNames(node.name).settings });
   const annotation = stored?.metadata.annotations?.[DOCUMENT_ANNOTATION];
-  const held = podResponses(observed).flatMap(({ report }) => report.status.settings?.document ?? []);
+  const held = podResponses(observed).flatMap(({ report }) => report.status.settings.document ?? []);
   const createdAt = object.metadata.creationTimestamp ?? "";
   const last = settingsIssuer.issued(node);
   const issued = settingsIssuer.issue(node, files, { annotation, held, createdAt, now });
@@ -455,7 +475,7 @@ async function issueSettings(deps: Deps, { object, node, observed, files, now }:
   // An Event is no reason to hold back a restriction.
   const previous = await lastDocument(deps.client, node, last, signal).catch(() => undefined);
   if (previous === undefined) return issued;
-  const applied = primaryResponse(node, observed)?.status.settings?.document?.sequence;
+  const applied = primaryResponse(node, observed)?.status.settings.document?.sequence;
   void announceChanges(deps, { object, previous, collections: node.collections, hidden: issued.hidden, applied });
   settingsIssuer.rememberHidden(node, previous);
   return issued;

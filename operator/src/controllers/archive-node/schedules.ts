@@ -1,5 +1,5 @@
 /** The schedules of an ArchiveNode, and what keeps them from applying. Pure. */
-import { type AdminStatus, type Scheduled, zoneOf } from "@archivestream/node/contract";
+import type { Scheduled } from "@archivestream/node/contract";
 import { timesProblem } from "../../cluster/schedule.ts";
 import type { EffectiveNode } from "./effective.ts";
 
@@ -19,9 +19,4 @@ function schedulesOf({
 export function scheduleProblem(node: Node): string | undefined {
   const [field, when] = schedulesOf(node).find(([, one]) => timesProblem(one)) ?? [];
   return when && `${field}.${timesProblem(when)}`;
-}
-
-export function ignoredTimeZones(node: Node, { settings }: AdminStatus): readonly string[] {
-  const ignored = settings?.hasTimeZones === true ? [] : schedulesOf(node).filter(([, when]) => zoneOf(when));
-  return ignored.map(([field]) => `it reads ${field}.schedule in UTC`);
 }

@@ -10,7 +10,7 @@ const NAME = "k8s_joint";
 
 function node(name: string, report?: AdminCrawl): AtNode {
   const known = { name, uid: name, nodeID: name.repeat(64), version: "1", refusal: undefined, distrust: undefined };
-  return { ...known, report, isDown: report === undefined, hasResponded: true };
+  return { ...known, report, isDown: report === undefined };
 }
 
 function reportOf(phase: AdminCrawl["phase"], done: number, definition?: number): AdminCrawl {

@@ -48,8 +48,7 @@ export function crawlStatus(crawl: Crawl, view: CrawlView, now: Date): CrawlStat
 export function isUndecided({ metadata, status }: Crawl, { owner }: CrawlView): boolean {
   if (owner === undefined || owner.refusal !== undefined || status?.observedGeneration !== metadata.generation)
     return false;
-  const wasTooOld = status?.conditions?.some(({ type, reason }) => type === "Accepted" && reason === "ReleaseTooOld");
-  return owner.version === undefined || (wasTooOld === true && !owner.hasResponded);
+  return owner.version === undefined;
 }
 
 function rejectionOf(stored: CrawlStatus, { owner }: CrawlView): Rejection | "pending" | undefined {

@@ -2,13 +2,12 @@
 
 import type { ArchiveNode, Crawl } from "@archivestream/crds";
 import { keyText } from "@archivestream/kube-runtime/client/objects.ts";
-import { type AdminCrawl, type Scheduled, type WithCaptureOptions, zoneOf } from "@archivestream/node/contract";
+import type { AdminCrawl } from "@archivestream/node/contract";
 import type { CrawlRefusal, Member, Placement } from "../../model/crawl-placement.ts";
 import { type FactBoard, federationReports } from "../../model/facts.ts";
 import { groupReportsOf } from "../../model/group-reports.ts";
 import { lacksReadyPrimary } from "../../model/peering-outage.ts";
 import { isApproved, peersOf, type ResolvedPeer } from "../../model/resolved-peers.ts";
-import { ignoredOptions, unknownOptions } from "../../model/unknown-options.ts";
 
 export interface AtNode {
   readonly name: string;
@@ -20,7 +19,6 @@ export interface AtNode {
   /** Only one that is about that version. */
   readonly report: AdminCrawl | undefined;
   readonly isDown: boolean;
-  readonly hasResponded: boolean;
   /** The FederationPeer that it or the owner lacks. Other sources of trust may make up for it. */
   readonly distrust: CrawlRefusal | undefined;
 }
@@ -57,11 +55,10 @@ export function crawlViewOf(
       name,
       uid: node?.metadata.uid,
       nodeID: node?.status?.nodeID,
-      refusal: member.refusal ?? releaseRefusal(facts, key, name, member === owner ? crawl.spec : {}) ?? refusal,
+      refusal: member.refusal ?? refusal,
       version,
       report: reports.find((one) => one.name === entryName && version !== undefined && one.version === version),
       isDown: lacksReadyPrimary(node?.status),
-      hasResponded: facts.of("pod", key).size > 0,
       distrust: pair ? (distrustOf(pair[0], pair[1], peers) ?? distrustOf(pair[1], pair[0], peers)) : undefined,
     };
   };
@@ -75,31 +72,10 @@ export function crawlViewOf(
 
 function groupRefusal(facts: FactBoard, node: ArchiveNode, group: string): CrawlRefusal | undefined {
   const [reports, { name }] = [groupReportsOf(facts, node), node.metadata];
-  if (reports === "tooOld") {
-    return { reason: "ReleaseTooOld", message: `ArchiveNode ${name} runs a release without groups; upgrade it` };
-  }
   if (typeof reports === "string") return undefined;
   const { state } = reports.find((one) => one.name === group) ?? {};
   if (state === "Member" || state === "Leaving") return undefined;
   return { reason: "NotTrusted", message: `ArchiveNode ${name} is not a member of a group ${group}` };
-}
-
-/** @param spec - what the archive has to follow */
-function releaseRefusal(
-  facts: FactBoard,
-  key: string,
-  name: string,
-  spec: Scheduled & WithCaptureOptions,
-): CrawlRefusal | undefined {
-  const answers = [...facts.of("pod", key).values()].flatMap((pod) => (pod.state === "answered" ? pod.status : []));
-  const hasCrawls = answers.length === 0 || answers.some(({ settings }) => settings !== undefined);
-  const ignoresZone = zoneOf(spec) !== undefined && answers.some(({ settings }) => settings?.hasTimeZones !== true);
-  const [option] = ignoredOptions(unknownOptions(answers.map(({ settings }) => settings)), [spec]);
-  if (hasCrawls && !ignoresZone && option === undefined) return undefined;
-  const ignored = ignoresZone ? "follows spec.schedule in UTC" : `ignores spec.${option}`;
-  const effect = hasCrawls ? `, which ${ignored}` : "";
-  const message = `ArchiveNode ${name} runs an earlier release${effect}; remove its spec.version and spec.image`;
-  return { reason: "ReleaseTooOld", message };
 }
 
 function distrustOf(node: ArchiveNode, other: ArchiveNode, peers: readonly ResolvedPeer[]): CrawlRefusal | undefined {

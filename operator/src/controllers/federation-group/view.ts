@@ -72,7 +72,6 @@ function atNode(
   const unreported = { ...key, refusal, silence: undefined, report: undefined, isCurrent: false };
   if (node === undefined) return { ...unreported, refusal: nodeNotFound(key), silence: "unavailable" };
   const reports = groupReportsOf(facts, node);
-  if (reports === "tooOld") return { ...unreported, refusal: tooOld(key) };
   if (typeof reports === "string") return { ...unreported, silence: reports };
   if (entry === undefined) return unreported;
   const report = reports.find(({ name, digest }) => name === entry.name && digest !== undefined);
@@ -80,11 +79,6 @@ function atNode(
   // The manifests name each other, so the founder has just not applied its entry yet.
   const isEarly = report?.state === "Refused" && (group.spec.invitationRef ?? group.spec.join?.nodeID) === undefined;
   return { ...unreported, report: isEarly ? { ...report, state: "Joining" } : report, isCurrent };
-}
-
-function tooOld({ name }: ObjectKey): GroupRefusal {
-  const message = `ArchiveNode ${name} runs a release without groups; remove its spec.version and spec.image`;
-  return { reason: "ReleaseTooOld", message };
 }
 
 /** @param secret - undefined if it does not exist */

@@ -67,8 +67,6 @@ export function readInvitation(
 /** The matched ArchiveNodes, including those without pods. */
 export interface Invitee {
   readonly node: string;
-  /** Its pods cannot accept invitations. */
-  readonly isTooOld: boolean;
   readonly result: InvitationResult | undefined;
   /** The pod's explanation of the result. */
   readonly message: string | undefined;
@@ -101,10 +99,6 @@ export function invitationVerdict([only, ...others]: readonly Invitee[]): Verdic
   if (others.length > 0) {
     const message = `an invitation is valid for one archive, but ${others.length + 1} ArchiveNodes match; set spec.nodeName to one of them, such as ${only.node}`;
     return verdict("False", "SeveralNodes", message);
-  }
-  if (only.isTooOld) {
-    const message = `the pods of ArchiveNode ${only.node} run a release without invitations; upgrade it, or ask the inviter to trust its status.nodeID`;
-    return verdict("False", "ReleaseTooOld", message);
   }
   const { result, message } = only;
   if (result === undefined) return undefined;

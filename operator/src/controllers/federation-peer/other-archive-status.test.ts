@@ -16,7 +16,6 @@ test.each([
   ["it fails", {}, reported("failing"), "RequestFailed NotReachable"],
   ["it is not tested yet", {}, reported("unknown"), "Pending Pending"],
   ["the pod has an earlier address", {}, reported("reachable", "sha256:0"), "Pending Pending"],
-  ["the release is older", {}, {}, "ReleaseTooOld NotReachable"],
   ["only a replica has reported", {}, { member: "replica" }, "Pending Pending"],
   ["it is suspended, but still in use", { suspend: true }, reported("reachable"), "Pending Pending"],
   ["it is suspended", { suspend: true }, { otherArchives: [] }, "Suspended Suspended"],

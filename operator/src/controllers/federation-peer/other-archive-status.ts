@@ -97,9 +97,6 @@ function findingAt({ node, pods }: AtNode, { peer, all }: OtherArchiveView, isOf
   const report = primary.otherArchives?.find(({ id }) => id === name);
   const waiting = { reason: "Pending", message: `${at} has not applied the change yet` } as const;
   if (isOff) return report === undefined ? { reason: "Suspended", message: "nothing is sent to it" } : waiting;
-  if (primary.otherArchives === undefined) {
-    return { reason: "ReleaseTooOld", message: `${at} runs a release without Memento and CDX peers; upgrade it` };
-  }
   if (!otherArchivesOf(node, all).some(({ id }) => id === name)) {
     return { reason: "NoRoom", message: `${at} has ${MAX_OTHER_ARCHIVES} such archives; delete or suspend one` };
   }

@@ -62,10 +62,8 @@ function discoveredNameOf({ nodeID = "" }: ResolvedPeer, reports: readonly Feder
 
 function inviteeOf({ metadata }: ArchiveNode, { nodeID = "" }: ResolvedPeer, input: PeerViewInput): Invitee {
   const key = keyText(metadata);
-  const pods = [...input.facts(key).pods.values()];
   const [report] = input.reports(key).flatMap(({ peers }) => (peers && peersById(peers).get(nodeID)) ?? []);
-  const isTooOld = pods.some((pod) => pod.state === "answered" && pod.status.settings === undefined);
-  return { node: metadata.name, isTooOld, result: report?.invitation, message: report?.invitationMessage };
+  return { node: metadata.name, result: report?.invitation, message: report?.invitationMessage };
 }
 
 function addressReports(peer: ResolvedPeer, matched: readonly ArchiveNode[], { reports }: PeerViewInput) {

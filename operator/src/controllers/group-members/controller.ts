@@ -64,9 +64,8 @@ function createReconciler(context: ControllerContext, reported: Map<string, read
   /** @returns whether it has written */
   const follow = async (node: ArchiveNode, signal: AbortSignal): Promise<boolean> => {
     const id = keyText(node.metadata);
-    const reports = groupReportsOf(facts, node);
-    if (reports === "unpolled" || reports === "unavailable") return false;
-    const groups = reports === "tooOld" ? [] : reports;
+    const groups = groupReportsOf(facts, node);
+    if (groups === "unpolled" || groups === "unavailable") return false;
     await warnOfEnded(context, node, reported.get(id) ?? [], groups, signal);
     if (groups.length === 0) reported.delete(id);
     else reported.set(id, groups);

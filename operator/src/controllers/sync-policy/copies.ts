@@ -16,14 +16,14 @@ export function copyConditions(view: PolicyView, nodes: readonly PolicyAtNode[])
   return [
     spec.mirror === undefined && spec.replication === undefined ? undefined : copiesCondition(view, nodes),
     kept("CopyingStopped", ({ runs }) => runs === undefined) ?? stoppedVerdict(nodes, view.peerNames),
-    kept("ConsentPending", (at) => at.hasMirror === true && !at.mirror && !at.releasedPod) ?? consentVerdict(mirrors),
+    kept("ConsentPending", (at) => at.hasMirror === true && !at.mirror) ?? consentVerdict(mirrors),
   ].filter((one) => one !== undefined);
 }
 
 function copiesCondition({ policy }: PolicyView, nodes: readonly PolicyAtNode[]): Decision | undefined {
   const stored = policy.object.status?.conditions?.filter(({ type }) => type === "CopiesSufficient") ?? [];
   const counted = copiesVerdict(nodes.flatMap(({ node, copies = [] }) => copies.map((one) => ({ ...one, node }))));
-  const silent = nodes.filter(({ copies, releasedPod }) => copies === undefined && releasedPod === undefined);
+  const silent = nodes.filter(({ copies }) => copies === undefined);
   const [kept] = keptIfStored(["CopiesSufficient"], stored);
   if (kept === undefined || silent.length === 0) return counted;
   // Nobody counts at a node that is down, so the stored condition is no evidence.

@@ -14,7 +14,7 @@ type AtNode = NonNullable<Target["mirror"]>;
 const STATES = ["Conflict", "Refused", "Closed", "OwnerUnreachable", "Waiting", "Following"] as const;
 
 export function mirrorAtNode(at: PolicyAtNode, stored: AtNode | undefined): AtNode | undefined {
-  if (at.hasMirror !== true || at.releasedPod !== undefined) return undefined;
+  if (at.hasMirror !== true) return undefined;
   if (at.mirror === undefined) return stored;
   const { state, files, bytes, dark } = at.mirror;
   return {

@@ -58,7 +58,6 @@ export function policyStatus(input: PolicyStatusInput): SyncPolicyStatus {
     ...(ready.reason === "NotAccepted" ? [verdict("Stalled", "True", "InvalidSpec", ready.message)] : []),
   ];
   const { lastRun: lastBefore, dryRun: _before, mirror: _mirror, transfer: _transfer, ...rest } = stored;
-  const unsupported = new Set(withoutMirrors(input).map(({ node }) => node));
   const lastRun = lastRunOf(result, lastBefore, input.now);
   return {
     ...rest,
@@ -68,7 +67,7 @@ export function policyStatus(input: PolicyStatusInput): SyncPolicyStatus {
       peers: input.matchedPeers,
       pairs: input.nodes.reduce((sum, { pairs }) => sum + pairs, 0),
     },
-    programmed: { nodes: targets.filter((one) => isProgrammed(one) && !unsupported.has(one.node)).length },
+    programmed: { nodes: targets.filter(isProgrammed).length },
     conflicts: { pairs: input.conflicts.pairs },
     targets: targets.slice(0, TARGETS_SHOWN),
     targetsOmitted: Math.max(0, targets.length - TARGETS_SHOWN),
@@ -180,8 +179,8 @@ function programmedCondition(input: PolicyStatusInput, targets: readonly Target[
   if (isDryRun(policy) && nodes.some(({ pairs }) => pairs > 0)) return no("DryRun", dryRunMessage(dryRunOf(input)));
   const unpaired = missingPair(nodes, targets);
   if (unpaired !== undefined) return no("NoPairs", unpaired);
-  const unsupported = unsupportedMirror(input, targets);
-  if (unsupported !== undefined) return unsupported;
+  if (policy.mirror !== undefined && targets.length === 0)
+    return no("NameTaken", "another mirror with this name applies at every matched node; see the Conflicted condition");
   if (nodesWithPolicy(input).some(({ isIssued, observed }) => !isIssued || observed === undefined))
     return untilReported("waiting for the nodes to report their federation documents");
   const lagging = targets.find((target) => !isProgrammed(target));
@@ -208,35 +207,6 @@ function missingPair(nodes: readonly PolicyAtNode[], targets: readonly Target[])
   );
   return nodes.find(({ node, hasMirror, notConnected }) => hasMirror && notConnected && !answered.has(node))
     ?.notConnected;
-}
-
-/** The nodes that should have a mirror, but run a release that ignores it. */
-function withoutMirrors({ nodes }: PolicyView): readonly PolicyAtNode[] {
-  return nodes.filter(({ hasMirror, releasedPod }) => hasMirror && releasedPod !== undefined);
-}
-
-function unsupportedMirror(input: PolicyView, targets: readonly Target[]): Decision | undefined {
-  if (input.policy.mirror === undefined) return undefined;
-  const [released] = withoutMirrors(input);
-  if (released !== undefined) {
-    const message = `pod ${released.releasedPod} runs an earlier release without mirrors, so it copies nothing for this policy; remove spec.version and spec.image of ArchiveNode ${released.node}, or set them to the operator's release`;
-    return verdict("Programmed", "False", "ReleaseTooOld", message);
-  }
-  const unlimited = input.nodes.find(({ ignoresQuota }) => ignoresQuota);
-  if (unlimited !== undefined) {
-    const message = `ArchiveNode ${unlimited.node} runs an earlier release, so it copies without regard to spec.mirror.quota; remove its spec.version and spec.image`;
-    return verdict("Programmed", "False", "ReleaseTooOld", message);
-  }
-  if (targets.length === 0)
-    return verdict(
-      "Programmed",
-      "False",
-      "NameTaken",
-      "another mirror with this name applies at every matched node; see the Conflicted condition",
-    );
-  // A released pod accepts the document too, so its sequence proves nothing until the pod has responded.
-  const isUnknown = nodesWithPolicy(input).some(({ hasResponded }) => !hasResponded);
-  return isUnknown ? untilReported("waiting for the pods to report their release") : undefined;
 }
 
 function untilReported(message: string): Decision {

@@ -6,7 +6,6 @@ import type { Documents } from "../../documents/issued-documents.ts";
 import { collectionsOf } from "../../model/collections.ts";
 import type { NodeFacts } from "../../model/facts.ts";
 import type { FederationReports } from "../../model/federation-facts.ts";
-import { predatesGroups } from "../../model/group-reports.ts";
 import type { Neighbourhood } from "../../model/neighbourhoods.ts";
 import { hasPeeringOutage } from "../../model/peering-outage.ts";
 import {
@@ -47,15 +46,10 @@ export interface PolicyAtNode {
   readonly notConnected?: string | undefined;
   /** Undefined until a pod has reported it. */
   readonly mirror?: MirrorReport | undefined;
-  readonly hasResponded?: boolean;
   /** None of its pods is ready, or one cannot be reached. */
   readonly isDown?: boolean;
   /** Its primary is down or silent, so nothing is copied. */
   readonly hasOutage?: boolean;
-  /** A pod that runs a release without mirrors and copy maps. */
-  readonly releasedPod?: string | undefined;
-  /** The mirror has a quota, and the primary runs a release without quotas. */
-  readonly ignoresQuota?: boolean;
 }
 
 export interface PolicyView {
@@ -138,10 +132,6 @@ function atNode(node: ArchiveNode, policy: ResolvedPolicy, input: PolicyViewInpu
   const runs = reported.length === 0 ? undefined : reported.flatMap(({ targets }) => targets);
   const report = reports.find(({ collections }) => collections)?.collections;
   const hasUnreachablePod = [...input.facts(key).pods.values()].some(({ state }) => state === "unreachable");
-  const [releasedPod] = [...input.facts(key).pods]
-    .filter(([, pod]) => pod.state === "answered" && !pod.status.settings)
-    .map(([name]) => name)
-    .sort();
   return {
     node: node.metadata.name,
     pairs: pairs.length,
@@ -152,12 +142,7 @@ function atNode(node: ArchiveNode, policy: ResolvedPolicy, input: PolicyViewInpu
     dryRun: counted.find(({ uid }) => uid === policy.uid),
     isDown: node.status?.readyReplicas === 0 || hasUnreachablePod,
     hasOutage: hasPeeringOutage(node.status),
-    hasResponded: answered.length > 0,
-    releasedPod,
     notConnected: policy.mirror && whyNotConnected(policy, node, input.neighbourhood.peers),
-    ignoresQuota:
-      policy.mirror?.entry.quota !== undefined &&
-      [...input.facts(key).pods.values()].some((pod) => pod.state === "answered" && predatesGroups(pod.status)),
     ...(policy.mirror === undefined
       ? asPolicy(policy, runs, report)
       : asMirror(policy, node, input.neighbourhood, report)),

@@ -81,6 +81,21 @@ test("a status comes with its ETag, and is unchanged when requested with it", as
   expect(await from.status(asked, '"older"', signal)).toEqual({ etag: '"one"', status: POD_STATUS });
 });
 
+const { contract: _contract, settings: _settings, ...OF_EVERY_RELEASE } = POD_STATUS;
+
+test.each([
+  ["no settings", OF_EVERY_RELEASE, "RELEASE_TOO_OLD"],
+  ["no capture options", { ...OF_EVERY_RELEASE, settings: { problems: [] } }, "RELEASE_TOO_OLD"],
+  ["capture options", { ...OF_EVERY_RELEASE, settings: { problems: [], captureOptions: [] } }, "accepted"],
+  ["a later contract", { ...POD_STATUS, contract: 2 }, "accepted"],
+  ["a contract, and no settings", { ...OF_EVERY_RELEASE, contract: 1 }, "BAD_ANSWER"],
+  ["nothing of an archive", { status: "ok" }, "BAD_ANSWER"],
+])("a status with %s", async (_what, status, expected) => {
+  const asked = await pod((_request, response) => response.end(JSON.stringify(status)));
+  const read = client().status(asked, undefined, AbortSignal.timeout(10_000));
+  expect(await read.then(() => "accepted").catch(({ code }: AdminError) => code)).toBe(expected);
+});
+
 test("a 304 to a request without an ETag is an error", async () => {
   const error = await failure(await pod((_request, response) => response.writeHead(304).end()));
   expect(error).toMatchObject({ code: "BAD_ANSWER", details: { status: 304 } });

@@ -8,6 +8,7 @@ import type { IncomingMessage } from "node:http";
 import { Agent, request } from "node:https";
 import { createSecureContext } from "node:tls";
 import {
+  ADMIN_CONTRACT,
   ADMIN_PATHS,
   type AdminDeparture,
   AdminDepartureSchema,
@@ -16,6 +17,7 @@ import {
   type ConfirmationRequest,
   type ConfirmationResponse,
   ConfirmationResponseSchema,
+  membersOf,
   type StopQuestion,
   type StopResponse,
   StopResponseSchema,
@@ -99,6 +101,9 @@ export class AdminClient {
     const bad = (reason: string) => new AdminError("BAD_ANSWER", { pod: target.pod, status: response.status, reason });
     if (response.status !== 200) throw bad("status request");
     const body = parseJson(response.body);
+    // Before the schema, by which the status of an older release would look like a fault.
+    if ((contractOf(body) ?? ADMIN_CONTRACT) < ADMIN_CONTRACT)
+      throw new AdminError("RELEASE_TOO_OLD", { pod: target.pod });
     if (!Value.Check(AdminStatusSchema, body)) throw bad("not a status document");
     return { etag: response.etag, status: body };
   }
@@ -106,7 +111,7 @@ export class AdminClient {
   /**
    * One page of what the pod reports.
    *
-   * @returns `"unknown"` when the pod runs a release that predates these pages
+   * @returns `"unknown"` when the pod does not have the page, as a read replica
    * @throws {AdminError}
    */
   async report<P extends ReportPage>(
@@ -170,14 +175,12 @@ export class AdminClient {
   /**
    * Waits for the pod to say that it was told to stop, for at most `STOP_QUESTION_MS`.
    *
-   * @returns `"unknown"` when the pod runs a release that does not say so
    * @throws {AdminError}
    */
-  async awaitStop(target: AdminTarget, asked: StopQuestion, signal: AbortSignal): Promise<StopResponse | "unknown"> {
+  async awaitStop(target: AdminTarget, asked: StopQuestion, signal: AbortSignal): Promise<StopResponse> {
     const headers = { "content-type": "application/json" };
     const call = { method: "POST", path: ADMIN_PATHS.stopNotice, headers, body: JSON.stringify(asked) } as const;
     const response = await this.#send(target, call, signal);
-    if (response.status === NOT_FOUND) return "unknown";
     const body = parseJson(response.body);
     if (response.status === 200 && Value.Check(StopResponseSchema, body)) return body;
     throw new AdminError("BAD_ANSWER", { pod: target.pod, status: response.status, reason: "stop notice" });
@@ -275,6 +278,14 @@ async function readBody(pod: string, body: AsyncIterable<Uint8Array>, limitBytes
     parts.push(part);
   }
   return Buffer.concat(parts).toString("utf8");
+}
+
+/** @returns undefined if the body is not the status of any release */
+function contractOf(body: unknown): number | undefined {
+  const { nodeID, contract, settings } = membersOf(body);
+  if (typeof nodeID !== "string") return undefined;
+  if (typeof contract === "number") return contract;
+  return membersOf(settings)["captureOptions"] === undefined ? 0 : 1;
 }
 
 function parseJson(text: string): unknown {

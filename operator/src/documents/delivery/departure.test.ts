@@ -10,7 +10,6 @@ const responding = (status: number) => async () => {
 };
 
 test.each([
-  ["a pod of a release without the request counts as no pod", [POD], 404, "no-pod"],
   ["a pod that fails is retried", [POD], 500, undefined],
   ["a read replica gets no request", [{ ...POD, isPrimary: false }], 404, undefined],
   ["a node without pods cannot announce anything", [], 500, "no-pod"],

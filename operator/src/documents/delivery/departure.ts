@@ -6,8 +6,6 @@ import type { AdminClient } from "./client.ts";
 import { AdminError } from "./errors.ts";
 import type { PolledPod } from "./polled-pod.ts";
 
-const NOT_FOUND = 404;
-
 /** @returns `"no-pod"` if no running pod can do it; undefined if none gives a valid response */
 export function departBy(client: Pick<AdminClient, "depart">, podsOf: (node: ObjectKey) => readonly PolledPod[]) {
   return async (node: ObjectKey, signal: AbortSignal): Promise<AdminDeparture | "no-pod" | undefined> => {
@@ -19,12 +17,7 @@ export function departBy(client: Pick<AdminClient, "depart">, podsOf: (node: Obj
       return await client.depart(pod, signal);
     } catch (error) {
       if (!(error instanceof AdminError)) throw error;
-      return isOlder(error) ? "no-pod" : undefined;
+      return undefined;
     }
   };
-}
-
-/** A release without departure announcements would give the same response until the timeout. */
-function isOlder({ code, details }: AdminError): boolean {
-  return code === "BAD_ANSWER" && "status" in details && details.status === NOT_FOUND;
 }

@@ -30,6 +30,9 @@ export const AdminError = errorKind("AdminError", {
       status >= SERVER_ERROR ? "check the pod's log" : "check that spec.image is an archive node of this release";
     return `responds with ${status} (${reason}); ${next}`;
   },
+  /** The pod's contract is below `ADMIN_CONTRACT`. */
+  RELEASE_TOO_OLD: (_details: { pod: string }) =>
+    "belongs to a release that is too old for this operator; remove spec.version and spec.image, or set a newer release",
   /** The operator has no certificate to present yet. */
   NO_CREDENTIALS: () => "is not polled: the operator has no certificate yet; see the Stalled condition",
 });

@@ -24,7 +24,7 @@ export interface PolledPod extends AdminTarget {
   readonly nodeID: string | undefined;
   /** The desired documents. They are pushed to a pod with a lower sequence. */
   readonly documents: WantedDocuments | undefined;
-  /** Pushed in the same way, if the pod takes a settings document. */
+  /** Pushed in the same way. */
   readonly settings?: IssuedSettings | undefined;
   /** The pod gets the trust document only through its volume, which takes up to two minutes. */
   readonly takesTrustFromVolume?: true;

@@ -258,13 +258,22 @@ export class AdminPoller {
       state.failures += 1;
       state.failedAtMs = nowMs;
     }
-    const { node, podName, uid } = state.pod;
-    if (!(error instanceof AdminError)) this.#deps.failed(error);
-    else if (state.failures >= FAILURES_BEFORE_REPORT && this.#states.has(uid)) {
-      this.#deps.facts.put("pod", node, podName, { state: "unreachable", podUid: uid, message: error.message });
-      this.#dropCopies(state);
-    }
+    if (error instanceof AdminError) this.#reportFailure(state, error);
+    else this.#deps.failed(error);
     return this.#delayMs(state);
+  }
+
+  #reportFailure(state: PollState, { code, message }: AdminError): void {
+    const { node, podName, uid } = state.pod;
+    const isTooOld = code === "RELEASE_TOO_OLD";
+    if (!(isTooOld || state.failures >= FAILURES_BEFORE_REPORT) || !this.#states.has(uid)) return;
+    this.#deps.facts.put("pod", node, podName, {
+      state: "unreachable",
+      podUid: uid,
+      message,
+      ...(isTooOld && { isTooOld }),
+    });
+    this.#dropCopies(state);
   }
 
   /** An old count of copies is no evidence that they still exist. */
@@ -292,7 +301,7 @@ export class AdminPoller {
   /** The pod names the seed lists that it lacks once it has the document. */
   async #pushSettings(pod: PolledPod, status: AdminStatus, signal: AbortSignal): Promise<readonly Pushed[]> {
     const { client } = this.#deps;
-    const [wanted, held] = [pod.settings, status.settings?.document];
+    const [wanted, held] = [pod.settings, status.settings.document];
     if (wanted === undefined || held === undefined) return [];
     if (held.sequence < wanted.sequence) {
       const options = { isSecret: wanted.hasCredentials };
@@ -352,7 +361,7 @@ export class AdminPoller {
 
 /** Of what changes the reports. */
 function sequencesOf({ federation, settings }: AdminStatus): string {
-  return [federation.sequence, settings?.document?.sequence, settings?.document?.missingSeedLists.length].join();
+  return [federation.sequence, settings.document?.sequence, settings.document?.missingSeedLists.length].join();
 }
 
 function hasPromotionAdvanced({ promotion: now }: PolledPod, { promotion: before }: PolledPod): boolean {
@@ -374,7 +383,7 @@ function lags(pod: PolledPod, status: AdminStatus | undefined): boolean {
   if (status === undefined || status.phase !== "Serving") return true;
   if (isBusy(status) || isCutOff(status) || status.role?.isStopping === true) return true;
   if (pod.nodeID !== undefined && pod.nodeID !== status.nodeID) return true;
-  const held = status.settings?.document;
+  const held = status.settings.document;
   if (held !== undefined && held.sequence < (pod.settings?.sequence ?? 0)) return true;
   if (held?.missingSeedLists.some((hash) => pod.settings?.seedLists.has(hash))) return true;
   if (pod.documents === undefined) return false;

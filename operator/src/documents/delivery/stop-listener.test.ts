@@ -16,13 +16,13 @@ const POD: FencedPod = {
 };
 
 function listening() {
-  const calls: (PromiseWithResolvers<StopResponse | "unknown"> & { isPodDeleted: boolean; signal: AbortSignal })[] = [];
+  const calls: (PromiseWithResolvers<StopResponse> & { isPodDeleted: boolean; signal: AbortSignal })[] = [];
   const polled: string[] = [];
   let primary: FencedArchive["primary"] = POD;
   const listener = new StopListener({
     client: {
       awaitStop: (_target, { isPodDeleted }, signal) => {
-        const call = { ...Promise.withResolvers<StopResponse | "unknown">(), isPodDeleted, signal };
+        const call = { ...Promise.withResolvers<StopResponse>(), isPodDeleted, signal };
         calls.push(call);
         return call.promise;
       },
@@ -69,12 +69,4 @@ test("a primary learns at once that its pod is deleted, and the request ends wit
   ]);
   observe("absent");
   expect(calls.map(({ signal }) => signal.aborted)).toEqual([true, true]);
-});
-
-test("a pod of an earlier release is asked only once", async () => {
-  const { calls, observe } = listening();
-  calls[0]?.resolve("unknown");
-  await nextTurn();
-  observe(POD);
-  expect(calls).toHaveLength(1);
 });

@@ -61,7 +61,6 @@ export class StopListener {
           if (!(error instanceof AdminError)) failed(error);
           return undefined;
         });
-      if (response === "unknown") return;
       if (response?.isStopping === true) pollNow(pod.uid);
       await pause(clock, Math.max(0, nextMs - clock.monotonicMs()), signal);
     }

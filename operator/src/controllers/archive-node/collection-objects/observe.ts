@@ -2,18 +2,15 @@
 
 import type { ArchiveCollection, ArchiveNode } from "@archivestream/crds";
 import { keyText } from "@archivestream/kube-runtime/client/objects.ts";
-import type { AdminStatus } from "@archivestream/node/contract";
 import { childNames } from "../../../cluster/names.ts";
 import { parseIssued } from "../../../documents/sequences.ts";
 import type { CollectionDelivery } from "../../../model/collection-delivery.ts";
 import { collectionNameOf } from "../../../model/collections.ts";
-import { predatesGroups } from "../../../model/group-reports.ts";
 import { primaryPod } from "../../../model/primary-record.ts";
 import { policiesOf } from "../../../model/resolved-policies.ts";
-import { ignoredOptions, unknownOptions } from "../../../model/unknown-options.ts";
 import type { ControllerContext } from "../../../wiring/wiring.ts";
 import type { EffectiveNode } from "../effective.ts";
-import { type ObservedState, podResponses, primaryResponse, reportOf } from "../observed.ts";
+import { type ObservedState, primaryResponse, reportOf } from "../observed.ts";
 import { combinedArchive } from "../readers/combined-archive.ts";
 import { DOCUMENT_ANNOTATION } from "../resources/stored-documents.ts";
 import type { PeerIds } from "../settings/collections.ts";
@@ -55,24 +52,20 @@ interface Archive {
   readonly observed: ObservedState;
 }
 
-/** The digests that pods report once they have the entries of `node`. */
-interface Wanted {
+interface Progress {
+  /** The digest that pods report once they have the entries of `node`. */
   readonly settings: string | undefined;
-  readonly configDigest: string | undefined;
-}
-
-interface Progress extends Wanted {
   /** The Secret from which new pods get their settings has these. */
   readonly isStored: boolean;
 }
 
-export function publishDeliveries(context: Context, archive: Archive, digests: Wanted): void {
+export function publishDeliveries(context: Context, archive: Archive, settings: string | undefined): void {
   const { node } = archive;
   if (!context.collections.isComplete(node.namespace)) return;
   const objects = context.collections.of(node);
   const secret = context.caches.secrets.get({ namespace: node.namespace, name: childNames(node.name).settings });
   const stored = parseIssued(secret?.metadata.annotations?.[DOCUMENT_ANNOTATION]);
-  const wanted = { ...digests, isStored: stored !== undefined && stored.digest === digests.settings };
+  const wanted = { settings, isStored: stored !== undefined && stored.digest === settings };
   const deliveries = objects.length === 0 ? [] : deliveriesOf(objects, archive, wanted);
   const fact = deliveries.length === 0 ? undefined : Object.fromEntries(deliveries);
   context.facts.put("collections", keyText(node), "archive-node", fact);
@@ -85,11 +78,9 @@ function deliveriesOf(
 ): (readonly [uid: string, CollectionDelivery])[] {
   const { node, observed } = combinedArchive(archive);
   const reports = reportsOf(observed);
-  const statuses = podResponses(observed).map(({ report }) => report.status);
   const hasPrimary = observed.pods.some(({ name, ready }) => ready && name === primaryPod(node));
   const primary = hasPrimary ? primaryResponse(node, observed)?.status : undefined;
-  const expectsReport = primary === undefined || !predatesGroups(primary);
-  const pods = podsOf(node, observed, wanted, primary !== undefined && expectsReport && reports === undefined);
+  const pods = podsOf(node, observed, wanted, primary !== undefined && reports === undefined);
   const byName = new Map(primary && reports?.map((report) => [report.name, report]));
   const reportedSources = primary?.phase === "Starting" ? undefined : primary && (primary.sources ?? []);
   const sourcesOf = Map.groupBy(node.objects?.sources ?? [], ({ collection }) => collection);
@@ -100,8 +91,7 @@ function deliveriesOf(
     const sources = reportedSources?.filter((report) => sourcesOf.get(name)?.some((own) => own.name === report.name));
     const machine = observed.facts.sharedMachines?.[name];
     const ofCollection = decision.isApplied && { report: byName.get(name), sources, machine };
-    const ignored = [...new Set(statuses.flatMap((status) => ignoredBy(status, one, decision.quotaBytes)))];
-    return [[one.metadata.uid, { ...decision, pods, ignored, expectsReport, ...ofCollection }] as const];
+    return [[one.metadata.uid, { ...decision, pods, ...ofCollection }] as const];
   });
 }
 
@@ -116,9 +106,8 @@ export function podsOf(node: EffectiveNode, observed: ObservedState, wanted: Pro
   const isCurrent = observed.pods.every((pod) => {
     const report = reportOf(observed, pod);
     if (report?.state !== "answered") return pod.isUnscheduled === true;
-    const { status } = report;
-    const held = status.settings?.document;
-    return held === undefined ? status.configDigest === wanted.configDigest : held.digest === wanted.settings;
+    const held = report.status.settings.document;
+    return held !== undefined && held.digest === wanted.settings;
   });
   if (isCurrent && wanted.isStored) return "current";
   return isSuspended ? "suspended" : "behind";
@@ -126,21 +115,4 @@ export function podsOf(node: EffectiveNode, observed: ObservedState, wanted: Pro
 
 function hibernationOf({ leavingPods }: ObservedState, { isStored }: Progress) {
   return isStored && leavingPods.length === 0 ? "hibernated" : "hibernating";
-}
-
-const NOT_IN_FILE = ["sources", "visibilityRules", "custodians", "holders", "copies", "fullText", "sites"] as const;
-
-function ignoredBy(pod: AdminStatus, { spec }: ArchiveCollection, quota: number | undefined): readonly string[] {
-  const fields = [
-    ...(pod.settings?.document === undefined ? NOT_IN_FILE : []),
-    ...(pod.settings?.hasSiteRecords === true ? [] : (["siteRecords"] as const)),
-    ...(predatesGroups(pod) ? (["sources", "group", "quota"] as const) : []),
-  ];
-  const options = fields.includes("siteRecords")
-    ? []
-    : ignoredOptions(unknownOptions([pod.settings]), spec.siteRecords);
-  return [
-    ...fields.filter((field) => (field === "quota" ? quota : spec[field]) !== undefined),
-    ...options.map((name) => `siteRecords[].${name}`),
-  ];
 }

@@ -7,7 +7,7 @@ import { timesProblem } from "../../../cluster/schedule.ts";
 import type { CollectionRefusal } from "../../../model/collection-delivery.ts";
 import { matchesName } from "../../../model/collections.ts";
 import type { EffectiveNode } from "../effective.ts";
-import { deliveredPaths } from "../settings/entry-paths.ts";
+import { credentialsFolder, volumeFolder } from "../settings/entry-paths.ts";
 import { insideOf, sourceOf } from "../settings/sources.ts";
 import type { Admitted } from "./admission.ts";
 import type { DeclaredObject } from "./declared.ts";
@@ -17,7 +17,6 @@ type Source = NonNullable<DeclaredObject["spec"]["sources"]>[number];
 
 /** Of all objects of one archive. Each is a task of the primary. */
 const MAX_SOURCES = 256;
-const PATHS = deliveredPaths({ seedLists: {} });
 
 export class ObjectSources {
   readonly entries: ConfinedSource[] = [];
@@ -76,7 +75,7 @@ export class ObjectSources {
 function problemOf(source: Source, collection: string): string | undefined {
   const ofSchedule = timesProblem(source);
   if (ofSchedule !== undefined) return ofSchedule;
-  const entry = sourceOf(source, collection, PATHS);
+  const entry = sourceOf(source, collection);
   return entry === undefined ? "this release does not know its location" : entryProblem("sources", entry)?.problem;
 }
 
@@ -87,7 +86,7 @@ function confined(
 ): ConfinedSource | CollectionRefusal | undefined {
   const { volumes = [], credentials = [], hosts = [] } = node.spec.allowInCollections ?? {};
   const { name, volume, s3, azure, wasapi } = source;
-  const entry = sourceOf(source, collection, PATHS);
+  const entry = sourceOf(source, collection);
   const mayUse = (one: { readonly collections?: readonly string[] }) =>
     matchesName(one.collections ?? ["*"], collection);
   if (volume !== undefined) {
@@ -96,7 +95,7 @@ function confined(
       .filter((one) => one.claimName === claimName && mayUse(one))
       .map((one) => insideOf(one.path))
       .filter((root) => `${insideOf(path)}/`.startsWith(`${root}/`))
-      .map((root) => `${PATHS.volume(name, claimName)}${root}`);
+      .map((root) => `${volumeFolder(claimName)}${root}`);
     if (folders.length === 0) return notAllowed(node, `the folder of the source ${name}`, "volumes");
     return entry && { ...entry, confinedTo: { folders } };
   }
@@ -104,5 +103,5 @@ function confined(
   if (secret === undefined) return entry && { ...entry, confinedTo: { hosts: [...hosts] } };
   if (!credentials.some((one) => one.secretRef.name === secret && mayUse(one)))
     return notAllowed(node, `the source ${name} with the Secret ${secret}`, "credentials");
-  return entry && { ...entry, confinedTo: { hosts: [...hosts], credentials: [PATHS.sourceCredentials(name, secret)] } };
+  return entry && { ...entry, confinedTo: { hosts: [...hosts], credentials: [credentialsFolder(secret)] } };
 }

@@ -4,7 +4,6 @@ import { expect, test } from "vitest";
 import { archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
 import { condition, SETTINGS, statusOf } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import { effectiveNode } from "../effective.ts";
-import { nodeConfig } from "../resources/node-config.ts";
 import { withLastCollections } from "../settings/default-collections.ts";
 import { SettingsIssuer } from "../settings/settings-issuer.ts";
 import { withValidEntries } from "../settings/valid-entries.ts";
@@ -111,7 +110,6 @@ test("the stricter of all declarations applies, and the first has the descriptio
   ]);
   expect(entries.confinedSources).toBeUndefined();
   expect(node.objects?.decisions.get("news")?.rivals).toHaveLength(2);
-  expect(nodeConfig(node).collections).toMatchObject([rules]);
 });
 
 test("an invalid object adds its restrictions and lifts none, and one that has never been valid is private", () => {
@@ -144,7 +142,6 @@ test("while the objects cannot be read, those of the last document apply, within
 test("there is no public default before the objects exist, nor after one has declared it", () => {
   const empty = apply(ANY, []);
   expect(empty.entries.collections).toEqual([]);
-  expect(nodeConfig(empty.node).collections).toMatchObject([{ name: "default", access: "Private" }]);
   const reverted = apply({}, [], apply(ANY, [object("default", { access: "Private" })]));
   expect([reverted.entries.collections, apply({}, [], reverted).entries.collections]).toEqual([[], []]);
 });

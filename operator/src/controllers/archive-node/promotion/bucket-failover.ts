@@ -1,4 +1,4 @@
-/** Whether the pods of an archive with a bucket or share run a version in which the primary's role can move. Pure. */
+/** Whether the pods of an archive with a bucket or share all use it, so that the primary's role can move. Pure. */
 import { hasFileStore, hasPromotableReplica, isCacheReplica } from "@archivestream/crds";
 import { podName } from "../../../cluster/names.ts";
 import { primaryPod } from "../../../model/primary-record.ts";
@@ -11,9 +11,7 @@ interface Archive {
 }
 
 /**
- * Says why the role must not move. A replica of an earlier release evicts files that only the primary has, and a primary of
- * one deletes objects that its successor may need. While a bucket is being added, a pod that lacks it is in the way only once
- * the primary uses it.
+ * Says why the role must not move. While a bucket is being added, a pod that lacks it is in the way once the primary uses it.
  *
  * @returns `undefined` if no pod that responds is in the way
  */
@@ -23,9 +21,6 @@ export function bucketFailoverObstacle({ node, observed }: Archive): string | un
     return report?.state === "answered" && takesPart(node, pod.name) ? { ...report.status, pod: pod.name } : [];
   });
   const unable = responses.filter(({ role }) => role?.hasBucketFailover !== true);
-  const older = unable.find(({ objectStore }) => objectStore !== undefined);
-  if (older !== undefined)
-    return `pod ${older.pod} runs a version that cannot promote a replica while the files are in a bucket or on a share; set spec.version to the operator's release`;
   const isInUse = responses.some(({ pod, objectStore }) => pod === primaryPod(node) && objectStore !== undefined);
   return isInUse && unable[0]
     ? `pod ${unable[0].pod} does not use the bucket or share yet; wait until it is replaced`

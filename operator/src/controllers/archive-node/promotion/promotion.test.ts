@@ -12,7 +12,7 @@ import { planPromotion } from "./promotion.ts";
 import { primaryStatus } from "./promotion-status.ts";
 
 /** `says`: `null` when the operator has no report. */
-type Pod = Partial<ObservedPod> & { readonly says?: Partial<AdminStatus> | "unreachable" | "older" | null };
+type Pod = Partial<ObservedPod> & { readonly says?: Partial<AdminStatus> | "unreachable" | null };
 
 interface Situation {
   readonly record?: PrimaryRecord;
@@ -36,7 +36,7 @@ function stepOf(given: readonly Pod[], { record = ACTIVE, request, spec, unready
     const member =
       ordinal === record.ordinal ? { member: "primary" as const } : { member: "replica" as const, behind: 0 };
     const role = { term: record.term, state: "Active" as const };
-    const status = says === "older" ? POD_STATUS : { ...POD_STATUS, ...member, role, ...says };
+    const status = { ...POD_STATUS, ...member, role, ...says };
     return [[name, { state: "answered", podUid, status }]];
   });
   const observed = { ...RUNNING, pods, facts: { pods: new Map(reports) } };
@@ -50,10 +50,9 @@ test("a request counts only for the term that it names, and for pods of the spec
   expect(stepOf([{}, {}], { request: "alpha-2@0" }).waiting?.reason).toBe("Refused");
 });
 
-test("uploads are not paused for a replica that is far behind, or while a pod runs an older version", () => {
+test("uploads are not paused for a replica that is far behind", () => {
   const request = "alpha-1@0";
   expect(stepOf([{}, { says: { behind: 5_000 } }], { request })).toEqual({ waiting: expect.anything() as unknown });
-  expect(stepOf([{}, {}, { says: "older" }], { request }).waiting?.reason).toBe("NotSupported");
 });
 
 test("an unreachable primary without a successor is never replaced automatically", () => {
@@ -146,11 +145,6 @@ test("the primary's pod stays beyond spec.replicas while no other can take over"
   const situation = { record: { ...ACTIVE, term: 1, ordinal: 1 }, spec: { replicas: 1 } };
   expect(stepOf([UNSCHEDULED, {}], situation).waiting?.message).toContain("stays beyond spec.replicas");
   expect(stepOf([{}, {}], situation).next).toMatchObject({ successor: 0, cause: "ScaleDown" });
-});
-
-test("after a rollback to a version without promotions, the record follows the first pod", () => {
-  const record = { ...ACTIVE, term: 1, ordinal: 1 };
-  expect(stepOf([{ says: "older" }, { says: "older" }], { record }).next).toEqual({ ...ACTIVE, term: 2 });
 });
 
 test("only a primary that does not respond gets the advice for a dead machine", () => {

@@ -9,7 +9,7 @@ import { ACCEPT_LOSS, hasFileStore, hasPromotableReplica, isCacheReplica, promot
 import { podName } from "../../../cluster/names.ts";
 import { NO_RISK, type PrimaryRecord, primaryPod, type RecordedFencing } from "../../../model/primary-record.ts";
 import type { EffectiveNode } from "../effective.ts";
-import { podResponses, reportOf } from "../observed.ts";
+import { reportOf } from "../observed.ts";
 import { bucketFailoverObstacle } from "./bucket-failover.ts";
 import { bindingFencing, currentCandidates, failover, revoke, withOutage } from "./failover.ts";
 import { withoutMerged } from "./former-primaries.ts";
@@ -57,21 +57,13 @@ function carriedOver(before: PrimaryRecord, next: PrimaryRecord): PrimaryRecord 
 }
 
 function moveRole(input: PromotionInput): PromotionStep {
-  const { node, observed } = input;
+  const { node } = input;
   const { primary } = node;
   if (node.replicas === 0) return {};
-  const older = podResponses(observed).filter(({ report }) => report.status.role === undefined);
-  // After a rollback, the first pod is the primary regardless of the document.
-  const isRolledBack = older.some(({ pod }) => pod === podName(node.name, 0));
-  if (isRolledBack && (primary.ordinal !== 0 || primary.state !== "Active")) {
-    return { next: { term: primary.term + 1, state: "Active", ordinal: 0 } };
-  }
   if (primary.state === "Released") return whileReleased(input);
   if (primary.state === "Starting" && hasStarted(input)) return { next: { ...primary, state: "Active" } };
   const step = [switchover, requested, failover, scaleDown].map((plan): PromotionStep => plan(input)).reduce(preferred);
-  const obstacle = older[0]
-    ? `pod ${older[0].pod} runs a version without promotions; upgrade it`
-    : bucketFailoverObstacle(input);
+  const obstacle = bucketFailoverObstacle(input);
   return step.next === undefined || obstacle === undefined ? step : waitingStep("NotSupported", obstacle);
 }
 

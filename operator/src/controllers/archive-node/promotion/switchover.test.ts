@@ -40,7 +40,7 @@ function reportOf(pod: Pod & ObservedPod, isPrimary: boolean, { term, state }: P
   if (pod.report === "none") return { state: "unreachable", podUid: "of an earlier pod", message: "" };
   if (pod.report === "unreachable") return { state: "unreachable", podUid: pod.uid, message: "" };
   const member = isPrimary && state !== "Released" ? "primary" : "replica";
-  const role = { term, state, hasSwitchover: true, ...pod.role };
+  const role = { term, state, ...pod.role };
   const status: AdminStatus = { ...POD_STATUS, member, behind: 0, role, ...pod.says };
   return { state: "answered", podUid: pod.uid, status, ...(pod.isLeaving && !pod.report && { isTerminating: true }) };
 }
@@ -89,7 +89,6 @@ test.each<[string, Pod]>([
   ["is far behind", { says: { behind: 101 } }],
   ["does not follow the primary", COMPLETE],
   ["refuses writes", { says: { phase: "Degraded" } }],
-  ["runs an earlier release", { role: { hasSwitchover: false } }],
 ])("a replica that %s is no successor", (_why, replica) => {
   expect(nextOf([LEAVING, replica])).toBeUndefined();
   expect(nextOf([LEAVING, replica, {}])?.successor).toBe(2);
@@ -102,7 +101,6 @@ test.each<[string, Pod, Situation]>([
   ["the primary's machine is dead", { ...LEAVING, report: "unreachable" }, {}],
   ["the primary is already stopping", { ...LEAVING, says: { phase: "Draining" } }, {}],
   ["the primary is still recovering", { ...LEAVING, says: { phase: "Starting" } }, {}],
-  ["the primary's release would not wait", { ...LEAVING, role: { hasSwitchover: false } }, {}],
   ["the mode is Manual", LEAVING, { spec: { failover: { mode: "Manual" } } }],
   ["the archive is scaled to zero", LEAVING, { spec: { replicas: 0 } }],
   ["the replica is about to be removed", LEAVING, { spec: { replicas: 1 } }],
@@ -200,27 +198,19 @@ test("a primary that is evicted during a requested promotion waits for it, and t
 
 const BUCKET = { storage: { objectStore: { endpoint: "https://s3.example", bucket: "warcs" } } };
 const PROMOTABLE = { ...BUCKET, failover: { promotableReplica: true } };
-const OLDER: Pod = { says: { objectStore: { isWell: true } }, role: { fencing: {} } };
-const ABLE: Pod = { ...OLDER, role: { fencing: {}, hasBucketFailover: true } };
+const ABLE: Pod = { says: { objectStore: { isWell: true } }, role: { fencing: {}, hasBucketFailover: true } };
 const WITHOUT_BUCKET: Pod = { role: { fencing: {} } };
 
 test.each<[string, Pod, Pod, boolean]>([
   ["both support it", ABLE, ABLE, true],
   ["the bucket has reached only the replica", WITHOUT_BUCKET, ABLE, true],
   ["the bucket has reached only the primary", ABLE, WITHOUT_BUCKET, false],
-  ["the primary is older", OLDER, ABLE, false],
-  ["the replica is older", ABLE, OLDER, false],
 ])("with a bucket, whether the role can move if %s", (_name, primary, replica, canMove) => {
   const spec = PROMOTABLE;
   expect(nextOf([{ ...primary, ...LEAVING }, replica], { spec })?.successor).toBe(canMove ? 1 : undefined);
   expect(nextOf([primary, replica], { spec })?.fencing?.successor).toBe(canMove ? 1 : undefined);
   const { next, waiting } = planPromotion(inputOf([primary, replica], { spec, request: "alpha-1@0" }));
   expect(next?.state ?? waiting?.reason).toBe(canMove ? "Released" : "NotSupported");
-});
-
-test("a rollback of the second pod ends its time as the successor", () => {
-  const record: PrimaryRecord = { ...ACTIVE, lastChoice: 1, fencing: { choice: 1, successor: 1 } };
-  expect(nextOf([ABLE, OLDER], { spec: PROMOTABLE, record })).toEqual({ ...ACTIVE, lastChoice: 1 });
 });
 
 test.each<[ArchiveNodeSpec, string, string]>([
@@ -233,9 +223,8 @@ test.each<[ArchiveNodeSpec, string, string]>([
 
 test.each<[string, Pod, Pod, string]>([
   ["supports it", ABLE, ABLE, "Released"],
-  ["has no bucket yet", WITHOUT_BUCKET, OLDER, "Released"],
-  ["was rolled back", OLDER, ABLE, "NotSupported"],
-  ["was rolled back with the primary", OLDER, OLDER, "NotSupported"],
+  ["has no bucket yet, like the primary", WITHOUT_BUCKET, WITHOUT_BUCKET, "Released"],
+  ["has no bucket yet", WITHOUT_BUCKET, ABLE, "NotSupported"],
 ])("without the field, whether the role returns to a first pod that %s", (_name, first, primary, outcome) => {
   const record: PrimaryRecord = { term: 1, state: "Active", ordinal: 1 };
   const { next, waiting } = planPromotion(inputOf([first, primary], { spec: BUCKET, record }));

@@ -60,12 +60,12 @@ export function standIns(archive: Archive): readonly number[] {
 }
 
 /**
- * Whether a pod's version supports switchovers. With OpenSearch, the pod must also be able to hand over or receive the
+ * Whether a pod can take part in a switchover. With OpenSearch, the pod must be able to hand over or receive the
  * ledger, the primary's database of what OpenSearch holds. Otherwise the new primary would rebuild the index, which takes
  * longer than simply restarting the old one.
  */
 function canSwitch(node: EffectiveNode, role: Member["role"] | undefined): boolean {
-  return role?.hasSwitchover === true && (!enabledOpenSearch(node) || role.canHandOverLedger === true);
+  return role !== undefined && (!enabledOpenSearch(node) || role.canHandOverLedger === true);
 }
 
 /** Whether a replica is getting new files from the primary. A replica reports `journalBytes` only while it cannot get them. */

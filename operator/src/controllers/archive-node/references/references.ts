@@ -18,7 +18,6 @@ import { hasAllowLists } from "../../../model/listed-ids.ts";
 import { watchNamed } from "../../../wiring/named-objects.ts";
 import type { ControllerContext } from "../../../wiring/wiring.ts";
 import type { DefaultedNode } from "../defaults.ts";
-import type { EffectiveNode } from "../effective.ts";
 import { type OutgoingDefaults, outgoingOf } from "../outgoing.ts";
 import { MOUNTS } from "../resources/mounts.ts";
 import type { PeeringInput } from "../status/peering.ts";
@@ -35,8 +34,6 @@ export interface ReferencedSecrets {
   readonly backup: BackupFinding | undefined;
 }
 
-type EntriesIn = EffectiveNode["entriesIn"];
-
 export interface References {
   /**
    * Reads the allow lists of all nodes, the first time that it is called. They decide which peers count, so a reconcile
@@ -44,15 +41,10 @@ export interface References {
    */
   readonly firstAllowLists: (signal: AbortSignal) => Promise<unknown>;
   /** The node's peers, and what its pods report about them. It reads nothing that trust does not depend on. */
-  peering(node: ArchiveNode, entriesIn: EntriesIn, facts: NodeFacts, signal: AbortSignal): Promise<PeeringInput>;
+  peering(node: ArchiveNode, facts: NodeFacts, signal: AbortSignal): Promise<PeeringInput>;
   secrets(node: DefaultedNode, signal: AbortSignal): Promise<ReferencedSecrets>;
   /** The other Secrets and ConfigMaps that the pods use. @param ofGroups - the Secrets with invitations to groups */
-  readonly ofPods: (
-    node: DefaultedNode,
-    entriesIn: EntriesIn,
-    signal: AbortSignal,
-    ofGroups: readonly string[],
-  ) => Promise<PodFindings>;
+  readonly ofPods: (node: DefaultedNode, signal: AbortSignal, ofGroups: readonly string[]) => Promise<PodFindings>;
   /** Those of the names that no Secret of the node's namespace has. */
   readonly missingSecrets: MissingSecrets["of"];
   /** Drops the state of a deleted node. */
@@ -101,9 +93,6 @@ export function watchReferences(context: ControllerContext, deps: ReferencesDeps
   const operatorFiles = new OperatorFiles(outgoing);
   const allNodes = () => context.caches.archiveNodes.list().map(keyOf);
   const watchFiles: Background = { name: "operator-files", run: (signal) => operatorFiles.run(context.clock, signal) };
-  // Pods of earlier releases can neither accept an invitation nor keep it off their volume.
-  const invitationsOf = (node: ArchiveNode, entriesIn: EntriesIn) =>
-    entriesIn === "document" ? [...neighbourhoods.invitationsOf(node)] : [];
   const allowedBy = async (node: ArchiveNode, signal: AbortSignal) => {
     const allowed = await allowLists.of(node, signal);
     neighbourhoods.putListed(node.metadata, hasAllowLists(node) ? allowed.nodeIDs : undefined);
@@ -120,12 +109,12 @@ export function watchReferences(context: ControllerContext, deps: ReferencesDeps
       firstRead ??= readAll(signal);
       return firstRead;
     },
-    peering: async (node, entriesIn, { reports = [] }, signal) => {
+    peering: async (node, { reports = [] }, signal) => {
       const allowed = await allowedBy(node, signal);
       const neighbourhood = neighbourhoods.of(node.metadata.namespace);
       const authorities = await caBundles.of(node, peerAuthorityRefs(node, neighbourhood.peers), signal);
       const invitationFiles = new Map(
-        invitationsOf(node, entriesIn).map(([peer, secret]) => [
+        [...neighbourhoods.invitationsOf(node)].map(([peer, secret]) => [
           peer,
           `${MOUNTS.credentials}/${secret}/${INVITATION_KEY}`,
         ]),
@@ -139,9 +128,9 @@ export function watchReferences(context: ControllerContext, deps: ReferencesDeps
       redis: await redis.of(node, signal),
       backup: await backup.of(node, signal),
     }),
-    ofPods: async (node, entriesIn, signal, ofGroups) => {
-      const ofPeers = invitationsOf(node, entriesIn).map(([, secret]) => secret);
-      const invitations = entriesIn === "document" ? [...ofPeers, ...ofGroups] : [];
+    ofPods: async (node, signal, ofGroups) => {
+      const ofPeers = [...neighbourhoods.invitationsOf(node)].map(([, secret]) => secret);
+      const invitations = [...ofPeers, ...ofGroups];
       return operatorFiles.addTo(await podReferences.of(node, signal, invitations), outgoingOf(node.spec, outgoing));
     },
     missingSecrets: (node, names, signal) => missing.of(node, names, signal),

@@ -3,8 +3,8 @@ import { archiveNode } from "../../../../../test/testkit/operator/archive-node-b
 import { SETTINGS } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import { effectiveNode } from "../effective.ts";
 import { withoutSourcesOn } from "../references/source-claims.ts";
+import { allowInBrowserOf } from "./allow-in-browser.ts";
 import { networkPolicy } from "./network-policy.ts";
-import { nodeConfig } from "./node-config.ts";
 import { podVolumes } from "./volumes.ts";
 
 test("pods mount what the browser may use, except for missing claims, and may reach its hosts", () => {
@@ -14,7 +14,7 @@ test("pods mount what the browser may use, except for missing claims, and may re
   const [folder, credentials] = ["volumes/scans", "credentials/partner"].map(
     (path) => `/etc/archive-node/allowed/${path}`,
   );
-  expect(nodeConfig(node).allowInBrowser).toEqual({ folders: [folder], credentials: [credentials], hosts });
+  expect(allowInBrowserOf(node).allowInBrowser).toEqual({ folders: [folder], credentials: [credentials], hosts });
   expect(podVolumes(node).filter(({ volume }) => volume.name.startsWith("allowed"))).toMatchObject([
     { volume: { persistentVolumeClaim: { claimName: "scans", readOnly: true } }, mount: { mountPath: folder } },
     { volume: { secret: { secretName: "partner", optional: true } }, mount: { mountPath: credentials } },

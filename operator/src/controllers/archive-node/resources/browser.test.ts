@@ -3,20 +3,18 @@ import { expect, test } from "vitest";
 import { type ArchiveNodeParts, archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
 import { NODE_ID, SETTINGS } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import { effectiveNode } from "../effective.ts";
-import { browserEnvironment, browserNetworkPolicy, browserService, browserStatefulSet, hasBrowser } from "./browser.ts";
+import { entriesOf } from "../settings/entries.ts";
+import { browserNetworkPolicy, browserService, browserStatefulSet, hasBrowser } from "./browser.ts";
 import { networkPolicy } from "./network-policy.ts";
-import { nodeConfig } from "./node-config.ts";
 
 type Spec = NonNullable<ArchiveNodeParts["spec"]>;
 const nodeOf = (spec: Spec) => effectiveNode(archiveNode({ spec }), SETTINGS);
 const CRAWL = { name: "app", seeds: ["https://app.example/"] };
 
-test("there is one for crawls with a browser, or when the spec asks for it", () => {
-  const wanted: readonly Spec[] = [{ crawl: [CRAWL, { ...CRAWL, browser: true }] }, { browser: { mode: "Always" } }];
-  const others: readonly Spec[] = [{}, { crawl: [CRAWL] }, { browser: { resources: { limits: { memory: "4Gi" } } } }];
-  expect(wanted.map((spec) => hasBrowser(nodeOf(spec)))).toEqual([true, true]);
-  expect(others.map((spec) => hasBrowser(nodeOf(spec)))).toEqual([false, false, false]);
-  expect(browserEnvironment(nodeOf({}))).toEqual([]);
+test("there is one when the archive reports a demand, or when the spec asks for it", () => {
+  expect(hasBrowser({ ...nodeOf({}), browserScale: { pods: 1, offered: 1 } })).toBe(true);
+  expect(hasBrowser(nodeOf({ browser: { mode: "Always" } }))).toBe(true);
+  expect(hasBrowser({ ...nodeOf({ crawl: [CRAWL] }), browserScale: { pods: 0, offered: 0 } })).toBe(false);
 });
 
 test("the pod has no secrets, and only the archive's pods reach it", () => {
@@ -49,7 +47,7 @@ test("the pod has no secrets, and only the archive's pods reach it", () => {
 
 test("a crawl gets its browser and its steps", () => {
   const steps = [{ url: "https://app.example/", do: [{ click: "a" }, { type: "b", into: "c" }, { wait: "d" }] }];
-  const { crawls } = nodeConfig(nodeOf({ crawl: [{ ...CRAWL, browser: true, steps }] }));
+  const { crawls } = entriesOf(nodeOf({ crawl: [{ ...CRAWL, browser: true, steps }] }), {});
   expect(crawls).toMatchObject([{ browser: true, steps }]);
 });
 

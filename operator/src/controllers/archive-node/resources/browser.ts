@@ -37,15 +37,13 @@ export function maxBrowserPods({ spec: { browser } }: BrowserNode): number {
   return browser?.mode === "Never" ? 0 : (browser?.maxPods ?? DEFAULTS.maxPods);
 }
 
-/** Whether the objects of browser pods exist. An archive that reports no demand has one pod if its spec needs it. */
-export function hasBrowser({ spec, browserScale }: BrowserNode): boolean {
-  if (spec.browser?.mode === "Always") return true;
-  if (browserScale !== undefined) return browserScale.pods > 0;
-  return spec.browser?.mode !== "Never" && (spec.crawl ?? []).some(({ browser }) => browser === true);
+/** Whether the objects of browser pods exist. */
+export function hasBrowser(node: BrowserNode): boolean {
+  return node.spec.browser?.mode === "Always" || browserPodCount(node) > 0;
 }
 
-export function browserPodCount(node: EffectiveNode): number {
-  return node.browserScale?.pods ?? Math.min(1, node.replicas);
+export function browserPodCount({ browserScale }: BrowserNode): number {
+  return browserScale?.pods ?? 0;
 }
 
 /** For the settings document. @returns undefined if the archive gets no browser pods */
@@ -55,15 +53,6 @@ export function browserPodsOf(node: EffectiveNode): BrowserPods | undefined {
   const { crawlsPerPod = DEFAULTS.crawlsPerPod, scaleDownDelay = DEFAULTS.scaleDownDelay } = node.spec.browser ?? {};
   const addresses = Array.from({ length: node.browserScale?.offered ?? 0 }, (_, ordinal) => addressOf(node, ordinal));
   return { addresses, maxPods, crawlsPerPod, scaleDownDelayMs: durationMs(scaleDownDelay) };
-}
-
-/** For the archive's own pods, if they get no settings document. */
-export function browserEnvironment(node: EffectiveNode): readonly { readonly name: string; readonly value: string }[] {
-  if (!hasBrowser(node)) return [];
-  return [
-    { name: "ARCHIVE_NODE_BROWSER", value: addressOf(node, 0) },
-    { name: "ARCHIVE_NODE_BROWSER_KEYS", value: MOUNTS.keys },
-  ];
 }
 
 function addressOf(node: EffectiveNode, ordinal: number): string {

@@ -18,7 +18,7 @@ const loginVolumes = (node: EffectiveNode) => podVolumes(node).filter(({ volume 
 test("pods get the provider, and its Secret as a folder", () => {
   const node = nodeWith({ ...LOGIN, secretRef: { name: "library-login" } });
   const { clientID: clientId, ...others } = LOGIN;
-  expect(nodeConfig(node).login).toEqual({ ...others, clientId, credentials: "/etc/archive-node/login" });
+  expect(nodeConfig(node).login).toEqual({ ...others, roles: [], clientId, credentials: "/etc/archive-node/login" });
   expect(loginVolumes(node)).toMatchObject([
     {
       volume: { secret: { secretName: "library-login", optional: true } },

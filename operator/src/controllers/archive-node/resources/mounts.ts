@@ -30,14 +30,8 @@ export const MOUNTS = {
   settings: "/etc/archive-node/settings",
   /** In memory: a folder for each Secret in the settings document. */
   credentials: "/run/archive-node/credentials",
-  /** With a settings document: a folder for each claim of `spec.ingest` and `spec.allowInCollections`. */
+  /** A folder for each claim of `spec.ingest` and `spec.allowInCollections`. */
   volumes: "/etc/archive-node/volumes",
-  /** The next three are for pods without a settings document. A folder for each `seedsRef` of `spec.crawl`. */
-  seeds: "/etc/archive-node/seeds",
-  /** A folder for each Secret of `spec.notifications`. */
-  notifications: "/etc/archive-node/notifications",
-  /** A folder for each entry of `spec.ingest` that needs one, named by its index in the list. */
-  sources: "/etc/archive-node/sources",
   /** A folder for each claim and Secret of `spec.allowInBrowser`. */
   allowed: "/etc/archive-node/allowed",
   /** Scratch space: the root file system is read-only. */
@@ -56,10 +50,10 @@ export const OPENSEARCH_CA_FILE = "ca.crt";
 /** Name of the file below `MOUNTS.webIdentity`. */
 export const WEB_IDENTITY_TOKEN_FILE = "token";
 
-/** Name of the file in each folder below `MOUNTS.seeds`, and its key in the ConfigMap. */
+/** Key of a seed list in its ConfigMap. */
 export const SEEDS_FILE = "seeds";
 
-/** Name of the file in each folder below `MOUNTS.notifications`, and its key in the Secret. */
+/** Key of the URL in a Secret of `spec.notifications`, and the name of its file. */
 export const NOTIFICATION_FILE = "url";
 
 /** Only these keys of the users' Secrets reach the pods. */
@@ -67,6 +61,3 @@ export const BUCKET_KEYS = ["access-key-id", "secret-access-key", "session-token
 export const AZURE_KEYS = ["account-key", "sas-token", "host", "ca.crt"] as const;
 export const WASAPI_KEYS = ["host", "username", "password", "token"] as const;
 export const SOURCE_KEYS = [...new Set([...WASAPI_KEYS, ...BUCKET_KEYS, ...AZURE_KEYS])];
-
-/** Name of the volume with the settings document. */
-export const SETTINGS_VOLUME = "settings";

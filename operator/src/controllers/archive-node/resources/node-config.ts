@@ -1,12 +1,13 @@
-/** Converts the spec to the configuration file that a node reads at start. Its entries come from `settings/file-entries.ts`. */
+/** Converts the spec to the configuration file that a node reads at start. Its entries are in the settings document. */
 import { hasFileStore } from "@archivestream/crds";
 import {
   type BackupPolicy,
+  CLOSED_RULES,
+  type CollectionConfig,
   DEFAULT_LIMITS,
   type FederationDocument,
   type NodeConfig,
   PORTS,
-  pathPrefixOf,
 } from "@archivestream/node/contract";
 import { durationMs } from "../../../cluster/duration.ts";
 import { podHost, podName } from "../../../cluster/names.ts";
@@ -15,28 +16,27 @@ import { NO_RISK } from "../../../model/primary-record.ts";
 import { hasBackups } from "../destinations.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { unmergedPods } from "../promotion/former-primaries.ts";
-import { fileEntries } from "../settings/file-entries.ts";
-import { allowInBrowserOf } from "./allow-in-browser.ts";
 import { MOUNTS, OPENSEARCH_CA_FILE, REDIS_FILES } from "./mounts.ts";
 import { hasMtls } from "./ports.ts";
 
+/**
+ * Only a pod without the settings document reads it, as after `kubectl rollout undo`. Without any collection, that pod
+ * would publish `default`. With a closed collection of that name, it would revoke the mirrors of the real one.
+ */
+const CLOSED_COLLECTION: CollectionConfig = { name: "settings-document-missing", ...CLOSED_RULES, networks: [] };
+
 /** The configuration file's content. The caller checks it against the contract's schema before it is applied. */
 export function nodeConfig(node: EffectiveNode): NodeConfig {
-  const { collections, sources, crawls, notifications } = fileEntries(node);
   const { trustedProxies = [] } = node.spec.endpoint ?? {};
   return {
     schemaVersion: 1,
     name: node.name,
     dataDir: MOUNTS.data,
     capabilities: [...node.capabilities],
-    collections: [...collections],
-    ...(sources.length > 0 && { sources: [...sources] }),
-    ...(crawls.length > 0 && { crawls: [...crawls] }),
+    collections: [CLOSED_COLLECTION],
     ...objectStoreOf(node),
     ...backupOf(node),
     ...loginOf(node),
-    ...(notifications && { notifications }),
-    ...allowInBrowserOf(node),
     ...openSearchOf(node),
     listen: {
       federation: everyAddress(PORTS.federation),
@@ -63,13 +63,8 @@ export function nodeConfig(node: EffectiveNode): NodeConfig {
     primary: memberAt(node, 0),
     ...coordination(node),
     limits: DEFAULT_LIMITS,
-    logLevel: node.spec.logLevel ?? "info",
+    logLevel: "info",
   };
-}
-
-/** Earlier releases do not start with a public address that has a path. */
-export function omitsPublicUrl({ entriesIn, spec }: EffectiveNode): boolean {
-  return entriesIn === "file" && pathPrefixOf(spec.endpoint?.publicURL) !== "";
 }
 
 /**
@@ -152,17 +147,11 @@ function backupOf({
   };
 }
 
-/** Earlier releases do not start with a provider that has no roles. */
-export function omitsLogin({ entriesIn, spec: { login } }: EffectiveNode): boolean {
-  return entriesIn === "file" && login !== undefined && (login.roles ?? []).length === 0;
-}
-
-function loginOf(node: EffectiveNode): Pick<NodeConfig, "login"> {
-  const { spec } = node;
-  if (spec.login === undefined || omitsLogin(node)) return {};
-  const { clientID, secretRef, roles = [], ...others } = spec.login;
+function loginOf({ spec }: EffectiveNode): Pick<NodeConfig, "login"> {
+  if (spec.login === undefined) return {};
+  const { clientID, secretRef, roles: _inDocument, ...others } = spec.login;
   const credentials = secretRef === undefined ? {} : { credentials: MOUNTS.login };
-  return { login: { ...others, clientId: clientID, ...credentials, roles: roles.map((rule) => ({ ...rule })) } };
+  return { login: { ...others, clientId: clientID, ...credentials, roles: [] } };
 }
 
 /**
@@ -192,6 +181,6 @@ function openSearchOf(node: EffectiveNode): Pick<NodeConfig, "openSearch"> {
 
 function publicAddresses(node: EffectiveNode): Pick<NodeConfig, "publicUrl" | "replayHost"> {
   const { publicURL: publicUrl, replayHost } = node.spec.endpoint ?? {};
-  if (publicUrl === undefined || omitsPublicUrl(node)) return {};
+  if (publicUrl === undefined) return {};
   return replayHost === undefined ? { publicUrl } : { publicUrl, replayHost };
 }

@@ -8,7 +8,6 @@ import type { EffectiveNode } from "../effective.ts";
 import { CA_FILE, OUTGOING_FOLDERS } from "../outgoing.ts";
 import { allPods, type PodSelector, withoutReaders } from "../readers/reader-names.ts";
 import { azureEnvironment, azurePodLabels } from "./azure-identity.ts";
-import { browserEnvironment } from "./browser.ts";
 import { CONFIG_FILE, MOUNTS, PROGRAM, WEB_IDENTITY_TOKEN_FILE } from "./mounts.ts";
 import {
   additionalMounts,
@@ -108,9 +107,14 @@ function container(node: EffectiveNode, volumes: readonly PodVolume[]) {
 
 /** The operator's variables override those with the same name in the spec. */
 function environment(node: EffectiveNode) {
-  const ofRelease =
-    node.entriesIn === "document" ? [...SETTINGS_FOLDERS, ...outgoingEnvironment(node)] : browserEnvironment(node);
-  const own = [...webIdentityEnvironment(node), ...azureEnvironment(node), ...ofRelease, MEMBER, ADDRESS];
+  const own = [
+    ...webIdentityEnvironment(node),
+    ...azureEnvironment(node),
+    ...SETTINGS_FOLDERS,
+    ...outgoingEnvironment(node),
+    MEMBER,
+    ADDRESS,
+  ];
   const names = new Set<string>(own.map(({ name }) => name));
   return [...(node.spec.podTemplate?.env ?? []).filter(({ name }) => !names.has(name)), ...own];
 }
@@ -163,11 +167,10 @@ export function placement(node: EffectiveNode, others: PodSelector) {
 }
 
 /** The scheduler ignores both constraints of `Auto` on machines without a zone, so `Auto` also adds an anti-affinity. */
-function affinityOf({ spec, entriesIn }: EffectiveNode, labelSelector: PodSelector) {
+function affinityOf({ spec }: EffectiveNode, labelSelector: PodSelector) {
   const { affinity } = spec.podTemplate ?? {};
   const isAuto = (spec.scheduling?.topologySpread?.mode ?? "Auto") === "Auto";
-  // Pods of releases without the settings document are not restarted for this.
-  if (!isAuto || entriesIn !== "document" || affinity?.podAntiAffinity !== undefined) return affinity;
+  if (!isAuto || affinity?.podAntiAffinity !== undefined) return affinity;
   const podAffinityTerm = { topologyKey: "kubernetes.io/hostname", labelSelector };
   const podAntiAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }] };
   return { ...affinity, podAntiAffinity };

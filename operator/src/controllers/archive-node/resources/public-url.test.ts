@@ -19,13 +19,10 @@ test.each<[Endpoint, string | undefined]>([
   expect(nodeConfig(nodeWith(endpoint)).publicUrl).toBe(publicUrl);
 });
 
-test("only pods of this release get a public address with a path", () => {
+test("a public address may have a path", () => {
   const publicURL = "https://www.example.org/wayback/";
   const node = nodeWith({ publicURL });
   expect(nodeConfig(node).publicUrl).toBe(publicURL);
-  expect(nodeConfig({ ...node, entriesIn: "file" }).publicUrl).toBeUndefined();
-  const withoutPath = nodeWith({ publicURL: "https://www.example.org/" });
-  expect(nodeConfig({ ...withoutPath, entriesIn: "file" }).publicUrl).toBe("https://www.example.org/");
 });
 
 test("the HTTPRoute serves the public host, unless it is an IP address", () => {

@@ -4,7 +4,7 @@
  * exist.
  */
 import { keyName } from "@archivestream/node/contract";
-import { childNames } from "../../../cluster/names.ts";
+import { CONFIG_VOLUME, childNames, SETTINGS_VOLUME } from "../../../cluster/names.ts";
 import { folderClaims } from "../destinations.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { redisKeys } from "../references/redis-secrets.ts";
@@ -13,13 +13,9 @@ import {
   AZURE_KEYS,
   BUCKET_KEYS,
   MOUNTS,
-  NOTIFICATION_FILE,
   OPENSEARCH_CA_FILE,
   REDIS_FILES,
-  SEEDS_FILE,
-  SETTINGS_VOLUME,
   SOURCE_KEYS,
-  WASAPI_KEYS,
   WEB_IDENTITY_TOKEN_FILE,
 } from "./mounts.ts";
 import { enabledOpenSearch } from "./node-config.ts";
@@ -58,39 +54,36 @@ const CREDENTIALS = volumeAt(
 
 /** The order is part of the pod template: changing it restarts every archive. */
 export function podVolumes(
-  node: Pick<EffectiveNode, "name" | "spec" | "entriesIn" | "missingClaims" | "awsSecrets">,
+  node: Pick<EffectiveNode, "name" | "spec" | "missingClaims" | "awsSecrets">,
 ): readonly PodVolume[] {
   const { name, spec, awsSecrets = [] } = node;
-  const hasDocument = node.entriesIn === "document";
   const { objectStore } = spec.storage ?? {};
   const names = childNames(name);
   const configMap = (name: string) => ({ configMap: { name, defaultMode: SECRET_MODE } });
   const secret = (secretName: string) => ({ secret: { secretName, defaultMode: SECRET_MODE } });
   const volumes = [
-    readOnly("config", MOUNTS.config, configMap(names.config)),
+    readOnly(CONFIG_VOLUME, MOUNTS.config, configMap(names.config)),
     readOnly("keys", MOUNTS.keys, secret(names.keys)),
     readOnly("access", MOUNTS.access, secret(names.access)),
     readOnly("trust", MOUNTS.trust, secret(names.trust)),
     readOnly("federation", MOUNTS.federation, configMap(names.federation)),
     readOnly("admin-tls", MOUNTS.adminTls, secret(names.adminTls)),
     ...redisVolume(spec),
-    ...(hasDocument
-      ? [readOnly(SETTINGS_VOLUME, MOUNTS.settings, secret(names.settings)), CREDENTIALS, ...claimVolumes(spec)]
-      : sourceVolumes(spec)),
+    readOnly(SETTINGS_VOLUME, MOUNTS.settings, secret(names.settings)),
+    CREDENTIALS,
+    ...claimVolumes(spec),
     ...userSecret(
       "object-store",
       MOUNTS.objectStore,
       objectStore?.credentialsRef,
       objectStore?.provider === "Azure" ? AZURE_KEYS : BUCKET_KEYS,
     ),
-    // Earlier releases cannot use further keys, which would only restart their pods.
-    ...userSecret("backup", MOUNTS.backup, spec.backup?.destinationRef, hasDocument ? BACKUP_KEYS : S3_BACKUP_KEYS),
+    ...userSecret("backup", MOUNTS.backup, spec.backup?.destinationRef, BACKUP_KEYS),
     ...userSecret("restore", MOUNTS.restore, spec.restoreFrom?.backupRef, RESTORE_KEYS),
     ...userSecret("login", MOUNTS.login, spec.login?.secretRef, LOGIN_KEYS),
-    ...(hasDocument ? [] : [...notificationVolumes(spec), ...seedVolumes(spec)]),
     ...openSearchVolume(spec),
     ...webIdentityVolume(spec),
-    ...allowedVolumes(spec, hasDocument ? ingestClaims(spec) : []),
+    ...allowedVolumes(spec),
     volumeAt({ name: "temporary", mountPath: MOUNTS.temporary }, { emptyDir: {} }),
   ];
   return [...volumes.map((one) => withKeyNames(one, awsSecrets)), ...folderVolumes(node, volumes)];
@@ -172,31 +165,6 @@ function claimVolumes(spec: Spec): readonly PodVolume[] {
   );
 }
 
-function sourceVolumes({ ingest = [] }: Spec): readonly PodVolume[] {
-  return ingest.flatMap(({ volume, wasapi, s3 }, index) => {
-    const name = `source-${index}`;
-    const folder = `${MOUNTS.sources}/${index}`;
-    if (volume !== undefined)
-      return [readOnly(name, folder, { persistentVolumeClaim: { claimName: volume.claimName, readOnly: true } })];
-    return userSecret(name, folder, (wasapi ?? s3)?.credentialsRef, s3 === undefined ? WASAPI_KEYS : BUCKET_KEYS);
-  });
-}
-
-function notificationVolumes({ notifications }: Spec): readonly PodVolume[] {
-  return (["webhook", "email"] as const).flatMap((channel) => {
-    const folder = `${MOUNTS.notifications}/${channel}`;
-    return userSecret(`notifications-${channel}`, folder, notifications?.[channel]?.secretRef, [NOTIFICATION_FILE]);
-  });
-}
-
-function seedVolumes({ crawl = [] }: Spec): readonly PodVolume[] {
-  return crawl.flatMap(({ name, seedsRef }, index) => {
-    if (seedsRef === undefined) return [];
-    const configMap = { name: seedsRef.name, items: itemsOf([SEEDS_FILE]), optional: true };
-    return [readOnly(`seeds-${index}`, `${MOUNTS.seeds}/${name}`, { configMap })];
-  });
-}
-
 function openSearchVolume(spec: Spec): readonly PodVolume[] {
   const { credentialsRef, caRef } = enabledOpenSearch({ spec }) ?? {};
   const sources: object[] = [];
@@ -207,8 +175,9 @@ function openSearchVolume(spec: Spec): readonly PodVolume[] {
   return sources.length === 0 ? [] : [readOnly("opensearch", MOUNTS.openSearch, projected(sources))];
 }
 
-/** @param mounted - claims that are volumes already. A pod that lists a claim twice may never start. */
-function allowedVolumes(spec: Spec, mounted: readonly string[]): readonly PodVolume[] {
+function allowedVolumes(spec: Spec): readonly PodVolume[] {
+  // A pod that lists a claim twice may never start.
+  const mounted = ingestClaims(spec);
   const claims = allowedClaims(spec).map(({ name, folder }, index) =>
     readOnly(mounted.includes(name) ? `claim-${mounted.indexOf(name)}` : `allowed-volume-${index}`, folder, {
       persistentVolumeClaim: { claimName: name, readOnly: true },

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { archiveNode } from "../../../../../test/testkit/operator/archive-node-builder.ts";
 import { RUNNING, SETTINGS, statusOf } from "../../../../../test/testkit/operator/archive-node-status.ts";
 import { effectiveImage } from "../effective.ts";
-import { adopted, fleetValuesOf, isReturn, storedRecord, usedParts, withRunningImage } from "./fleet-values.ts";
+import { adopted, fleetValuesOf, isReturn, storedRecord, usedParts, withEarlyImage } from "./fleet-values.ts";
 
 const NOW = "2026-11-24T00:00:00Z";
 const valuesOf = (nodeVersion: string) => fleetValuesOf({ ...SETTINGS, nodeVersion });
@@ -38,7 +38,7 @@ test("a return is to the last values that passed, and going forward again is non
 test("a pinned archive does not use the default image, and is not downgraded when its pin is removed", () => {
   expect(usedParts({ version: "2" }, ONE, false)).toEqual(usedParts({ version: "2" }, THREE, false));
   const sets = setsWith({ image: effectiveImage({}, TWO).image });
-  expect(withRunningImage({ values: ONE }, {}, sets, TWO).values.nodeVersion).toBe("2");
+  expect(withEarlyImage({ values: ONE }, {}, sets, TWO).values.nodeVersion).toBe("2");
 });
 
 test("an archive that has lost its status keeps its image, and does not lose its backups", () => {

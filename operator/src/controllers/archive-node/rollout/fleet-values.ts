@@ -92,10 +92,14 @@ function isUnfinished({ verification }: Pick<RolloutRecord, "verification">): bo
   return verification !== undefined && verification.state !== "Passed";
 }
 
-/** An archive that was pinned to the new image keeps it when the pin is removed. */
-export function withRunningImage(record: RolloutRecord, spec: Spec, sets: StatefulSets, target: FleetValues) {
+/**
+ * An archive gets the new image before its turn if it was pinned to that image and the pin is removed, or if its own
+ * image is refused.
+ */
+export function withEarlyImage(record: RolloutRecord, spec: Spec, sets: StatefulSets, target: FleetValues) {
   const { image } = effectiveImage({}, target);
-  if (sets.archive?.image !== image || effectiveImage(spec, record.values).image === image) return record;
+  const own = effectiveImage(spec, record.values).image;
+  if (own === image || (sets.archive?.image !== image && sets.archive?.refusedImage !== own)) return record;
   const { nodeRepository, nodeVersion, nodeDigest } = target;
   return { ...record, values: { ...record.values, nodeRepository, nodeVersion, nodeDigest } };
 }

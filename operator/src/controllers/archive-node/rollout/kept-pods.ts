@@ -12,7 +12,7 @@ interface Archive {
 }
 
 /**
- * Edits, restrictions and missing pods do not wait. They get this release's pods, with the archive's old image.
+ * Edits and missing pods do not wait. They get this release's pods, with the archive's old image.
  *
  * @param wanted - the StatefulSet as this release renders it
  */
@@ -20,10 +20,8 @@ export function keepsPods(
   { object, node, turn, observed: { statefulSet: set } }: Archive,
   wanted: Child | undefined,
 ): boolean {
-  const { [ANNOTATIONS.podsHash]: podsHash, [ANNOTATIONS.restrictionsHash]: restrictions } =
-    wanted?.metadata.annotations ?? {};
+  const podsHash = wanted?.metadata.annotations?.[ANNOTATIONS.podsHash];
   if (!turn.mayKeepPods || set === undefined || podsHash === undefined || set.podsHash === podsHash) return false;
   if (object.metadata.generation !== object.status?.observedGeneration) return false;
-  if (restrictions !== undefined && restrictions !== (set.restrictionsDigest ?? restrictions)) return false;
   return node.replicas > 0 && node.updateStrategy !== "OnDelete" && set.readyReplicas >= node.replicas;
 }

@@ -52,7 +52,7 @@ function inputOf(text: string, { spec, set, state = "Active", input }: Situation
     const pod = { ...POD, name, uid: name, revision: "old", machine: `machine-${ordinal}`, ...given };
     return word.startsWith("missing") ? [] : [pod];
   });
-  const role = { term: 1, state: "Active", hasSwitchover: true } as const;
+  const role = { term: 1, state: "Active" } as const;
   const reports = all
     .filter(({ isPolled }) => isPolled !== false)
     .map(({ name, behind = 0 }): [string, PodReport] => [
@@ -81,7 +81,6 @@ function inputOf(text: string, { spec, set, state = "Active", input }: Situation
   };
 }
 
-const RESTRICTED = { input: { lacksRestrictions: true } };
 const AT_REST: UpdateStrategy = { type: "RollingUpdate", partition: 0 };
 const ORDERED: UpdateStrategy = { type: "OnDelete" };
 const BY_KUBERNETES = { set: { strategy: AT_REST } };
@@ -129,14 +128,6 @@ test.each<[string, string, Situation?]>([
   ["old* new/hopeless", "replace 0"],
   ["old* new/beside-0", "replace 0"],
   ["old* new/behind", "replace 0", { spec: { failover: { mode: "Manual" } } }],
-  // No fault delays a restriction.
-  ["old/stuck old*", "replace 1", RESTRICTED],
-  ["old/down old*", "replace 1", RESTRICTED],
-  ["new/failing old*", "replace 1", RESTRICTED],
-  ["new/slow old*", "replace 1", RESTRICTED],
-  ["old* new/behind", "replace 0", { ...RESTRICTED, spec: { updateStrategy: { minReadySeconds: 30 } } }],
-  ["old old*", "replace 0", { ...RESTRICTED, state: "Released" }],
-  ["new/starting old*", "PodNotReady 0 for 50 s", RESTRICTED],
   // Scaling.
   ["old* old new/starting", "PodNotReady 2"],
   ["old* old old/failing", "replace 1", { set: { specReplicas: 2 } }],
@@ -168,7 +159,6 @@ test.each<[string, string, Situation, UpdateStrategy]>([
   ["before Kubernetes has seen a restart", "new* new", { set: { strategy: AT_REST, upToDate: false } }, AT_REST],
   ["during a restart", "old* new/starting", BY_KUBERNETES, AT_REST],
   ["with a new template during a restart", "old* new/starting", CHANGED, ORDERED],
-  ["with a restriction that Kubernetes rolls out", "old* new/failing", { ...BY_KUBERNETES, ...RESTRICTED }, ORDERED],
   ["with a partition", "new* new", PARTITIONED, AT_REST],
   ["with a partition that holds a change back", "old* old", PARTITIONED, ORDERED],
   ["with pods that are added", "new* new", { ...BY_KUBERNETES, input: { replicas: 3 } }, AT_REST],

@@ -26,8 +26,6 @@ export interface RolloutInput {
   readonly replicas?: number | undefined;
   /** The StatefulSet that is being applied has another template than the observed one. */
   readonly hasNewTemplate?: boolean | undefined;
-  /** Outdated pods that take their entries from the configuration file lack a restriction. */
-  readonly lacksRestrictions?: boolean | undefined;
   readonly now: Date;
 }
 
@@ -63,8 +61,6 @@ type Move = Omit<RolloutStep, "strategy">;
 const CATCH_UP_MS = 300_000;
 /** How long a pod whose container has restarted must be ready. One that keeps crashing may be ready for a moment. */
 const STEADY_MS = 60_000;
-/** How long a new pod may start before a restriction takes the next one down too. */
-const START_MS = 60_000;
 
 export function planRollout(input: RolloutInput): RolloutStep {
   const { statefulSet: set } = input.observed;
@@ -79,11 +75,11 @@ function partitionOf({ strategy }: ObservedStatefulSet): number {
 }
 
 /** `OnDelete` comes with each new template of the operator, and is the only record that the rollout is its own. */
-function strategyOf({ node, observed, replicas, hasNewTemplate, lacksRestrictions }: RolloutInput): UpdateStrategy {
+function strategyOf({ node, observed, replicas, hasNewTemplate }: RolloutInput): UpdateStrategy {
   const { statefulSet: set } = observed;
   const hasSeveral = (replicas ?? set?.specReplicas ?? node.replicas) > 1;
-  // Kubernetes would not finish a rollout with a partition, and would let a restriction wait for a pod that fails.
-  const isOwn = set !== undefined && (set.strategy?.type === "OnDelete" || partitionOf(set) > 0 || lacksRestrictions);
+  // Kubernetes would not finish a rollout with a partition.
+  const isOwn = set !== undefined && (set.strategy?.type === "OnDelete" || partitionOf(set) > 0);
   const isOrdered = hasSeveral && (hasNewTemplate || (isOwn && !isSettled(observed)));
   return isOrdered || node.updateStrategy === "OnDelete"
     ? { type: "OnDelete" }
@@ -91,7 +87,7 @@ function strategyOf({ node, observed, replicas, hasNewTemplate, lacksRestriction
 }
 
 /** Whether every pod has the newest template. */
-export function isSettled({ statefulSet: set, pods, leavingPods }: ObservedPods): boolean {
+function isSettled({ statefulSet: set, pods, leavingPods }: ObservedPods): boolean {
   return set?.upToDate === true && [...pods, ...leavingPods].every(({ revision }) => revision === set.updateRevision);
 }
 
@@ -109,8 +105,6 @@ function nextMove(input: RolloutInput, set: ObservedStatefulSet): Move {
   if (unready !== undefined) return { replace: unready };
   if (set.specReplicas <= 1 || set.strategy?.type !== "OnDelete") return {};
 
-  const unrestricted = input.lacksRestrictions ? outdated.find((pod) => readsFile(observed, pod)) : undefined;
-  if (unrestricted !== undefined) return withoutWaiting(input, unrestricted);
   if (failing !== undefined) return { wait: { reason: "NewSpecFails", pod: failing.name, next: next.name } };
   return whenOthersAreReady(input, set, next);
 }
@@ -180,27 +174,6 @@ function isDue({ ready, wasReady, problem, isMachineDown }: ObservedPod, isRisky
   return !ready && !isMachineDown && !(isRisky && wasReady && problem === "");
 }
 
-function readsFile(observed: ObservedState, pod: ObservedPod): boolean {
-  const report = reportOf(observed, pod);
-  return !pod.isMachineDown && (report?.state !== "answered" || report.status.settings?.document === undefined);
-}
-
-/** No fault delays a restriction. Healthy pods still restart one after the other, so that the archive keeps serving. */
-function withoutWaiting({ observed, now }: RolloutInput, next: ObservedPod): Move {
-  const { pods, leavingPods, statefulSet: set } = observed;
-  const starting = pods.filter((pod) => !pod.ready && !pod.wasReady && !pod.restarted && pod.problem === "");
-  const ending = leavingPods.filter(({ isMachineDown }) => !isMachineDown);
-  const restarting = [
-    ...ending.map(({ name, endsBefore }) => ({ name, leftMs: Date.parse(endsBefore) - now.getTime() })),
-    ...starting.map(({ name, createdAt }) => ({ name, leftMs: Date.parse(createdAt) + START_MS - now.getTime() })),
-  ].find(({ leftMs }) => leftMs > 0);
-  if (restarting !== undefined)
-    return { wait: { reason: "PodNotReady", pod: restarting.name, next: next.name }, recheckMs: restarting.leftMs };
-  const isBlocked = observed.refusal !== undefined || observed.leavingClaims.length > 0;
-  const isBeingCreated = pods.length + leavingPods.length < (set?.specReplicas ?? 0) && !isBlocked;
-  return isBeingCreated ? { recheckMs: START_MS } : { replace: next };
-}
-
 /** The replicas that could take over from the primary once they have reported or caught up, unless one can already. */
 function catchingUp(
   { node, observed }: RolloutInput,
@@ -209,7 +182,7 @@ function catchingUp(
 ): readonly ObservedPod[] {
   if (node.spec.failover?.mode === "Manual" || promotablePods(node.spec) <= 1) return [];
   const elsewhere = replicas.filter(({ machine }) => machine !== primary.machine);
-  const members = candidatesOf(node, observed).filter(({ pod, role }) => elsewhere.includes(pod) && role.hasSwitchover);
+  const members = candidatesOf(node, observed).filter(({ pod }) => elsewhere.includes(pod));
   if (members.some((member) => isNearlyCurrent(member) && member.role.journalBytes === undefined)) return [];
   const silent = elsewhere.filter((pod) => reportOf(observed, pod)?.state !== "answered");
   return [...members.map(({ pod }) => pod), ...silent];

@@ -1,5 +1,5 @@
 /** Carries out what `pod-order.ts` decides: it sets the StatefulSet's update strategy, and deletes pods. */
-import { ANNOTATIONS, type ArchiveNode } from "@archivestream/crds";
+import { ANNOTATIONS } from "@archivestream/crds";
 import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import { documentDigest } from "@archivestream/kube-runtime/client/digest.ts";
@@ -10,13 +10,11 @@ import type { EffectiveNode } from "../effective.ts";
 import type { ObservedPod, ObservedState, ObservedStatefulSet, UpdateStrategy } from "../observed.ts";
 import type { PromotionStep } from "../promotion/promotion-step.ts";
 import { strategyField } from "../resources/stateful-set.ts";
-import { podRestrictions, RESTRICTIONS_CHANGED } from "../restrictions/pod-restrictions.ts";
-import { isSettled, planRollout, type RolloutStep, unreadyPodToReplace } from "./pod-order.ts";
+import { planRollout, type RolloutStep, unreadyPodToReplace } from "./pod-order.ts";
 
 type Client = Pick<KubeClient, "get" | "patch" | "delete">;
 
 interface Archive {
-  readonly object: ArchiveNode;
   readonly node: EffectiveNode;
   readonly observed: ObservedState;
   readonly now: Date;
@@ -25,7 +23,6 @@ interface Archive {
 
 interface SetSpec {
   readonly replicas: number;
-  readonly template: Pick<Child, "metadata">;
 }
 
 const specOf = (set: Child) => set["spec"] as SetSpec;
@@ -35,34 +32,29 @@ function hasNewTemplate(applied: Child, { statefulSet: set, pods }: ObservedStat
   // A StatefulSet that is recreated adopts the pods.
   if (set === undefined) return pods.length > 0;
   const spec = specOf(applied);
-  // `enforce-restrictions.ts` changes the template, and keeps the digest of the pods.
-  if (set.configDigest !== spec.template.metadata.annotations?.[ANNOTATIONS.configHash]) return true;
   const unscaled = documentDigest({ ...spec, replicas: set.specReplicas });
   return set.podsHash !== applied.metadata.annotations?.[ANNOTATIONS.podsHash] && set.podsHash !== unscaled;
 }
 
 /** @param applied - the StatefulSet that this reconcile applies, if any */
 function stepOf(archive: Archive, applied: Child | undefined): RolloutStep {
-  const isOrdered = (archive.observed.statefulSet?.specReplicas ?? 0) > 1;
-  const lacksRestrictions = isOrdered && podRestrictions(archive) === RESTRICTIONS_CHANGED;
   const change = applied && {
     replicas: specOf(applied).replicas,
     hasNewTemplate: hasNewTemplate(applied, archive.observed),
   };
-  return planRollout({ ...archive, ...change, lacksRestrictions });
+  return planRollout({ ...archive, ...change });
 }
 
 /** The strategy is written together with the template, so Kubernetes never sees a new template without it. */
 export function withStrategy(set: Child | undefined, archive: Archive): Child | undefined {
   if (set === undefined || specOf(set).replicas <= 1) return set;
-  const annotations = { ...set.metadata.annotations, [ANNOTATIONS.podRestrictions]: podRestrictions(archive) };
   const spec = { ...specOf(set), updateStrategy: strategyField(stepOf(archive, set).strategy) };
-  return { ...set, metadata: { ...set.metadata, annotations }, spec };
+  return { ...set, spec };
 }
 
 /**
  * Takes the next step for the archive's own StatefulSet. That is also needed while it cannot or must not be applied,
- * because a restriction changes its template then too.
+ * because a rollout may be under way.
  *
  * @param applied - the StatefulSet that this reconcile has applied, if any
  */
@@ -117,15 +109,14 @@ function hasStrategy({ strategy }: ObservedStatefulSet, wanted: UpdateStrategy):
 
 async function patchStrategy(
   client: Client,
-  { node, observed }: Archive,
-  { resourceVersion, podRestrictions: recorded }: ObservedStatefulSet,
+  { node }: Archive,
+  { resourceVersion }: ObservedStatefulSet,
   strategy: UpdateStrategy,
   signal: AbortSignal,
 ): Promise<void> {
   const key = { namespace: node.namespace, name: childNames(node.name).statefulSet };
-  const ended = recorded && isSettled(observed) && { annotations: { [ANNOTATIONS.podRestrictions]: "" } };
   const updateStrategy = { rollingUpdate: null, ...strategyField(strategy) };
-  const body = { metadata: { resourceVersion, ...ended }, spec: { updateStrategy } };
+  const body = { metadata: { resourceVersion }, spec: { updateStrategy } };
   try {
     await client.patch({ resource: RESOURCES.StatefulSet, key }, body, MERGE_PATCH, signal);
   } catch (error) {

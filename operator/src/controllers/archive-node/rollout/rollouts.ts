@@ -20,7 +20,7 @@ import {
   type StatefulSets,
   storedRecord,
   usedParts,
-  withRunningImage,
+  withEarlyImage,
 } from "./fleet-values.ts";
 import { failingPod, type Health, healthOf, nextVerification, verificationRecheckMs } from "./verification.ts";
 
@@ -175,7 +175,7 @@ export class Rollouts {
             health: healthOf(object.status),
             missingSecrets: [],
           };
-    return withParts({ ...known, ...withRunningImage(known, object.spec, sets, this.#target) }, object.spec);
+    return withParts({ ...known, ...withEarlyImage(known, object.spec, sets, this.#target) }, object.spec);
   }
 
   #setsOf({ metadata: { namespace, name } }: ArchiveNode): StatefulSets {

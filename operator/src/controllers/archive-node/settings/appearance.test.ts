@@ -6,12 +6,11 @@ import { pngImage } from "../../../../../test/testkit/samples/png-image.ts";
 import { type EffectiveNode, effectiveNode } from "../effective.ts";
 import { invalidEntriesMessage } from "../status/blocked.ts";
 import { entriesOf } from "./entries.ts";
-import { deliveredPaths } from "./entry-paths.ts";
 import { withValidEntries } from "./valid-entries.ts";
 
 const LOGO = pngImage(8, 8).toString("base64");
 const nodeWith = (spec: EffectiveNode["spec"]) => effectiveNode(archiveNode({ spec }), SETTINGS);
-const entries = (node: EffectiveNode) => entriesOf(node, deliveredPaths({ seedLists: {} }));
+const entries = (node: EffectiveNode) => entriesOf(node, {});
 
 test("each field of spec.appearance is an entry, and administrators decide on the others", () => {
   const node = nodeWith({ appearance: { name: "Library", privacyURL: "https://library.example/privacy" } });

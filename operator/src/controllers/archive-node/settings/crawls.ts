@@ -13,21 +13,20 @@ import { durationMs } from "../../../cluster/duration.ts";
 import { timesForNode } from "../../../cluster/schedule.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { MOUNTS } from "../resources/mounts.ts";
-import type { EntryPaths } from "./entry-paths.ts";
+import { type SeedListHashes, seedsFile } from "./entry-paths.ts";
 
 type CrawlSpec = NonNullable<EffectiveNode["spec"]["crawl"]>[number];
 type RequestField = "headers" | "proxy" | "ignoreRobots" | "userAgent";
 type Step = NonNullable<CrawlSpec["steps"]>[number]["do"][number];
 
-/** @param paths - only needed for `seedsRef` */
-export function crawlOf(crawl: CrawlSpec, firstCollection: string, paths?: EntryPaths): CrawlConfig {
+export function crawlOf(crawl: CrawlSpec, firstCollection: string, seedLists: SeedListHashes = {}): CrawlConfig {
   const { name, seeds, collection = firstCollection, scope = "Prefix", politeness, share } = crawl;
   const { exclude, contact } = crawl;
   return {
     name,
     collection,
     seeds: [...seeds],
-    ...seedsFileOf(crawl, paths),
+    ...(crawl.seedsRef && { seedsFile: seedsFile(crawl.seedsRef.name, seedLists) }),
     scope,
     limits: limitsOf(crawl),
     ...captureOptionsOf(crawl),
@@ -66,10 +65,6 @@ function stepsOf({ steps }: CrawlSpec): Pick<CrawlConfig, "steps"> {
 function stepOf({ click, type, into = "", wait = "" }: Step): PageStep {
   if (click !== undefined) return { click };
   return type === undefined ? { wait } : { type, into };
-}
-
-function seedsFileOf({ name, seedsRef }: CrawlSpec, paths?: EntryPaths): Pick<CrawlConfig, "seedsFile"> {
-  return seedsRef && paths ? { seedsFile: paths.seeds(name, seedsRef.name) } : {};
 }
 
 /** How a crawl makes its requests. In a campaign, each archive has its own. */

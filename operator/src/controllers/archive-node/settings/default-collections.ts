@@ -1,6 +1,6 @@
 /**
  * Chooses the collection of sources and crawls that name none. The node stores the first choice in its journal. The
- * operator repeats its own last one, for pods of earlier releases and for the first start after their upgrade. Pure.
+ * operator repeats its own last one, for a volume whose journal does not have it yet. Pure.
  */
 import { membersOf, PINNED_KINDS, type PinnedKind, pinOf, type SettingsDocument } from "@archivestream/node/contract";
 import { collectionsOf } from "../../../model/collections.ts";

@@ -11,22 +11,22 @@ import { bytesOf, given } from "../../../model/speed-limits.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { crawlOf } from "./crawls.ts";
 import { defaultCollection } from "./default-collections.ts";
-import type { EntryPaths } from "./entry-paths.ts";
+import { notificationFile, type SeedListHashes } from "./entry-paths.ts";
 import { sourceOf } from "./sources.ts";
 
 const WEBHOOK_FORMATS = { JSON: "json", Teams: "teams", Discord: "discord", Slack: "slack" } as const;
 
-export function entriesOf(node: EffectiveNode, paths: EntryPaths) {
+export function entriesOf(node: EffectiveNode, seedLists: SeedListHashes) {
   const { spec, collections, capabilities } = node;
   // A node runs every crawl that it gets.
   const crawls = capabilities.includes("crawl") ? (spec.crawl ?? []) : [];
-  const notifications = notificationsOf(spec, paths);
+  const notifications = notificationsOf(spec);
   return {
     collections: [...collections],
     ...siteEntries(node),
-    crawls: crawls.map((crawl) => crawlOf(crawl, defaultCollection(node, "crawls", crawl.name), paths)),
+    crawls: crawls.map((crawl) => crawlOf(crawl, defaultCollection(node, "crawls", crawl.name), seedLists)),
     sources: (spec.ingest ?? []).flatMap(
-      (source) => sourceOf(source, defaultCollection(node, "sources", source.name), paths) ?? [],
+      (source) => sourceOf(source, defaultCollection(node, "sources", source.name)) ?? [],
     ),
     notifications: notifications === undefined ? [] : [{ name: "default", ...notifications }],
     ...(spec.watches && { watches: [...spec.watches] }),
@@ -59,15 +59,15 @@ function relayOf({ mode, bandwidth }: NonNullable<EffectiveNode["spec"]["relay"]
   return { enabled: mode === "Enabled", ...given("maxBytesPerSecond", bytesOf(bandwidth)) };
 }
 
-export function notificationsOf({ notifications }: EffectiveNode["spec"], paths: EntryPaths) {
+export function notificationsOf({ notifications }: EffectiveNode["spec"]) {
   const { webhook, email } = notifications ?? {};
   if (webhook === undefined && email === undefined) return undefined;
   return {
-    ...(webhook && { webhookFile: paths.notificationUrl("webhook", webhook.secretRef.name) }),
+    ...(webhook && { webhookFile: notificationFile(webhook.secretRef.name) }),
     ...(webhook?.format && { webhookFormat: WEBHOOK_FORMATS[webhook.format] }),
     ...(email && {
       email: {
-        serverFile: paths.notificationUrl("email", email.secretRef.name),
+        serverFile: notificationFile(email.secretRef.name),
         from: email.from,
         to: [...email.to],
         ...(email.heloName && { heloName: email.heloName }),

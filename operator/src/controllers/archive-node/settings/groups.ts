@@ -1,14 +1,7 @@
 /** The entries of FederationGroups in the settings document of one ArchiveNode, and the servers that they name. Pure. */
 import { INVITATION_KEY } from "@archivestream/crds";
-import {
-  type AdminStatus,
-  type GroupSetting,
-  parseInvitation,
-  type SettingsDocument,
-} from "@archivestream/node/contract";
+import { type GroupSetting, parseInvitation, type SettingsDocument } from "@archivestream/node/contract";
 import { type CalledServer, calledServer } from "../../../cluster/called-server.ts";
-import { predatesGroups } from "../../../model/group-reports.ts";
-import type { EffectiveNode } from "../effective.ts";
 import type { EntryFiles } from "./entry-paths.ts";
 
 export function lastGroups(document: SettingsDocument | undefined): readonly GroupSetting[] {
@@ -18,16 +11,6 @@ export function lastGroups(document: SettingsDocument | undefined): readonly Gro
 /** The name of the Secret with its invitation, if it has one. */
 export function invitationSecretOf({ invitationFile }: GroupSetting): readonly string[] {
   return invitationFile?.split("/").slice(-2, -1) ?? [];
-}
-
-/** The fields of collections that have no effect on a pod of an earlier release. */
-export function ignoredGroupFields({ spec }: EffectiveNode, pod: AdminStatus): readonly string[] {
-  if (!predatesGroups(pod)) return [];
-  return (spec.collections ?? []).flatMap((collection) =>
-    (["group", "quota"] as const)
-      .filter((field) => collection[field] !== undefined)
-      .map((field) => `spec.collections[${collection.name}].${field} has no effect`),
-  );
 }
 
 /** Addresses from the list of members are not among them: a pod must not be able to widen its own NetworkPolicy. */

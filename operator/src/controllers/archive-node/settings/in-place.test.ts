@@ -4,27 +4,18 @@ import { SETTINGS } from "../../../../../test/testkit/operator/archive-node-stat
 import { effectiveNode } from "../effective.ts";
 import { podVolumes } from "../resources/volumes.ts";
 import { entriesOf } from "./entries.ts";
-import { deliveredPaths } from "./entry-paths.ts";
-import { fileEntries } from "./file-entries.ts";
 
 const spec = {
   collections: [{ name: "city", access: "Public", fullText: false }],
   ingest: [{ name: "old", inPlace: true, copy: true, volume: { claimName: "warcs" } }],
   allowInBrowser: { claimNames: ["warcs"] },
 } as const;
-const node = { ...effectiveNode(archiveNode({ spec }), SETTINGS), entriesIn: "document" } as const;
+const node = effectiveNode(archiveNode({ spec }), SETTINGS);
 
-test("pods get a source in place in the settings document; earlier releases, which would copy it, do not", () => {
-  expect(entriesOf(node, deliveredPaths({ seedLists: {} }))).toMatchObject({
+test("pods get a source in place in the settings document", () => {
+  expect(entriesOf(node, {})).toMatchObject({
     collections: [{ name: "city", fullText: false }],
     sources: [{ name: "old", collection: "city", inPlace: true, copy: true }],
-  });
-  expect(fileEntries(node)).toMatchObject({
-    sources: [],
-    unsupported: [
-      "spec.collections[city].fullText has no effect",
-      "spec.ingest[old] has no effect, because it has inPlace",
-    ],
   });
 });
 

@@ -78,7 +78,6 @@ export async function readEntries(
     const invitations = groups.flatMap(invitationSecretOf);
     const { files, unresolved, keyNames } = await deps.references.ofPods(
       { ...object, spec: node.spec },
-      node.entriesIn,
       signal,
       invitations,
     );

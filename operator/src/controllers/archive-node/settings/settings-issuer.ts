@@ -1,17 +1,9 @@
 /** Renders the settings document of each archive, and remembers the last one. */
 
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
-import {
-  type CollectionConfig,
-  type CrawlConfig,
-  documentDigest,
-  type SettingsDocument,
-  type SiteCareSetting,
-  type WithCaptureOptions,
-} from "@archivestream/node/contract";
+import { type CollectionConfig, documentDigest, type SettingsDocument } from "@archivestream/node/contract";
 import type { IssuedSettings } from "../../../documents/issued-documents.ts";
 import { type History, type Issued, parseIssued, sequenced, toDocument } from "../../../documents/sequences.ts";
-import { isUnenforceable } from "../../../model/unknown-options.ts";
 import { versionOf } from "../crawl-objects/crawl-objects.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { allowInBrowserOf } from "../resources/allow-in-browser.ts";
@@ -19,7 +11,7 @@ import { browserPodsOf } from "../resources/browser.ts";
 import { backupPolicyOf } from "../resources/node-config.ts";
 import { pinsOf } from "./default-collections.ts";
 import { entriesOf } from "./entries.ts";
-import { deliveredPaths, type EntryFiles } from "./entry-paths.ts";
+import type { EntryFiles } from "./entry-paths.ts";
 import { acceptedSpecOf } from "./valid-entries.ts";
 
 type NodeKey = ObjectKey & { readonly uid: string };
@@ -95,7 +87,7 @@ function seedContentsOf({ seedContents, crawlObjects = [] }: EntryFiles, last: I
 function contentOf(node: EffectiveNode, files: EntryFiles): Omit<SettingsDocument, keyof Issued> {
   const { uid, spec, objects } = node;
   const { crawlObjects = [], otherArchives = [], groups = [] } = files;
-  const entries = entriesOf(node, deliveredPaths(files));
+  const entries = entriesOf(node, files.seedLists);
   const ofCrawls = crawlObjects.map(({ entry }) => entry);
   const participations = ofCrawls.filter((entry) => "peer" in entry);
   const lists = crawlObjects.flatMap(({ entry, list }) => (list ? [[entry.name, list.sha256] as const] : []));
@@ -108,7 +100,7 @@ function contentOf(node: EffectiveNode, files: EntryFiles): Omit<SettingsDocumen
     entries: {
       ...entries,
       ...translationsOf(node, files),
-      ...enforceableEntries(node, crawls, entries.siteCare),
+      crawls,
       ...(participations.length > 0 && { participations }),
       ...(objects !== undefined && objects.sources.length > 0 && { confinedSources: [...objects.sources] }),
       ...(groups.length > 0 && { groups: [...groups] }),
@@ -127,20 +119,6 @@ function contentOf(node: EffectiveNode, files: EntryFiles): Omit<SettingsDocumen
     seedLists: { ...files.seedLists, ...Object.fromEntries(lists) },
     credentials: files.credentials,
     acceptedSpec: { ...acceptedSpecOf(spec), ...objects?.remembered },
-  };
-}
-
-/** Stops the crawls that would fetch too much at a pod which ignores one of their options. They keep their progress. */
-function enforceableEntries(
-  { unknownOptions = [] }: EffectiveNode,
-  crawls: readonly CrawlConfig[],
-  sites: readonly SiteCareSetting[] | undefined,
-) {
-  const stoppedBy = (change: object) => (entry: WithCaptureOptions) =>
-    isUnenforceable(unknownOptions, entry) ? { ...entry, ...change } : entry;
-  return {
-    crawls: crawls.map(stoppedBy({ suspend: true })),
-    ...(sites && { siteCare: sites.map(stoppedBy({ frequency: "never" })) }),
   };
 }
 

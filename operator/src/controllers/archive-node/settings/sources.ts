@@ -2,28 +2,25 @@
 import type { SourceConfig } from "@archivestream/node/contract";
 import { timesForNode } from "../../../cluster/schedule.ts";
 import type { EffectiveNode } from "../effective.ts";
-import type { EntryPaths } from "./entry-paths.ts";
+import { credentialsFolder, volumeFolder } from "./entry-paths.ts";
 
 type SourceSpec = NonNullable<EffectiveNode["spec"]["ingest"]>[number];
 
 /** @returns undefined for a kind of source that only a newer API has */
-export function sourceOf(source: SourceSpec, firstCollection: string, paths: EntryPaths): SourceConfig | undefined {
+export function sourceOf(source: SourceSpec, firstCollection: string): SourceConfig | undefined {
   const { name, collection = firstCollection, inPlace, copy } = source;
-  const from = placeOf(source, paths);
+  const from = placeOf(source);
   const timing = timesForNode(source);
   return (
     from && { name, collection, ...timing, from, ...(inPlace === true && { inPlace }), ...(copy === true && { copy }) }
   );
 }
 
-function placeOf(
-  { name, volume, http, wasapi, s3, azure }: SourceSpec,
-  paths: EntryPaths,
-): SourceConfig["from"] | undefined {
+function placeOf({ volume, http, wasapi, s3, azure }: SourceSpec): SourceConfig["from"] | undefined {
   const credentials = (secret: { readonly name: string } | undefined) =>
-    secret && { credentials: paths.sourceCredentials(name, secret.name) };
+    secret && { credentials: credentialsFolder(secret.name) };
   if (http !== undefined) return { urls: [...http.urls] };
-  if (volume !== undefined) return { folder: `${paths.volume(name, volume.claimName)}${insideOf(volume.path)}` };
+  if (volume !== undefined) return { folder: `${volumeFolder(volume.claimName)}${insideOf(volume.path)}` };
   if (s3 !== undefined) {
     const { endpoint, credentialsRef, ...place } = s3;
     return { s3: endpoint, ...place, ...credentials(credentialsRef) };

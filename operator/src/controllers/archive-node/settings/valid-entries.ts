@@ -16,7 +16,6 @@ import type { EffectiveNode } from "../effective.ts";
 import { crawlOf } from "./crawls.ts";
 import { defaultCollection } from "./default-collections.ts";
 import { appearanceOf, notificationsOf } from "./entries.ts";
-import { mountedPaths } from "./entry-paths.ts";
 import { sourceOf } from "./sources.ts";
 
 type Spec = EffectiveNode["spec"];
@@ -32,7 +31,6 @@ export function acceptedSpecOf({ crawl, ingest, notifications }: Spec): Accepted
 export function withValidEntries(node: EffectiveNode, previous?: SettingsDocument): EffectiveNode {
   const { crawl = [], ingest = [], notifications, login, ...others } = node.spec;
   const before = (previous?.acceptedSpec ?? {}) as AcceptedSpec;
-  const paths = mountedPaths(node.spec);
   const invalid: DocumentProblem[] = [];
   const isValid = (kind: SettingKind, index: number, found: Problem | undefined): boolean => {
     if (found) invalid.push({ document: "config", path: `/${kind}/${index}${found.path}`, problem: found.problem });
@@ -43,16 +41,16 @@ export function withValidEntries(node: EffectiveNode, previous?: SettingsDocumen
   const collections = acceptEntries("collections", node.collections, new Map(lastValid.map((one) => [one.name, one])));
   for (const found of collections.problems) isValid("collections", found.index, found);
   const crawls = crawl.flatMap((one, index) => {
-    const entry = crawlOf(one, defaultCollection(node, "crawls", one.name), paths);
+    const entry = crawlOf(one, defaultCollection(node, "crawls", one.name));
     const found = withoutCollection(entry) ?? entryProblem("crawls", entry) ?? patternsProblem(one.exclude ?? []);
     return isValid("crawls", index, found) ? one : (before.crawl?.find(({ name }) => name === one.name) ?? []);
   });
   const sources = ingest.flatMap((one, index) => {
-    const entry = sourceOf(one, defaultCollection(node, "sources", one.name), paths);
+    const entry = sourceOf(one, defaultCollection(node, "sources", one.name));
     const found = entry && (withoutCollection(entry) ?? entryProblem("sources", entry));
     return isValid("sources", index, found) ? one : (before.ingest?.find(({ name }) => name === one.name) ?? []);
   });
-  const destination = notificationsOf(node.spec, paths);
+  const destination = notificationsOf(node.spec);
   const ofDestination = destination && entryProblem("notifications", { name: "default", ...destination });
   const notified = isValid("notifications", 0, ofDestination) ? notifications : before.notifications;
   const roles = (login?.roles ?? []).filter((rule, index) => isValid("roles", index, entryProblem("roles", rule)));

@@ -5,13 +5,12 @@ import { SETTINGS } from "../../../../../test/testkit/operator/archive-node-stat
 import { type EffectiveNode, effectiveNode } from "../effective.ts";
 import { invalidEntriesMessage } from "../status/blocked.ts";
 import { entriesOf } from "./entries.ts";
-import { deliveredPaths } from "./entry-paths.ts";
 import { withValidEntries } from "./valid-entries.ts";
 
 const HOURS = { name: "hours", url: "https://town.example/hours" };
 const FLOODS = { name: "floods", query: "flood", collections: ["default"], pauseMinutes: 0 };
 const nodeWith = (spec: EffectiveNode["spec"]) => effectiveNode(archiveNode({ spec }), SETTINGS);
-const entries = (node: EffectiveNode) => entriesOf(node, deliveredPaths({ seedLists: {} }));
+const entries = (node: EffectiveNode) => entriesOf(node, {});
 
 test("an invalid watch is reported and keeps its last valid value, and the others apply", () => {
   const previous = { entries: entries(nodeWith({ watches: [HOURS] })) } as unknown as SettingsDocument;

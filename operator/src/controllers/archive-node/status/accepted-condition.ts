@@ -86,7 +86,7 @@ function mistypedExclusions({ spec }: EffectiveNode): readonly string[] {
   return (spec.collections ?? []).flatMap((collection) => {
     const found = mistypedRule(collectionOf(collection, () => undefined));
     if (found === undefined) return [];
-    return `in spec.collections[${collection.name}], ${found.problem}. Until then it hides more than intended, or nothing in pods of earlier releases`;
+    return `in spec.collections[${collection.name}], ${found.problem}. Until then it hides more than intended`;
   });
 }
 

@@ -6,6 +6,7 @@ import type { LeavingPod, ObservedPod, ObservedState } from "../observed.ts";
 import { podResponses, primaryResponse, reportOf } from "../observed.ts";
 import type { BackupFinding } from "../references/backup-secrets.ts";
 import type { RolloutStep } from "../rollout/pod-order.ts";
+import { isImageRefused } from "../rollout/unfit-pods.ts";
 import { downMachineText, silentPrimaryText } from "./down-machines.ts";
 import { explainCreateFailure } from "./pod-creation-failures.ts";
 import { failedChangeText } from "./rollout-wait.ts";
@@ -86,7 +87,7 @@ function restoreProblemText({ backup, hasStartedBefore = false }: AvailableInput
   return problem === undefined ? "" : `; ${problem.message}`;
 }
 
-/** With a primary of an older release there is no `ProblemFree`, so the message has what the pods report. */
+/** The message has the warning of a pod whose problems are not in `ProblemFree`, as while it starts. */
 function servingCondition(
   { node, observed }: AvailableInput,
   message: string,
@@ -120,7 +121,7 @@ interface Missing {
 /** @returns undefined while as many pods are ready as the spec asks for */
 export function missingPods(input: AvailableInput, before: ConditionBefore | undefined): Missing | undefined {
   const { node, observed, now } = input;
-  const { pods, leavingPods, leavingClaims } = observed;
+  const { pods, leavingPods } = observed;
   if ((observed.statefulSet?.readyReplicas ?? 0) >= node.replicas) return undefined;
   const down = downMachineText({ node, observed });
   if (down !== undefined) return { reason: "MinimumReplicasUnavailable", why: down };
@@ -135,7 +136,13 @@ export function missingPods(input: AvailableInput, before: ConditionBefore | und
   if (stuck !== undefined) return { reason: "PodsNotCreated", why: stuckText(stuck) };
   const [leaving] = leavingPods;
   if (leaving !== undefined) return { reason: "PodsStarting", why: leavingText(leaving) };
-  const [claim] = leavingClaims;
+  return whyNotCreated(input);
+}
+
+function whyNotCreated({ node, observed }: AvailableInput): Missing {
+  if (isImageRefused({ node, observed }))
+    return { reason: "PodsNotCreated", why: "they are stopped; see the Stalled condition" };
+  const [claim] = observed.leavingClaims;
   if (claim !== undefined) {
     const why = `no pod can be created while claim ${claim.name} is being deleted; kubectl describe pvc ${claim.name} says what still uses it, or which finalizer holds it`;
     return { reason: "PodsNotCreated", why };

@@ -13,6 +13,7 @@ import { promotedCondition } from "../promotion/promotion-status.ts";
 import type { PromotionStep } from "../promotion/promotion-step.ts";
 import type { BackupFinding } from "../references/backup-secrets.ts";
 import type { RolloutStep } from "../rollout/pod-order.ts";
+import { isImageRefused, refusalMessage } from "../rollout/unfit-pods.ts";
 import { scheduleProblem } from "../schedules.ts";
 import type { VolumeGrowth } from "../volumes/volume-growth.ts";
 import { acceptedCondition } from "./accepted-condition.ts";
@@ -167,6 +168,7 @@ function stalledCondition(input: ConditionInput): Verdict<ArchiveNodeConditionTy
   const identity = observed.facts.identity;
   if (identity?.state === "lost") return verdict("Stalled", "True", "IdentityLost", identity.message);
   if (identity?.state === "blocked") return verdict("Stalled", "True", identity.reason, identity.message);
+  if (isImageRefused(input)) return verdict("Stalled", "True", "ReleaseTooOld", refusalMessage(node));
   if (blocked !== undefined) {
     const warning = restrictionsWarning(input);
     return verdict("Stalled", "True", blocked.reason, warning ? `${warning}; ${blocked.message}` : blocked.message);

@@ -34,7 +34,7 @@ export function copiesOf({ node, observed, peering }: CopiesInput): Copies {
   const response = primaryResponse(node, observed)?.status;
   const primary = observed.pods.find(({ name, ready }) => ready && name === primaryPod(node));
   if (primary === undefined || reportOf(observed, primary)?.state === "unreachable") return unknownCopies(stored);
-  // Earlier releases do not count copies, and reports are not read from an archive that has no use for them.
+  // Reports are not read from an archive that has no use for them.
   if (response !== undefined && !response.keepsCopies && (response.keepsCopies === undefined || peers.length === 0))
     return NOTHING;
   const { collections: report, policies } = peering.reports.find(({ collections }) => collections) ?? {};

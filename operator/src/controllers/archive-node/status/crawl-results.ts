@@ -20,8 +20,6 @@ interface ResultsInput {
 
 /** The poller reads the report every ten seconds at most, which limits the writes while a crawl runs. */
 export function crawlResultsOf({ node, observed, peering }: ResultsInput): CrawlResults {
-  // Earlier releases have no such report.
-  if (node.entriesIn === "file") return {};
   const isRunning = observed.pods.some(({ name, ready }) => ready && name === primaryPod(node));
   const reported = isRunning ? peering.reports.find(({ crawls }) => crawls)?.crawls?.crawls : undefined;
   const crawls = (node.spec.crawl ?? []).flatMap(({ name }) => {

@@ -13,15 +13,14 @@ interface ProblemsInput {
   readonly observed: ObservedState;
 }
 
-/** @returns undefined without pods, and until a primary has reported a list, which older releases never do */
+/** @returns undefined without pods, and until a primary has reported a list */
 export function problemsCondition(
   { node, observed }: ProblemsInput,
   before: readonly Condition[],
 ): Decision | undefined {
   const primary = primaryResponse(node, observed)?.status;
-  const isOlder = primary?.problems === undefined && (primary?.phase === "Serving" || primary?.phase === "Degraded");
   const isStored = before.some(({ type }) => type === TYPE);
-  if (node.replicas === 0 || isOlder || (primary?.problems === undefined && !isStored)) return undefined;
+  if (node.replicas === 0 || (primary?.problems === undefined && !isStored)) return undefined;
   const ready = observed.pods.filter((pod) => pod.ready);
   // After a restart of the operator, the pods report one by one.
   if (ready.some((pod) => reportOf(observed, pod) === undefined))

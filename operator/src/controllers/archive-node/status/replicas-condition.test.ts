@@ -58,13 +58,6 @@ test("a replica that lacks many files is named, and the archive is ready", () =>
   expect(condition(status, "Ready")?.status).toBe("True");
 });
 
-test("pods of a release without replicas are named with what to do", () => {
-  const says = { member: undefined, behind: undefined } as unknown as Partial<AdminStatus>; // as JSON leaves them out
-  const found = condition(three({ 1: { says } }), "ReplicasSynced");
-  expect(found).toMatchObject({ status: "False", reason: "NotSupported" });
-  expect(found?.message).toContain("set spec.version to the operator's release");
-});
-
 test("while the primary is unavailable, reads are served and the archive is not ready", () => {
   const status = three({ 0: FAILING });
   expect(condition(status, "Available")).toMatchObject({ status: "True", reason: "PrimaryUnreachable" });

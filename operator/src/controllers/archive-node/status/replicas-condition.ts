@@ -23,11 +23,6 @@ export function replicasCondition({ node, observed }: ReplicasInput): Decision |
   if (node.replicas <= 1) return undefined;
   const primary = primaryPod(node);
   const replicas = podResponses(observed).filter(({ pod }) => pod !== primary);
-  const older = replicas.find(({ report }) => report.status.member === undefined);
-  if (older !== undefined) {
-    const message = `pod ${older.pod} runs a release without read replicas, so it is a separate archive; set spec.version to the operator's release, or spec.replicas to 1`;
-    return verdict("ReplicasSynced", "False", "NotSupported", message);
-  }
   const ofPrimary = primaryResponse(node, observed)?.status;
   // A primary that lost its volume stays in this phase, and says why, until it has the files of the replicas.
   if (
@@ -105,7 +100,7 @@ function whyNotFollowing(status: PodResponse["status"]): string | undefined {
   const { problems, behind, message } = status;
   const problem = problems?.find(({ code }) => NOT_FOLLOWING.has(code));
   if (problem !== undefined) return problem.message;
-  // Earlier releases list no problems, and the list can be a few seconds older than the message.
+  // The list of problems can be a few seconds older than the message.
   const isCutOff = behind === undefined || saysCannotFollow(message);
   return isCutOff && message !== "" && isServing(status) ? message : undefined;
 }

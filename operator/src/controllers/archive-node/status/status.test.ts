@@ -28,37 +28,9 @@ test("a node whose pods are healthy and up to date is ready and not reconciling"
   });
 });
 
-test("pods that report no replay mode are too old for a replay host", () => {
-  const endpoint = { publicURL: "https://archive.example.org", replayHost: "https://replay.example.org" };
-  const syncedWith = (facts: ObservedState["facts"]) =>
-    condition(statusOf({ spec: { endpoint }, observed: { facts } }), "ConfigSynced");
-  expect(syncedWith(nodeFacts())).toMatchObject({
-    status: "False",
-    reason: "ReleaseTooOld",
-    message: expect.stringContaining("spec.endpoint.replayHost has no effect") as unknown,
-  });
-  expect(syncedWith(nodeFacts({ replayMode: "ReplayHost" }))?.status).toBe("True");
-});
-
-test("pods that know no time zones are named, and so is a zone that no pod knows", () => {
-  const statusWith = (timeZone: string, settings: { hasTimeZones?: true } = {}) => {
-    const crawl = [{ name: "a", seeds: ["https://a.example/"], schedule: "@daily", timeZone }];
-    return statusOf({ spec: { crawl }, observed: { facts: nodeFacts({ settings: { problems: [], ...settings } }) } });
-  };
-  expect(condition(statusWith("Asia/Tokyo"), "ConfigSynced")?.message).toContain("spec.crawl[a].schedule in UTC");
-  for (const status of [statusWith("UTC"), statusWith("Asia/Tokyo", { hasTimeZones: true })]) {
-    expect(condition(status, "ConfigSynced")?.status).toBe("True");
-  }
-  expect(condition(statusWith("posix/Asia/Tokyo"), "Accepted")?.message).toContain("spec.crawl[a].timeZone");
-});
-
-test.each([
-  [{}, "False"],
-  [{ hasLinkedPages: true }, "True"],
-])("with linkedPages and pods that report %j, ConfigSynced is %s", (settings, synced) => {
-  const crawl = [{ name: "a", seeds: ["https://a.example/"], linkedPages: true }];
-  const facts = nodeFacts({ settings: { problems: [], ...settings } });
-  expect(condition(statusOf({ spec: { crawl }, observed: { facts } }), "ConfigSynced")?.status).toBe(synced);
+test("a time zone that does not exist is named", () => {
+  const crawl = [{ name: "a", seeds: ["https://a.example/"], schedule: "@daily", timeZone: "posix/Asia/Tokyo" }];
+  expect(condition(statusOf({ spec: { crawl } }), "Accepted")?.message).toContain("spec.crawl[a].timeZone");
 });
 
 test("the replay mode is the one that the pods report, with what the next better one needs", () => {

@@ -2,25 +2,18 @@
 
 import type { ArchiveNodeStatus } from "@archivestream/crds";
 import type { AdminStatus } from "@archivestream/node/contract";
-import type { ConfigDigests, Document, Documents } from "../../../documents/issued-documents.ts";
+import type { Document, Documents } from "../../../documents/issued-documents.ts";
 import type { SourceProblem } from "../../../model/authorities.ts";
-import { ignoredOptions, isUnenforceable, unknownOptions } from "../../../model/unknown-options.ts";
 import type { EffectiveNode } from "../effective.ts";
 import type { ObservedState } from "../observed.ts";
 import { podResponses, primaryResponse } from "../observed.ts";
 import type { RedisFinding } from "../references/redis-secrets.ts";
-import { omitsLogin, omitsPublicUrl } from "../resources/node-config.ts";
-import { ignoredTimeZones } from "../schedules.ts";
-import { fileEntries } from "../settings/file-entries.ts";
-import { ignoredGroupFields } from "../settings/groups.ts";
 import { invalidEntriesMessage } from "./blocked.ts";
 import { isAnyPodAwaited, podInDoubt } from "./silent-pods.ts";
 import { type Decision, storedOrPending, verdict } from "./verdict.ts";
 
 /** What became of the restrictions of a spec that could not be applied. */
 export interface Restrictions {
-  /** Pods without a settings document enforce them when they run one of these. Absent: there are none, or see `failure`. */
-  readonly configDigests?: readonly string[] | undefined;
   /** Why the pods cannot get them. */
   readonly failure?: string;
 }
@@ -44,8 +37,7 @@ export interface SyncInput {
   /** Present only if the spec could not be applied. */
   readonly restrictions?: Restrictions | undefined;
   /** Only for a suspended node: the digests of what its pods would get otherwise. */
-  readonly withheld?: Readonly<Record<DocumentName, string>> &
-    ConfigDigests & { readonly settings: string | undefined };
+  readonly withheld?: Readonly<Record<DocumentName | "config", string>> & { readonly settings: string | undefined };
   /** The value currently stored in the status. */
   readonly storedTrust?: ArchiveNodeStatus["trust"] | undefined;
   readonly storedFederation?: ArchiveNodeStatus["federation"] | undefined;
@@ -92,9 +84,11 @@ function withheldChanges(input: SyncInput): Decision | undefined {
   const { withheld } = input;
   if (withheld === undefined) return undefined;
   const behind = podWhere(input, (status) => {
-    const { digest = withheld.settings } = status.settings?.document ?? {};
+    const { digest = withheld.settings } = status.settings.document ?? {};
     return (
-      !hasConfig(status, withheld) || status.federation.digest !== withheld.federation || digest !== withheld.settings
+      status.configDigest !== withheld.config ||
+      status.federation.digest !== withheld.federation ||
+      digest !== withheld.settings
     );
   });
   if (behind === undefined) return undefined;
@@ -102,13 +96,9 @@ function withheldChanges(input: SyncInput): Decision | undefined {
   return verdict("ConfigSynced", "False", "Suspended", message);
 }
 
-function hasConfig({ configDigest, settings }: AdminStatus, wanted: ConfigDigests): boolean {
-  return configDigest === (settings?.document === undefined ? wanted.configDigest : wanted.digestWithoutEntries);
-}
-
 function laggingSettings({ observed, settings }: SyncInput): Decision | undefined {
   for (const { pod, report } of podResponses(observed)) {
-    const held = report.status.settings?.document;
+    const held = report.status.settings.document;
     if (held === undefined || settings === undefined) continue;
     if (held.digest === settings.digest && held.missingSeedLists.length === 0) continue;
     if (report.refused?.includes("settings"))
@@ -122,7 +112,7 @@ function laggingSettings({ observed, settings }: SyncInput): Decision | undefine
 function staleConfig(input: SyncInput): Decision | undefined {
   const { documents, restrictions } = input;
   if (documents === undefined || input.keepsPods) return undefined;
-  const stale = podWhere(input, (status) => !hasConfig(status, documents));
+  const stale = podWhere(input, ({ configDigest }) => configDigest !== documents.configDigest);
   if (stale === undefined) return undefined;
   if (restrictions !== undefined) {
     const message = `pod ${stale} runs the last configuration that could be applied, with the restrictions of spec.collections and spec.login; see the Stalled condition`;
@@ -141,53 +131,14 @@ function ineffectiveEntries(input: SyncInput): Decision | undefined {
   const { node, observed } = input;
   const invalid = invalidEntriesMessage(node);
   if (invalid !== undefined) return verdict("ConfigSynced", "False", "EntriesInvalid", invalid);
-  const tooOld = unsupportedSettings(input);
-  if (tooOld !== undefined) return tooOld;
   // A read replica may not have a new collection yet.
-  const problems = primaryResponse(node, observed)?.status.settings?.problems ?? [];
+  const problems = primaryResponse(node, observed)?.status.settings.problems ?? [];
   return problems.length === 0 ? undefined : verdict("ConfigSynced", "False", "EntriesInvalid", problems.join("; "));
 }
 
-/** Names the parts of the spec that a pod's release does not support. */
-function unsupportedSettings({ node, observed }: SyncInput): Decision | undefined {
-  const address = omitsPublicUrl(node) ? ["spec.endpoint.publicURL cannot have a path, and pages below it fail"] : [];
-  const login = omitsLogin(node) ? ["spec.login has no effect without roles"] : [];
-  const replayHost = node.spec.endpoint?.replayHost === undefined ? [] : ["spec.endpoint.replayHost has no effect"];
-  for (const { pod, report } of podResponses(observed)) {
-    const { settings, replayMode } = report.status;
-    const unsupported = [
-      ...(replayMode === undefined ? replayHost : []),
-      ...ignoredGroupFields(node, report.status),
-      ...ignoredTimeZones(node, report.status),
-      ...ignoredCaptureOptions(node, settings),
-      ...(settings?.document === undefined ? [...address, ...login, ...fileEntries(node).unsupported] : []),
-    ];
-    if (unsupported.length === 0) continue;
-    const message = `pod ${pod} runs an earlier release, so ${unsupported.slice(0, 5).join("; ")}; remove spec.version and spec.image, or set them to the operator's release`;
-    return verdict("ConfigSynced", "False", "ReleaseTooOld", message);
-  }
-  return undefined;
-}
-
-function ignoredCaptureOptions({ spec }: SyncInput["node"], settings: AdminStatus["settings"]): readonly string[] {
-  return ignoredOptions(unknownOptions([settings]), spec.crawl).map((name) =>
-    spec.crawl?.some((one) => isUnenforceable([name], one))
-      ? `crawls with spec.crawl[].${name} do not run`
-      : `spec.crawl[].${name} has no effect`,
-  );
-}
-
-/** Says which restrictions of a spec that could not be applied are not in effect, and why. */
-export function restrictionsWarning(input: SyncInput): string | undefined {
-  if (input.restrictions === undefined) return undefined;
-  const { configDigests, failure } = input.restrictions;
-  const pending = "new restrictions in spec.collections and spec.login are not in effect";
-  if (failure !== undefined) return `${pending}: ${failure}`;
-  const stale = podWhere(
-    input,
-    ({ configDigest, settings }) => settings?.document === undefined && configDigests?.includes(configDigest) === false,
-  );
-  return stale && `${pending} until pod ${stale} is replaced; with updateStrategy OnDelete, delete it`;
+/** Says why the restrictions of a spec that could not be applied are not in effect. */
+export function restrictionsWarning({ restrictions: { failure } = {} }: SyncInput): string | undefined {
+  return failure && `new restrictions in spec.collections and spec.login are not in effect: ${failure}`;
 }
 
 /** Whether pods lack restrictions or the settings document. */
