@@ -21,12 +21,7 @@ import {
 } from "../testkit/cluster/e2e-cluster.ts";
 import { commandsBySection, runSections } from "../testkit/cluster/guide-in-cluster.ts";
 import { type ClusterReader, readInCluster } from "../testkit/cluster/reader-in-cluster.ts";
-import {
-  canInstallReleased,
-  installReleased,
-  UPGRADED_RELEASE,
-  untilUpgraded,
-} from "../testkit/cluster/released-operator.ts";
+import { canInstallReleased, installReleased, untilRunning } from "../testkit/cluster/released-operator.ts";
 import { freePort } from "../testkit/free-port.ts";
 import { startWebsite } from "../testkit/servers/website.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
@@ -61,12 +56,11 @@ afterAll(async () => {
   if (process.env["ARCHIVE_TEST_FULL"]) await reinstallOperator(cluster);
 });
 
-test.runIf(canInstallReleased(cluster, UPGRADED_RELEASE))(
-  "an upgrade from an earlier release keeps files and identities, and no read fails meanwhile",
+test.runIf(canInstallReleased(cluster))(
+  "an upgrade from the last release keeps files and identities, and no read fails meanwhile",
   async () => {
     const old = sampleFile({ name: "old", pages: 1 });
-    // Browser pods would otherwise ask a registry for their image.
-    const image = await installReleased(cluster, UPGRADED_RELEASE, ["--set", "nodeImage.pullPolicy=Never"]);
+    const image = await installReleased(cluster);
     await provideRestrictedNamespace(cluster, NAMESPACE);
     await archives.applyPair(LIBRARY);
     await archives.ready("archivenode/library", "archivenode/annex");
@@ -77,7 +71,7 @@ test.runIf(canInstallReleased(cluster, UPGRADED_RELEASE))(
     const during = await readPage("upgrade-reader", image, old.urls[0]);
 
     await helm(cluster, [...helmArguments(cluster.images), "--reuse-values"]);
-    await untilUpgraded(cluster, archives, PODS);
+    await untilRunning(archives, PODS, cluster.images?.node.tag);
     await Promise.all(PODS.map((pod) => archives.untilHeld(pod, old)));
     expect(await nodeIDs()).toBe(identities);
     await expectNoFailedRead(during);

@@ -1,91 +1,226 @@
-/** Upgrades from the released commits, with their own charts and images, stored files and peers. */
-
-import { afterAll, describe, expect, test } from "vitest";
+/**
+ * An installation of the last release, with its own chart and images, is upgraded and rolled back under uploads and reads.
+ * `library` has a read replica, the pod of `depot` takes its entries from the configuration file, and `annex` mirrors both.
+ * The tests build on each other.
+ */
+import { setTimeout as delay } from "node:timers/promises";
+import { API_VERSION } from "@archivestream/crds";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { helmArguments, OPERATOR_NAMESPACE, RELEASE } from "../../demo/kubernetes/release.mjs";
-import { RELEASES, releasesSince } from "../../tools/cluster/releases.mjs";
-import { type SampleFile, sampleFile } from "../testkit/clients/uploads.ts";
-import { CLUSTER_WAIT, DeliveredArchives, kindName, NAMESPACE } from "../testkit/cluster/delivered-archives.ts";
+import { containersOf } from "../../tools/cluster/kind.mjs";
+import { LAST_RELEASE } from "../../tools/cluster/releases.mjs";
+import { output } from "../../tools/scripts/command.mjs";
+import { sampleFile } from "../testkit/clients/uploads.ts";
+import { type Probe, probeAnonymously } from "../testkit/cluster/anonymous-reader.ts";
 import {
-  e2eCluster,
-  helm,
-  kubectl,
-  provideRestrictedNamespace,
-  reinstallOperator,
-} from "../testkit/cluster/e2e-cluster.ts";
-import { readInCluster } from "../testkit/cluster/reader-in-cluster.ts";
-import { installReleased, untilUpgraded } from "../testkit/cluster/released-operator.ts";
-import { waitUntil } from "../testkit/wait-until.ts";
+  CLUSTER_WAIT,
+  COLLECTION,
+  DeliveredArchives,
+  kindName,
+  NAMESPACE,
+} from "../testkit/cluster/delivered-archives.ts";
+import { e2eCluster, helm, provideRestrictedNamespace, reinstallOperator } from "../testkit/cluster/e2e-cluster.ts";
+import { applyObjects, federationPeer } from "../testkit/cluster/peering-in-cluster.ts";
+import { type ClusterReader, readInCluster } from "../testkit/cluster/reader-in-cluster.ts";
+import { canInstallReleased, installReleased, NEVER_PULL, untilRunning } from "../testkit/cluster/released-operator.ts";
 
 const TEST_MS = 20 * 60_000;
-const CASES = RELEASES.flatMap((commit) => {
-  // The first release had no read replicas, and accepted peers and policies without acting on them.
-  const copies = releasesSince("6c026ec4").includes(commit);
-  const pods = copies ? ["library-0", "library-1"] : ["library-0"];
-  return ["--reuse-values", "--reset-values"].map((flag) => ({ commit, pods, copies, flag }));
-});
-/** These have the current storage format, so a rollback to them is allowed. */
-const SAME_FORMAT = releasesSince("9619e632");
+const POLL = { timeout: CLUSTER_WAIT.deadlineMs, interval: CLUSTER_WAIT.everyMs };
+const UPLOAD_PAUSE_MS = 3_000;
+/** Those that get the chart's image. */
+const UNPINNED = ["library-0", "library-1", "annex-0"];
+const PINNED_TAG = "pinned";
 
 const cluster = e2eCluster();
-const name = kindName(cluster);
 const archives = new DeliveredArchives(cluster);
-const before = sampleFile({ name: "before", pages: 3 });
-const after = sampleFile({ name: "after", pages: 1 });
+const manual = sampleFile({ name: "manual", pages: 3 });
+const [open = "", excluded = "", withdrawn = ""] = manual.urls;
+
+const MANUALS = { archive: "library", name: COLLECTION, first: manual, pods: UNPINNED };
+const PRIVATE = [
+  { archive: "library", name: "staff", first: sampleFile({ name: "staff", pages: 1 }), pods: UNPINNED },
+  // A configuration file without collections would publish this one.
+  { archive: "depot", name: "default", first: sampleFile({ name: "depot", pages: 1 }), pods: ["depot-0", "annex-0"] },
+];
+const COLLECTIONS = [MANUALS, ...PRIVATE];
+type Collection = typeof MANUALS;
+
+const archiveOf = (pod: string): string => pod.replace(/-\d+$/, "");
+const at = (pod: string, path: string): string =>
+  `http://${pod}.${archiveOf(pod)}-headless.${NAMESPACE}.svc:8080${path}`;
+const pageAt = (pod: string, { name, first }: Collection, url: string): Probe => ({
+  url: at(pod, `/${name}/2030id_/${url}`),
+  text: first.word,
+});
+/** They prove that the anonymous reader reaches the pods. */
+const PUBLIC_PROBES = [
+  ...UNPINNED.map((pod) => pageAt(pod, MANUALS, open)),
+  { url: at("depot-0", "/api/v1/collections"), text: '"collections"' },
+];
+const RESTRICTED_PROBES = [
+  ...UNPINNED.flatMap((pod) => [excluded, withdrawn].map((url) => pageAt(pod, MANUALS, url))),
+  ...PRIVATE.flatMap((collection) => {
+    const { name, first, pods } = collection;
+    const [url = ""] = first.urls;
+    return pods.flatMap((pod) => [
+      pageAt(pod, collection, url),
+      { url: at(pod, `/api/v1/collections/${name}/warcs`), text: first.sha256 },
+      { url: at(pod, `/api/v1/search?q=${first.word}&scope=local`), text: url },
+    ]);
+  }),
+];
+
+/** The hashes of the files whose upload was acknowledged. */
+const acknowledged = new Map(COLLECTIONS.map((collection) => [collection, [collection.first.sha256]]));
+let uploads = 0;
+let identities: string;
+let reader: ClusterReader;
+let shownToAnonymous: () => Promise<readonly string[]>;
+
 const nodeIDs = () => archives.field("archivenodes", "{.items[*].status.nodeID}");
-const operatorImage = () =>
-  kubectl(cluster, ["-n", OPERATOR_NAMESPACE, "get", "deployment", RELEASE, "-o", "jsonpath={..containers[0].image}"]);
+const allReady = () => archives.ready("--all", "archivenodes,federationpeers,syncpolicies");
+const volumesOf = (pod: string) => archives.field(`pod/${pod}`, "{.spec.volumes[*].name}");
 
-const untilHeld = (pods: readonly string[], file: SampleFile) =>
-  Promise.all(pods.map((pod) => archives.untilHeld(pod, file)));
-
-async function expectRollbackRefused(): Promise<void> {
-  const upgraded = await operatorImage();
-  // Helm computes a second attempt from the manifest of the failed one.
-  for (let attempt = 0; attempt < 2; attempt += 1) {
-    const rollback = helm(cluster, ["rollback", RELEASE, "1", "-n", OPERATOR_NAMESPACE]);
-    await expect(rollback).rejects.toThrow("would stop the archives");
-  }
-  expect(await operatorImage()).toBe(upgraded);
+/** The last release starts any other image than its own without the settings document, and `OnDelete` keeps that pod. */
+async function pinnedSpec(image: string): Promise<object> {
+  const kind = kindName(cluster) ?? "";
+  const repository = image.slice(0, image.lastIndexOf(":"));
+  const { program, env } = await containersOf(kind);
+  const tag = ["ctr", "-n", "k8s.io", "images", "tag", "--force", image, `${repository}:${PINNED_TAG}`];
+  await output(program, ["exec", `${kind}-control-plane`, ...tag], { env });
+  return { image: { repository, tag: PINNED_TAG }, updateStrategy: { type: "OnDelete" } };
 }
 
-describe.runIf(name !== undefined)("helm upgrade", () => {
-  afterAll(() => reinstallOperator(cluster));
-
-  test.each(CASES)(
-    "from $commit with $flag keeps files, identities, peers and readers, and cannot be rolled back to an older format",
-    async ({ commit, pods, copies, flag }) => {
-      const image = await installReleased(cluster, commit, ["--set", "replicas=1"]);
-      await provideRestrictedNamespace(cluster, NAMESPACE);
-      await archives.applyPair({ replicas: pods.length });
-      await archives.ready("archivenode/library", "archivenode/annex");
-      await archives.upload("library", before);
-      await untilHeld(copies ? [...pods, "annex-0"] : pods, before);
-      const identities = await nodeIDs();
-      const url = `http://library-read.${NAMESPACE}.svc:8080/manuals/2030id_/${before.urls[0]}`;
-      const reader = pods.length > 1 ? await readInCluster(cluster, { namespace: NAMESPACE, image, url }) : undefined;
-
-      await helm(cluster, [...helmArguments(cluster.images), flag]);
-      const everyPod = [...pods, "annex-0"];
-      await untilUpgraded(cluster, archives, everyPod);
-      await archives.ready("--all", "archivenodes,federationpeers,syncpolicies");
-      expect(await nodeIDs()).toBe(identities);
-      await archives.upload("library", after);
-      await untilHeld(everyPod, before);
-      await untilHeld(everyPod, after);
-      const isFound = async () =>
-        (await archives.get("library-0", `/api/v1/search?q=${before.word}`)).includes(before.urls[0] ?? "");
-      await waitUntil("the old file to be found by its text", isFound, CLUSTER_WAIT);
-      if (reader !== undefined) {
-        const { answered, failures } = await reader.soFar();
-        expect(failures).toEqual([]);
-        expect(answered).toBeGreaterThan(50);
-      }
-
-      if (SAME_FORMAT.includes(commit)) {
-        await helm(cluster, ["rollback", RELEASE, "1", "-n", OPERATOR_NAMESPACE]);
-        expect(await operatorImage()).toContain(commit);
-      } else await expectRollbackRefused();
-    },
-    TEST_MS,
+async function createArchives(image: string): Promise<void> {
+  const custodians = [{ peerRef: { name: "annex" } }];
+  const atAnnex = { matchLabels: { archive: "annex" } };
+  await archives.applyArchive("annex", { collections: [{ name: "own", access: "Public" }] });
+  await applyObjects(
+    cluster,
+    federationPeer(NAMESPACE, "annex", { nodeRef: { name: "annex" } }),
+    ...["library", "depot"].map((name) =>
+      federationPeer(NAMESPACE, name, { nodeRef: { name }, nodeSelector: atAnnex }),
+    ),
   );
+  // Its id must be in the first configuration file of `depot`.
+  await archives.ready("archivenode/annex");
+  await archives.applyArchive("library", {
+    replicas: 2,
+    collections: [
+      { name: COLLECTION, access: "Public", custodians, exclude: [excluded] },
+      { name: "staff", access: "Private", custodians },
+    ],
+  });
+  await archives.applyArchive("depot", {
+    ...(await pinnedSpec(image)),
+    collections: [{ name: "default", access: "Private", custodians }],
+  });
+  const mirrors = COLLECTIONS.map(({ archive, name }) => ({
+    apiVersion: API_VERSION,
+    kind: "SyncPolicy",
+    metadata: { namespace: NAMESPACE, name },
+    spec: { nodeSelector: atAnnex, mirror: { name, peerRef: { name: archive }, collection: name } },
+  }));
+  await applyObjects(cluster, ...mirrors);
+  await archives.ready("pod/depot-0", "archivenode/library");
+}
+
+async function keepUploading(collection: Collection, signal: AbortSignal): Promise<void> {
+  await using archive = await archives.connect(collection.archive);
+  while (!signal.aborted) {
+    uploads += 1;
+    const { bytes, sha256 } = sampleFile({ name: `upload${uploads}`, pages: 1 });
+    const response = await archive.upload(bytes, collection.name).catch(() => undefined);
+    if (response?.status === 201) acknowledged.get(collection)?.push(sha256);
+    await delay(UPLOAD_PAUSE_MS);
+  }
+}
+
+/** Each collection gets files before, during and after the change. */
+async function underUploads(change: () => Promise<void>): Promise<void> {
+  const untilNextUploads = async () => {
+    for (const hashes of acknowledged.values()) {
+      const before = hashes.length;
+      await expect.poll(() => hashes.length, POLL).toBeGreaterThan(before);
+    }
+  };
+  const stop = new AbortController();
+  const uploading = Promise.all(COLLECTIONS.map((collection) => keepUploading(collection, stop.signal)));
+  try {
+    await untilNextUploads();
+    await change();
+    await untilNextUploads();
+  } finally {
+    stop.abort();
+    await uploading;
+  }
+}
+
+async function untilEveryUploadIsHeld(): Promise<void> {
+  for (const [{ name, pods }, hashes] of acknowledged) {
+    for (const pod of pods) {
+      const token = await archives.token(archiveOf(pod));
+      const missing = async () => {
+        const listed = await archives.get(pod, `/api/v1/collections/${name}/warcs?limit=1000`, token);
+        return hashes.filter((hash) => !listed.includes(hash));
+      };
+      await expect.poll(missing, { ...POLL, message: `files of ${name} that ${pod} lacks` }).toEqual([]);
+    }
+  }
+}
+
+async function expectNothingLostOrShown(): Promise<void> {
+  await untilEveryUploadIsHeld();
+  expect(await shownToAnonymous()).toEqual(PUBLIC_PROBES.map(({ url }) => url).toSorted());
+  expect(await nodeIDs()).toBe(identities);
+  const { answered, failures } = await reader.soFar();
+  expect(failures).toEqual([]);
+  expect(answered).toBeGreaterThan(50);
+}
+
+describe.runIf(canInstallReleased(cluster))("an installation of the last release", { timeout: TEST_MS }, () => {
+  beforeAll(async () => {
+    const image = await installReleased(cluster);
+    await provideRestrictedNamespace(cluster, NAMESPACE);
+    await createArchives(image);
+    for (const { archive, name, first } of COLLECTIONS) await archives.upload(archive, first, name);
+    await untilEveryUploadIsHeld();
+    await using library = await archives.connect("library");
+    const takedown = { address: withdrawn, reason: "personal data" };
+    const response = await library.send("POST", `/api/v1/collections/${COLLECTION}/withdrawn-pages`, takedown);
+    expect(response.status).toBeLessThan(300);
+    for (const pod of UNPINNED)
+      await expect
+        .poll(() => archives.get(pod, `/${COLLECTION}/2030id_/${withdrawn}`), POLL)
+        .not.toContain(manual.word);
+    identities = await nodeIDs();
+    const place = { namespace: NAMESPACE, image };
+    const url = `http://library-read.${NAMESPACE}.svc:8080/${COLLECTION}/2030id_/${open}`;
+    reader = await readInCluster(cluster, { ...place, url });
+    shownToAnonymous = await probeAnonymously(cluster, place, [...PUBLIC_PROBES, ...RESTRICTED_PROBES]);
+  }, TEST_MS);
+  afterAll(() => reinstallOperator(cluster), TEST_MS);
+
+  test("is upgraded without losing an upload, failing a read, or showing what is restricted", async () => {
+    expect(await volumesOf("depot-0")).not.toContain("settings");
+    await underUploads(async () => {
+      // The smoke test upgrades with `--reuse-values`.
+      await helm(cluster, [...helmArguments(cluster.images), ...NEVER_PULL, "--reset-values"]);
+      await untilRunning(archives, UNPINNED, cluster.images?.node.tag);
+      await expect.poll(() => volumesOf("depot-0"), POLL).toContain("settings");
+      await untilRunning(archives, ["depot-0"], PINNED_TAG);
+      await allReady();
+    });
+    await expectNothingLostOrShown();
+    await expect.poll(() => archives.get("library-0", `/api/v1/search?q=${manual.word}`), POLL).toContain(open);
+  });
+
+  test("and is rolled back in the same way", async () => {
+    await underUploads(async () => {
+      await helm(cluster, ["rollback", RELEASE, "1", "-n", OPERATOR_NAMESPACE, "--wait"]);
+      await untilRunning(archives, UNPINNED, LAST_RELEASE);
+      await allReady();
+    });
+    await expectNothingLostOrShown();
+  });
 });

@@ -1,5 +1,5 @@
 /**
- * Programs of released versions beside the current one. Their packages are installed as they were then.
+ * The programs of the last release beside the current ones. Its packages are installed as they were then.
  *
  * @module-tag full
  */
@@ -11,7 +11,7 @@ import { promisify } from "node:util";
 import { describe, expect, test } from "vitest";
 import { buildProgram } from "../../build/programs.mjs";
 import { releasedProgram } from "../../tools/cluster/released-program.mjs";
-import { RELEASES, releasesSince } from "../../tools/cluster/releases.mjs";
+import { LAST_RELEASE } from "../../tools/cluster/releases.mjs";
 import { pluginAt } from "../testkit/clients/plugin-at-node.ts";
 import { NodeArchive, sampleFile } from "../testkit/clients/uploads.ts";
 import { freePort } from "../testkit/free-port.ts";
@@ -40,14 +40,8 @@ async function copies(by: Member, from: Member): Promise<void> {
   await command(by, "policy", "add", "all", "--peer", from.node.nodeId, "--interval", "10s");
 }
 
-/** The first release could neither withdraw files nor federate. */
-const FEDERATING = releasesSince("6c026ec4");
-const VERSIONS = RELEASES.map((commit) => ({ commit, isWhole: FEDERATING.includes(commit) }));
-
-describe.each(VERSIONS)("version $commit", ({ commit, isWhole }) => {
-  const hasOperationsApi = releasesSince("39c6209b").includes(commit);
-  const client = hasOperationsApi ? ["node/src/client/index.ts"] : [];
-  test.each(["node/src/contract/index.ts", "crds/src/index.ts", "pulumi/src/index.ts", ...client])(
+describe("the last release", () => {
+  test.each(["node/src/contract/index.ts", "crds/src/index.ts", "pulumi/src/index.ts", "node/src/client/index.ts"])(
     "%s still has all exports",
     async (entry) => {
       const namesIn = async (program: string) => {
@@ -58,18 +52,17 @@ describe.each(VERSIONS)("version $commit", ({ commit, isWhole }) => {
         ]);
         return stdout.trim().split(",");
       };
-      expect(await namesIn(CURRENT)).toEqual(expect.arrayContaining(await namesIn(await releasedProgram(commit))));
+      expect(await namesIn(CURRENT)).toEqual(
+        expect.arrayContaining(await namesIn(await releasedProgram(LAST_RELEASE))),
+      );
     },
     TEST_MS,
   );
 
-  // Skipped tests would count as a missing tool.
-  if (!isWhole) return;
-
   test(
-    "the current plugin uploads to it, and runs commands through its API or else in its pod",
+    "the current plugin uploads to it, and runs commands through its API",
     async () => {
-      const program = await releasedProgram(commit);
+      const program = await releasedProgram(LAST_RELEASE);
       await buildProgram("kubectl");
       await using node = await startArchiveNode({ program, web: true });
       await using plugin = await pluginAt(node, { program });
@@ -77,7 +70,7 @@ describe.each(VERSIONS)("version $commit", ({ commit, isWhole }) => {
       await writeFile(file, sampleFile({ name: "minutes", pages: 1 }).bytes);
       expect((await plugin.run("upload", "library", file)).stdout).toBe(`${file}: stored, 1 captures, in default\n`);
       expect(await plugin.run("policy", "library", "list", "--json")).toMatchObject({ exitCode: 0, stdout: "[]\n" });
-      expect(await plugin.calls("exec")).toHaveLength(hasOperationsApi ? 0 : 1);
+      expect(await plugin.calls("exec")).toHaveLength(0);
     },
     TEST_MS,
   );
@@ -85,7 +78,7 @@ describe.each(VERSIONS)("version $commit", ({ commit, isWhole }) => {
   test(
     "it and the current version copy each other's files",
     async () => {
-      const program = await releasedProgram(commit);
+      const program = await releasedProgram(LAST_RELEASE);
       await using former = await startArchiveNode({ program });
       await using current = await startArchiveNode();
       const members = [
@@ -111,7 +104,7 @@ describe.each(VERSIONS)("version $commit", ({ commit, isWhole }) => {
   test.each(["former", "current"])(
     "files are copied after the %s version was put back to an older copy of its folder",
     async (restored) => {
-      const released = await releasedProgram(commit);
+      const released = await releasedProgram(LAST_RELEASE);
       const [program, other] = restored === "former" ? [released, CURRENT] : [CURRENT, released];
       await using folder = await tempDir("released-rollback");
       const [dataDir, older] = [join(folder.path, "data"), join(folder.path, "older")];
@@ -150,12 +143,11 @@ describe.each(VERSIONS)("version $commit", ({ commit, isWhole }) => {
   );
 });
 
-/** Peers upgrade independently, so versions between the releases count too. 70ca40c searches peers and cannot serve them captures. */
-describe.each(["70ca40c", ...FEDERATING])("a peer of version %s", (commit) => {
+describe("a peer of the last release", () => {
   test(
     "searches the current version and is searched by it, without dead links",
     async () => {
-      const program = await releasedProgram(commit);
+      const program = await releasedProgram(LAST_RELEASE);
       await using former = await startArchiveNode({ program });
       await using current = await startArchiveNode();
       await using formerArchive = new NodeArchive(former);
@@ -179,16 +171,16 @@ describe.each(["70ca40c", ...FEDERATING])("a peer of version %s", (commit) => {
       }
       const [hit] = await hitsOf(currentArchive, ofFormer.word);
       const link = hit?.replay === undefined ? undefined : await currentArchive.get(hit.replay);
-      expect(link?.status).toBe(commit === "70ca40c" ? undefined : 200);
+      expect(link?.status).toBe(200);
     },
     TEST_MS,
   );
 });
 
-test.each(FEDERATING)(
-  "version %s and the current one count each other's matches, also those that are sent without text",
-  async (commit) => {
-    const program = await releasedProgram(commit);
+test(
+  "the last release and the current one count each other's matches, also those that are sent without text",
+  async () => {
+    const program = await releasedProgram(LAST_RELEASE);
     await using former = await startArchiveNode({ program });
     await using current = await startArchiveNode();
     await using formerArchive = new NodeArchive(former);
@@ -214,14 +206,9 @@ test.each(FEDERATING)(
       expect(await search()).toMatchObject({ total: 140, peers: [{ status: "ok" }] });
     }
     expect((await currentArchive.get(`${path}absent`)).status).toBe(404);
-    // A version that cannot sort takes part with its most relevant hits.
-    const unsorted = {
-      notice: expect.stringContaining("cannot sort by date") as string,
-      peers: [{ status: "partial", returned: 100 }],
-    };
     expect((await currentArchive.get(`${path}default&sort=oldest&offset=120&collapse=none`)).json).toMatchObject({
       hits: { length: 20 },
-      ...(releasesSince("9619e632").includes(commit) ? { peers: [{ status: "ok" }] } : unsorted),
+      peers: [{ status: "ok" }],
     });
   },
   TEST_MS,

@@ -76,24 +76,28 @@ export class DeliveredArchives {
     );
   }
 
+  async token(name: string): Promise<string> {
+    return Buffer.from(await this.field(`secret/${name}-access`, "{.data.token}"), "base64").toString();
+  }
+
   /** A client with the access token, through the Service of the primary. */
   async connect(name: string): Promise<NodeArchive> {
     const host = await machineAddress(this.#cluster);
     const port = await this.field(`service/${name}`, `{.spec.ports[?(@.name=="web")].nodePort}`);
-    const token = Buffer.from(await this.field(`secret/${name}-access`, "{.data.token}"), "base64").toString();
-    return new NodeArchive({ token, client: nodeClient(`http://${host}:${port}`) });
+    return new NodeArchive({ token: await this.token(name), client: nodeClient(`http://${host}:${port}`) });
   }
 
   /** Retries, because a Service reaches a pod a moment after that is ready. */
-  async upload(name: string, { bytes }: SampleFile): Promise<void> {
+  async upload(name: string, { bytes }: SampleFile, collection = COLLECTION): Promise<void> {
     await using archive = await this.connect(name);
-    const isStored = async () => [200, 201].includes((await archive.upload(bytes, COLLECTION)).status);
+    const isStored = async () => [200, 201].includes((await archive.upload(bytes, collection)).status);
     await waitUntil(`${name} to store a file`, isStored, CLUSTER_WAIT);
   }
 
   /** The response of one pod, whatever the Services select. */
-  get(pod: string, path: string): Promise<string> {
-    const program = "fetch(process.argv[1]).then((response) => response.text()).then(console.log)";
+  get(pod: string, path: string, token?: string): Promise<string> {
+    const options = JSON.stringify({ headers: token === undefined ? {} : { authorization: `Bearer ${token}` } });
+    const program = `fetch(process.argv[1], ${options}).then((response) => response.text()).then(console.log)`;
     return this.kubectl("exec", pod, "--", "node", "-e", program, `http://127.0.0.1:8080${path}`);
   }
 

@@ -50,15 +50,17 @@ interface ReaderOptions {
   readonly name?: string;
 }
 
-export async function readInCluster(
+/** @param program - the script for `node -e`, and its arguments. @returns a function that reads the lines of its log */
+export async function runInCluster(
   cluster: E2eCluster,
-  { namespace, image, url, name = "reader" }: ReaderOptions,
-): Promise<ClusterReader> {
+  { namespace, image, name }: Required<Omit<ReaderOptions, "url">>,
+  program: readonly string[],
+): Promise<() => Promise<readonly string[]>> {
   const container = {
     name,
     image,
     imagePullPolicy: "IfNotPresent",
-    command: ["node", "-e", PROGRAM, url],
+    command: ["node", "-e", ...program],
     securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
   };
   const securityContext = { runAsNonRoot: true, runAsUser: 65_532, seccompProfile: { type: "RuntimeDefault" } };
@@ -66,9 +68,17 @@ export async function readInCluster(
   const pod = { apiVersion: "v1", kind: "Pod", metadata: { namespace, name }, spec };
   await kubectl(cluster, ["apply", "-f", "-"], JSON.stringify(pod));
   await kubectl(cluster, ["-n", namespace, "wait", `pod/${name}`, "--for=condition=Ready", "--timeout=60s"]);
+  return async () => (await kubectl(cluster, ["-n", namespace, "logs", name])).split("\n");
+}
+
+export async function readInCluster(
+  cluster: E2eCluster,
+  { url, name = "reader", ...place }: ReaderOptions,
+): Promise<ClusterReader> {
+  const log = await runInCluster(cluster, { ...place, name }, [PROGRAM, url]);
   return {
     soFar: async () => {
-      const lines = (await kubectl(cluster, ["-n", namespace, "logs", name])).split("\n");
+      const lines = await log();
       const last = lines.findLast((line) => line.startsWith("answered "));
       const failures = lines.filter((line) => line.startsWith("failed ")).slice(0, MAX_FAILURES);
       return { answered: Number(last?.split(" ")[1] ?? 0), failures };
