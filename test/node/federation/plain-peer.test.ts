@@ -33,7 +33,10 @@ async function federatedSearch(query: string): Promise<readonly string[]> {
 
 test("with the short handshake alone, a peer lists, searches and downloads what is public", async () => {
   using anonymous = stranger.clientOf(archive.node.url);
-  expect(await anonymous.shortHandshake()).toMatchObject({ status: "accepted", challenge: expect.any(String) });
+  expect(await anonymous.shortHandshake()).toMatchObject({
+    status: "accepted",
+    challenge: expect.any(String) as string,
+  });
   expect(await anonymous.peers()).toContainEqual(expect.objectContaining({ node_id: archive.id, version: "1.0" }));
   expect(await anonymous.search(ours.word)).toEqual(ours.urls);
   expect(await anonymous.blob(ours.sha256)).toEqual(ours.bytes);

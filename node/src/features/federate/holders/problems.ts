@@ -30,17 +30,15 @@ export const holderProblems: ProblemSource<Needs> = ({ collectionHolders, collec
         },
       ];
     });
-    const plain = collectionHolders
-      .plain(collection)
-      .map(
-        ({ name }): StateItem => ({
-          ...item,
-          level: "holder-too-old",
-          state: t.closed(name),
-          reason: t.tooOld,
-          nextStep: t.askForUpgrade,
-        }),
-      );
+    const plain = collectionHolders.plain(collection).map(
+      ({ name }): StateItem => ({
+        ...item,
+        level: "holder-too-old",
+        state: t.closed(name),
+        reason: t.tooOld,
+        nextStep: t.askForUpgrade,
+      }),
+    );
     return [...full, ...plain];
   });
 };
