@@ -342,7 +342,7 @@ test("a revisit in a public collection does not show a page of a dark copy", asy
     const uri = `${url}again`;
     await storeFile(archive, "own-open", gzipEach([warcRecord({ type: "revisit", uri, fields, block: "" })]));
     const responses = await Promise.all(
-      ["own-open", "web"].map((view) => send("access token", `/${view}/2026id_/${uri}`)),
+      ["own-open", "web"].map((view) => send("access token", `/${view}/${TIME}id_/${uri}`)),
     );
     return responses.map(({ text: shown }) => shown.includes(secret));
   };
