@@ -122,6 +122,7 @@ async function createArchives(image: string): Promise<void> {
     spec: { nodeSelector: atAnnex, mirror: { name, peerRef: { name: archive }, collection: name } },
   }));
   await applyObjects(cluster, ...mirrors);
+  await archives.kubectl("wait", "pod/depot-0", "--for=create", "--timeout=300s");
   await archives.ready("pod/depot-0", "archivenode/library");
 }
 

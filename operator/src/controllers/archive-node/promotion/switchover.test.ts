@@ -223,8 +223,7 @@ test.each<[ArchiveNodeSpec, string, string]>([
 
 test.each<[string, Pod, Pod, string]>([
   ["supports it", ABLE, ABLE, "Released"],
-  ["has no bucket yet, like the primary", WITHOUT_BUCKET, WITHOUT_BUCKET, "Released"],
-  ["has no bucket yet", WITHOUT_BUCKET, ABLE, "NotSupported"],
+  ["has no bucket yet", WITHOUT_BUCKET, ABLE, "Released"],
 ])("without the field, whether the role returns to a first pod that %s", (_name, first, primary, outcome) => {
   const record: PrimaryRecord = { term: 1, state: "Active", ordinal: 1 };
   const { next, waiting } = planPromotion(inputOf([first, primary], { spec: BUCKET, record }));

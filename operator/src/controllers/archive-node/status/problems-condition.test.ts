@@ -36,10 +36,10 @@ test("a pod that does not respond or is starting is not free of problems", () =>
     expect(condition(statusOf({ status, observed: { facts } }), "ProblemFree")?.status).toBe("Unknown");
 });
 
-test("a return to an older release removes the condition, and its message is in Available again", () => {
+test("the message of a primary without a list of problems is in Available", () => {
   const facts = nodeFacts({ message: HIDDEN.message });
   const status = statusOf({ status: statusOf(reporting(HIDDEN)), observed: { facts } });
-  expect(condition(status, "ProblemFree")).toBeUndefined();
+  expect(condition(status, "ProblemFree")?.reason).toBe("NotReported");
   expect(condition(status, "Available")?.message).toContain(HIDDEN.message);
 });
 
