@@ -6,7 +6,6 @@ import type { Accepted } from "../contract/schemas/schema-fields.ts";
 import type { AnyOperation, InputOf, ResultOf } from "../operations/operation.ts";
 import { previewOf } from "../operations/preview.ts";
 import type { RouteDeclaration } from "../web/requests/declarations.ts";
-import { refuseIgnoredOptions } from "../web/requests/ignored-options.ts";
 import { type PerformServices, perform } from "../web/requests/perform.ts";
 import { requestSignal } from "../web/requests/request-signal.ts";
 import { ProblemReplies } from "../web/responses/schemas.ts";
@@ -26,7 +25,6 @@ export function callsOf<List extends Readonly<Record<keyof List, AnyOperation>>>
       input: InputOf<List[N]>,
     ): Promise<ResultOf<List[N]>> => {
       const operation: AnyOperation = operations[name];
-      refuseIgnoredOptions(request, operation);
       return (await perform(services as never, request, operation, input)) as ResultOf<List[N]>;
     },
     /** What the call would take away or make visible. */

@@ -22,7 +22,7 @@ import {
   type Removes,
   timeoutOf,
 } from "./operation.ts";
-import { refuseDryRun } from "./unknown-fields.ts";
+import { refuseUnknown } from "./unknown-fields.ts";
 
 export interface InvokeServices {
   /** Absent for a stopped archive, whose collections are not all known. */
@@ -182,7 +182,8 @@ function admittedInput(
   if (field === undefined) requireRole(caller, role);
   else requireRoleInAnyCollection(caller, role);
   if (localOnly === true && !isLocal) throw new OperationError("LOCAL_ONLY", { field: undefined });
-  if (isLocal) refuseDryRun(given, schema);
+  // Over HTTP, the route has checked the fields of the request.
+  if (isLocal) refuseUnknown(given, schema);
   const input = Value.Default(schema, given);
   if (!Value.Check(schema, input)) throw invalidInput(schema, input);
   const local = isLocal || localOnly === true ? undefined : localOnly.find((name) => input[name] !== undefined);

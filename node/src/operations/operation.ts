@@ -33,9 +33,9 @@ export interface HttpBinding<Result> {
   readonly list?: {
     readonly name: string;
     keyOf(this: void, item: Result extends readonly (infer Item)[] ? Item : never): string;
+    /** Without `limit` and `after`, the response has the whole array, in its own order. */
+    readonly isWholeByDefault?: true;
   };
-  /** Released routes ignore unknown input fields unless they take something away, and return whole lists unless the client asks for a page. */
-  readonly isReleased?: true;
   /** A read replica responds itself. Default: it forwards the request to the primary. */
   readonly runsOn?: "any";
 }

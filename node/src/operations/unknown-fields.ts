@@ -1,5 +1,5 @@
 /** Finds input that an operation would ignore: a misspelt restriction, or an option that only a later release has. Pure. */
-import type { TObject, TSchema } from "typebox";
+import type { TSchema } from "typebox";
 import Value from "typebox/value";
 import { OperationError } from "./errors.ts";
 
@@ -11,18 +11,7 @@ interface Container {
 }
 
 const MAX_NAME_CHARS = 100;
-export const DRY_RUN_FIELD = /^(dry[-_]?run|preview)$/i;
-
-/** For callers whose other unknown fields are ignored. @throws {OperationError} `BAD_PARAMETERS` */
-export function refuseDryRun(given: unknown, schema?: Partial<TObject>): void {
-  if (typeof given !== "object" || given === null || ArrayBuffer.isView(given)) return;
-  for (const [name, value] of Object.entries(given)) {
-    if (!DRY_RUN_FIELD.test(name) || value === false || value === "false") continue;
-    const problem = "is unknown, so nothing was changed; for a dry run, call the operation NAME.preview";
-    if (schema?.properties?.[name] === undefined)
-      throw new OperationError("BAD_PARAMETERS", { field: `/${name}`, problem });
-  }
-}
+const DRY_RUN_FIELD = /^\/(dry[-_]?run|preview)$/i;
 
 /** @throws {OperationError} `BAD_PARAMETERS` */
 export function refuseUnknown(given: unknown, schema: TSchema): void {
@@ -30,7 +19,11 @@ export function refuseUnknown(given: unknown, schema: TSchema): void {
   if ((typeof given === "string" && !/^\s*(\{\s*\}\s*)?$/.test(given)) || Array.isArray(given))
     throw new OperationError("BAD_PARAMETERS", { field: "/", problem: "must be an object, sent as application/json" });
   const field = unknownField(schema, given);
-  if (field !== undefined) throw new OperationError("BAD_PARAMETERS", { field, problem: "is unknown" });
+  if (field === undefined) return;
+  const advice = DRY_RUN_FIELD.test(field)
+    ? ", so nothing was changed; for a dry run, call the operation NAME.preview"
+    : "";
+  throw new OperationError("BAD_PARAMETERS", { field, problem: `is unknown${advice}` });
 }
 
 /** @returns the JSON pointer of the first member that the schema does not declare, at any depth */

@@ -9,6 +9,7 @@ import type { Socket } from "node:net";
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import { isFileFault } from "../archive/storage/errors.ts";
 import { pathPrefixOf } from "../contract/config/public-url.ts";
+import { MEMBERS_PATH } from "../model/replicas/member-api.ts";
 import type { ForwardedBy } from "../platform/config/forwarders.ts";
 import type { RunningWork } from "../platform/lifecycle/running-work.ts";
 import type { Logger } from "../platform/observability/logging.ts";
@@ -229,7 +230,7 @@ function addHooks(app: FastifyInstance, { logger, metrics, listener, work }: App
 
 /** These routes authenticate their caller before they read a request, so strangers cannot fill the log. */
 function isMemberCall({ routeOptions, headers }: FastifyRequest): boolean {
-  return routeOptions.url?.startsWith("/api/v1/members/") === true && headers["user-agent"] === USER_AGENT;
+  return routeOptions.url?.startsWith(`${MEMBERS_PATH}/`) === true && headers["user-agent"] === USER_AGENT;
 }
 
 /** Bodies up to this size are drained, so that the client is still connected to read the response. */

@@ -11,7 +11,6 @@ import type {
 import Type, { type TObject, type TSchema } from "typebox";
 import Value from "typebox/value";
 import { requireRoleInAnyCollection } from "../archive/access.ts";
-import { NO_OPERATION } from "../contract/message-phrases.ts";
 import { OPERATIONS_PATH } from "../contract/operation-calls.ts";
 import { EffectsSchema } from "../model/collections/effects.ts";
 import { COMMAND_BYTES } from "../model/replicas/member-api.ts";
@@ -20,19 +19,19 @@ import { invalidInput, invoke } from "../operations/invoke.ts";
 import { type AnyOperation, bindingOf, type Fields, type HttpBinding, isFenced } from "../operations/operation.ts";
 import { operationIn } from "../operations/preview.ts";
 import { inputOfSentBack, type Resource, resourceOf, sentBackText, withQueryInBody } from "../operations/sent-back.ts";
-import { NoInput } from "../operations/setting-operations.ts";
 import { refuseUnknown } from "../operations/unknown-fields.ts";
 import { HTTP_LIMITS } from "./app.ts";
 import { OPTIONAL_BODY } from "./openapi.ts";
 import type { RouteDeclaration } from "./requests/declarations.ts";
-import { refuseIgnoredOptions, refuseQueryInBody } from "./requests/ignored-options.ts";
 import { copiesRemovedBy, type PerformServices, perform, removalHeaders } from "./requests/perform.ts";
 import { toProblem } from "./responses/error-mapping.ts";
-import { NEXT, PAGING, pageOf, RELEASED_PAGING } from "./responses/paging.ts";
+import { NEXT, OPTIONAL_PAGING, PAGING, pageOf } from "./responses/paging.ts";
 import { HttpProblem, PROBLEMS } from "./responses/problem.ts";
 import { ProblemReplies } from "./responses/schemas.ts";
 
 type Binding = HttpBinding<readonly unknown[]>;
+
+const hasBody = ({ route }: Binding): boolean => !/^(GET|DELETE) /.test(route);
 
 const security = [{ token: [] }];
 
@@ -76,7 +75,12 @@ export function addOperationRoutes<Needs>(
     app.route({
       method,
       url,
-      config: { ...declarationOf(operation, binding), isFenced: isFenced(operation) },
+      config: {
+        ...declarationOf(operation, binding),
+        isFenced: isFenced(operation),
+        // `invoke` explains why a local field is refused, and a body that is sent back repeats the path.
+        ...(hasBody(binding) && { bodyFields: operation.input as TObject }),
+      },
       schema: {
         ...requestSchema(operation, binding),
         ...described(name, operation, binding, status),
@@ -84,21 +88,17 @@ export function addOperationRoutes<Needs>(
       },
       ...(resource && { preValidation: acceptSentBack(resource, binding, servicesOf(name)) }),
       serializerCompiler,
-      ...(binding.isReleased !== true && { validatorCompiler }),
+      validatorCompiler,
       ...(operation.maxInputBytes !== undefined && { bodyLimit: operation.maxInputBytes }),
       handler: async (request, reply) => {
         const { limit, after, ...rest } = request.query as { readonly limit?: number; readonly after?: string };
         const query = binding.list === undefined ? (request.query as Fields) : rest;
-        const result = await run(name, operation, inputOf(operation, binding, request, query), reply);
+        const result = await run(name, operation, inputOf(binding, request, query), reply);
         reply.headers(removalHeaders(request));
         if (status === 204) return reply.code(status).send();
         if (binding.list === undefined) return reply.code(status).send(result);
-        const { items, ...next } = pageOf(
-          result as unknown[],
-          binding.list.keyOf,
-          { limit, after },
-          binding.isReleased,
-        );
+        const { keyOf, isWholeByDefault } = binding.list;
+        const { items, ...next } = pageOf(result as unknown[], keyOf, { limit, after }, isWholeByDefault);
         return reply.code(status).send({ [binding.list.name]: items, ...next });
       },
     });
@@ -107,7 +107,7 @@ export function addOperationRoutes<Needs>(
   const nameIn = ({ params }: FastifyRequest): string => (params as { readonly name: string }).name;
   const named = (request: FastifyRequest): AnyOperation<Needs> => {
     const operation = operationIn(operations, nameIn(request));
-    if (operation === undefined) throw new HttpProblem("not-found", NO_OPERATION);
+    if (operation === undefined) throw new HttpProblem("not-found", "this archive has no such operation");
     return operation;
   };
   app.post(`${OPERATIONS_PATH}/:name`, {
@@ -125,14 +125,13 @@ export function addOperationRoutes<Needs>(
     handler: async (request, reply) => {
       const operation = named(request);
       refuseUnknown(request.body, operation.input as TObject);
-      refuseUnknown(request.query, NoInput);
       const result = await run(nameIn(request), operation, request.body, reply);
       return { result, removedCopies: copiesRemovedBy(request) };
     },
   });
 }
 
-/** A hook, because Fastify validates the bodies of released routes. */
+/** A hook, so that the check for unknown fields sees the input that results. */
 function acceptSentBack<Needs>(resource: Resource<Needs>, binding: Binding, needs: Needs & PerformServices) {
   return async (request: FastifyRequest): Promise<void> => {
     const present = async (): Promise<Fields> => {
@@ -187,7 +186,7 @@ function declarationOf(
     runsOn: binding.runsOn ?? "primary",
     ...(field !== undefined && { in: param === undefined ? "any-collection" : `params.${param}` }),
     ...(allowsMirrors && { allowsMirrors }),
-    isCheckedFirst: maxInputBytes !== undefined || (binding.isReleased !== true && param === undefined),
+    isCheckedFirst: maxInputBytes !== undefined || param === undefined,
   };
 }
 
@@ -198,13 +197,13 @@ function requestSchema(operation: AnyOperation, binding: Binding): FastifySchema
   const isElsewhere = (field: string) => local.includes(field) || inPath.some(([, one]) => one === field);
   const rest = Object.fromEntries(Object.entries(properties).filter(([field]) => !isElsewhere(field)));
   const params = Object.fromEntries(inPath.map(([param, field]) => [param, properties[field] as TSchema]));
-  const hasBody = !/^(GET|DELETE) /.test(binding.route);
-  const query = { ...(!hasBody && rest), ...(binding.list && (binding.isReleased ? RELEASED_PAGING : PAGING)) };
+  const paging = binding.list?.isWholeByDefault ? OPTIONAL_PAGING : PAGING;
+  const query = { ...(!hasBody(binding) && rest), ...(binding.list && paging) };
   const isFilled = (fields: object) => Object.keys(fields).length > 0;
   return {
     ...(isFilled(params) && { params: Type.Required(Type.Object(params)) }),
     ...(isFilled(query) && { querystring: Type.Object(query) }),
-    ...(hasBody && isFilled(rest) && bodySchema(binding, Type.Object(rest))),
+    ...(hasBody(binding) && isFilled(rest) && bodySchema(binding, Type.Object(rest))),
   };
 }
 
@@ -215,17 +214,10 @@ function described(name: string, { summary, description, output }: AnyOperation,
   return { operationId: name, summary, ...(description !== undefined && { description }), security, response };
 }
 
-function inputOf(operation: AnyOperation, binding: Binding, request: FastifyRequest, query: Fields): Fields {
-  const hasBody = !/^(GET|DELETE) /.test(binding.route);
-  const given = (hasBody ? (request.body ?? {}) : query) as Fields;
-  if (typeof given !== "object" || Array.isArray(given))
+function inputOf(binding: Binding, request: FastifyRequest, query: Fields): Fields {
+  const given = (hasBody(binding) ? (request.body ?? {}) : query) as Fields;
+  if (typeof given !== "object")
     throw new OperationError("BAD_PARAMETERS", { field: "/", problem: "must be an object" });
-  if (binding.isReleased) refuseIgnoredOptions(request, operation);
-  else {
-    refuseQueryInBody(request);
-    refuseUnknown(given, operation.input as TObject);
-    refuseUnknown(hasBody ? query : request.body, NoInput);
-  }
   return { ...given, ...pathInput(binding, request) };
 }
 

@@ -63,12 +63,12 @@ test("a deletion that a former primary returns wins, reaches replicas, and is no
   await using node = await members.startNewPrimary();
   await using primary = new NodeArchive(node);
   const replica = await second.start();
-  await makeCollection(primary, "news", "Public");
+  await makeCollection(node, "news", "Public");
   await primary.upload(only.bytes, "news");
   await waitUntil("the copy at the replica", () => isStored(second.dataDir, only), SOON);
 
-  await returnCollection(primary, "news", DELETED_COLLECTION);
-  await makeCollection(primary, "news", "Public");
+  await returnCollection(node, "news", DELETED_COLLECTION);
+  await makeCollection(node, "news", "Public");
   for (const member of [node, replica]) {
     await waitUntil("the file to go", async () => !(await isStored(member.dataDir, only)), SOON);
     expect(await publicCollections(member)).toEqual(["default"]);

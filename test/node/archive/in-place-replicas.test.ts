@@ -47,7 +47,7 @@ test("a replica serves and searches them without a copy, and follows moves and w
   await zero.until("to report its source", ({ sources }) => sources?.[0]?.isKnown === true && sources[0].files === 3);
   // The access token alone does not reveal where they are.
   expect((await atZero.send("POST", MEMBER_PATHS.places, { hashes: [kept.sha256] })).status).toBe(401);
-  expect((await atZero.get(`${MEMBER_PATHS.files}/${kept.sha256}?places=true`)).text).not.toContain(folder.path);
+  expect((await atZero.get(`${MEMBER_PATHS.files}/${kept.sha256}?places=true`)).status).toBe(401);
 
   await rename(folder.pathOf(moved), join(folder.path, "renamed.warc.gz"));
   await check(zero);

@@ -4,9 +4,10 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import type { PrimaryAssignment } from "../../../node/src/contract/admin/primary-assignment.ts";
 import { MEMBER_PATHS } from "../../../node/src/model/replicas/member-api.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { sendAsMember } from "../../testkit/clients/as-member.ts";
 import { makeCollection, publicCollections } from "../../testkit/clients/made-collection.ts";
 import { peersOf, sendNodeCommand } from "../../testkit/clients/running-node.ts";
-import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
+import { type NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
 import { keepReading } from "../../testkit/nodes/continuous-reads.ts";
 import { type OperatedArchive, type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
 import { grown, sourceFolder } from "../../testkit/samples/source-folder.ts";
@@ -57,6 +58,11 @@ async function imported({ place }: OperatedMember, at: NodeArchive, ...files: re
 }
 const journalOf = ({ place }: OperatedMember) => readFile(dataFiles(place.dataDir).journal, "utf8");
 
+async function handOverTakedown(hash: string): Promise<number> {
+  const path = `/api/v1/members/withdrawals/default/${hash}?cause=takedown&by=archive`;
+  return (await sendAsMember(one.place.node, "PUT", path)).status;
+}
+
 test("a planned promotion pauses uploads, refuses no read, and loses nothing", async () => {
   expect((await atZero.upload(shared.bytes)).status).toBe(201);
   await Promise.all([held(atOne, shared), atZero.searchable(shared.sha256)]);
@@ -95,7 +101,7 @@ test("a former primary hands over the files and withdrawals that only it has, an
   expect((await atOne.upload(stranded.bytes, "default", "?filename=stranded.warc.gz")).status).toBe(201);
   expect((await atOne.withdraw(second.sha256)).status).toBe(204);
   expect((await atOne.send("POST", PAGES, { address: hidden, reason: "personal data" })).status).toBe(200);
-  await makeCollection(atOne, "reports", "Private");
+  await makeCollection(one.place.node, "reports", "Private");
   expect((await atOne.upload(secret.bytes, "reports")).status).toBe(201);
   const peer = { nodeId: "ab".repeat(32) };
   await sendNodeCommand(one.place.dataDir, "peer-block", peer);
@@ -109,7 +115,7 @@ test("a former primary hands over the files and withdrawals that only it has, an
   await assign(zero, 2, "Active");
   expect((await atZero.upload(later.bytes)).status).toBe(201);
   expect(await atZero.state(stranded.sha256)).toBeUndefined();
-  await makeCollection(atZero, "reports", "Public");
+  await makeCollection(zero.place.node, "reports", "Public");
   for (const command of ["peer-block", "peer-unblock"] as const)
     await sendNodeCommand(zero.place.dataDir, command, peer);
   expect(await publicCollections(zero.place.node)).toContain("reports");
@@ -163,16 +169,11 @@ test("a handover keeps withdrawals of files that the new primary never had or th
   expect((await atOne.withdraw(repeated.sha256)).status).toBe(204);
   await imported(one, atOne, ...longer);
   await atOne.withdraw(outgrown.sha256);
-  // The requests of a release that sends no proof of being a member. Each may take another connection of the pool.
-  await using former = new NodeArchive(one.place.node);
+  // A user cannot take down a file that a longer one has replaced, but a former primary can.
   expect((await atOne.withdraw(released.sha256)).status).toBe(409);
-  const handedOver = async () => {
-    await former.get(`${MEMBER_PATHS.journal}?bytes=0&mark=${"0".repeat(64)}&probe=true`);
-    await former.get(`${MEMBER_PATHS.journal}?bytes=1&mark=${"0".repeat(64)}&probe=true`);
-    return (await former.withdraw(released.sha256)).status === 404;
-  };
-  await waitUntil("the response for members", handedOver, SOON);
-  expect((await former.send("PUT", `/api/v1/members/withdrawals/default/${released.sha256}`, {})).status).toBe(204);
+  const path = `/api/v1/collections/default/warcs/${released.sha256}`;
+  expect((await sendAsMember(one.place.node, "DELETE", path)).status).toBe(404);
+  expect(await handOverTakedown(released.sha256)).toBe(204);
 
   atZero = await zero.start();
   for (const at of [atOne, atZero]) {
@@ -201,8 +202,8 @@ test("a takedown that is handed over spares a file that is only said to have gro
   for (const { bytes } of [named, other]) await atOne.upload(bytes);
   const claim = { kind: "longer-version", key: `default/${named.sha256}`, value: other.sha256, collection: "default" };
   const edits = [{ ...claim, author: "", editedAt: new Date().toISOString() }];
-  expect((await atOne.send("POST", "/api/v1/members/edits", edits)).status).toBe(204);
-  expect((await atOne.send("PUT", `/api/v1/members/withdrawals/default/${named.sha256}`, {})).status).toBe(204);
+  expect((await sendAsMember(one.place.node, "POST", "/api/v1/members/edits", edits)).status).toBe(204);
+  expect(await handOverTakedown(named.sha256)).toBe(204);
   expect(await atOne.hashes()).toContain(other.sha256);
 });
 
@@ -210,17 +211,22 @@ test("the audit log names an upload that shows the captures of a takedown that i
   const named = file("overlapped");
   const other = grown(named, "overlap");
   for (const { bytes } of [named, other]) await atOne.upload(bytes);
-  expect((await atOne.send("PUT", `/api/v1/members/withdrawals/default/${named.sha256}`, {})).status).toBe(204);
+  expect(await handOverTakedown(named.sha256)).toBe(204);
   expect(await journalOf(one)).toContain(`still shown by default/${other.sha256}`);
 });
 
-test("only members may hand over withdrawals", async () => {
-  const path = `/api/v1/members/withdrawals/default/${shared.sha256}`;
-  expect((await atOne.withToken("wrong").send("PUT", path, {})).status).toBe(401);
-  expect((await atOne.send("POST", path.replace("withdrawals", "trash"), {})).status).toBe(401);
+test("only members may read the journal and the files, and hand over withdrawals", async () => {
+  const takedown = `/api/v1/members/withdrawals/default/${shared.sha256}?cause=takedown&by=archive`;
+  for (const at of [atOne, atZero]) {
+    expect((await at.get(`${MEMBER_PATHS.journal}?bytes=0&mark=${"0".repeat(64)}&probe=true`)).status).toBe(401);
+    expect((await at.get(`${MEMBER_PATHS.files}/${shared.sha256}`)).status).toBe(401);
+    expect((await at.send("PUT", takedown)).status).toBe(401);
+    expect((await at.send("POST", takedown.replace("withdrawals", "trash"), {})).status).toBe(401);
+  }
+  expect((await sendAsMember({ ...one.place.node, token: "wrong" }, "PUT", takedown)).status).toBe(401);
 });
 
 test("only members may hand over settings", async () => {
   const edit = { kind: "token", key: "a", value: {}, author: "", editedAt: new Date().toISOString() };
-  expect((await atZero.withToken("wrong").send("POST", "/api/v1/members/edits", [edit])).status).toBe(401);
+  expect((await atZero.send("POST", "/api/v1/members/edits", [edit])).status).toBe(401);
 });

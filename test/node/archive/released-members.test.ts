@@ -1,5 +1,5 @@
 /**
- * The members of an archive are upgraded one after the other, and its secrets reach the replica.
+ * The members of an archive are upgraded one after the other, and the secrets that a release has stored reach the replica.
  *
  * @module-tag system
  */
@@ -9,7 +9,7 @@ import { expect, test } from "vitest";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { signRevocation } from "../../../node/src/protocol/revocation.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
-import { releasesSince } from "../../../tools/cluster/releases.mjs";
+import { LAST_RELEASE, releasesSince } from "../../../tools/cluster/releases.mjs";
 import {
   expectWebhookToWork,
   SECRET_WORD,
@@ -38,25 +38,46 @@ async function expectToFollow(primary: SyncNode, replica: SyncNode, name: string
 }
 
 /** Asks for the trash with the command on both members, and with the route of the replica. */
-async function expectNoErasure(primary: SyncNode, replica: SyncNode, hasTrash: boolean): Promise<void> {
+async function expectNoErasure(primary: SyncNode, replica: SyncNode): Promise<void> {
   await using atPrimary = new NodeArchive(primary.node);
   const { bytes, sha256 } = sampleFile({ name: "trashed", pages: 1 });
   await atPrimary.upload(bytes);
   for (const { dataDir } of [primary, replica]) {
     const { stdout, stderr } = await runCommandInProcess("withdraw", sha256, "--trash", "--data", dataDir);
-    expect(stdout + stderr).toContain(hasTrash ? "into the trash" : 'would ignore "trash"; nothing was changed');
+    expect(stdout + stderr).toContain("into the trash");
   }
   const { ok } = await fetch(`${replica.node.webUrl}/api/v1/collections/default/warcs/${sha256}?trash=true`, {
     method: "DELETE",
     headers: { authorization: `Bearer ${primary.node.token}` },
   });
-  expect(ok).toBe(hasTrash);
-  if (hasTrash) await primary.ask("trash-restore-file", { collection: "default", hash: sha256 });
+  expect(ok).toBe(true);
+  await primary.ask("trash-restore-file", { collection: "default", hash: sha256 });
   expect((await atPrimary.upload(bytes)).status).toBe(200);
 }
 
+test.each(["primary", "replica"] as const)(
+  "members work together while the %s runs the last release",
+  { timeout: 600_000 },
+  async (released) => {
+    await using members = await archiveMembers(2);
+    const [primary, replica] = members.places as [SyncNode, SyncNode];
+    ({ primary, replica })[released].program = await releasedProgram(LAST_RELEASE);
+    await Promise.all([primary.start({ web: true }), replica.start({ web: true })]);
+    await saveLogin(primary, "mixed");
+    await expectToFollow(primary, replica, "mixed");
+    await expectNoErasure(primary, replica);
+
+    await replica.kill();
+    await replica.start();
+    await primary.kill();
+    await rm(primary.dataDir, { recursive: true });
+    await primary.start();
+    expect(await usableLogins(primary)).toEqual(["mixed"]);
+  },
+);
+
 for (const commit of releasesSince("9619e632")) {
-  test(`members of ${commit} and of this version work together, and the secrets, blocks and revocations of the earlier one outlive its volume and token`, {
+  test(`the secrets, blocks and revocations of ${commit} reach a replica, and outlive the volume and the token`, {
     timeout: 600_000,
   }, async () => {
     await using site = await startWebsite({ [`/hook/${SECRET_WORD}`]: "ok" });
@@ -69,23 +90,19 @@ for (const commit of releasesSince("9619e632")) {
     await mkdir(primary.dataDir);
     await writeFile(files.revocations, JSON.stringify([signRevocation(revoked.identityKey, Date.now())]));
     primary.program = program;
-    await Promise.all([primary.start({ web: true }), replica.start({ web: true })]);
+    await primary.start({ web: true });
     await saveLogin(primary, "before");
     await primary.ask("peer-block", { nodeId: blocked.nodeId });
     await saveWebhook(await logIn(primary.node), site);
-    await expectToFollow(primary, replica, "first");
-    await expectNoErasure(primary, replica, commit !== "9619e632");
 
-    await Promise.all([primary.kill(), replica.kill()]);
-    await rm(replica.dataDir, { recursive: true });
-    [primary.program, replica.program] = [undefined, program];
+    await primary.kill();
+    primary.program = undefined;
     await Promise.all([primary.start(), replica.start()]);
     await saveLogin(primary, "after");
-    await expectToFollow(primary, replica, "second");
+    await expectToFollow(primary, replica, "stored");
     await checkDeclared(primary.dataDir);
 
     await replica.kill();
-    replica.program = undefined;
     await replica.start();
     await Promise.all([primary.kill(), replica.kill()]);
     await rm(primary.dataDir, { recursive: true });

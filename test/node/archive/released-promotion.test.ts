@@ -5,7 +5,7 @@
  */
 import { expect, test } from "vitest";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
-import { releasesSince } from "../../../tools/cluster/releases.mjs";
+import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import { type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
@@ -19,17 +19,13 @@ const [gone, trashed, back, erased, added] = [
   file("added"),
 ];
 
-const CASES = releasesSince("f827afeb").flatMap((commit) =>
-  (["former", "promoted"] as const).map((released) => ({ commit, released })),
-);
-
-test.each(CASES)(
-  "histories are merged if the $released primary runs $commit",
+test.each(["former", "promoted"] as const)(
+  "histories are merged if the %s primary runs the last release",
   { timeout: 10 * 60_000 },
-  async ({ commit, released }) => {
+  async (released) => {
     await using archive = await operatedArchive(2);
     const [former, promoted] = archive.members as [OperatedMember, OperatedMember];
-    ({ former, promoted })[released].place.program = await releasedProgram(commit);
+    ({ former, promoted })[released].place.program = await releasedProgram(LAST_RELEASE);
     const [before, atReplica] = await Promise.all([former.start(), promoted.start()]);
     const trash = ({ sha256 }: typeof gone) =>
       before.send("DELETE", `/api/v1/collections/default/warcs/${sha256}?trash=true`);
@@ -56,30 +52,16 @@ test.each(CASES)(
   },
 );
 
-test("a release without switchovers accepts the assignment of one, as after a rollback of the image", async () => {
-  await using archive = await operatedArchive(1);
-  const [{ name, url, place, start, until }] = archive.members as [OperatedMember];
-  place.program = await releasedProgram("f827afeb");
-  await archive.publish({ primary: { term: 1, state: "Active", name, url, isSwitchover: true } });
-  await start();
-  const { role } = await until("to be the primary", ({ member }) => member === "primary");
-  expect(role).toMatchObject({ term: 1, state: "Active" });
+test("a replica of the last release confirms a takedown", { timeout: 10 * 60_000 }, async () => {
+  await using archive = await operatedArchive(2);
+  const [primary, replica] = archive.members as [OperatedMember, OperatedMember];
+  replica.place.program = await releasedProgram(LAST_RELEASE);
+  const [atPrimary, atReplica] = await Promise.all([primary.start(), replica.start()]);
+  for (const { bytes } of [gone, erased]) await atPrimary.upload(bytes);
+  await waitUntil("the replica", () => atReplica.state(erased.sha256), { deadlineMs: 120_000 });
+  const { status, headers } = await atReplica.withdraw(gone.sha256);
+  expect([status, headers["archive-lacking-replicas"]]).toEqual([204, undefined]);
+  expect(await atReplica.cdx(gone.urls[0] ?? "")).toEqual([]);
+  await replica.place.kill();
+  expect((await atPrimary.withdraw(erased.sha256)).headers["archive-lacking-replicas"]).toBe(replica.name);
 });
-
-test.each(releasesSince("f827afeb"))(
-  "a replica of %s confirms a takedown",
-  { timeout: 10 * 60_000 },
-  async (commit) => {
-    await using archive = await operatedArchive(2);
-    const [primary, replica] = archive.members as [OperatedMember, OperatedMember];
-    replica.place.program = await releasedProgram(commit);
-    const [atPrimary, atReplica] = await Promise.all([primary.start(), replica.start()]);
-    for (const { bytes } of [gone, erased]) await atPrimary.upload(bytes);
-    await waitUntil("the replica", () => atReplica.state(erased.sha256), { deadlineMs: 120_000 });
-    const { status, headers } = await atReplica.withdraw(gone.sha256);
-    expect([status, headers["archive-lacking-replicas"]]).toEqual([204, undefined]);
-    expect(await atReplica.cdx(gone.urls[0] ?? "")).toEqual([]);
-    await replica.place.kill();
-    expect((await atPrimary.withdraw(erased.sha256)).headers["archive-lacking-replicas"]).toBe(replica.name);
-  },
-);

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { expect, vi } from "vitest";
 import { RETURNED_WITHDRAWALS_PATH } from "../../../node/src/contract/admin/primary-assignment.ts";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { sendAsMember } from "../../testkit/clients/as-member.ts";
 import { logIn } from "../../testkit/clients/logged-in.ts";
 import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
@@ -113,10 +114,10 @@ const freed: Write = async ({ archive, partner, file, hash }) => {
   await vi.waitFor(() => archive.ask("free", { collection, hash }), PATIENTLY);
 };
 
-/** As a former primary does. It must come before the first mirror, after which the token is not enough. */
+/** As a former primary does. */
 const barred: Write = async ({ archive, hash }) => {
-  await using api = new NodeArchive(archive.node);
-  expect((await api.send("PUT", `${RETURNED_WITHDRAWALS_PATH}/${collection}/${hash}`)).status).toBe(204);
+  const path = `${RETURNED_WITHDRAWALS_PATH}/${collection}/${hash}?cause=takedown&by=archive`;
+  expect((await sendAsMember(archive.node, "PUT", path)).status).toBe(204);
 };
 
 const takenOver: Write = async ({ archive, partner, name, hash }) => {

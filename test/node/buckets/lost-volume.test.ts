@@ -94,7 +94,7 @@ describe.skipIf(S3_PROGRAM === undefined)("with a bucket", () => {
       stdout: "this archive has no backup\n",
     });
 
-    await makeCollection(api, "reports", "Private");
+    await makeCollection(node.place.node, "reports", "Private");
     for (const { bytes } of [open, withdrawn]) await api.upload(bytes);
     await api.withdraw(withdrawn.sha256);
     await api.upload(secret.bytes, "reports");
@@ -128,7 +128,7 @@ describe.skipIf(S3_PROGRAM === undefined)("with a bucket", () => {
     ]);
 
     // Its collections of the same names are public, and it has a file that was withdrawn.
-    await makeCollection(api, "reports", "Public");
+    await makeCollection(node.place.node, "reports", "Public");
     const restored = await node.command("restore");
     expect(restored.stdout).toContain("3 files added, 0 withdrawn, 1 failed");
     expect(restored.stderr).toContain(`records as withdrawn, such as ${withdrawn.sha256}`);
@@ -191,12 +191,12 @@ describe.skipIf(S3_PROGRAM === undefined)("with a bucket", () => {
     const ruled = [{ ...listed, visibilityRules: ["exclude *", "allow open.example.org"] }];
     await using before = await newArchive({ backup, collections: ruled });
     const api = await before.start();
-    await makeCollection(api, "reports", "Public");
+    await makeCollection(before.place.node, "reports", "Public");
     for (const { bytes } of [open, secret]) await api.upload(bytes);
     await api.upload(internal.bytes, "reports");
     expect((await before.command("backup")).exitCode).toBe(0);
     const restoreBackup = (await before.until("its status", () => true)).backup?.available?.[0] ?? "";
-    await returnCollection(api, "reports", DELETED_COLLECTION);
+    await returnCollection(before.place.node, "reports", DELETED_COLLECTION);
     expect((await before.command("backup")).exitCode).toBe(0);
 
     const restoring = { backup, ...ifPresent(bucket.secrets.all), restoreBackup };
@@ -204,7 +204,7 @@ describe.skipIf(S3_PROGRAM === undefined)("with a bucket", () => {
     await expect(laxer.start()).rejects.toThrow("visibilityRules");
     await using after = await newArchive({ ...restoring, collections: ruled });
     const restored = await after.start();
-    await makeCollection(restored, "reports", "Public");
+    await makeCollection(after.place.node, "reports", "Public");
     expect(await publicCollections(after.place.node)).toEqual(["default"]);
     expect(await restored.cdx(open.urls[0] ?? "")).toHaveLength(1);
     expect(await restored.cdx(secret.urls[0] ?? "")).toEqual([]);

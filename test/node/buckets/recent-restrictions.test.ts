@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { fileKey, restrictionsKey, secretsKey } from "../../../node/src/buckets/backup/bucket-layout.ts";
 import { RETURNED_EDITS_PATH } from "../../../node/src/contract/admin/primary-assignment.ts";
+import { sendAsMember } from "../../testkit/clients/as-member.ts";
 import { logIn } from "../../testkit/clients/logged-in.ts";
 import { peersOf } from "../../testkit/clients/running-node.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
@@ -62,7 +63,10 @@ test("a restore has the withdrawals and blocks that came after the backup", asyn
   const removal = (key: string, agoMs: number) => {
     return { kind: "peer-object", key, value: null, author: "", editedAt: new Date(Date.now() - agoMs).toISOString() };
   };
-  await api.send("POST", RETURNED_EDITS_PATH, [removal(DELETED, 60_000), removal(JUST_DELETED, 0)]);
+  await sendAsMember(member.place.node, "POST", RETURNED_EDITS_PATH, [
+    removal(DELETED, 60_000),
+    removal(JUST_DELETED, 0),
+  ]);
   const key = await block(member);
   const sent = await s3.get(key);
   expect([DELETED, JUST_DELETED].filter((id) => sent.includes(id))).toEqual([DELETED]);

@@ -148,7 +148,10 @@ test("a dry run that is not a preview is refused on every way, and changes nothi
     for (const [method, path, body, type = "application/json"] of requests) {
       const headers = { authorization: `Bearer ${primary.token}`, ...(body && { "content-type": type }) };
       const response = await fetch(`${webUrl}/api/v1/${path}`, { method, headers, body: JSON.stringify(body) });
-      expect([response.status, await response.text()], path).toEqual([400, expect.stringMatching(/dry|preview/)]);
+      expect([response.status, await response.text()], path).toEqual([
+        400,
+        expect.stringMatching(/dry|preview|must be an object/),
+      ]);
     }
   for (const { dataDir } of [primary, replica])
     await expect(sendNodeCommand(dataDir, "withdraw", { ...file, dryRun: true } as never)).rejects.toThrow("/dryRun");
@@ -159,6 +162,7 @@ test("a dry run that is not a preview is refused on every way, and changes nothi
   expect(await client.call("audit-list", {})).toEqual(before);
 
   const headers = { authorization: `Bearer ${primary.token}` };
-  const url = `${replica.webUrl}/api/v1/collections/default/warcs/${hash}?dryRun=false`;
+  const url = `${replica.webUrl}/api/v1/collections/default/warcs/${hash}`;
+  expect((await fetch(`${url}?dryRun=false`, { method: "DELETE", headers })).status).toBe(400);
   expect((await fetch(url, { method: "DELETE", headers })).ok).toBe(true);
 });

@@ -65,12 +65,12 @@ test("collections are listed whole, or in pages", async () => {
   expect((await call("GET", "collections?after=atlas")).json).toEqual({ collections: [first] });
 });
 
-const RELEASED_LISTS = Object.values<AnyOperation>(OPERATIONS).flatMap((operation) => {
-  const { route = "", list, isReleased } = bindingOf(operation) ?? {};
-  return list && isReleased ? route.replace("GET /api/v1/", "").replace(/:\w+/, "default") : [];
+const WHOLE_LISTS = Object.values<AnyOperation>(OPERATIONS).flatMap((operation) => {
+  const { route = "", list } = bindingOf(operation) ?? {};
+  return list?.isWholeByDefault ? route.replace("GET /api/v1/", "").replace(/:\w+/, "default") : [];
 });
 
-test.each(["collections", ...RELEASED_LISTS])("%s, released without pages, ignores an invalid limit", async (path) => {
+test.each(["collections", ...WHOLE_LISTS])("%s, which is whole by default, ignores an invalid limit", async (path) => {
   for (const limit of ["0", "-1", "5000", "all", ""])
     expect(await call("GET", `${path}?limit=${limit}`)).toEqual({ ...(await call("GET", path)), status: 200 });
 });

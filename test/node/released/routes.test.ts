@@ -5,7 +5,10 @@ import { breakingChanges, type OpenApiDocument, routesOf } from "./api-routes.ts
 import { readRecord } from "./records.ts";
 
 /** Deliberate differences, as the test reports them. Give the reason for each. */
-const CHANGED: readonly string[] = [];
+const CHANGED: readonly string[] = [
+  // The release returned only hashes as cursors. Numbers were those of older ones.
+  "GET /api/v1/collections/{name}/warcs query after: now has pattern:^[0-9a-f]{64}$",
+];
 
 test("has the routes of the release, and requires no new input", async () => {
   await using node = await startTestNode({ web: true });

@@ -18,7 +18,6 @@ import { readIdentity, sealLedger } from "../../../node/src/search/index/sealed-
 import { OpenSearchEngine, type OpenSearchParts } from "../../../node/src/search/opensearch/engine.ts";
 import { forgetPrimary, rememberPrimary } from "../../../node/src/search/opensearch/handover/former-primary.ts";
 import { takeOverIndex } from "../../../node/src/search/opensearch/handover/take-over.ts";
-import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/clients/uploads.ts";
 import type { SyncNode } from "../../testkit/federation/sync-nodes.ts";
 import { archiveMembers } from "../../testkit/nodes/archive-members.ts";
@@ -85,11 +84,10 @@ const logs = (place: SyncNode, text: string) => expect.poll(() => place.node.log
 const copies = (at: NodeArchive, { sha256 }: SampleFile) => expect.poll(() => at.state(sha256), SOON).toBeDefined();
 
 /** Two members without the operator, of which the first is the primary and has indexed a file. */
-async function plainArchive(openSearch: OpenSearchConfig, prepare = async (_places: readonly SyncNode[]) => {}) {
+async function plainArchive(openSearch: OpenSearchConfig) {
   const cleanUp = new AsyncDisposableStack();
   const members = cleanUp.use(await archiveMembers(2, { openSearch }));
   const [zero, one] = members.places as [SyncNode, SyncNode];
-  await prepare(members.places);
   const start = async (place: SyncNode) => cleanUp.use(new NodeArchive(await place.start()));
   const atZero = cleanUp.use(new NodeArchive(await members.startNewPrimary()));
   await atZero.upload(old.bytes);
@@ -362,28 +360,5 @@ describe.skipIf(!(await hasOpenSearch(2)))("promotions with OpenSearch", () => {
     await expect.poll(() => openSearch.isAwaitingLedger, SOON).toBe(false);
     await startThread();
     expect(started).toEqual([readIdentity(files.openSearch).generation, undefined]);
-  });
-
-  test("release f827afeb neither hands its ledger over nor takes one", { ...LONG, tags: "full" }, async () => {
-    const openSearch = newIndex("Delete");
-    await using archive = await plainArchive(openSearch, async ([released]) => {
-      if (released !== undefined) released.program = await releasedProgram("f827afeb");
-    });
-    const { zero, one, start } = archive;
-    for (const [primary, replica, stored] of [
-      [one, zero, [old, added]],
-      [zero, one, [old, added, waiting]],
-    ] as const) {
-      const [former] = await indexesOf(openSearch);
-      await archive.swapRoles();
-      const atPrimary = await start(primary);
-      const atReplica = await start(replica);
-      if (primary === one) await logs(one, "runs a version that cannot hand it over");
-      const newest = stored.at(-1) ?? old;
-      await atPrimary.upload(newest.bytes);
-      await copies(atReplica, newest);
-      await expectStored(openSearch, stored);
-      expect(await indexesOf(openSearch)).not.toContainEqual(former);
-    }
   });
 });

@@ -54,13 +54,13 @@ test("members share the rate limit of an address, and cached responses without w
 
   const open = { access: "Public" as const, embargoSeconds: 0, exclude: [] };
   const ruled = sampleFile({ name: "ruled", pages: 1 });
-  await returnCollection(primary, "news", open);
+  await returnCollection(first.node, "news", open);
   await primary.upload(ruled.bytes, "news");
   await primary.searchable(ruled.sha256, "news");
   expect((await search(primary, ruled.word)).total).toBe(1);
   await waitUntil("the cached response", async () => (await cached()).length === 2, SOON);
   await returnCollection(
-    primary,
+    first.node,
     "news",
     storedRules({ ...open, visibilityRules: ["exclude *", "allow example.net"] }),
   );

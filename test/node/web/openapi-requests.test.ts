@@ -27,6 +27,8 @@ const USUAL_REJECTIONS = ["400", "401", "403", "404", "405", "406", "409", "415"
 /** An invalid request can also be too large, which is noticed first. */
 const REJECTIONS = [...USUAL_REJECTIONS, "413", "414", "431"];
 const SEED = process.env["ARCHIVE_TEST_SEED"] ?? "20261124";
+/** The operations that change something, and that are harmless with generated input. */
+const FUZZED_CHANGES = /v1\/(archive-copies|sources|invitations)|\/(withdrawn-pages\/:id|copies\/verification|note)$/;
 /**
  * With generated input, these would make the node contact other hosts, or remove what the other requests need.
  * `test/node/operations` and `test/node/campaigns/api.sim.test.ts` test them.
@@ -35,8 +37,8 @@ const DISABLED = [
   "POST /api/v1/campaigns",
   "POST /api/v1/operations/{name}",
   ...Object.values<AnyOperation>(OPERATIONS).flatMap((operation) => {
-    const { route = "GET", isReleased } = bindingOf(operation) ?? {};
-    return route.startsWith("GET") || isReleased === true ? [] : route.replaceAll(/:(\w+)/g, "{$1}");
+    const { route = "GET" } = bindingOf(operation) ?? {};
+    return route.startsWith("GET") || FUZZED_CHANGES.test(route) ? [] : route.replaceAll(/:(\w+)/g, "{$1}");
   }),
 ];
 

@@ -22,16 +22,15 @@ afterAll(async () => {
   await dir.remove();
 });
 
-test("a file list continues from the numeric cursor of an earlier version", async () => {
+test("a file list continues after a hash, and refuses a number", async () => {
   const list = async (query: string) => {
     const { json } = await archive.get(`/api/v1/collections/default/warcs?${query}`);
     return (json as { blobs: { hash: string }[] }).blobs.map(({ hash }) => hash);
   };
   const all = await list("");
   expect(all).toHaveLength(FILES.length);
-  expect(await list("after=3")).toEqual(all.slice(1));
-  expect(await list("after=3&limit=1")).toEqual(all.slice(1, 2));
-  expect(await list("after=1")).toEqual([]);
+  expect(await list(`after=${all[0]}&limit=1`)).toEqual(all.slice(1, 2));
+  expect((await archive.get("/api/v1/collections/default/warcs?after=3")).status).toBe(400);
 });
 
 test("unknown parameters of a capture list are ignored", async () => {

@@ -3,16 +3,16 @@ import { expect } from "vitest";
 import { RETURNED_EDITS_PATH } from "../../../node/src/contract/admin/primary-assignment.ts";
 import type { CollectionRules } from "../../../node/src/contract/collections/collection-rules.ts";
 import type { TestNode } from "../nodes/test-node.ts";
+import { sendAsMember } from "./as-member.ts";
 import { nodeClient } from "./node-client.ts";
-import type { NodeArchive } from "./uploads.ts";
 
 /** Makes a collection, or restricts it, without a browser. */
-export async function makeCollection(at: NodeArchive, name: string, access: CollectionRules["access"]): Promise<void> {
+export async function makeCollection(at: TestNode, name: string, access: CollectionRules["access"]): Promise<void> {
   await returnCollection(at, name, { access, embargoSeconds: 0, exclude: [] });
 }
 
 /** Hands in the stored value of a collection, as a former primary does after a promotion. */
-export async function returnCollection(at: NodeArchive, name: string, value: CollectionRules): Promise<void> {
+export async function returnCollection(at: TestNode, name: string, value: CollectionRules): Promise<void> {
   const edit = {
     kind: "collection",
     key: name,
@@ -21,7 +21,7 @@ export async function returnCollection(at: NodeArchive, name: string, value: Col
     author: "",
     editedAt: new Date().toISOString(),
   };
-  expect((await at.send("POST", RETURNED_EDITS_PATH, [edit])).status).toBe(204);
+  expect((await sendAsMember(at, "POST", RETURNED_EDITS_PATH, [edit])).status).toBe(204);
 }
 
 /** The collections that a reader without a token sees. */

@@ -118,17 +118,14 @@ test.each([1, undefined])("a replaced file is withdrawn after the longer one was
 });
 
 test.each([
-  [{ withdrawnAt: AT, isTakenDown: true }, "takedown", [`POST /api/v1/members/trash/web/${LONG}`]],
-  [{ withdrawnAt: AT }, undefined, ["POST /api/v1/members/edits"]],
-  [{ withdrawnAt: AT, isTakenDown: false }, "freed", BOTH],
-])(
-  "a longer file is only trashed or logged if the primary took down the shorter one: %j",
-  async (ofShorter, cause, expected) => {
-    expect(await changesFor(GROWN, 1, ofShorter, [{ collection: "web", hash: SHORT, cause, withdrawnAt: AT }])).toEqual(
-      expected,
-    );
-  },
-);
+  [{ withdrawnAt: AT }, "takedown", [`POST /api/v1/members/trash/web/${LONG}`]],
+  [{ withdrawnAt: AT }, undefined, [`POST /api/v1/members/trash/web/${LONG}`]],
+  [{ withdrawnAt: AT }, "freed", BOTH],
+])("a longer file is only trashed if the primary took down the shorter one: %j", async (ofShorter, cause, expected) => {
+  expect(await changesFor(GROWN, 1, ofShorter, [{ collection: "web", hash: SHORT, cause, withdrawnAt: AT }])).toEqual(
+    expected,
+  );
+});
 
 test("the primary's shorter file goes into the trash, and is not erased, if the longer one is in the trash", async () => {
   const trashed = [

@@ -206,14 +206,12 @@ async function piecesAtPrimary(
   if (names.size === 0) return new Map();
   const request = { method: "GET", path: MEMBER_PATHS.crawls, headers: await parts.credentials() };
   const { status, body } = await parts.connection.request(request, signal);
-  if (status === 200) {
-    const busy = ((await json(body)) as CrawlFolder[]).find(({ finished }) => finished.some((one) => names.has(one)));
-    if (busy !== undefined) throw new Error(`the primary is still storing a file of the crawl ${busy.name}`);
-  } else {
+  if (status !== 200) {
     await body.dump();
-    // 404: its release has no checkpoints.
-    if (status !== 404) throw new PeerError("BAD_ANSWER", { reason: `HTTP ${status} for GET ${request.path}` });
+    throw new PeerError("BAD_ANSWER", { reason: `HTTP ${status} for GET ${request.path}` });
   }
+  const busy = ((await json(body)) as CrawlFolder[]).find(({ finished }) => finished.some((one) => names.has(one)));
+  if (busy !== undefined) throw new Error(`the primary is still storing a file of the crawl ${busy.name}`);
   return crawlPieces(Readable.from(primaryJournal(parts, common, signal)));
 }
 
@@ -247,9 +245,8 @@ async function sendEdits(parts: HandOverParts, edits: Iterable<Edit>, signal: Ab
 async function sendToTrash(parts: HandOverParts, entry: Added, signal: AbortSignal): Promise<void> {
   const { collection, hash, filename = hash } = entry;
   const path = `${RETURNED_TRASH_PATH}/${encodeURIComponent(collection)}/${hash}`;
-  const isEarlierRelease = (await withdrawalAtPrimary(parts, entry, signal)).isTakenDown === undefined;
   // 409: a user has erased it since an earlier attempt.
-  if (!isEarlierRelease && (await postFile(parts, entry, { path, accepted: [204, 409] }, signal)) !== undefined) return;
+  if ((await postFile(parts, entry, { path, accepted: [204, 409] }, signal)) !== undefined) return;
   const at = new Date().toISOString();
   const subject = `${filename} of the former primary: it begins with a withdrawn file. To keep its later captures, withdraw the pages that must stay hidden, and upload it from its source`;
   await sendEdits(
@@ -259,28 +256,23 @@ async function sendToTrash(parts: HandOverParts, entry: Added, signal: AbortSign
   );
 }
 
-/** A primary of an earlier release ignores the cause. It may have no trash and no replacements, and refuse these. */
 async function sendWithdrawal(parts: HandOverParts, removal: Removal, signal: AbortSignal): Promise<void> {
-  // Such a primary would not follow a replacement to the takedown of the longer file.
+  // The decision names this file itself, so it holds even if the primary knows no longer version.
   const decision = decisionFor({
     ...removal,
     decision: { ...removal.decision, hash: removal.hash },
     replacement: undefined,
   });
   const path = `${withdrawalPath(removal)}?${returnedQuery(decision)}`;
-  const put = (accepted: readonly number[]) => send(parts, { method: "PUT", path, headers: {} }, accepted, signal);
-  if (decision.cause === "replaced") return void (await put([204, 400, 404]));
-  const isPlain = decision.cause === "takedown" && decision.keepIn === undefined;
-  if (!isPlain && (await put([204, 404])) === 204) return;
+  const put = () => send(parts, { method: "PUT", path, headers: {} }, [204], signal);
+  if (decision.cause !== "takedown" || decision.keepIn !== undefined) return void (await put());
   const request = { method: "DELETE", path: `${filesPath(removal)}/${removal.hash}`, headers: {} };
   // 403: the collection is a mirror. 404: the primary never had the file, or a longer one has replaced it there.
-  if ((await send(parts, request, [202, 204, 403, 404], signal)) >= 400) await put([204]);
+  if ((await send(parts, request, [202, 204, 403, 404], signal)) >= 400) await put();
 }
 
 interface WithdrawalAtPrimary {
   readonly withdrawnAt?: string;
-  /** Earlier releases do not say it. */
-  readonly isTakenDown?: boolean;
 }
 
 async function withdrawalAtPrimary(

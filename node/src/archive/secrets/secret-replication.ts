@@ -64,8 +64,6 @@ async function exchange({ secrets, connection, credentials }: ExchangeParts, sig
   const path = MEMBER_PATHS.secrets;
   const response = await connection.request({ method: "GET", path, headers: await credentials() }, signal);
   const theirs = parseSecrets(await text(response.body));
-  // A member of an earlier release has no such route. It starts an exchange itself when it has been upgraded.
-  if (response.status === 404) return;
   checkStatus(response.status, 200);
   await secrets.merge(theirs);
   for (const secret of laterSecrets(theirs, await secrets.all())) {

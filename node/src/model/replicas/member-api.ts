@@ -1,5 +1,7 @@
-/** Calls between the members of an archive, on the `federation` port, with the access token. */
+/** Calls between the members of an archive, on the `federation` port, with the access token and {@link MEMBER_PROOF_HEADER}. */
 import type { RemovedCopies } from "../collections/effects.ts";
+
+export const MEMBERS_PATH = "/api/v1/members";
 export const MEMBER_PATHS = {
   /**
    * GET `?bytes=N&mark=HEX&wait=SECONDS`: journal lines after this position (`catalog/journal-page.ts`). 204: there are none, and none arrived
@@ -8,13 +10,13 @@ export const MEMBER_PATHS = {
    */
   journal: "/api/v1/members/journal",
   /**
-   * GET `/HASH`: a file that any collection holds. 404: none does. With `?places=true` and {@link MEMBER_PROOF_HEADER}, a file that stays
+   * GET `/HASH`: a file that any collection holds. 404: none does. With `?places=true`, a file that stays
    * at a source is answered with its places, as JSON.
    */
   files: "/api/v1/members/files",
-  /** POST `{hashes}`, with {@link MEMBER_PROOF_HEADER}: the `places` of those that stay at a source, and those that were `copied`. */
+  /** POST `{hashes}`: the `places` of those that stay at a source, and those that were `copied`. */
   places: "/api/v1/members/places",
-  /** With {@link MEMBER_PROOF_HEADER}. GET: all encrypted secrets. POST: stores one, unless there is a later version. */
+  /** GET: all encrypted secrets. POST: stores one, unless there is a later version. */
   secrets: "/api/v1/members/secrets",
   /**
    * POST: 200 with the newest {@link IndexSnapshot}. 202: one is being created; `message` says what delays it. 204: the archive is empty.
@@ -23,30 +25,30 @@ export const MEMBER_PATHS = {
   snapshot: "/api/v1/members/snapshot",
   /** GET `/HASH`: whether a deletion of the file's object in the bucket `mayArrive`. 404: the member cannot tell, so one may. */
   deletions: "/api/v1/members/deletions",
-  /** POST `{name, params}` of a command of the control socket, with {@link MEMBER_PROOF_HEADER}: 200 with a {@link CommandResponse}. */
+  /** POST `{name, params}` of a command of the control socket: 200 with a {@link CommandResponse}. */
   commands: "/api/v1/members/commands",
   /**
-   * At a read replica, with {@link MEMBER_PROOF_HEADER}. GET: 204 if it takes reads of peers. POST `/KIND` with `{state, input}`: 200 with the
+   * At a read replica. GET: 204 if it takes reads of peers. POST `/KIND` with `{state, input}`: 200 with the
    * body for the peer. 204: the replica is not in the primary's state (`replica/member-state.ts`).
    */
   reads: "/api/v1/members/reads",
   /**
-   * With {@link MEMBER_PROOF_HEADER}. GET: a {@link CrawlFolder} for each crawl. GET `/NAME/frontier`: a copy of its database.
+   * GET: a {@link CrawlFolder} for each crawl. GET `/NAME/frontier`: a copy of its database.
    * GET `/NAME/files/FILE?start=N&end=N`: these bytes of the file that it is writing; 404 once that is finished.
    */
   crawls: "/api/v1/members/crawls",
   /**
-   * With {@link MEMBER_PROOF_HEADER}. GET `?entries=NAME,NAME`: a {@link ProgressList} for these entries of the data folder.
+   * GET `?entries=NAME,NAME`: a {@link ProgressList} for these entries of the data folder.
    * GET `/file?path=PATH`: a consistent copy of a listed file.
    */
   progress: "/api/v1/members/progress",
   /**
-   * At a former primary, with {@link MEMBER_PROOF_HEADER}. GET: an {@link OfferedLedger}; 404 if it has none, or runs an earlier
-   * version. GET `/ID?start=N`: the file from this byte on. DELETE `/ID`: the new primary no longer needs it.
+   * At a former primary. GET: an {@link OfferedLedger}; 404 if it has none.
+   * GET `/ID?start=N`: the file from this byte on. DELETE `/ID`: the new primary no longer needs it.
    */
   ledger: "/api/v1/members/ledger",
   /**
-   * GET `?term=N&successor=NAME` at the successor, with {@link MEMBER_PROOF_HEADER}. 204: the primary of this term is confirmed.
+   * GET `?term=N&successor=NAME` at the successor. 204: the primary of this term is confirmed.
    * 410: it is being replaced. 409: the member has another name, or does not know the term yet.
    */
   confirmation: "/api/v1/members/confirmation",

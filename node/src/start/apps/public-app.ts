@@ -42,7 +42,7 @@ import { confirmationRoutes } from "../../features/operate/replicas/confirmation
 import { type CheckpointRoutesOptions, checkpointRoutes } from "../../features/operate/replicas/crawls-api.ts";
 import { type DeletionRoutesOptions, deletionRoutes } from "../../features/operate/replicas/deletions-api.ts";
 import { type LedgerRoutesOptions, ledgerRoutes } from "../../features/operate/replicas/ledger-api.ts";
-import { type MemberCheck, requireProofWithMirrors } from "../../features/operate/replicas/member-check.ts";
+import { type MemberCheck, requireMemberProof } from "../../features/operate/replicas/member-check.ts";
 import { type ProgressRoutesOptions, progressRoutes } from "../../features/operate/replicas/progress-api.ts";
 import { type ReplicaReads, readRoutes } from "../../features/operate/replicas/reads-api.ts";
 import { returnedEditRoutes } from "../../features/operate/replicas/returned-edits-api.ts";
@@ -70,7 +70,6 @@ import { addClientCertificates, type ClientCertificates } from "../../web/reques
 import { enforceRoles } from "../../web/requests/enforce-roles.ts";
 import { fenceChanges } from "../../web/requests/fenced-changes.ts";
 import { redirectForeignLinks } from "../../web/requests/foreign-links.ts";
-import { refuseDryRuns } from "../../web/requests/ignored-options.ts";
 import { refuseWhileOutdated } from "../../web/requests/outdated-replica.ts";
 import type { BodyLimits } from "../../web/requests/paced-body.ts";
 import {
@@ -84,6 +83,7 @@ import { addSignedRequests, type SignedRequests } from "../../web/requests/signe
 import { isLocalHost, type SiteHosts } from "../../web/requests/site-request.ts";
 import { addStrictJson } from "../../web/requests/strict-json.ts";
 import { addTusVersionCheck } from "../../web/requests/tus-protocol.ts";
+import { refuseUnknownInput } from "../../web/requests/unknown-input.ts";
 import { addViewer } from "../../web/requests/viewer.ts";
 import { watchMethods } from "../../web/requests/wrong-methods.ts";
 import { nameLackingReplicas } from "../../web/responses/lacking-replicas.ts";
@@ -204,7 +204,7 @@ export function addArchiveHooks(app: FastifyInstance, options: PublicAppOptions)
   keepResponsesPrivate(app, options.logins, options.access);
   reportUnlistedProxies(app, options);
   addStrictJson(app);
-  refuseDryRuns(app);
+  refuseUnknownInput(app);
   resolvePublicNames(app, options);
   addShownNames(app, options.callerOf, (caller) => shownNames(options, caller));
   if (options.primary !== undefined) addPrimaryForwarding(app, options.primary, options.isDividedMirror);
@@ -250,7 +250,7 @@ export async function addPeerRoutes(app: FastifyInstance, options: PublicAppOpti
 
 async function replicaRoutes(app: FastifyInstance, options: PublicAppOptions): Promise<void> {
   const { services, state, primaryOnly, isMemberProof } = options;
-  requireProofWithMirrors(app, services.collectionList, options);
+  requireMemberProof(app, options);
   const onUnknownPosition = primaryOnly?.checkReplicas;
   const { draining } = state;
   const returning = primaryOnly?.returningMembers;
@@ -264,29 +264,25 @@ async function replicaRoutes(app: FastifyInstance, options: PublicAppOptions): P
     onUnknownPosition,
     onReplica,
     onConfirmed: (member, bytes) => options.replicaWait?.confirm(member, bytes),
-    isMemberProof,
     primaryTerm: returning?.term,
   });
   if (options.peerReads !== undefined) {
-    await app.register(readRoutes, { services, draining, isMemberProof, ...options.peerReads });
+    await app.register(readRoutes, { services, draining, ...options.peerReads });
   }
   if (options.successor !== undefined) {
-    await app.register(confirmationRoutes, { successor: options.successor, isMemberProof });
+    await app.register(confirmationRoutes, { successor: options.successor });
   }
   await app.register(snapshotRoutes, { snapshots: primaryOnly?.snapshots });
   await app.register(deletionRoutes, { mayBeDeleting: primaryOnly?.mayBeDeleting });
-  await app.register(checkpointRoutes, { checkpoints: primaryOnly?.checkpoints, isMemberProof });
-  if (options.progress !== undefined) await app.register(progressRoutes, { progress: options.progress, isMemberProof });
-  if (options.ledger !== undefined) await app.register(ledgerRoutes, { ledger: options.ledger, isMemberProof });
-  await app.register(commandRoutes, { handleCommand: primaryOnly?.handleCommand, isMemberProof });
-  if (options.secrets !== undefined) await app.register(secretRoutes, { secrets: options.secrets, isMemberProof });
+  await app.register(checkpointRoutes, { checkpoints: primaryOnly?.checkpoints });
+  if (options.progress !== undefined) await app.register(progressRoutes, { progress: options.progress });
+  if (options.ledger !== undefined) await app.register(ledgerRoutes, { ledger: options.ledger });
+  await app.register(commandRoutes, { handleCommand: primaryOnly?.handleCommand });
+  if (options.secrets !== undefined) await app.register(secretRoutes, { secrets: options.secrets });
   await app.register(returnedTrashRoutes, { services, body: options.body, isMemberProof });
   await app.register(returnedTrialRoutes, { services, body: options.body, isMemberProof });
   await app.register(returnedEditRoutes, { edits: services.edits, onEdits: returning?.onEdits });
-  await app.register(returnedWithdrawalRoutes, {
-    withdrawals: services.withdrawals,
-    mirrorStates: services.mirrorStates,
-  });
+  await app.register(returnedWithdrawalRoutes, { withdrawals: services.withdrawals });
 }
 
 /** The services among which features choose. */

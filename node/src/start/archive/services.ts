@@ -483,9 +483,6 @@ function createdAt({ createdSeconds, receivedAt }: CatalogBlob): string {
   return createdSeconds === undefined ? receivedAt : `${new Date(createdSeconds * 1_000).toISOString().slice(0, 19)}Z`;
 }
 
-/** The pagination cursor format that earlier versions returned. */
-const SEQUENCE = /^\d{1,15}$/;
-
 function blobQueries(engines: Engines): BlobQueries {
   const { index } = engines;
   return {
@@ -502,9 +499,8 @@ function blobQueries(engines: Engines): BlobQueries {
       return blob === undefined ? undefined : locatedInfoOf(engines, blob);
     },
     blobs: async (collection, { limit, after }, signal) => {
-      const sequenceOf = async (place: string) =>
-        SEQUENCE.test(place) ? Number(place) : index.read("sequenceOf", { collection, hash: place }, signal);
-      const before = after === undefined ? undefined : await sequenceOf(after);
+      const before =
+        after === undefined ? undefined : await index.read("sequenceOf", { collection, hash: after }, signal);
       if (after !== undefined && before === undefined) return undefined;
       const found = await index.read("blobs", { collection, before, limit: limit + 1 }, signal);
       const page = found.slice(0, limit);

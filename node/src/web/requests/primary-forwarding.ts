@@ -5,7 +5,7 @@
 
 import { Readable } from "node:stream";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import { READER_PROTOCOL_HEADER } from "../../model/replicas/member-api.ts";
+import { MEMBERS_PATH, READER_PROTOCOL_HEADER } from "../../model/replicas/member-api.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { closeAfterLinger } from "../app.ts";
 import { isRead, leaveToNextApp } from "../app-requests.ts";
@@ -20,8 +20,6 @@ declare module "fastify" {
   interface FastifyContextConfig {
     /** Handles a write on a read replica if the primary fails or does not respond in time. The body is not parsed. */
     readonly withoutPrimary?: (request: FastifyRequest, reply: FastifyReply) => FastifyReply;
-    /** A switch in the query that a primary of an earlier release would ignore, and a `GET` route for tokens that such a primary lacks. */
-    readonly laterOption?: { readonly name: string; readonly cameWith: string };
   }
 }
 
@@ -104,7 +102,7 @@ async function forwardOrPostpone(
   primary: PrimaryForwarding,
 ): Promise<FastifyReply> {
   // The switchover itself may depend on the requests of members.
-  const mayWait = isRead(request.raw) && !request.url.startsWith("/api/v1/members/");
+  const mayWait = isRead(request.raw) && !request.url.startsWith(`${MEMBERS_PATH}/`);
   const isPostponed = async () =>
     mayWait && (await primary.awaitSwitchover?.(requestSignal(request))) === true && leaveToNextApp(reply.raw);
   let response: PrimaryResponse;
@@ -172,30 +170,13 @@ async function forward(
     throw new HttpProblem("loop-detected", "a node of this archive treats this read replica as the primary");
   }
   const signal = requestSignal(request);
-  const ask = (forwarded: ForwardedRequest) =>
-    withoutIdleLimit(request, () => send(forwarded, signal)).catch((error: unknown) => {
-      signal.throwIfAborted();
-      const detail =
-        "files are accepted by another node of this archive, which is currently unreachable; try again soon";
-      const mayRestrict = !isRead(request.raw) && request.routeOptions.config.role === "administrator";
-      const warning = mayRestrict ? ". Any page that this would withdraw or restrict is still visible" : "";
-      throw new HttpProblem("primary-unavailable", detail + warning, { cause: error });
-    });
-  await refuseLaterOption(request, ask);
-  return ask(forwardedRequest(request, reply));
-}
-
-async function refuseLaterOption(
-  { routeOptions, query }: FastifyRequest,
-  ask: (request: ForwardedRequest) => Promise<PrimaryResponse>,
-): Promise<void> {
-  const option = routeOptions.config.laterOption;
-  if (option === undefined || ((query as Record<string, unknown>)[option.name] ?? "false") === "false") return;
-  const { status, body } = await ask({ method: "GET", path: option.cameWith, headers: { via: VIA } });
-  await body.dump();
-  if (status === 401) return;
-  const detail = `the primary may run an earlier release, which ignores "${option.name}"; nothing was changed`;
-  throw new HttpProblem("primary-unavailable", detail);
+  return withoutIdleLimit(request, () => send(forwardedRequest(request, reply), signal)).catch((error: unknown) => {
+    signal.throwIfAborted();
+    const detail = "files are accepted by another node of this archive, which is currently unreachable; try again soon";
+    const mayRestrict = !isRead(request.raw) && request.routeOptions.config.role === "administrator";
+    const warning = mayRestrict ? ". Any page that this would withdraw or restrict is still visible" : "";
+    throw new HttpProblem("primary-unavailable", detail + warning, { cause: error });
+  });
 }
 
 function forwardedRequest(request: FastifyRequest, reply: FastifyReply): ForwardedRequest {

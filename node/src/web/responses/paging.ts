@@ -8,8 +8,8 @@ export const PAGING = {
 };
 export const NEXT = Type.Optional(Type.String({ description: "`after` for the next page; absent on the last" }));
 
-/** For the lists that were released without pages, and so accept any `limit`. */
-export const RELEASED_PAGING = {
+/** For the lists that are whole by default. Clients may ask for all entries with any large `limit`. */
+export const OPTIONAL_PAGING = {
   ...PAGING,
   limit: Type.Optional(
     Type.Union([Type.Integer(), Type.String()], {
@@ -18,14 +18,15 @@ export const RELEASED_PAGING = {
   ),
 };
 
-/** @param isWholeByDefault - for released routes: without `limit` and `after`, the list is returned as it is */
+/** @param isWholeByDefault - without `limit` and `after`, the list is returned as it is */
 export function pageOf<Item>(
   all: readonly Item[],
   keyOf: (item: Item) => string,
   { limit: given, after }: { readonly limit?: number | string | undefined; readonly after?: string | undefined },
   isWholeByDefault = false,
 ): { readonly items: readonly Item[]; readonly next?: string } {
-  const limit = typeof given === "number" && given >= 1 && given <= PAGE_ITEMS ? given : undefined;
+  const asked = Number(given);
+  const limit = Number.isInteger(asked) && asked >= 1 && asked <= PAGE_ITEMS ? asked : undefined;
   if (isWholeByDefault && limit === undefined && after === undefined) return { items: all };
   const rest = all
     .filter((item) => after === undefined || keyOf(item) > after)

@@ -14,11 +14,7 @@ const hash = (description: string) => Type.String({ pattern: "^[0-9a-f]{64}$", d
 export const Hash = hash("SHA-256 of the file, lower-case hex");
 /** In the path of a request. Peers send only lower case. */
 export const TypedHash = Type.String({ pattern: "^[0-9a-fA-F]{64}$", description: "SHA-256 of the file, in hex" });
-/** Also accepts the numeric cursors that earlier versions returned. */
-export const ListCursor = Type.String({
-  pattern: "^([0-9a-f]{64}|[0-9]{1,15})$",
-  description: "`next` of the previous page",
-});
+export const ListCursor = hash("`next` of the previous page");
 
 const DamagedRangeSchema = Type.Object({
   offset: Type.Integer({ minimum: 0, description: "First byte" }),

@@ -201,7 +201,7 @@ export class ProgressFollower implements Component {
   /**
    * Asks the primary which files it has for these progress files or folders, and for the present position of its journal.
    *
-   * @throws {PeerError} if the primary refuses, as does an earlier release that lacks this route
+   * @throws {PeerError} if the primary refuses
    */
   async #list(entries: readonly FileState[], signal: AbortSignal): Promise<ProgressList> {
     const names = encodeURIComponent(entries.map(({ file }) => file).join());

@@ -60,8 +60,7 @@ export class CrawlFollower implements Component {
   async #round(signal: AbortSignal): Promise<number> {
     const { dataDir, report } = this.#parts;
     const list = await this.#get("", signal);
-    // The primary runs an earlier version.
-    if (list === undefined) return PAUSE.shortestMs;
+    if (list === undefined) throw new PeerError("BAD_ANSWER", { reason: "HTTP 404 for its list of crawls" });
     const folders = new Map(((await json(list)) as CrawlFolder[]).map((folder) => [folder.name, folder]));
     const beganMs = performance.now();
     const problems: string[] = [];

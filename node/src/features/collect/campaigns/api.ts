@@ -16,7 +16,6 @@ import {
 } from "../../../model/crawls/campaign-requests.ts";
 import { CampaignStatusSchema } from "../../../protocol/campaign-status.ts";
 import { ADMINISTRATION, type RouteDeclaration } from "../../../web/requests/declarations.ts";
-import { refuseIgnoredOptions } from "../../../web/requests/ignored-options.ts";
 import { strictBody } from "../../../web/requests/strict-body.ts";
 import { textReply } from "../../../web/responses/schemas.ts";
 import { callsOf, openDownload, tokenRoute } from "../../calls.ts";
@@ -132,7 +131,6 @@ const ownerRoutes: Routes<FeatureNeeds> = async (app, options) => {
     response: { 204: Type.Null({ description: "It is gone" }) },
   });
   app.delete(ONE, remove, async (request, reply) => {
-    refuseIgnoredOptions(request, CAMPAIGN_OPERATIONS["campaign-delete"]);
     const { name } = request.params;
     const { role } = visibleCampaign(options, name, callerOf(request));
     await call(options, request, role === "owner" ? "campaign-delete" : "campaign-leave", { name });

@@ -67,7 +67,10 @@ export const CAMPAIGN_OPERATIONS = {
     summary: "The campaigns that this archive owns or takes part in",
     output: Type.Array(CampaignStatusSchema),
     run: async ({ campaigns }, _input, { caller }) => visibleCampaigns(campaigns, caller),
-    http: { route: "GET /api/v1/campaigns", list: { name: "campaigns", keyOf: (one) => one.name }, isReleased: true },
+    http: {
+      route: "GET /api/v1/campaigns",
+      list: { name: "campaigns", keyOf: (one) => one.name, isWholeByDefault: true },
+    },
   }),
   "campaign-show": operation.readOnly({
     ...OF_CONTRIBUTORS,
@@ -75,7 +78,7 @@ export const CAMPAIGN_OPERATIONS = {
     input: Named,
     output: CampaignStatusSchema,
     run: async (needs, { name }, { caller }) => visibleCampaign(needs, name, caller),
-    http: { route: "GET /api/v1/campaigns/:name", isReleased: true },
+    http: "GET /api/v1/campaigns/:name",
   }),
   "campaign-sites": operation.readOnly({
     ...OF_CONTRIBUTORS,
@@ -154,7 +157,7 @@ export const CAMPAIGN_OPERATIONS = {
     input: Type.Object({ peer: Type.Optional(NodeIdSchema) }),
     output: OffersSchema,
     run: ({ campaigns }, { peer }, { signal }) => campaigns.offers(signal, peer),
-    http: { route: "GET /api/v1/campaign-offers", isReleased: true },
+    http: "GET /api/v1/campaign-offers",
   }),
   "campaign-create": operation({
     ...WITH_SEEDS,

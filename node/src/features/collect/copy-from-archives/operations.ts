@@ -43,7 +43,7 @@ export const ARCHIVE_COPY_OPERATIONS = {
     input: OfCopy,
     output: ArchiveCopySchema,
     run: async (needs, { id }, call) => copyOf(needs, id, call),
-    http: { route: "GET /api/v1/archive-copies/:id", isReleased: true },
+    http: "GET /api/v1/archive-copies/:id",
   }),
   "copy-cancel": operation({
     ...COPYING,
@@ -55,7 +55,7 @@ export const ARCHIVE_COPY_OPERATIONS = {
       return isCopyActive(copy) ? needs.archiveCopies.cancel(id) : unchanged(copy);
     },
     audit: (_input, copy) => (copy.state === "cancelled" ? changeOf("cancel-copy", copy) : undefined),
-    http: { route: "POST /api/v1/archive-copies/:id/cancel", isReleased: true },
+    http: "POST /api/v1/archive-copies/:id/cancel",
   }),
 };
 

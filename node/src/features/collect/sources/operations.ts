@@ -32,7 +32,7 @@ const Source = Type.Object({
 });
 
 const STORAGE_NOTES = { "": "", inPlace: ", in place", copy: ", in place until copied" };
-const RELEASED = { params: { source: "name" }, isReleased: true } as const;
+const BY_NAME = { params: { source: "name" } } as const;
 const version = {
   key: "name",
   read: ({ settings }: FeatureNeeds, { name }: { readonly name: string }): unknown =>
@@ -44,7 +44,10 @@ export const SOURCE_OPERATIONS = {
     summary: "Sources with their status",
     output: Type.Array(SourceViewSchema),
     run: async ({ sources }) => sources.views(),
-    http: { route: "GET /api/v1/sources", list: { name: "sources", keyOf: ({ name }) => name }, isReleased: true },
+    http: {
+      route: "GET /api/v1/sources",
+      list: { name: "sources", keyOf: ({ name }) => name, isWholeByDefault: true },
+    },
   }),
   "source-show": operation.readOnly({
     summary: "The settings and the status of a source, with the progress of a load",
@@ -52,7 +55,7 @@ export const SOURCE_OPERATIONS = {
     output: SourceViewSchema,
     version,
     run: async (needs, { name }) => viewOf(needs, name),
-    http: { route: "GET /api/v1/sources/:source", ...RELEASED },
+    http: { route: "GET /api/v1/sources/:source", ...BY_NAME },
   }),
   "source-add": operation({
     summary: "Create or replace a source",
@@ -61,18 +64,16 @@ export const SOURCE_OPERATIONS = {
     output: SourceViewSchema,
     version,
     run: async (needs, source, { author }) => {
+      // `Source` leaves the members of the location open.
+      refuseUnknown({ from: source.from }, SourceConfigSchema);
       await needs.sources.accept(source, author);
       return viewOf(needs, source.name);
     },
     audit: (source, saved) => ({ action: "save-source", ...describe(saved, storageOf(source)) }),
-    http: { route: "PUT /api/v1/sources/:source", ...RELEASED },
+    http: { route: "PUT /api/v1/sources/:source", ...BY_NAME },
     sentBack: {
-      toInput: ({ inPlace, ...source }) => {
-        // `Source` leaves the members of the location open.
-        refuseUnknown({ from: source["from"] }, SourceConfigSchema);
-        // `GET` has the status of the files there.
-        return { ...source, inPlace: inPlace instanceof Object || inPlace };
-      },
+      // `GET` has the status of the files there.
+      toInput: ({ inPlace, ...source }) => ({ ...source, inPlace: inPlace instanceof Object || inPlace }),
     },
   }),
   "source-check": operation.readOnly({
@@ -83,7 +84,7 @@ export const SOURCE_OPERATIONS = {
       needs.sources.checkNow(name);
       return viewOf(needs, name);
     },
-    http: { route: "POST /api/v1/sources/:source/check", ...RELEASED },
+    http: { route: "POST /api/v1/sources/:source/check", ...BY_NAME },
   }),
   "source-account": operation.readOnly({
     summary: "The collections of an account at a WASAPI service, such as Archive-It",
@@ -128,7 +129,7 @@ export const SOURCE_OPERATIONS = {
       return { files, bytes, notes: [note, { code: "copies-kept" }], canUndo: true };
     },
     audit: (_input, removed) => ({ action: "remove-source", ...describe(removed, removed.storage) }),
-    http: { route: "DELETE /api/v1/sources/:source", status: 204, ...RELEASED },
+    http: { route: "DELETE /api/v1/sources/:source", status: 204, ...BY_NAME },
   }),
 };
 

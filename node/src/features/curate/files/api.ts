@@ -34,7 +34,7 @@ import { sendBlob } from "../../../web/responses/send-blob.ts";
 import { sendHeadOnly, sendStream } from "../../../web/responses/stream-reply.ts";
 import { callsOf, tokenRoute } from "../../calls.ts";
 import { type OnAnyMember, onPrimary, type Routes } from "../../member-routes.ts";
-import { isHandOver } from "../../operate/replicas/member-check.ts";
+import { isFromMember } from "../../operate/replicas/member-check.ts";
 import { INTO_TRASH } from "../trash/deletions.ts";
 import type { FeatureNeeds } from "./needs.ts";
 import { FILE_OPERATIONS, showsFileNames } from "./operations.ts";
@@ -200,8 +200,7 @@ const Withdrawn = Type.Object({
 });
 
 const withdrawRoute = onPrimary<FeatureNeeds>(async (app, options) => {
-  const config = { ...adminIn("params.name"), laterOption: { name: "trash", cameWith: "/api/v1/trash" } };
-  const route = tokenRoute(config, {
+  const route = tokenRoute(adminIn("params.name"), {
     ...describedAs("withdraw"),
     description:
       "With status 204, its captures, its text and, unless another collection holds it, its bytes are " +
@@ -229,12 +228,12 @@ const withdrawRoute = onPrimary<FeatureNeeds>(async (app, options) => {
       hash,
       trash: request.query.trash,
     }).catch((error: unknown) => {
-      // After 404, a former primary of any release sends its takedown to the route for members, which cannot refuse it.
-      const isReturned = error instanceof IngestError && error.code === "REPLACED" && isHandOver(request, options);
+      // After 404, a former primary sends its takedown to the route for members, which cannot refuse it.
+      const isReturned = error instanceof IngestError && error.code === "REPLACED" && isFromMember(request, options);
       throw isReturned ? new HttpProblem("blob-unknown", "a longer file has replaced it", { cause: error }) : error;
     });
     const found = { files: otherFiles, isCut: areOtherFilesCut };
-    if (isHandOver(request, options)) await options.withdrawals.reportOtherFiles(hash, found);
+    if (isFromMember(request, options)) await options.withdrawals.reportOtherFiles(hash, found);
     if (stillIn.length > 0) reply.header("archive-still-in", stillIn.join(", "));
     const others = namesOf(found);
     if (others.length > 0) reply.header("archive-other-files", others.join(", "));

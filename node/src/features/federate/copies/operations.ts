@@ -31,8 +31,7 @@ export const COPY_OPERATIONS = {
     run: async (needs, _input, { caller }) => overseenSummaries(needs, caller),
     http: {
       route: "GET /api/v1/copies",
-      list: { name: "collections", keyOf: ({ collection }) => collection },
-      isReleased: true,
+      list: { name: "collections", keyOf: ({ collection }) => collection, isWholeByDefault: true },
     },
   }),
   "copies-list": operation.readOnly({
@@ -51,7 +50,7 @@ export const COPY_OPERATIONS = {
     output: CopiesSchema,
     ...OF_ONE,
     run: async ({ copies }, { collection }, { signal }) => found(collection, await copies.map(collection, signal)),
-    http: { route: "GET /api/v1/collections/:collection/copies", isReleased: true },
+    http: "GET /api/v1/collections/:collection/copies",
   }),
   "copies-at-risk": operation.readOnly({
     summary: "Files at risk, and their holders",
@@ -75,7 +74,7 @@ export const COPY_OPERATIONS = {
     ...OF_ONE,
     run: async ({ copies }, { collection }, { signal }) => found(collection, await copies.verify(collection, signal)),
     audit: ({ collection }) => ({ action: "verify-copies", collection, subject: collection }),
-    http: { route: "POST /api/v1/collections/:collection/copies/verification", status: 202, isReleased: true },
+    http: { route: "POST /api/v1/collections/:collection/copies/verification", status: 202 },
   }),
   "copies-fetch": operation({
     summary: "Fetch a file that only other holders have",

@@ -42,7 +42,7 @@ export const INVITATION_OPERATIONS = {
   // The route refuses too many offers by its schema. Forms and commands show the service's explanation.
   "invitation-create": inviting(
     { maxItems: INVITATION_LIMITS.offers },
-    { route: "POST /api/v1/invitations", status: 201, isReleased: true },
+    { route: "POST /api/v1/invitations", status: 201 },
   ),
   "peer-accept": operation({
     summary: "Accept the invitation of another archive",
@@ -58,14 +58,17 @@ export const INVITATION_OPERATIONS = {
     run: async ({ invitations }, { text, name }, { author, signal }) =>
       invitations.accept(readPeerInvitation(text), name, author, signal),
     audit: "by-service",
-    http: { route: "POST /api/v1/invitations/accept", isReleased: true },
+    http: "POST /api/v1/invitations/accept",
   }),
   "peer-invitations": alsoWhenStopped.readOnly({
     summary: "Invitations, newest first",
     output: Type.Array(InvitationRowSchema),
     whenStopped: "invitations",
     run: async ({ invitations }) => invitations.issued.list(),
-    http: { route: "GET /api/v1/invitations", list: { name: "invitations", keyOf: ({ id }) => id }, isReleased: true },
+    http: {
+      route: "GET /api/v1/invitations",
+      list: { name: "invitations", keyOf: ({ id }) => id, isWholeByDefault: true },
+    },
   }),
   "peer-revoke": alsoWhenStopped({
     summary: "Revoke an invitation",
@@ -78,6 +81,6 @@ export const INVITATION_OPERATIONS = {
         ? entryRemoved(`the invitation ${id}`)
         : { canUndo: false },
     audit: "by-service",
-    http: { route: "DELETE /api/v1/invitations/:id", status: 204, isReleased: true },
+    http: { route: "DELETE /api/v1/invitations/:id", status: 204 },
   }),
 };

@@ -1,4 +1,4 @@
-/** `/api/v1/members`: the primary's routes for its read replicas, which authenticate with the access token. */
+/** `/api/v1/members`: the primary's routes for its read replicas. */
 
 import { unescape as percentDecoded } from "node:querystring";
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
@@ -21,9 +21,8 @@ import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { Hash } from "../../../web/responses/schemas.ts";
 import { sendBytes } from "../../../web/responses/stream-reply.ts";
-import { isFromMember, type MemberCheck, noteJournalReader, requireMember } from "./member-check.ts";
 
-export interface MemberRoutesOptions extends MemberCheck {
+export interface MemberRoutesOptions {
   readonly journal: Pick<JournalService, "page">;
   readonly holdings: Pick<HoldingQueries, "nextChange">;
   readonly stored: Pick<StoredFiles, "read" | "sizeOf" | "placesOf">;
@@ -56,7 +55,7 @@ export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = asyn
   };
   const replicaOf = (request: FastifyRequest): string | undefined => {
     const member = request.headers[MEMBER_NAME_HEADER];
-    return typeof member === "string" && isFromMember(request, options) ? member : undefined;
+    return typeof member === "string" ? member : undefined;
   };
   const reportReplica = (request: FastifyRequest): void => {
     const member = replicaOf(request);
@@ -79,7 +78,6 @@ export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = asyn
       const { bytes, mark, wait } = request.query;
       const signal = requestSignal(request);
       reportReplica(request);
-      noteJournalReader(request);
       // Subscribes before the journal is read, so that a line appended meanwhile is not missed.
       const appended = holdings.nextChange();
       const read = () =>
@@ -121,8 +119,7 @@ export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = asyn
       const { hash } = request.params;
       const size = await stored.sizeOf(hash, requestSignal(request));
       if (size === undefined) throw new HttpProblem("blob-unknown", "no collection holds this file");
-      // A place may have a signed URL, which the access token does not reveal.
-      const places = request.query.places && isFromMember(request, options) ? stored.placesOf(hash) : [];
+      const places = request.query.places ? stored.placesOf(hash) : [];
       if (places.length > 0) return reply.send({ places });
       reply.headers({ "content-type": "application/octet-stream", "content-length": String(size) });
       return sendBytes(reply, await stored.read(hash));
@@ -136,7 +133,6 @@ export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = asyn
       schema: { ...HIDDEN, body: Type.Object({ hashes: Type.Array(Hash, { maxItems: 1_000 }) }) },
     },
     async (request) => {
-      requireMember(request, options);
       const places = request.body.hashes.map((hash) => [hash, stored.placesOf(hash)] as const);
       const copied: string[] = [];
       for (const [hash] of places.filter(([, known]) => known.length === 0)) {

@@ -1,15 +1,12 @@
 /** `/api/v1/members/commands`: the primary runs the `archive-node` commands that were typed on a read replica. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
-import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import { COMMAND_BYTES, type CommandResponse, MEMBER_PATHS } from "../../../model/replicas/member-api.ts";
 import { withoutIdleLimit } from "../../../web/requests/idle-limit.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
-import { HttpProblem } from "../../../web/responses/problem.ts";
 import { MEMBERS } from "./api.ts";
-import { isFromMember, type MemberCheck } from "./member-check.ts";
 
-export interface CommandRoutesOptions extends MemberCheck {
+export interface CommandRoutesOptions {
   /** Absent on a replica; then there is no such route. */
   readonly handleCommand?: ((name: string, params: unknown, left: AbortSignal) => Promise<CommandResponse>) | undefined;
 }
@@ -22,15 +19,9 @@ export const commandRoutes: FastifyPluginAsyncTypebox<CommandRoutesOptions> = as
   const { handleCommand } = options;
   if (handleCommand === undefined) return;
   const schema = { ...({ hide: true } as object), body: Command };
-  // Before the body is read into memory.
-  const onRequest = async (request: FastifyRequest) => {
-    if (!isFromMember(request, options)) {
-      throw new HttpProblem("auth-required", "only nodes of this archive may send commands");
-    }
-  };
   app.post(
     MEMBER_PATHS.commands,
-    { config: { ...MEMBERS, isFenced: false }, schema, bodyLimit: BODY_BYTES, onRequest },
+    { config: { ...MEMBERS, isFenced: false }, schema, bodyLimit: BODY_BYTES },
     async (request) => {
       const { name, params } = request.body;
       return withoutIdleLimit(request, () => handleCommand(name, params, requestSignal(request)));

@@ -7,9 +7,8 @@ import Type from "typebox";
 import type { Successor } from "../../../archive/promotion/fencing/successor.ts";
 import { MEMBER_PATHS } from "../../../model/replicas/member-api.ts";
 import { MEMBERS } from "./api.ts";
-import { type MemberCheck, requireMember } from "./member-check.ts";
 
-interface ConfirmationRoutesOptions extends MemberCheck {
+interface ConfirmationRoutesOptions {
   readonly successor: Pick<Successor, "answer">;
 }
 
@@ -22,7 +21,6 @@ export const confirmationRoutes: FastifyPluginAsyncTypebox<ConfirmationRoutesOpt
     MEMBER_PATHS.confirmation,
     { config: { ...MEMBERS, runsOn: "any" }, schema: { ...HIDDEN, querystring: Question } },
     async (request, reply) => {
-      requireMember(request, options);
       return reply.code(STATUSES[options.successor.answer(request.query)]).send();
     },
   );

@@ -9,9 +9,8 @@ import { withoutIdleLimit } from "../../../web/requests/idle-limit.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { MEMBERS } from "./api.ts";
-import { type MemberCheck, requireMember } from "./member-check.ts";
 
-export interface CheckpointRoutesOptions extends MemberCheck {
+export interface CheckpointRoutesOptions {
   /** Absent on a replica; then there are no such routes. */
   readonly checkpoints: CheckpointSource | undefined;
 }
@@ -29,9 +28,6 @@ const FILE = {
 export const checkpointRoutes: FastifyPluginAsyncTypebox<CheckpointRoutesOptions> = async (app, options) => {
   const { checkpoints } = options;
   if (checkpoints === undefined) return;
-  app.addHook("onRequest", async (request) => {
-    requireMember(request, options);
-  });
   app.get(MEMBER_PATHS.crawls, { config: MEMBERS, schema: HIDDEN }, () => checkpoints.list());
   app.get(`${MEMBER_PATHS.crawls}/:crawl/frontier`, { config: MEMBERS, schema: FRONTIER }, async (request, reply) => {
     const copy = () => checkpoints.frontier(request.params.crawl, requestSignal(request));

@@ -9,9 +9,8 @@ import type { LedgerOffer } from "../../../search/opensearch/handover/ledger-off
 import { withoutIdleLimit } from "../../../web/requests/idle-limit.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { MEMBERS } from "./api.ts";
-import { type MemberCheck, requireMember } from "./member-check.ts";
 
-export interface LedgerRoutesOptions extends MemberCheck {
+export interface LedgerRoutesOptions {
   readonly ledger: Pick<LedgerOffer, "describe" | "read" | "discard">;
 }
 
@@ -24,9 +23,6 @@ const noLedger = (): HttpProblem => new HttpProblem("blob-unknown", "this member
 export const ledgerRoutes: FastifyPluginAsyncTypebox<LedgerRoutesOptions> = async (app, options) => {
   const { ledger } = options;
   const config = { ...MEMBERS, runsOn: "any" } as const;
-  app.addHook("onRequest", async (request) => {
-    requireMember(request, options);
-  });
   app.get(MEMBER_PATHS.ledger, { config, schema: HIDDEN }, async (request) => {
     const offered = await withoutIdleLimit(request, () => ledger.describe());
     if (offered === undefined) throw noLedger();

@@ -10,9 +10,8 @@ import { withoutIdleLimit } from "../../../web/requests/idle-limit.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { MEMBERS } from "./api.ts";
-import { type MemberCheck, requireMember } from "./member-check.ts";
 
-export interface ProgressRoutesOptions extends MemberCheck {
+export interface ProgressRoutesOptions {
   readonly progress: ProgressSource;
 }
 
@@ -23,9 +22,6 @@ const FILE = { ...HIDDEN, querystring: Type.Object({ path: Type.String({ maxLeng
 export const progressRoutes: FastifyPluginAsyncTypebox<ProgressRoutesOptions> = async (app, options) => {
   const { progress } = options;
   const config = { ...MEMBERS, runsOn: "any" } as const;
-  app.addHook("onRequest", async (request) => {
-    requireMember(request, options);
-  });
   app.get(MEMBER_PATHS.progress, { config, schema: LIST }, (request) =>
     progress.list(request.query.entries.split(","), requestSignal(request)),
   );

@@ -10,14 +10,13 @@ import { CAPTURE_READS } from "../../federate/peer-api/captures.ts";
 import type { PeerRead } from "../../federate/peer-api/peer-read.ts";
 import { SEARCH_READ } from "../../federate/peer-api/search.ts";
 import { MEMBERS } from "./api.ts";
-import { type MemberCheck, requireMember } from "./member-check.ts";
 
 export interface ReplicaReads {
   readonly canAnswerFor: (primary: MemberState, needsText: boolean) => boolean;
   readonly onAnswered: (kind: string) => void;
 }
 
-interface ReadRoutesOptions extends MemberCheck, ReplicaReads {
+interface ReadRoutesOptions extends ReplicaReads {
   readonly services: ArchiveServices;
   readonly draining: AbortSignal;
 }
@@ -33,8 +32,7 @@ const Body = Type.Object({
 export async function readRoutes(app: FastifyInstance, options: ReadRoutesOptions): Promise<void> {
   const { services, draining, canAnswerFor, onAnswered } = options;
   const config = { ...MEMBERS, runsOn: "any" } as const;
-  app.addHook("onRequest", async (request) => {
-    requireMember(request, options);
+  app.addHook("onRequest", async () => {
     if (draining.aborted) throw new HttpProblem("draining", "this read replica is shutting down");
   });
   app.get(MEMBER_PATHS.reads, { config, schema: HIDDEN }, (_request, reply) => reply.code(204).send());

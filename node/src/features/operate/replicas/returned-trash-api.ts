@@ -9,7 +9,7 @@ import { type BodyLimits, pacedBody } from "../../../web/requests/paced-body.ts"
 import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { CollectionName, Hash } from "../../../web/responses/schemas.ts";
 import { MEMBERS } from "./api.ts";
-import { handedOverOrigin, type MemberCheck, requireMember } from "./member-check.ts";
+import { handedOverOrigin, type MemberCheck } from "./member-check.ts";
 
 interface ReturnedTrashOptions extends MemberCheck {
   readonly services: Pick<ArchiveServices, "withdrawals" | "uploads">;
@@ -29,7 +29,6 @@ export const returnedTrashRoutes: FastifyPluginAsyncTypebox<ReturnedTrashOptions
   const route = { config: MEMBERS, bodyLimit: Number.MAX_SAFE_INTEGER, schema };
 
   app.post(`${RETURNED_TRASH_PATH}/:name/:hash`, route, async (request, reply) => {
-    requireMember(request, options);
     const { name, hash } = request.params;
     const origin = handedOverOrigin(request, options);
     const file = {

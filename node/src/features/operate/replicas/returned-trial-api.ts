@@ -9,7 +9,7 @@ import { withoutIdleLimit } from "../../../web/requests/idle-limit.ts";
 import { type BodyLimits, pacedBody } from "../../../web/requests/paced-body.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { MEMBERS } from "./api.ts";
-import { handedOverOrigin, type MemberCheck, requireMember } from "./member-check.ts";
+import { handedOverOrigin, type MemberCheck } from "./member-check.ts";
 
 interface ReturnedTrialOptions extends MemberCheck {
   readonly services: Pick<ArchiveServices, "uploads">;
@@ -28,7 +28,6 @@ export const returnedTrialRoutes: FastifyPluginAsyncTypebox<ReturnedTrialOptions
   const route = { config: MEMBERS, bodyLimit: Number.MAX_SAFE_INTEGER, schema };
 
   app.post(`${RETURNED_TRIALS_PATH}/:id`, route, async (request, reply) => {
-    requireMember(request, options);
     const file = {
       collection: request.params.id,
       filename: request.query.filename,

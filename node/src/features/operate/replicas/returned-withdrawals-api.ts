@@ -3,8 +3,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import type { WithdrawalService } from "../../../archive/archive.ts";
-import { isMirror, type MirrorStates } from "../../../archive/collections/mirror-states.ts";
-import { ReturnedQuery, ReturnedShelf, returnedDecision } from "../../../archive/history/returned-withdrawal.ts";
+import { ReturnedQuery, returnedDecision } from "../../../archive/history/returned-withdrawal.ts";
 import { RETURNED_WITHDRAWALS_PATH } from "../../../contract/admin/primary-assignment.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { CollectionName, Hash } from "../../../web/responses/schemas.ts";
@@ -12,16 +11,15 @@ import { MEMBERS } from "./api.ts";
 
 interface ReturnedWithdrawalsOptions {
   readonly withdrawals: Pick<WithdrawalService, "withdrawnAt" | "isTakenDown" | "withdraw">;
-  readonly mirrorStates: Pick<MirrorStates, "all">;
 }
 
 const PATH = `${RETURNED_WITHDRAWALS_PATH}/:name/:hash`;
 const HIDDEN = { hide: true } as object;
-const Params = Type.Object({ name: Type.Union([CollectionName, ReturnedShelf]), hash: Hash });
+const Params = Type.Object({ name: CollectionName, hash: Hash });
 
 export const returnedWithdrawalRoutes: FastifyPluginAsyncTypebox<ReturnedWithdrawalsOptions> = async (
   app,
-  { withdrawals, mirrorStates },
+  { withdrawals },
 ) => {
   const schema = { ...HIDDEN, params: Params };
 
@@ -29,13 +27,14 @@ export const returnedWithdrawalRoutes: FastifyPluginAsyncTypebox<ReturnedWithdra
     const { name, hash } = request.params;
     return {
       withdrawnAt: await withdrawals.withdrawnAt(name, hash, requestSignal(request)),
+      // Without it, a former primary of the last release sends no file to the trash.
       isTakenDown: await withdrawals.isTakenDown({ collection: name, hash }),
     };
   });
 
   app.put(PATH, { config: MEMBERS, schema: { ...schema, querystring: ReturnedQuery } }, async (request, reply) => {
     const { name, hash } = request.params;
-    const decision = returnedDecision(request.query, isMirror(mirrorStates.all.get(name)));
+    const decision = returnedDecision(request.query);
     await withdrawals.withdraw(name, hash, requestSignal(request), {
       ...decision,
       evenIfUnknown: true,

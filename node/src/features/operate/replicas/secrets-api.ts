@@ -3,9 +3,8 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import { type SealedSecret, SealedSecretSchema } from "../../../archive/secrets/sealed-secret.ts";
 import { MEMBER_PATHS } from "../../../model/replicas/member-api.ts";
 import { MEMBERS } from "./api.ts";
-import { type MemberCheck, requireMember } from "./member-check.ts";
 
-interface SecretRoutesOptions extends MemberCheck {
+interface SecretRoutesOptions {
   readonly secrets: {
     readonly all: () => Promise<readonly SealedSecret[]>;
     readonly merge: (offered: readonly SealedSecret[]) => Promise<void>;
@@ -19,9 +18,6 @@ const SECRET_BYTES = 16 * 1024 ** 2;
 export const secretRoutes: FastifyPluginAsyncTypebox<SecretRoutesOptions> = async (app, options) => {
   const { secrets } = options;
   const config = { ...MEMBERS, runsOn: "any" } as const;
-  app.addHook("onRequest", async (request) => {
-    requireMember(request, options);
-  });
 
   app.get(MEMBER_PATHS.secrets, { config, schema: HIDDEN }, () => secrets.all());
 

@@ -5,7 +5,7 @@ import Type from "typebox";
 import type { AccessPolicy } from "../../../archive/access.ts";
 import type { CallerOf } from "../../../web/requests/authenticate.ts";
 import { PUBLIC } from "../../../web/requests/declarations.ts";
-import { NEXT, pageOf, RELEASED_PAGING } from "../../../web/responses/paging.ts";
+import { NEXT, OPTIONAL_PAGING, pageOf } from "../../../web/responses/paging.ts";
 import { CollectionName, ProblemReplies } from "../../../web/responses/schemas.ts";
 
 export interface CollectionRoutesOptions {
@@ -34,7 +34,7 @@ export const collectionRoutes: FastifyPluginAsyncTypebox<CollectionRoutesOptions
       schema: {
         summary: "Collections the caller may read",
         description: "Anonymous callers do not get the unlisted ones that this archive keeps for a group.",
-        querystring: Type.Object(RELEASED_PAGING),
+        querystring: Type.Object(OPTIONAL_PAGING),
         response: { 200: Reply, ...ProblemReplies },
       },
     },

@@ -40,6 +40,9 @@ export const EXPORT_OPERATIONS = {
     role: "reader",
     in: "any-collection",
     run: (needs, { rows, collections, q, ...search }, call) => {
+      const ignored = (["from", "to"] as const).find((field) => q === undefined && search[field] !== undefined);
+      if (ignored !== undefined)
+        throw new OperationError("BAD_PARAMETERS", { field: `/${ignored}`, problem: "needs q; or use export-range" });
       const named = collections.map((name) => storedName(needs, name, call));
       const of =
         q === undefined

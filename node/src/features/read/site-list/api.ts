@@ -56,6 +56,8 @@ export const siteListRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, opt
       schema: {
         summary: "The descriptions of the listed sites as Dublin Core",
         params: Type.Object({ collection: CollectionName }),
+        // Harvesters add the arguments of OAI-PMH.
+        querystring: Type.Object({}, { additionalProperties: true }),
         response: { 200: textReply("An OAI-PMH list of `oai_dc` records", "application/xml"), ...ProblemReplies },
       },
     },

@@ -108,7 +108,7 @@ export const SITE_OPERATIONS = {
       return { collection, host, ...fieldsOf(Note, settings.get("sites", siteEntryKey(collection, host))?.value) };
     },
     audit: "by-service",
-    http: { route: `PUT ${NOTE_PATH}`, isReleased: true },
+    http: `PUT ${NOTE_PATH}`,
   }),
   "site-remove": operation({
     summary: "Remove the note about a site",
@@ -118,6 +118,6 @@ export const SITE_OPERATIONS = {
     run: reset.run,
     ...(reset.preview && { preview: reset.preview }),
     audit: "by-service",
-    http: { route: `DELETE ${NOTE_PATH}`, status: 204, isReleased: true },
+    http: { route: `DELETE ${NOTE_PATH}`, status: 204 },
   }),
 };

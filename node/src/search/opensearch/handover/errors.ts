@@ -5,7 +5,7 @@
 import { errorKind } from "../../../contract/coded-error.ts";
 
 export const HandoverError = errorKind("HandoverError", {
-  NOT_OFFERED: () => "the former primary has no usable ledger, or runs a version that cannot hand it over",
+  NOT_OFFERED: () => "the former primary has no usable ledger",
   NO_LONGER_MEMBER: ({ url }: { url: string }) => `the former primary ${url} is not among the replicas`,
   NOT_RECEIVED: ({ minutes, reason }: { minutes: number; reason: string }) =>
     `nothing of the former primary's ledger has arrived for ${minutes} minutes (${reason})`,

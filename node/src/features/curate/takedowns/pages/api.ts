@@ -5,6 +5,7 @@ import Value from "typebox/value";
 import { type Bounds, dateProblemText, parseBounds } from "../../../../contract/input/date-input.ts";
 import { type AddressInTime, addressProblem } from "../../../../model/takedowns/address-in-time.ts";
 import { TAKEDOWN_FIELDS } from "../../../../model/takedowns/page-withdrawal.ts";
+import { refuseUnknown } from "../../../../operations/unknown-fields.ts";
 import { adminIn } from "../../../../web/requests/declarations.ts";
 import type { PerformServices } from "../../../../web/requests/perform.ts";
 import { typedDate } from "../../../../web/requests/typed-date.ts";
@@ -56,6 +57,7 @@ export const pageWithdrawalApiRoutes = onPrimary<Needs>(async (app, options) => 
 
 /** Runs before the standard validation, which coerces `null` to `false`. */
 async function checkBody({ body }: { readonly body: unknown }): Promise<void> {
+  refuseUnknown(body, Body);
   if (!Value.Check(Body, body)) throw new HttpProblem("bad-query", "the body does not match the schema");
 }
 

@@ -75,8 +75,7 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
     http: {
       route: `GET ${WITHDRAWN_PAGES_API}`,
       params,
-      list: { name: "pages", keyOf: ({ id }) => id },
-      isReleased: true,
+      list: { name: "pages", keyOf: ({ id }) => id, isWholeByDefault: true },
       runsOn: "any",
     },
   }),
@@ -231,7 +230,7 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
       return combined([{ notes: [{ code: "erasure-ends", subject }], canUndo: true }, shown]);
     },
     audit: ({ collection }, page) => ({ action: "restore", collection, subject: subjectOf(page) }),
-    http: { route: `DELETE ${WITHDRAWN_PAGES_API}/:id`, params, status: 204, isReleased: true },
+    http: { route: `DELETE ${WITHDRAWN_PAGES_API}/:id`, params, status: 204 },
   }),
 };
 
